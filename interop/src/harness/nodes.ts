@@ -1,5 +1,6 @@
 // Starts, stops and kills a single node of Apache Kafka or of Samsa, on loopback, in a temporary folder.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, connect } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -20,43 +21,61 @@ process.on('exit', () => {
   for (const dir of temporary) rmSync(dir, { recursive: true, force: true, maxRetries: 3 })
 })
 
-export const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
+const canListen = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
     const server = createServer()
-    server.on('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      const port = typeof address === 'object' && address ? address.port : 0
-      server.close(() => {
-        if (claimed.has(port)) resolve(freePort())
-        else {
-          claimed.add(port)
-          resolve(port)
-        }
-      })
-    })
+    server.on('error', () => resolve(false))
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
   })
+
+/** A port below the ephemeral range, so that no outgoing connection takes it while its node is down. */
+export const freePort = async (): Promise<number> => {
+  for (let attempt = 0; attempt < 100; attempt++) {
+    const port = randomInt(10_000, 32_000)
+    if (claimed.has(port)) continue
+    claimed.add(port)
+    if (await canListen(port)) return port
+  }
+  throw new Error('found no free port on 127.0.0.1')
+}
+
+/** Lines of server.properties. `undefined` removes a line. */
+export type Settings = Readonly<Record<string, string | undefined>>
+
+/** A JVM with these flags starts with half the CPU time and never reaches full speed. */
+export const CHEAP_JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto']
+
+/** The flags of Apache Kafka's start script. */
+const SERVER_JVM = [
+  '-server',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+]
 
 export interface NodeOptions {
   /** Lines of server.properties beside the harness's own. */
-  settings?: Record<string, string>
+  settings?: Settings
   logDirs?: number
   heapMb?: number
+  /** Runs Apache Kafka with `CHEAP_JVM`. */
+  cheapJvm?: boolean
+  /** The address of the listeners, 127.0.0.1 by default. */
+  host?: string
   /** A folder that holds a node's data already; it is neither formatted nor removed. */
   dir?: string
   /** A prefix of the command, such as `taskset -c 0`. */
   prefix?: readonly string[]
   environment?: Record<string, string>
-  /** The node is only a broker, beside this node's controller. Its id is 2 unless `settings` say otherwise. */
-  joins?: BrokerNode
 }
 
 /** A machine under load may take long for it. */
 const FORMAT_MS = 300_000
 
-const answers = (port: number): Promise<boolean> =>
+const answers = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1')
+    const socket = connect(port, host)
     const finish = (well: boolean): void => {
       socket.destroy()
       resolve(well)
@@ -71,18 +90,22 @@ const answers = (port: number): Promise<boolean> =>
 const samsaCommand = (): string[] => [join(repositoryDir, 'packages/samsa/bin/samsa')]
 
 export class BrokerNode {
-  readonly target: Target
+  /** The implementation of the next start. Both use the same directories. */
+  target: Target
+  readonly host: string
   readonly dir: string
   readonly port: number
   readonly controllerPort: number
   readonly logDirs: readonly string[]
   readonly #options: NodeOptions
+  #settings: Settings = {}
   #child: ChildProcessWithoutNullStreams | undefined
   /** Milliseconds from the start of the process to its first answer to ApiVersions. */
   startMs = 0
 
   private constructor(target: Target, dir: string, port: number, controllerPort: number, options: NodeOptions) {
     this.target = target
+    this.host = options.host ?? '127.0.0.1'
     this.dir = dir
     this.port = port
     this.controllerPort = controllerPort
@@ -91,7 +114,19 @@ export class BrokerNode {
   }
 
   get bootstrap(): string {
-    return `127.0.0.1:${this.port}`
+    return `${this.host}:${this.port}`
+  }
+
+  get controllerAddress(): string {
+    return `${this.host}:${this.controllerPort}`
+  }
+
+  get id(): number {
+    return Number(this.#settings['node.id'])
+  }
+
+  hasRole(role: 'broker' | 'controller'): boolean {
+    return this.#settings['process.roles']?.includes(role) === true
   }
 
   get pid(): number {
@@ -116,12 +151,11 @@ export class BrokerNode {
     mkdirSync(dir, { recursive: true })
     if (options.dir === undefined) temporary.add(dir)
     const node = new BrokerNode(target, dir, await freePort(), await freePort(), options)
-    const { joins } = options
-    const listeners = [`PLAINTEXT://127.0.0.1:${node.port}`, ...(joins ? [] : [`CONTROLLER://127.0.0.1:${node.controllerPort}`])].join(',')
-    const settings: Record<string, string> = {
-      'process.roles': joins ? 'broker' : 'broker,controller',
-      'node.id': joins ? '2' : '1',
-      'controller.quorum.bootstrap.servers': `127.0.0.1:${(joins ?? node).controllerPort}`,
+    const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress}`
+    node.configure({
+      'process.roles': 'broker,controller',
+      'node.id': '1',
+      'controller.quorum.bootstrap.servers': node.controllerAddress,
       listeners,
       'advertised.listeners': listeners,
       'controller.listener.names': 'CONTROLLER',
@@ -138,13 +172,7 @@ export class BrokerNode {
       // The suites' records are of 2023, and the first retention check comes 30 seconds after the start.
       'log.retention.ms': '-1',
       ...options.settings,
-    }
-    writeFileSync(
-      node.properties,
-      Object.entries(settings)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    )
+    })
     return node
   }
 
@@ -155,11 +183,19 @@ export class BrokerNode {
     return node
   }
 
-  async format(): Promise<void> {
-    const args = ['format', ...(this.#options.joins ? [] : ['--standalone']), '--ignore-formatted', '-t', CLUSTER_ID, '-c', this.properties]
+  /** Changes server.properties for the next start. */
+  configure(settings: Settings): void {
+    this.#settings = { ...this.#settings, ...settings }
+    const lines = Object.entries(this.#settings).map(([key, value]) => (value === undefined ? '' : `${key}=${value}\n`))
+    writeFileSync(this.properties, lines.join(''))
+  }
+
+  /** Formats the directories that are not formatted yet. `flags` are for the storage tool. */
+  async format(flags: readonly string[] = ['--standalone']): Promise<void> {
+    const args = ['format', ...flags, '--ignore-formatted', '-t', CLUSTER_ID, '-c', this.properties]
     if (this.target === 'kafka') {
       const jars = await kafkaJars()
-      await mustRun('java', ['-XX:TieredStopAtLevel=1', '-cp', `${jars}/*`, 'kafka.tools.StorageTool', ...args], { timeoutMs: FORMAT_MS })
+      await mustRun('java', [...CHEAP_JVM, '-cp', `${jars}/*`, 'kafka.tools.StorageTool', ...args], { timeoutMs: FORMAT_MS })
     } else {
       const [program = '', ...rest] = samsaCommand()
       await mustRun(program, [...rest, 'storage', ...args], { timeoutMs: FORMAT_MS })
@@ -171,26 +207,8 @@ export class BrokerNode {
     if (this.target === 'samsa') return [...prefix, ...samsaCommand(), 'start', '-c', this.properties]
     const jars = await kafkaJars()
     const heap = this.#options.heapMb ?? 512
-    // Apache's own start script sets these collector flags.
-    const flags = [
-      '-server',
-      `-Xmx${heap}m`,
-      `-Xms${heap}m`,
-      '-XX:+UseG1GC',
-      '-XX:MaxGCPauseMillis=20',
-      '-XX:InitiatingHeapOccupancyPercent=35',
-    ]
-    return [
-      ...prefix,
-      'java',
-      ...flags,
-      '-XX:+ExplicitGCInvokesConcurrent',
-      '-Djava.awt.headless=true',
-      '-cp',
-      `${jars}/*`,
-      'kafka.Kafka',
-      this.properties,
-    ]
+    const flags = this.#options.cheapJvm ? CHEAP_JVM : [...SERVER_JVM, `-Xms${heap}m`]
+    return [...prefix, 'java', ...flags, `-Xmx${heap}m`, '-Djava.awt.headless=true', '-cp', `${jars}/*`, 'kafka.Kafka', this.properties]
   }
 
   /** Starts the process and waits until it answers ApiVersions. */
@@ -200,7 +218,7 @@ export class BrokerNode {
     const child = start(program, args, { cwd: this.dir, env: { ...process.env, TZ: 'UTC', ...this.#options.environment } })
     this.#child = child
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => appendFileSync(this.outputFile, chunk))
-    while (!(await answers(this.port))) {
+    while (!(await answers(this.host, this.hasRole('broker') ? this.port : this.controllerPort))) {
       if (!this.running) throw new Error(`${this.target} ended at start\n${this.output().slice(-3000)}`)
       if (performance.now() - began > timeoutMs)
         throw new Error(`${this.target} did not answer within ${timeoutMs} ms\n${this.output().slice(-3000)}`)
@@ -226,6 +244,11 @@ export class BrokerNode {
     const code = await exited(child)
     clearTimeout(timer)
     return child.signalCode === 'SIGKILL' ? 124 : code
+  }
+
+  /** Suspends or resumes the process. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#child?.kill(signal)
   }
 
   /** kill -9. */

@@ -1,7 +1,7 @@
 // A cluster of both: the controller is the target's, the second broker is the other's. Each must accept the other as its own kind.
 import { Kafka } from '@samsa/client'
 import { sleep } from '../harness/children.ts'
-import { BrokerNode } from '../harness/nodes.ts'
+import { Cluster } from '../harness/cluster.ts'
 import type { Suite, Transcript } from '../harness/suite.ts'
 
 const SETTINGS = {
@@ -58,29 +58,18 @@ export const mixedCluster: Suite = {
   ownNode: true,
   async run({ target, log }) {
     const other = target === 'kafka' ? 'samsa' : 'kafka'
-    const first = await BrokerNode.prepare(target, { heapMb: 256, settings: SETTINGS })
-    const second = await BrokerNode.prepare(other, { heapMb: 256, settings: SETTINGS, joins: first })
-    try {
-      await first.format()
-      await second.format()
-      await first.start(START_MS)
-      await second.start(START_MS)
-      const kafka = new Kafka({ bootstrapServers: `${first.bootstrap},${second.bootstrap}`, clientId: 'mixed' })
-      await using admin = kafka.admin()
-      await until(log, 'both brokers are unfenced', admin, '1,2')
-      await records(log, kafka, admin, 'first')
-      await second.kill()
-      await until(log, 'a killed broker is fenced', admin, '1')
-      await second.start(START_MS)
-      await until(log, 'it is unfenced again', admin, '1,2')
-      await records(log, kafka, admin, 'second')
-      log.equal('the second broker stops in order', await second.stop(), second.target === 'kafka' ? 143 : 0)
-      await until(log, 'a stopped broker is fenced', admin, '1')
-    } finally {
-      for (const node of [second, first]) {
-        await node.kill()
-        node.remove()
-      }
-    }
+    await using cluster = await Cluster.start([target, { target: other, roles: 'broker' }], { settings: SETTINGS })
+    const [first, second] = [cluster.node(1), cluster.node(2)]
+    const kafka = new Kafka({ bootstrapServers: `${first.bootstrap},${second.bootstrap}`, clientId: 'mixed' })
+    await using admin = kafka.admin()
+    await until(log, 'both brokers are unfenced', admin, '1,2')
+    await records(log, kafka, admin, 'first')
+    await second.kill()
+    await until(log, 'a killed broker is fenced', admin, '1')
+    await second.start(START_MS)
+    await until(log, 'it is unfenced again', admin, '1,2')
+    await records(log, kafka, admin, 'second')
+    log.equal('the second broker stops in order', await second.stop(), second.target === 'kafka' ? 143 : 0)
+    await until(log, 'a stopped broker is fenced', admin, '1')
   },
 }

@@ -1,5 +1,5 @@
 // The load generator: `rdkafka_performance` and our probe, built once from the librdkafka inside the npm package node-rdkafka.
-import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { mustRun } from '../../interop/src/harness/children.ts'
 
@@ -28,6 +28,9 @@ const build = async (name: string): Promise<string> => {
   return program
 }
 
+/** The linker's flags that librdkafka's `configure` chose. They depend on the libraries that the machine has. */
+const linkedLibraries = (): string[] => /^LIBS\+=(.*)$/m.exec(readFileSync(join(librdkafka, 'Makefile.config'), 'utf8'))?.[1]?.match(/\S+/g) ?? []
+
 export const buildGenerator = async (): Promise<Generator> => {
   mkdirSync(cacheDir, { recursive: true })
   const performance = join(librdkafka, 'examples/rdkafka_performance')
@@ -48,7 +51,7 @@ export const buildGenerator = async (): Promise<Generator> => {
   const probe = join(cacheDir, 'probe')
   const source = join(benchDir, 'c/probe.c')
   if (!existsSync(probe) || statSync(probe).mtimeMs < statSync(source).mtimeMs) {
-    const libraries = ['-lz', '-lzstd', '-lpthread', '-ldl', '-lrt', '-lm']
+    const libraries = linkedLibraries()
     await mustRun(
       'cc',
       ['-O2', '-Wall', source, '-I', join(librdkafka, 'src'), join(librdkafka, 'src/librdkafka.a'), ...libraries, '-o', probe],

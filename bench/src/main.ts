@@ -54,11 +54,12 @@ for (const target of order) {
         if (!session.node.running) throw new Error(`${target} died\n${session.node.output().slice(-2000)}`, { cause: error })
       }
       console.error(`${target} ${row.name}: ${((performance.now() - began) / 1000).toFixed(1)} s`)
+      // After each row, so that an interrupted run keeps its figures.
+      if (values.json) writeFileSync(values.json, JSON.stringify(rounds, null, 1))
     }
   } finally {
     await session.close()
   }
 }
 console.log(table(rounds))
-if (values.json) writeFileSync(values.json, JSON.stringify(rounds, null, 1))
 process.exit(failed ? 1 : 0)

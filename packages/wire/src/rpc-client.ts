@@ -1,9 +1,9 @@
 import { decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Connection, ConnectionHandler, Network, NetworkError, Timer } from '@samsa/ports'
-import { BufferPool } from './buffer-pool.ts'
 import { foreignPeer } from './foreign-peer.ts'
 import { FrameReader } from './frame-reader.ts'
+import { OwnedMemory, ReusedMemory } from './response-memory.ts'
 
 /**
  * The reason why a request got no response. `timeout`, `malformed` and `foreign` (the peer uses another protocol) have also closed the
@@ -36,6 +36,8 @@ export interface RpcClientOptions {
    * consumer.
    */
   readonly maxResponseBytes?: number
+  /** For callers with one request in flight: the bytes in a response are only valid until the next request is sent. */
+  readonly reusesMemory?: boolean
   /** Called when the connection is open. Requests that were sent before are written then. */
   readonly opened?: () => void
   /** Called once when the connection is closed, after all pending requests have failed. */
@@ -60,14 +62,6 @@ interface Pending {
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 const INT32_MAX = 0x7fffffff
 
-/** A pool that never reuses memory, so that a response may refer to its frame. */
-class OwnedMemory extends BufferPool {
-  override take(minBytes: number): Uint8Array {
-    return Buffer.allocUnsafeSlow(minBytes)
-  }
-  override give(): void {}
-}
-
 /**
  * A client's connection to one broker. Any number of requests can be in flight, and are answered in order. The requests of one turn are
  * written together. Responses own their memory. After `closed` a new object is needed.
@@ -89,8 +83,9 @@ export class RpcClient {
   constructor(options: RpcClientOptions) {
     this.#options = options
     const maxBytes = options.maxResponseBytes ?? MAX_RESPONSE_BYTES
+    const memory = options.reusesMemory === true ? new ReusedMemory() : new OwnedMemory()
     // A frame that was not gathered is copied, because the network reuses its memory for the next read.
-    this.#frames = new FrameReader(maxBytes, new OwnedMemory(), (frame, gathered) => this.#answer(gathered ? frame : Buffer.from(frame)))
+    this.#frames = new FrameReader(maxBytes, memory, (frame, gathered) => this.#answer(gathered ? frame : memory.copy(frame)))
     this.#openDeadlineMs = options.clock.monotonicMs() + options.connectTimeoutMs
     const handler: ConnectionHandler = {
       opened: () => this.#opened(),

@@ -14,6 +14,8 @@ export interface NodeConnectionsOptions {
   readonly clientId: string
   /** The timeout for connecting, and for requests without their own timeout. */
   readonly requestTimeoutMs: number
+  /** As the option of `RpcClient`. */
+  readonly reusesMemory?: boolean
 }
 
 interface OpenConnection {
@@ -87,6 +89,7 @@ export class NodeConnections {
       clientId,
       requestTimeoutMs,
       connectTimeoutMs: requestTimeoutMs,
+      reusesMemory: this.#options.reusesMemory ?? false,
       closed: () => this.#open.delete(address),
     })
     const connection: OpenConnection = { client, versions: undefined, waiting: [] }

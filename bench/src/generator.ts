@@ -29,7 +29,8 @@ const build = async (name: string): Promise<string> => {
 }
 
 /** The linker's flags that librdkafka's `configure` chose. They depend on the libraries that the machine has. */
-const linkedLibraries = (): string[] => /^LIBS\+=(.*)$/m.exec(readFileSync(join(librdkafka, 'Makefile.config'), 'utf8'))?.[1]?.match(/\S+/g) ?? []
+const linkedLibraries = (): string[] =>
+  /^LIBS\+=(.*)$/m.exec(readFileSync(join(librdkafka, 'Makefile.config'), 'utf8'))?.[1]?.match(/\S+/g) ?? []
 
 export const buildGenerator = async (): Promise<Generator> => {
   mkdirSync(cacheDir, { recursive: true })

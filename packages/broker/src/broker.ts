@@ -177,6 +177,8 @@ export class Broker implements MetadataPublisher {
     await this.#whenImage((image) => image.features.metadataVersion !== undefined)
     const lifecycle = this.#owned.own(this.#makeLifecycle(store, channels, clusterId))
     this.#lifecycle = lifecycle
+    // A new controller notices the death of this broker only if it has a connection from it.
+    this.#quorum?.onLeaderChange(() => lifecycle.heartbeatNow())
     await lifecycle.start()
     limit.cancel()
     // The image now has all topics that were created before the registration, so replicas that are not in it are stray.

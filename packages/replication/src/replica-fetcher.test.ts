@@ -75,10 +75,21 @@ test('a partition with an error pauses outside of the session', () => {
 test('without any partition to ask for the fetcher says when there will be one', () => {
   const fetcher = fetcherOf('a-0')
   fetcher.next(0)
-  answer(fetcher, 0, { 'a-0': { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } }, { sessionId: 0 })
-  assert.equal(fetcher.next(10), BACKOFF_MS)
+  answer(fetcher, 5000, { 'a-0': { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } }, { sessionId: 0 })
+  assert.equal(fetcher.next(5010), 5000 + BACKOFF_MS)
   fetcher.unfollow(TOPIC_IDS.a, 0)
-  assert.equal(fetcher.next(10), undefined)
+  assert.equal(fetcher.next(5010), undefined)
+})
+
+test('the back-off of a new partition starts short and doubles up to the configured one', () => {
+  const fetcher = fetcherOf('a-0')
+  const attemptsMs: number[] = []
+  for (let nowMs = 0; nowMs < 4000; nowMs = Number(fetcher.next(nowMs))) {
+    attemptsMs.push(nowMs)
+    fetcher.next(nowMs)
+    answer(fetcher, nowMs, { 'a-0': { errorCode: errorCodes.UNKNOWN_LEADER_EPOCH } }, { sessionId: 0 })
+  }
+  assert.deepEqual(attemptsMs, [0, 10, 20, 40, 80, 160, 320, 640, 1280, 2280, 3280])
 })
 
 test('a partition that is followed anew does not take the answer to an earlier fetch', () => {

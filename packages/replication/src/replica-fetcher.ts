@@ -33,6 +33,8 @@ export interface FetcherNews {
 
 const LATEST = -1
 const EARLIEST = -2
+/** The wait and the back-off directly after a partition was added. */
+const FIRST_DELAY_MS = 10
 
 /** The leader does not know the session, or the session's epoch or kind is another one: a full fetch begins a new one. */
 const SESSION_ERRORS: ReadonlySet<number> = new Set([
@@ -60,6 +62,8 @@ export class ReplicaFetcher {
   readonly #paused = new Set<FollowedPartition>()
   readonly #lost = new Set<FollowedPartition>()
   #retryAtMs = -Infinity
+  /** The time of the first request after a partition was last added; undefined until that request is made. */
+  #addedMs: number | undefined
 
   constructor(settings: FetcherSettings) {
     this.#settings = settings
@@ -88,6 +92,7 @@ export class ReplicaFetcher {
     this.#changed.add(partition)
     // There is news of the leader: it may be back.
     this.#retryAtMs = -Infinity
+    this.#addedMs = undefined
   }
 
   unfollow(topicId: string, index: number): void {
@@ -105,19 +110,25 @@ export class ReplicaFetcher {
   /** The next request; a time to ask again; or undefined if there is nothing to ask for until `follow` is called. `nowMs` is monotonic. */
   next(nowMs: number): FetcherRequest | number | undefined {
     if (this.#retryAtMs > nowMs) return this.#retryAtMs
+    this.#addedMs ??= nowMs
     for (const partition of this.#paused) {
       if (partition.retryAtMs > nowMs) continue
       this.#paused.delete(partition)
       this.#changed.add(partition)
     }
     if (this.#lost.size > 0) return this.#listOffsets()
-    return this.#fetch() ?? this.#nextRetryMs()
+    return this.#fetch(nowMs) ?? this.#nextRetryMs()
   }
 
   /** There was no answer. */
   failed(nowMs: number): void {
     this.#session.failed()
     this.#retryAtMs = nowMs + this.#settings.backoffMs
+  }
+
+  /** The host has given up the request. The next one may follow at once. */
+  abandoned(): void {
+    this.#session.failed()
   }
 
   /** Takes an answer partition by partition, so that the host can do other work in between. Partitions that were followed anew meanwhile are left out. */
@@ -172,9 +183,17 @@ export class ReplicaFetcher {
 
   #pause(partition: FollowedPartition, nowMs: number): void {
     partition.asksFor = 'records'
-    partition.retryAtMs = nowMs + this.#settings.backoffMs
+    partition.retryAtMs = nowMs + this.#delayMs(nowMs, this.#settings.backoffMs)
     this.#forget(partition)
     this.#paused.add(partition)
+  }
+
+  /**
+   * A new leader may learn of its election after its followers, and refuses their fetches until then, while producers with acks=all wait. So waits and
+   * back-offs start short when a partition is added, and double until they reach the configured value.
+   */
+  #delayMs(nowMs: number, configuredMs: number): number {
+    return Math.min(configuredMs, Math.max(FIRST_DELAY_MS, Math.ceil(nowMs - (this.#addedMs ?? nowMs))))
   }
 
   #forget(partition: FollowedPartition): void {
@@ -189,8 +208,9 @@ export class ReplicaFetcher {
     return earliest === Infinity ? undefined : earliest
   }
 
-  #fetch(): FetcherRequest | undefined {
-    const { maxWaitMs, minBytes, maxBytes, partitionMaxBytes } = this.#settings
+  #fetch(nowMs: number): FetcherRequest | undefined {
+    const { minBytes, maxBytes, partitionMaxBytes } = this.#settings
+    const maxWaitMs = this.#delayMs(nowMs, this.#settings.maxWaitMs)
     const { id: sessionId, epoch: sessionEpoch, isFull } = this.#session
     if (this.#partitions.size === this.#paused.size && (isFull || this.#forgotten.length === 0)) return undefined
     const topics = new Map<string, { topic: string; topicId: string; partitions: ReturnType<FollowedPartition['request']>[] }>()

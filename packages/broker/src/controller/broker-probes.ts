@@ -23,6 +23,8 @@ type Outcome = 'accepted' | 'refused' | 'silent'
 const PROBE_MS = 1000
 /** The delays before further attempts to reach a new broker. */
 const RETRIES_MS = [1000, 5000, 30_000]
+/** The delays before further checks. The kernel closes the sockets of a dead process one by one, so its listener may still accept the first probe. */
+const RECHECKS_MS = [20, 200]
 const CALLER = { apiVersion: 0, principal: 'User:ANONYMOUS', clientHost: '' }
 
 /**
@@ -84,13 +86,15 @@ export class BrokerProbes implements MetadataPublisher {
     this.#contacts.delete(connection)
     const { controller } = this.#options
     const broker = controller.image.cluster.brokers.get(contact.brokerId)
-    if (broker?.epoch === contact.brokerEpoch && controller.isActive) this.#check(broker)
+    if (broker?.epoch === contact.brokerEpoch) this.#check(broker)
   }
 
-  #check(broker: BrokerRegistration): void {
-    if (!this.#reachable.has(broker.epoch)) return
+  #check(broker: BrokerRegistration, attempt = 0): void {
+    if (!this.#reachable.has(broker.epoch) || !this.#options.controller.isActive) return
     this.#probe(broker, (outcome) => {
+      const recheckMs = RECHECKS_MS[attempt]
       if (outcome === 'refused') this.#fence(broker)
+      else if (recheckMs !== undefined) this.#options.clock.after(recheckMs, () => this.#check(broker, attempt + 1))
     })
   }
 

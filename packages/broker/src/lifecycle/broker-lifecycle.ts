@@ -116,7 +116,7 @@ export class BrokerLifecycle {
 
   /** Sends a heartbeat immediately, because the state of the broker has changed. */
   heartbeatNow(): void {
-    if (this.#epoch < 0) return
+    if (this.#epoch < 0 || this.#state === 'SHUTTING_DOWN') return
     if (this.#heartbeatInFlight) {
       this.#soon = true
       return

@@ -26,6 +26,8 @@ const fetch = { request: FetchRequest, response: FetchResponse }
 const listOffsets = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 /** Fetch names its replica in `replicaState` from this version on. */
 const REPLICA_STATE_VERSION = 15
+/** How long a new partition waits for the response to a fetch that was sent without it. */
+const PATIENCE_MS = 20
 
 /** Replicates partitions from one leader over one connection, one request at a time: the sockets and timers of a `ReplicaFetcher`. */
 export class LeaderConnection {
@@ -35,6 +37,8 @@ export class LeaderConnection {
   #isBusy = false
   #timer: Timer | undefined
   #isClosed = false
+  /** The fetch in flight: until when the leader may hold it, and the timer that gives it up. */
+  #sent: { readonly heldUntilMs: number; abandon?: Timer } | undefined
 
   constructor(options: LeaderConnectionOptions) {
     const { turnParts, brokerId, fetcherId, requestTimeoutMs, settings } = options
@@ -44,6 +48,7 @@ export class LeaderConnection {
       world: turnParts.world,
       clientId: `broker-${brokerId}-fetcher-${fetcherId}`,
       requestTimeoutMs,
+      reusesMemory: true,
     })
   }
 
@@ -58,6 +63,7 @@ export class LeaderConnection {
   follow(partition: FollowedPartitionOptions): void {
     this.#fetcher.follow(partition)
     this.#goOnAfter(0)
+    this.#abandonHeldFetch()
   }
 
   unfollow(topicId: string, index: number): void {
@@ -68,6 +74,22 @@ export class LeaderConnection {
     this.#isClosed = true
     this.#timer?.cancel()
     this.#connections.close()
+  }
+
+  /**
+   * The leader holds a fetch of idle partitions for `replica.fetch.wait.max.ms`, and cannot commit records of a partition that the fetch lacks. The protocol
+   * cannot cancel a request, so the connection is closed.
+   */
+  #abandonHeldFetch(): void {
+    const { clock } = this.#options.turnParts.world
+    const sent = this.#sent
+    if (sent === undefined || sent.heldUntilMs - clock.monotonicMs() < 2 * PATIENCE_MS) return
+    sent.abandon ??= clock.after(PATIENCE_MS, () => {
+      this.#sent = undefined
+      this.#connections.close()
+      this.#fetcher.abandoned()
+      this.#done()
+    })
   }
 
   /** In another turn, so that one fetch has all partitions of a change of the metadata. */
@@ -102,7 +124,15 @@ export class LeaderConnection {
     }
     const ask = (version: number) =>
       version < REPLICA_STATE_VERSION ? { replicaId, ...body } : { replicaState: { replicaId, replicaEpoch: brokerEpoch() }, ...body }
-    this.#connections.send(to, fetch, ask, (response) => (response === undefined ? this.#failed() : this.#fetched(response)))
+    const sent = { heldUntilMs: this.#options.turnParts.world.clock.monotonicMs() + (body.maxWaitMs ?? 0) }
+    this.#sent = sent
+    this.#connections.send(to, fetch, ask, (response) => {
+      if (this.#sent !== sent) return
+      this.#sent.abandon?.cancel()
+      this.#sent = undefined
+      if (response === undefined) this.#failed()
+      else this.#fetched(response)
+    })
   }
 
   #failed(): void {

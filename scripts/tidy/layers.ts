@@ -8,7 +8,7 @@ const rows: readonly (readonly string[])[] = [
   ['stdx'],
   ['ports', 'protocol', 'config', 'metrics'],
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth'],
-  ['wire', 'node-runtime', 'sim'],
+  ['wire', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'mirror', 'monitor', 'nestjs', 'testing', 'kafkajs'],
   ['console', 'cli', 'samsa'],

@@ -7,3 +7,8 @@ export type { Principal } from './principal.ts'
 // SASL
 
 // TLS
+export { parsePrincipalMapping } from './tls/principal-mapping.ts'
+export type { PrincipalMapping } from './tls/principal-mapping.ts'
+export { renewalProblem } from './tls/renewal.ts'
+export { storeFilesStamp, tlsSettingsOf } from './tls/ssl-config.ts'
+export type { SslConfig } from './tls/ssl-config.ts'

@@ -13,6 +13,7 @@ import type { ConnectionLimitSettings } from './network/connection-limits.ts'
 import { SocketServer } from './network/socket-server.ts'
 import { RequestDispatcher } from './request-dispatcher.ts'
 import { RequestMeters } from './request-meters.ts'
+import type { NodeTls } from './tls/node-tls.ts'
 
 export interface BrokerServersOptions {
   readonly world: World
@@ -22,6 +23,7 @@ export interface BrokerServersOptions {
   readonly pool: BufferPool
   readonly turn: ReplyTurn
   readonly turns: FairTurns
+  readonly tls: NodeTls
   readonly hooks: NodeHooks
   readonly closed: (connection: ServerConnection) => void
 }
@@ -71,7 +73,7 @@ export class BrokerServers {
     }
     const environments = new Map<string, ServerEnvironment>()
     this.#server = new SocketServer({
-      network: world.network,
+      tls: options.tls,
       clock: world.clock,
       log,
       limitsOf: (listenerName) => this.#limitsOf(listenerName),

@@ -53,6 +53,7 @@ import { TransactionVerification } from './partitions/transaction-verification.t
 import { ProducerIds } from './producer-ids.ts'
 import { Replication } from './replication/replication.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
+import type { NodeTls } from './tls/node-tls.ts'
 import { BrokerTopicMeters } from './topic-meters.ts'
 
 export interface BrokerOptions {
@@ -65,6 +66,7 @@ export interface BrokerOptions {
   readonly newClusterId?: string | undefined
   readonly hooks: NodeHooks
   readonly turns: FairTurns
+  readonly tls: NodeTls
   readonly onFatal: (error: Error) => void
 }
 
@@ -114,7 +116,7 @@ export class Broker implements MetadataPublisher {
 
   constructor(options: BrokerOptions) {
     this.#options = options
-    const { world, logging, registry, config, turns, hooks } = options
+    const { world, logging, registry, hooks } = options
     this.#awake = this.#owned.own(new AwakeClock(world.clock))
     this.#pool = this.#owned.own(new BufferPool(world))
     this.#log = logging.logger('kafka.server.BrokerServer')
@@ -126,7 +128,7 @@ export class Broker implements MetadataPublisher {
       this.#waitingFetches.drop(connection)
       this.#probes?.closed(connection)
     }
-    this.#servers = new BrokerServers({ world, logging, registry, config, pool: this.#pool, turn: this.#turn, turns, hooks, closed })
+    this.#servers = new BrokerServers({ ...options, pool: this.#pool, turn: this.#turn, closed })
   }
 
   get state(): BrokerState {

@@ -11,8 +11,8 @@ export class NodeStartError extends Error {
 /** Returns an error message if the configuration needs a function that is not supported yet. */
 export function unsupportedConfig(config: BrokerConfig): string | undefined {
   for (const listener of config.listeners) {
-    if (listener.securityProtocol !== 'PLAINTEXT') {
-      return `Listener ${listener.listenerName} has the security protocol ${listener.securityProtocol}: only PLAINTEXT is supported yet.`
+    if (listener.securityProtocol.startsWith('SASL')) {
+      return `Listener ${listener.listenerName} has the security protocol ${listener.securityProtocol}: only PLAINTEXT and SSL are supported yet.`
     }
   }
   return undefined

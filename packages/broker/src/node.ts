@@ -10,6 +10,7 @@ import { HttpEndpoint } from './http/http-endpoint.ts'
 import { NodeStartError, unsupportedConfig } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
+import { NodeTls } from './tls/node-tls.ts'
 
 export interface NodeOptions {
   readonly world: World
@@ -100,6 +101,8 @@ class SingleNode implements Node {
     if (unsupported !== undefined) throw new NodeStartError(unsupported)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
+    const dynamic = new DynamicBrokerConfig(config)
+    const tls = this.#owned.own(new NodeTls({ world, config: dynamic, logging: this.#options.logging, registry: this.#registry }))
     await this.#startHttp()
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
@@ -107,7 +110,8 @@ class SingleNode implements Node {
     this.#giveUpStart = failed.reject
     this.#broker = new Broker({
       world,
-      config: new DynamicBrokerConfig(config),
+      config: dynamic,
+      tls,
       logging: this.#options.logging,
       registry: this.#registry,
       hostName: this.#options.hostName ?? 'localhost',

@@ -34,7 +34,7 @@ function watched(network: Network, writes: boolean[]): Network {
     })
   }
   return {
-    connect: (address, handler) => network.connect(address, handler),
+    ...network,
     listen: (address, handlers) =>
       network.listen(address, { ...handlers, accepted: (connection: Connection) => accepted(handlers, connection) }),
   }

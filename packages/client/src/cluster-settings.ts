@@ -1,18 +1,20 @@
 import type { World } from '@samsa/ports'
 import { canonicalServers } from './bootstrap-resolution.ts'
 import type { ClusterOptions } from './cluster.ts'
-import type { connectionKeys } from './configuration/common-keys.ts'
+import type { connectionKeys, securityKeys } from './configuration/common-keys.ts'
 import { ConfigError } from './configuration/key.ts'
 import type { ValuesOf } from './configuration/key.ts'
+import { worldWithTls } from './tls.ts'
 
 /** The connection settings that all clients have. */
-export type ConnectionValues = ValuesOf<typeof connectionKeys> & {
-  readonly connectionsMaxIdleMs: number
-  readonly defaultApiTimeoutMs?: number
-  readonly maxBlockMs?: number
-  readonly bootstrapControllers?: readonly string[]
-  readonly retries?: number
-}
+export type ConnectionValues = ValuesOf<typeof connectionKeys> &
+  ValuesOf<typeof securityKeys> & {
+    readonly connectionsMaxIdleMs: number
+    readonly defaultApiTimeoutMs?: number
+    readonly maxBlockMs?: number
+    readonly bootstrapControllers?: readonly string[]
+    readonly retries?: number
+  }
 
 /** The options of the Cluster from the configuration of a client. Throws a ConfigError if settings conflict or are not supported. */
 export function clusterOptions(
@@ -25,10 +27,11 @@ export function clusterOptions(
     throw new ConfigError('bootstrap.controllers', 'bootstrap.servers and bootstrap.controllers cannot both be set: remove one of them')
   if (values.bootstrapServers.length === 0 && controllers.length === 0)
     throw new ConfigError('bootstrap.servers', 'bootstrap.servers is missing: set it to at least one host:port')
-  if (values.securityProtocol !== 'PLAINTEXT')
-    throw new ConfigError('security.protocol', `security.protocol ${values.securityProtocol} is not supported yet: use PLAINTEXT`)
+  if (values.securityProtocol.startsWith('SASL'))
+    throw new ConfigError('security.protocol', `security.protocol ${values.securityProtocol} is not supported yet: use PLAINTEXT or SSL`)
+  const usesTls = values.ssl !== false || values.securityProtocol.endsWith('SSL')
   return {
-    world,
+    world: usesTls ? worldWithTls(world, values, warn) : world,
     bootstrapServers: (controllers.length > 0 ? controllers : values.bootstrapServers).join(','),
     isControllers: controllers.length > 0,
     clientId: values.clientId === '' ? 'samsa' : values.clientId,

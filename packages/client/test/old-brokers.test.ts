@@ -60,7 +60,7 @@ function withOldBrokers(world: World): World {
       closed: (error) => handler.closed(error),
     })
   }
-  return { ...world, network: { listen: (...given) => world.network.listen(...given), connect } }
+  return { ...world, network: { ...world.network, connect } }
 }
 
 test('a consumer group works with the API versions of Kafka 2.1', async () => {

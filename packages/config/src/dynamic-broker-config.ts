@@ -31,6 +31,7 @@ export class DynamicBrokerConfig {
   #broker: Properties = new Map()
   #default: Properties = new Map()
   readonly #listeners: ((now: BrokerConfig, before: BrokerConfig) => void)[] = []
+  readonly #checks: ((next: BrokerConfig) => string | undefined)[] = []
 
   constructor(started: BrokerConfig) {
     this.static = started
@@ -54,6 +55,11 @@ export class DynamicBrokerConfig {
   /** Adds a listener, which is called after each change that took effect. */
   onChange(listener: (now: BrokerConfig, before: BrokerConfig) => void): void {
     this.#listeners.push(listener)
+  }
+
+  /** Adds a check to `validate`. It returns why the node cannot run with the next configuration, or undefined. */
+  addCheck(check: (next: BrokerConfig) => string | undefined): void {
+    this.#checks.push(check)
   }
 
   /** Replaces the dynamic configuration of this broker. Returns messages about ignored values, to be logged as errors. */
@@ -97,7 +103,8 @@ export class DynamicBrokerConfig {
     const merged = new Map(this.static.properties)
     for (const layer of perBroker ? [this.#default, proposed] : [proposed, this.#broker]) override(merged, layer)
     const next = new BrokerConfig(merged)
-    const refused = reconfigurationProblem(this.#current, next)
+    let refused = reconfigurationProblem(this.#current, next)
+    for (const check of this.#checks) refused ??= check(next)
     if (refused !== undefined) {
       // Kafka passes the cause as the value, by mistake. Tools print this message.
       const cause = `org.apache.kafka.common.config.ConfigException: ${refused}`

@@ -21,7 +21,7 @@ export type BrokersFunction = () => readonly string[] | Promise<readonly string[
 
 export interface KafkaConfig {
   readonly brokers: readonly string[] | BrokersFunction
-  /** Throws an error, because TLS is not supported yet. */
+  /** `true`, or options of Node's `tls.connect`. */
   readonly ssl?: SslOptions
   /** Throws an error, because SASL is not supported yet. */
   readonly sasl?: SASLOptions | Mechanism
@@ -85,7 +85,6 @@ export class Kafka {
 
 function environmentOf(config: KafkaConfig): ClientEnvironment {
   const { ssl, sasl, socketFactory, clientId } = config
-  if (isGiven(ssl)) throw new KafkaJSNotImplemented('ssl is not supported yet: the client only supports PLAINTEXT')
   if (isGiven(sasl)) throw new KafkaJSNotImplemented('sasl is not supported yet: the client only supports PLAINTEXT')
   if (isGiven(socketFactory)) throw new KafkaJSNotImplemented('socketFactory is not supported: the client creates its own sockets')
   // These settings only apply to SASL.
@@ -106,6 +105,7 @@ function environmentOf(config: KafkaConfig): ClientEnvironment {
       new NativeKafka({
         bootstrapServers: await brokersOf(config.brokers),
         world: listeningWorld(listener),
+        ssl: typeof ssl === 'object' && isGiven(ssl) ? ssl : isGiven(ssl),
         clientId: name,
         requestTimeoutMs,
         socketConnectionSetupTimeoutMs: connectionTimeoutMs,

@@ -37,6 +37,7 @@ const RESPONSE_HEAD_BYTES = 4
 export function tappedNetwork(network: Network, clock: Clock, listener: WireListener): Network {
   return {
     listen: (address, handlers) => network.listen(address, handlers),
+    tlsContext: (settings) => network.tlsContext(settings),
     connect(address, handler) {
       const tap = new ConnectionTap(address, clock, listener)
       const connection = network.connect(address, tap.handler(handler))

@@ -66,8 +66,8 @@ describe('options', { timeout: 120_000, concurrency: true }, () => {
     )
   })
 
-  test('ssl, sasl and socketFactory throw an error, unless they are false', () => {
-    for (const option of ['ssl', 'sasl', 'socketFactory']) {
+  test('sasl and socketFactory throw an error, unless they are false', () => {
+    for (const option of ['sasl', 'socketFactory']) {
       assert.throws(() => kafkaOf({ [option]: {} }), KafkaJSNotImplemented)
       for (const none of [null, undefined, false]) kafkaOf({ [option]: none })
     }

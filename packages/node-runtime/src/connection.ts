@@ -25,6 +25,7 @@ const ignore: ConnectionHandler = { data() {}, closed() {} }
 export class NodeConnection implements Connection {
   handler: ConnectionHandler = ignore
   readonly #socket: Socket
+  readonly #isEncrypted: boolean
   readonly #remoteHost: string
   readonly #remotePort: number
   /** The writes of this turn. */
@@ -47,15 +48,18 @@ export class NodeConnection implements Connection {
 
   constructor(socket: Socket, remote: { host: string; port: number; connected: boolean }) {
     this.#socket = socket
+    this.#isEncrypted = 'encrypted' in socket
     this.#remoteHost = remote.host
     this.#remotePort = remote.port
     this.#connected = remote.connected
     socket.on('error', (cause) => {
-      this.#error = networkError(cause)
+      this.#error ??= networkError(cause, socket)
+      // A TLS socket stays open after an alert.
+      socket.destroy()
     })
     socket.on('close', () => this.#ended())
     if (!remote.connected) {
-      socket.on('connect', () => {
+      socket.on(this.#isEncrypted ? 'secureConnect' : 'connect', () => {
         this.#connected = true
         this.handler.opened?.()
         this.#flush()
@@ -84,7 +88,7 @@ export class NodeConnection implements Connection {
   }
 
   get sendsFiles(): boolean {
-    return systemSendFile() !== undefined
+    return !this.#isEncrypted && systemSendFile() !== undefined
   }
 
   get #keepsUp(): boolean {
@@ -189,7 +193,7 @@ export class NodeConnection implements Connection {
     if (only === undefined) return taken()
     if (chunks.length === 1) {
       socket.write(only, taken)
-    } else if (bytes <= COALESCE_BYTES) {
+    } else if (bytes <= COALESCE_BYTES && !this.#isEncrypted) {
       let at = 0
       for (const chunk of chunks) {
         scratch.set(chunk, at)
@@ -234,6 +238,6 @@ function flushLater(connection: NodeConnection): void {
 }
 
 /** Removes the IPv6 prefix of an IPv4 address, which sockets for both versions add. */
-function plainAddress(address: string | undefined): string | undefined {
+export function plainAddress(address: string | undefined): string | undefined {
   return address?.startsWith('::ffff:') === true && address.includes('.') ? address.slice(7) : address
 }

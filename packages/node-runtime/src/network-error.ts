@@ -1,10 +1,35 @@
-import { NetworkError } from '@samsa/ports'
+import type { Socket } from 'node:net'
+
+import { NetworkError, TLS_FAILED } from '@samsa/ports'
 
 import { messageOf, systemCode } from './disk-error.ts'
 
-/** Converts an error of `node:net` to a NetworkError. */
-export function networkError(cause: unknown): NetworkError {
-  const error = new NetworkError(systemCode(cause) ?? 'EIO', messageOf(cause))
+/** OpenSSL's reasons that do not say what to do. */
+const TLS_ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/wrong version number|packet length too long|http request/, 'the peer does not use TLS: check security.protocol and the port'],
+  [
+    /certificate required|bad certificate|certificate unknown|unknown ca/,
+    'the peer needs a certificate that it trusts: check ssl.keystore.*',
+  ],
+  [/self.signed|unable to (get|verify)/, "the peer's certificate authority is not trusted: check ssl.truststore.*"],
+  [/protocol version|unsupported protocol/, 'there is no common TLS version: check ssl.enabled.protocols'],
+  [/no shared cipher/, 'check ssl.cipher.suites'],
+]
+
+/** Converts an error of `node:net` or `node:tls` to a NetworkError. The socket shows whether a server's certificate was refused. */
+export function networkError(cause: unknown, socket?: Socket): NetworkError {
+  const code = systemCode(cause) ?? 'EIO'
+  const message = messageOf(cause)
+  const refusedServer = socket !== undefined && 'authorizationError' in socket && Boolean(socket.authorizationError)
+  const tlsReason = refusedServer ? message : /:SSL routines:[^:]*:([^:]+)/.exec(message)?.[1]
+  const error = tlsReason === undefined ? new NetworkError(code, message) : tlsError(tlsReason)
   error.cause = cause
   return error
+}
+
+function tlsError(reason: string): NetworkError {
+  // Bytes that were lost or damaged on the way are no reason to give up.
+  if (/bad record mac|unexpected eof|shutdown|internal error/.test(reason)) return new NetworkError('ECONNRESET', reason)
+  const advice = TLS_ADVICE.find(([pattern]) => pattern.test(reason))?.[1]
+  return new NetworkError(TLS_FAILED, advice === undefined ? reason : `${reason} (${advice})`)
 }

@@ -7,17 +7,20 @@ import { NodeConnection } from './connection.ts'
 import { descriptorLimit } from './descriptors.ts'
 import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
+import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
+import { NodeTlsContext } from './tls/tls-context.ts'
 
 /**
  * How sockets are read: `shared` uses one buffer (see read-buffer.ts), `plain` uses Node's `'data'` events with a new buffer for each read.
  */
 export type ReadMode = 'shared' | 'plain'
 
-/** The Network port with `node:net`. */
+/** The Network port with `node:net` and `node:tls`. */
 export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
   return {
     listen: (address, handlers) => listen(address, handlers, readMode),
     connect: connectTo,
+    tlsContext: (settings) => new NodeTlsContext(settings),
   }
 }
 
@@ -36,7 +39,7 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
     const bound = server.address()
     handlers.listening(typeof bound === 'object' && bound !== null ? bound.port : address.port)
   })
-  server.on('connection', (accepted) => accept(accepted, handlers, readMode))
+  server.on('connection', (accepted) => accept(accepted, address, handlers, readMode))
   const { host, port, backlog = 50 } = address
   server.listen(host === '' ? { port, backlog } : { port, backlog, host })
   return {
@@ -54,29 +57,39 @@ let acceptedCount = 0
 /** The number of descriptors that are reserved for files: open segments, syncs, jobs in workers. */
 const KEPT_FOR_FILES = 5120
 
-function accept(accepted: Socket, handlers: ListenHandlers, readMode: ReadMode): void {
+function accept(accepted: Socket, { tls }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
   const limit = descriptorLimit()
   if (acceptedCount >= limit - Math.min(limit / 2, KEPT_FOR_FILES)) {
     accepted.destroy()
     handlers.crowded?.(acceptedCount)
     return
   }
+  const connection = tls === undefined ? plainConnection(accepted, readMode) : new AcceptedTlsConnection(counted(accepted), tls)
+  connection.handler = handlers.accepted(connection)
+  connection.start()
+}
+
+function plainConnection(accepted: Socket, readMode: ReadMode): NodeConnection {
   const remote = { host: accepted.remoteAddress ?? '', port: accepted.remotePort ?? 0, connected: true }
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
   let socket = accepted
   if (readMode === 'shared') socket = withSharedRead(accepted, deliver)
   else accepted.on('data', deliver)
+  const connection = new NodeConnection(counted(socket), remote)
+  return connection
+}
+
+function counted(socket: Socket): Socket {
   acceptedCount++
-  socket.once('close', () => acceptedCount--)
-  const connection = new NodeConnection(socket, remote)
-  connection.handler = handlers.accepted(connection)
-  connection.start()
+  return socket.once('close', () => acceptedCount--)
 }
 
 function connectTo(address: RemoteAddress, handler: ConnectionHandler): NodeConnection {
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
-  const { host, port } = address
-  const socket = connect({ host, port, noDelay: true, keepAlive: true, onread: sharedRead(deliver) })
+  const { host, port, tls } = address
+  const onread = sharedRead(deliver)
+  const socket =
+    tls === undefined ? connect({ host, port, noDelay: true, keepAlive: true, onread }) : NodeTlsContext.of(tls).connect(host, port, onread)
   const connection = new NodeConnection(socket, { host, port, connected: false })
   connection.handler = handler
   connection.start()

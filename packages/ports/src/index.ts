@@ -5,7 +5,7 @@ export { DiskError } from './disk.ts'
 export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk.ts'
 export type { LogFields, Logger, LoggerLevels, LogLevel } from './logger.ts'
 export type { Memory } from './memory.ts'
-export { NetworkError } from './network.ts'
+export { NetworkError, withTls } from './network.ts'
 export type {
   Connection,
   ConnectionHandler,
@@ -18,4 +18,6 @@ export type {
   RemoteAddress,
 } from './network.ts'
 export type { Random } from './random.ts'
+export { TLS_FAILED, TlsSettingsError } from './tls.ts'
+export type { Certificate, CertificateStore, TlsContext, TlsSession, TlsSettings, TlsVersion } from './tls.ts'
 export type { World } from './world.ts'

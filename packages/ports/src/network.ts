@@ -1,14 +1,26 @@
 import type { File } from './disk.ts'
+import type { TlsContext, TlsSession, TlsSettings } from './tls.ts'
 
 /**
- * TCP, with TLS where an address asks for it (`tls` options arrive with the security work).
- * Nothing here blocks; everything that happens later is told through the handlers.
+ * TCP, with TLS where an address asks for it.
+ * Nothing here blocks; everything that happens later is reported through the handlers.
  */
 export interface Network {
   /** Binds and listens; `listening` or `failed` is called later, exactly one of them. Port 0 takes a free port. */
   listen(address: ListenAddress, handlers: ListenHandlers): Listener
   /** Starts connecting; the handler's `opened` or `closed` is called later. */
   connect(address: RemoteAddress, handler: ConnectionHandler): Connection
+  /** Loads keys and certificates. Throws a TlsSettingsError. */
+  tlsContext(settings: TlsSettings): TlsContext
+}
+
+/** Returns a network whose listeners and connections use TLS. Each new connection calls `current`, so certificates can be renewed. */
+export function withTls(network: Network, current: () => TlsContext): Network {
+  return {
+    listen: (address, handlers) => network.listen({ ...address, tls: current }, handlers),
+    connect: (address, handler) => network.connect({ ...address, tls: current() }, handler),
+    tlsContext: (settings) => network.tlsContext(settings),
+  }
 }
 
 export interface ListenAddress {
@@ -16,11 +28,14 @@ export interface ListenAddress {
   readonly host: string
   readonly port: number
   readonly backlog?: number
+  /** Returns the context for the next handshake. */
+  readonly tls?: () => TlsContext
 }
 
 export interface RemoteAddress {
   readonly host: string
   readonly port: number
+  readonly tls?: TlsContext
 }
 
 export interface ListenHandlers {
@@ -28,7 +43,7 @@ export interface ListenHandlers {
   listening(port: number): void
   /** Binding failed (`EADDRINUSE`, `EACCES`, …); the listener is dead. */
   failed(error: NetworkError): void
-  /** A peer connected. The returned handler hears of the connection's bytes and end. `opened` is not called on it. */
+  /** A peer connected. Returns the handler of the connection. With TLS the handshake follows, and nothing may be written before `opened`. */
   accepted(connection: Connection): ConnectionHandler
   /** A peer was refused, since the process has so many connections open that it needs what is left for its files. */
   crowded?(open: number): void
@@ -40,7 +55,7 @@ export interface Listener {
 }
 
 export interface ConnectionHandler {
-  /** An outgoing connection is ready. */
+  /** An outgoing connection is ready, or an accepted one has completed its TLS handshake. */
   opened?(): void
   /**
    * Bytes arrived. `chunk` is lent for the duration of the call only: its memory is reused for the next read,
@@ -70,6 +85,8 @@ export interface Connection {
   readonly remotePort: number
   readonly localHost: string
   readonly localPort: number
+  /** Set on an accepted connection when its TLS handshake is complete. */
+  readonly tls?: TlsSession | undefined
   /** Bytes accepted by `write` that the kernel has not taken yet. */
   readonly pendingBytes: number
   /** Whether `write` also takes file ranges, which go from the page cache to the peer without a copy in our memory. */

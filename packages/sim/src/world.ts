@@ -2,6 +2,7 @@ import type { Clock, Network, Random, World } from '@samsa/ports'
 
 import { SimCompute } from './compute.ts'
 import { MemoryDisk } from './disk/memory-disk.ts'
+import { SimTlsContext } from './network/tls.ts'
 import type { SimProcess } from './process.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -22,6 +23,7 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
   const network: Network = {
     listen: (address, handlers) => simulation.network.listen(process, address, handlers),
     connect: (address, handler) => simulation.network.connect(process, address, handler),
+    tlsContext: (settings) => new SimTlsContext(settings, wallMs),
   }
   const own = prng.fork()
   const random: Random = {

@@ -1,6 +1,8 @@
 import { ANONYMOUS, ServerConnection } from '@samsa/wire'
 import type { SecurityProtocol, ServerEnvironment, Session } from '@samsa/wire'
-import type { Clock, Connection, ConnectionHandler, Listener, Logger, Network, Timer } from '@samsa/ports'
+import { TLS_FAILED } from '@samsa/ports'
+import type { Clock, Connection, ConnectionHandler, Listener, Logger, Timer } from '@samsa/ports'
+import type { NodeTls } from '../tls/node-tls.ts'
 import type { ConnectionLimits } from './connection-limits.ts'
 import { crowdedWarning } from './crowded-warning.ts'
 
@@ -14,7 +16,7 @@ export interface ListenerSpecification {
 }
 
 export interface SocketServerOptions {
-  readonly network: Network
+  readonly tls: NodeTls
   readonly clock: Clock
   readonly log: Logger
   /** Returns the limits of a listener, which it may share with others. */
@@ -61,7 +63,7 @@ export class SocketServer {
   bind(specification: ListenerSpecification): Promise<number> {
     this.#closedGates.set(specification.name, [])
     return new Promise((resolve, reject) => {
-      const listener = this.#options.network.listen(
+      const listener = this.#options.tls.networkOf(specification.name).listen(
         { host: specification.host, port: specification.port, backlog: specification.backlog },
         {
           listening: (port) => {
@@ -161,10 +163,23 @@ export class SocketServer {
       }
     }
     return {
+      opened: () => this.#handshakeEnded(own),
       data: (chunk) => own.data(chunk),
       drained: () => own.drained(),
-      closed: (error) => own.closed(error),
+      closed: (error) => {
+        if (error?.code === TLS_FAILED) log.info(`Failed authentication with ${host} (SSL handshake failed: ${error.message})`)
+        own.closed(error)
+      },
     }
+  }
+
+  /** With SASL_SSL the login gives the principal, not the certificate. */
+  #handshakeEnded(own: ServerConnection): void {
+    const { session, connection } = own
+    if (session.securityProtocol !== 'SSL' || connection.tls === undefined) return
+    const principal = this.#options.tls.principalOf(session.listenerName, connection.tls)
+    if (principal === undefined) own.close(`no rule of ssl.principal.mapping.rules applies to ${connection.tls.peerSubject}`)
+    else session.principal = principal
   }
 
   /** Removes a closed connection. */

@@ -27,7 +27,7 @@ const config = new BrokerConfig(
 )
 const world = createNodeWorld()
 const network: Network = {
-  connect: (address, handler) => world.network.connect(address, handler),
+  ...world.network,
   listen: (address, handlers) =>
     world.network.listen(address, {
       ...handlers,

@@ -1,4 +1,5 @@
 import { boolean, int, list, number, oneOf, secret, string } from './key.ts'
+import { sslKeys } from './ssl-keys.ts'
 
 const INT_MAX = 0x7fffffff
 
@@ -82,52 +83,14 @@ export const connectionKeys = {
   'security.protocol': oneOf(
     'PLAINTEXT',
     ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'],
-    'The protocol that the client uses to connect to brokers. Only PLAINTEXT is supported so far; with any other value the constructor of the client throws.',
+    'The protocol that the client uses to connect to brokers. Only PLAINTEXT and SSL are supported so far; with any other value the constructor of the client throws.',
   ),
   'security.providers': string(undefined, 'Java classes of security providers.', { noEffect: 'Java classes cannot be loaded' }),
 }
 
 /** The keys of TLS and SASL. They are accepted but have no effect yet. */
 export const securityKeys = {
-  'ssl.protocol': string('TLSv1.3', 'The newest TLS version that the client offers.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.provider': string(undefined, 'The Java security provider for TLS.', { noEffect: 'Java classes cannot be loaded' }),
-  'ssl.cipher.suites': list([], 'The cipher suites that the client offers. By default all supported ones.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.enabled.protocols': list(['TLSv1.2', 'TLSv1.3'], 'The TLS versions that the client accepts.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.endpoint.identification.algorithm': string(
-    'https',
-    'How the client verifies the host name of the broker. An empty value turns the verification off.',
-    {
-      noEffect: 'TLS and SASL are not supported yet',
-    },
-  ),
-  'ssl.engine.factory.class': string(undefined, 'The Java class that creates TLS engines.', { noEffect: 'Java classes cannot be loaded' }),
-  'ssl.keymanager.algorithm': string('SunX509', 'The algorithm of the Java key manager.', { noEffect: 'Java classes cannot be loaded' }),
-  'ssl.trustmanager.algorithm': string('PKIX', 'The algorithm of the Java trust manager.', { noEffect: 'Java classes cannot be loaded' }),
-  'ssl.secure.random.implementation': string(undefined, 'The Java implementation of secure random numbers.', {
-    noEffect: 'Java classes cannot be loaded',
-  }),
-  'ssl.keystore.type': string('JKS', 'The format of the key store: JKS, PKCS12 or PEM.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.keystore.location': string(undefined, 'The file that contains the client certificate and its private key.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.keystore.password': secret('The password of the key store.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.keystore.key': secret('The private key in PEM format.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.keystore.certificate.chain': secret('The certificate chain in PEM format.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.key.password': secret('The password of the private key.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.truststore.type': string('JKS', 'The format of the trust store: JKS, PKCS12 or PEM.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.truststore.location': string(undefined, 'The file that contains the trusted certificates.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'ssl.truststore.password': secret('The password of the trust store.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'ssl.truststore.certificates': secret('The trusted certificates in PEM format.', { noEffect: 'TLS and SASL are not supported yet' }),
+  ...sslKeys,
   'sasl.mechanism': string('GSSAPI', 'The SASL mechanism.', { noEffect: 'TLS and SASL are not supported yet' }),
   'sasl.jaas.config': secret('The credentials, in the format of JAAS.', { noEffect: 'TLS and SASL are not supported yet' }),
   'sasl.client.callback.handler.class': string(undefined, 'The Java callback handler of the client.', {

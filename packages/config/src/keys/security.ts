@@ -33,67 +33,58 @@ export const securityKeys = {
   'connections.max.reauth.ms': long(0, 'MEDIUM', 'Milliseconds after which a SASL connection has to authenticate again; 0 disables this.', {
     pending: 'security',
   }),
-  'ssl.allow.dn.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry another distinguished name.', {
-    pending: 'security',
-  }),
-  'ssl.allow.san.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry other alternative names.', {
-    pending: 'security',
-  }),
+  'ssl.allow.dn.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry another distinguished name.'),
+  'ssl.allow.san.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry other alternative names.'),
   'ssl.cipher.suites': list([], 'MEDIUM', "Cipher suites that TLS may use; empty allows all of the library's defaults.", {
     valid: listOf({ empty: true }),
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.client.auth': string(
     'none',
     'MEDIUM',
     'Whether clients must (`required`), may (`requested`) or need not (`none`) show a certificate.',
-    { valid: oneOf('required', 'requested', 'none'), update: 'per-broker', pending: 'security' },
+    { valid: oneOf('required', 'requested', 'none'), update: 'per-broker' },
   ),
   'ssl.enabled.protocols': list(['TLSv1.2', 'TLSv1.3'], 'MEDIUM', 'TLS versions that are accepted.', {
     valid: listOf({ empty: true }),
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.endpoint.identification.algorithm': string(
     'https',
     'LOW',
     "How the name in the server's certificate is checked: `https` compares it, an empty value does not.",
-    { update: 'per-broker', pending: 'security' },
+    { update: 'per-broker' },
   ),
   'ssl.engine.factory.class': className(null, 'LOW', 'Class that makes TLS engines in place of the built-in one.', {
     update: 'per-broker',
     pending: 'Java plugins',
   }),
-  'ssl.key.password': password(null, 'MEDIUM', 'Password of the private key.', { update: 'per-broker', pending: 'security' }),
+  'ssl.key.password': password(null, 'MEDIUM', 'Password of the private key.', { update: 'per-broker' }),
   'ssl.keymanager.algorithm': string('SunX509', 'MEDIUM', 'Algorithm of the Java key manager.', {
     update: 'per-broker',
     pending: 'Java plugins',
   }),
   'ssl.keystore.certificate.chain': password(null, 'MEDIUM', 'Certificate chain in PEM form, in place of a keystore file.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.keystore.key': password(null, 'MEDIUM', 'Private key in PEM form, in place of a keystore file.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.keystore.location': string(null, 'MEDIUM', "File that holds this node's key and certificates.", {
     update: 'per-broker',
-    pending: 'security',
   }),
-  'ssl.keystore.password': password(null, 'MEDIUM', 'Password of the keystore file.', { update: 'per-broker', pending: 'security' }),
-  'ssl.keystore.type': string('JKS', 'MEDIUM', 'Format of the keystore: JKS, PKCS12 or PEM.', {
+  'ssl.keystore.password': password(null, 'MEDIUM', 'Password of the keystore file.', { update: 'per-broker' }),
+  'ssl.keystore.type': string('JKS', 'MEDIUM', 'Format of the keystore: JKS, PKCS12 or PEM. Samsa detects it from the contents.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.principal.mapping.rules': string(
     'DEFAULT',
     'LOW',
     "Rules that turn a certificate's distinguished name into a short principal name.",
-    { pending: 'security' },
   ),
-  'ssl.protocol': string('TLSv1.3', 'MEDIUM', 'Newest TLS version to negotiate.', { update: 'per-broker', pending: 'security' }),
+  'ssl.protocol': string('TLSv1.3', 'MEDIUM', 'Newest TLS version to negotiate if `ssl.enabled.protocols` is empty.', {
+    update: 'per-broker',
+  }),
   'ssl.provider': string(null, 'MEDIUM', 'Security provider of the Java virtual machine for TLS.', {
     update: 'per-broker',
     pending: 'Java plugins',
@@ -108,16 +99,13 @@ export const securityKeys = {
   }),
   'ssl.truststore.certificates': password(null, 'MEDIUM', 'Trusted certificates in PEM form, in place of a truststore file.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'ssl.truststore.location': string(null, 'MEDIUM', 'File that holds the certificates this node trusts.', {
     update: 'per-broker',
-    pending: 'security',
   }),
-  'ssl.truststore.password': password(null, 'MEDIUM', 'Password of the truststore file.', { update: 'per-broker', pending: 'security' }),
-  'ssl.truststore.type': string('JKS', 'MEDIUM', 'Format of the truststore: JKS, PKCS12 or PEM.', {
+  'ssl.truststore.password': password(null, 'MEDIUM', 'Password of the truststore file.', { update: 'per-broker' }),
+  'ssl.truststore.type': string('JKS', 'MEDIUM', 'Format of the truststore: JKS, PKCS12 or PEM. Samsa detects it from the contents.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.enabled.mechanisms': list(['GSSAPI'], 'MEDIUM', 'SASL mechanisms that clients may use.', {
     valid: listOf({ empty: true }),

@@ -1,5 +1,5 @@
 import { NetworkError } from '@samsa/ports'
-import type { Connection, ConnectionHandler } from '@samsa/ports'
+import type { Connection, ConnectionHandler, TlsContext, TlsSession } from '@samsa/ports'
 
 import type { SimProcess } from '../process.ts'
 import { Flow } from './flow.ts'
@@ -15,6 +15,9 @@ export class SimEndpoint implements Connection {
   remotePort = 0
   localHost = ''
   localPort = 0
+  /** The context of an outgoing connection, and the session of an accepted one. */
+  tlsContext: TlsContext | undefined
+  tls: TlsSession | undefined
   /** The other side; undefined until the connection is accepted. */
   peer: SimEndpoint | undefined
   out: Flow | undefined

@@ -8,6 +8,7 @@ import type { SimProcess } from '../process.ts'
 import type { Trace } from '../trace.ts'
 import { SimEndpoint } from './endpoint.ts'
 import type { Flow } from './flow.ts'
+import { handshake } from './tls.ts'
 
 export interface NetworkOptions {
   /** The latency in one direction between two nodes. */
@@ -21,6 +22,7 @@ interface SimListener {
   readonly process: SimProcess
   readonly handlers: ListenHandlers
   readonly port: number
+  readonly tls: ListenAddress['tls']
 }
 
 /**
@@ -91,7 +93,7 @@ export class SimNetwork {
   listen(process: SimProcess, address: ListenAddress, handlers: ListenHandlers): Listener {
     const port = address.port === 0 ? this.#freePort() : address.port
     const key = `${process.node.name}:${port}`
-    const listener = { process, handlers, port }
+    const listener = { process, handlers, port, tls: address.tls }
     let closed = false
     process.later(0, 'listen', () => {
       if (closed) return
@@ -111,6 +113,7 @@ export class SimNetwork {
   connect(process: SimProcess, address: RemoteAddress, handler: ConnectionHandler): SimEndpoint {
     const endpoint = new SimEndpoint(this, process)
     endpoint.handler = handler
+    endpoint.tlsContext = address.tls
     endpoint.remoteHost = address.host
     endpoint.remotePort = address.port
     endpoint.localHost = process.node.address
@@ -250,9 +253,22 @@ export class SimNetwork {
     this.#endpoints.add(server)
     this.#trace.add(this.#queue.nowMs, 'accept', listener.process.node.name, listener.port)
     server.handler = listener.handlers.accepted(server)
+    if (client.tlsContext !== undefined) this.#secure(client, server, listener)
+    else if (listener.tls !== undefined) server.destroy()
     this.#queue.after(this.#latency(listener.process.node, client.owner.node), () => {
       if (client.owner.alive) client.opened()
     })
+  }
+
+  #secure(client: SimEndpoint, server: SimEndpoint, listener: SimListener): void {
+    const result = handshake(client.tlsContext, listener.tls?.(), client.remoteHost)
+    if (result instanceof NetworkError) {
+      server.close(result)
+      client.close(result)
+    } else if (server.state === 'open') {
+      server.tls = result
+      server.handler.opened?.()
+    }
   }
 
   #latency(from: SimNode, to: SimNode): number {

@@ -37,6 +37,8 @@ export class LifeNetwork implements Network {
     return connection
   }
 
+  tlsContext: Network['tlsContext'] = (settings) => this.#network.tlsContext(settings)
+
   /** Closes all connections. The node is notified as usual. */
   disconnectAll(): void {
     for (const connection of this.#connections.keys()) connection.destroy()

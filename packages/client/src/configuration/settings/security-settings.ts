@@ -5,25 +5,27 @@ import type { InputOf } from '../key.ts'
 type Keys = InputOf<typeof securityKeys>
 
 export interface SecuritySettings {
-  /** The newest TLS version that the client offers. Has no effect: TLS and SASL are not supported yet. Default: `TLSv1.3`. */
+  /** Turns TLS on, whatever `security.protocol` is. `true` uses the `ssl.*` keys; an object has options of Node's `tls.connect`, such as `ca`, `cert` and `key`. Default: `false`. */
+  readonly ssl?: Keys['ssl']
+  /** The newest TLS version that the client offers if `ssl.enabled.protocols` is empty. Default: `TLSv1.3`. */
   readonly sslProtocol?: Keys['sslProtocol']
-  /** The newest TLS version that the client offers. Has no effect: TLS and SASL are not supported yet. Default: `TLSv1.3`. */
+  /** The newest TLS version that the client offers if `ssl.enabled.protocols` is empty. Default: `TLSv1.3`. */
   readonly 'ssl.protocol'?: Keys['ssl.protocol']
   /** The Java security provider for TLS. Has no effect: Java classes cannot be loaded. Default: none. */
   readonly sslProvider?: Keys['sslProvider']
   /** The Java security provider for TLS. Has no effect: Java classes cannot be loaded. Default: none. */
   readonly 'ssl.provider'?: Keys['ssl.provider']
-  /** The cipher suites that the client offers. By default all supported ones. Has no effect: TLS and SASL are not supported yet. Default: empty. */
+  /** The cipher suites that the client offers. By default all supported ones. Default: empty. */
   readonly sslCipherSuites?: Keys['sslCipherSuites']
-  /** The cipher suites that the client offers. By default all supported ones. Has no effect: TLS and SASL are not supported yet. Default: empty. */
+  /** The cipher suites that the client offers. By default all supported ones. Default: empty. */
   readonly 'ssl.cipher.suites'?: Keys['ssl.cipher.suites']
-  /** The TLS versions that the client accepts. Has no effect: TLS and SASL are not supported yet. Default: `TLSv1.2, TLSv1.3`. */
+  /** The TLS versions that the client accepts. Default: `TLSv1.2, TLSv1.3`. */
   readonly sslEnabledProtocols?: Keys['sslEnabledProtocols']
-  /** The TLS versions that the client accepts. Has no effect: TLS and SASL are not supported yet. Default: `TLSv1.2, TLSv1.3`. */
+  /** The TLS versions that the client accepts. Default: `TLSv1.2, TLSv1.3`. */
   readonly 'ssl.enabled.protocols'?: Keys['ssl.enabled.protocols']
-  /** How the client verifies the host name of the broker. An empty value turns the verification off. Has no effect: TLS and SASL are not supported yet. Default: `https`. */
+  /** How the client verifies the host name of the broker. An empty value turns the verification off. Default: `https`. */
   readonly sslEndpointIdentificationAlgorithm?: Keys['sslEndpointIdentificationAlgorithm']
-  /** How the client verifies the host name of the broker. An empty value turns the verification off. Has no effect: TLS and SASL are not supported yet. Default: `https`. */
+  /** How the client verifies the host name of the broker. An empty value turns the verification off. Default: `https`. */
   readonly 'ssl.endpoint.identification.algorithm'?: Keys['ssl.endpoint.identification.algorithm']
   /** The Java class that creates TLS engines. Has no effect: Java classes cannot be loaded. Default: none. */
   readonly sslEngineFactoryClass?: Keys['sslEngineFactoryClass']
@@ -41,45 +43,45 @@ export interface SecuritySettings {
   readonly sslSecureRandomImplementation?: Keys['sslSecureRandomImplementation']
   /** The Java implementation of secure random numbers. Has no effect: Java classes cannot be loaded. Default: none. */
   readonly 'ssl.secure.random.implementation'?: Keys['ssl.secure.random.implementation']
-  /** The format of the key store: JKS, PKCS12 or PEM. Has no effect: TLS and SASL are not supported yet. Default: `JKS`. */
+  /** The format of the key store: JKS, PKCS12 or PEM. The client detects it from the contents. Default: `JKS`. */
   readonly sslKeystoreType?: Keys['sslKeystoreType']
-  /** The format of the key store: JKS, PKCS12 or PEM. Has no effect: TLS and SASL are not supported yet. Default: `JKS`. */
+  /** The format of the key store: JKS, PKCS12 or PEM. The client detects it from the contents. Default: `JKS`. */
   readonly 'ssl.keystore.type'?: Keys['ssl.keystore.type']
-  /** The file that contains the client certificate and its private key. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The file that contains the client certificate and its private key. Default: none. */
   readonly sslKeystoreLocation?: Keys['sslKeystoreLocation']
-  /** The file that contains the client certificate and its private key. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The file that contains the client certificate and its private key. Default: none. */
   readonly 'ssl.keystore.location'?: Keys['ssl.keystore.location']
-  /** The password of the key store. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the key store. Default: none. */
   readonly sslKeystorePassword?: Keys['sslKeystorePassword']
-  /** The password of the key store. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the key store. Default: none. */
   readonly 'ssl.keystore.password'?: Keys['ssl.keystore.password']
-  /** The private key in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The private key in PEM format. Default: none. */
   readonly sslKeystoreKey?: Keys['sslKeystoreKey']
-  /** The private key in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The private key in PEM format. Default: none. */
   readonly 'ssl.keystore.key'?: Keys['ssl.keystore.key']
-  /** The certificate chain in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The certificate chain in PEM format. Default: none. */
   readonly sslKeystoreCertificateChain?: Keys['sslKeystoreCertificateChain']
-  /** The certificate chain in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The certificate chain in PEM format. Default: none. */
   readonly 'ssl.keystore.certificate.chain'?: Keys['ssl.keystore.certificate.chain']
-  /** The password of the private key. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the private key. Default: none. */
   readonly sslKeyPassword?: Keys['sslKeyPassword']
-  /** The password of the private key. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the private key. Default: none. */
   readonly 'ssl.key.password'?: Keys['ssl.key.password']
-  /** The format of the trust store: JKS, PKCS12 or PEM. Has no effect: TLS and SASL are not supported yet. Default: `JKS`. */
+  /** The format of the trust store: JKS, PKCS12 or PEM. The client detects it from the contents. Default: `JKS`. */
   readonly sslTruststoreType?: Keys['sslTruststoreType']
-  /** The format of the trust store: JKS, PKCS12 or PEM. Has no effect: TLS and SASL are not supported yet. Default: `JKS`. */
+  /** The format of the trust store: JKS, PKCS12 or PEM. The client detects it from the contents. Default: `JKS`. */
   readonly 'ssl.truststore.type'?: Keys['ssl.truststore.type']
-  /** The file that contains the trusted certificates. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The file that contains the trusted certificates. Default: none. */
   readonly sslTruststoreLocation?: Keys['sslTruststoreLocation']
-  /** The file that contains the trusted certificates. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The file that contains the trusted certificates. Default: none. */
   readonly 'ssl.truststore.location'?: Keys['ssl.truststore.location']
-  /** The password of the trust store. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the trust store. Default: none. */
   readonly sslTruststorePassword?: Keys['sslTruststorePassword']
-  /** The password of the trust store. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The password of the trust store. Default: none. */
   readonly 'ssl.truststore.password'?: Keys['ssl.truststore.password']
-  /** The trusted certificates in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The trusted certificates in PEM format. Default: none. */
   readonly sslTruststoreCertificates?: Keys['sslTruststoreCertificates']
-  /** The trusted certificates in PEM format. Has no effect: TLS and SASL are not supported yet. Default: none. */
+  /** The trusted certificates in PEM format. Default: none. */
   readonly 'ssl.truststore.certificates'?: Keys['ssl.truststore.certificates']
   /** The SASL mechanism. Has no effect: TLS and SASL are not supported yet. Default: `GSSAPI`. */
   readonly saslMechanism?: Keys['saslMechanism']

@@ -1,0 +1,61 @@
+import { TlsSettingsError } from '@samsa/ports'
+
+/** Returns the user name for the subject of a certificate; undefined if no rule applies. */
+export type PrincipalMapping = (subject: string) => string | undefined
+
+/** Text up to the next slash that is not escaped. */
+const FIELD = String.raw`(?:[^\\/]|\\.)*`
+const NEXT_RULE = new RegExp(String.raw`^(?:DEFAULT|RULE:(?<pattern>${FIELD})/(?<replacement>${FIELD})/(?<letters>[LU])?)?\s*(?:,\s*|$)`)
+
+/**
+ * Parses `ssl.principal.mapping.rules` (KIP-371): a list of `RULE:pattern/replacement/` with an optional `L` or `U` for the case of the
+ * result, and `DEFAULT` for the subject itself. The first rule whose pattern matches the whole subject applies. Throws a TlsSettingsError.
+ */
+export function parsePrincipalMapping(text: string): PrincipalMapping {
+  const rules: PrincipalMapping[] = []
+  for (let rest = text.trim(); rest !== '';) {
+    const found = NEXT_RULE.exec(rest)
+    if (found === null) throw invalid(rest, 'expected DEFAULT or RULE:pattern/replacement/[LU]')
+    const { pattern, replacement = '', letters } = found.groups ?? {}
+    if (pattern !== undefined) rules.push(ruleOf(pattern, replacement, letters))
+    else if (rest.startsWith('DEFAULT')) rules.push((subject) => subject)
+    rest = rest.slice(found[0].length)
+  }
+  return (subject) =>
+    rules
+      .values()
+      .map((rule) => rule(subject))
+      .find((name) => name !== undefined)
+}
+
+function ruleOf(pattern: string, replacement: string, letters: string | undefined): PrincipalMapping {
+  const anywhere = compiled(pattern)
+  const whole = new RegExp(`^(?:${anywhere.source})$`, anywhere.flags.replace('g', ''))
+  // Java writes `\$`, `$0` and `${name}` where JavaScript writes `$$`, `$&` and `$<name>`.
+  const template = replacement.replace(/\\(.)|\$\{(\w+)\}|\$0(?!\d)/g, (_all, literal?: string, group?: string) => {
+    if (literal !== undefined) return literal === '$' ? '$$' : literal
+    return group === undefined ? '$&' : `$<${group}>`
+  })
+  return (subject) => {
+    if (!whole.test(subject)) return undefined
+    const name = subject.replace(anywhere, template)
+    if (letters === undefined) return name
+    return letters === 'L' ? name.toLowerCase() : name.toUpperCase()
+  }
+}
+
+/** In its strict mode JavaScript refuses syntax that only Java has, instead of giving it another meaning. That mode allows fewer escapes. */
+function compiled(pattern: string): RegExp {
+  const [, flags = '', body = ''] = /^(?:\(\?([is]+)\))?(.*)$/s.exec(pattern) ?? []
+  const source = body.replace(/\\(\W|_)/g, (_all, literal: string) => `\\u{${literal.charCodeAt(0).toString(16)}}`)
+  if (/\[[^\]]*&&/.test(source)) throw invalid(pattern, 'intersections of character classes are not supported')
+  try {
+    return new RegExp(source, `gu${flags}`)
+  } catch (error) {
+    throw invalid(pattern, String(error))
+  }
+}
+
+function invalid(rule: string, reason: string): TlsSettingsError {
+  return new TlsSettingsError(`Invalid rule in ssl.principal.mapping.rules at \`${rule}\`: ${reason}`)
+}

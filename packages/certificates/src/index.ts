@@ -1,0 +1,2 @@
+export { createAuthority, issueCertificate } from './issuing.ts'
+export type { CertificateRequest, Credentials } from './issuing.ts'

@@ -1,0 +1,166 @@
+import type { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+
+import { NetworkError, TLS_FAILED } from '@samsa/ports'
+import type { Connection, ConnectionHandler, OutgoingBytes, Timer, TlsContext, TlsSession } from '@samsa/ports'
+import { assert } from '@samsa/stdx'
+
+import { nodeClock } from '../clock.ts'
+import { NodeConnection, plainAddress } from '../connection.ts'
+import { messageOf } from '../disk-error.ts'
+import { networkError } from '../network-error.ts'
+import { subjectOf } from './distinguished-name.ts'
+import { HandshakeQueue } from './handshake-queue.ts'
+import type { Handshake } from './handshake-queue.ts'
+import { nodeTls } from './node-modules.ts'
+import { NodeTlsContext } from './tls-context.ts'
+
+/** The default of `socket.connection.setup.timeout.max.ms`, after which Kafka's clients give up. */
+const HANDSHAKE_TIMEOUT_MS = 30_000
+
+/** All listeners share the event loop, and so one queue. */
+const handshakes = new HandshakeQueue(nodeClock)
+
+/**
+ * A connection of a TLS listener. The listener gets it before the handshake, so a connection that it refuses or pauses costs no
+ * computation. The handshake starts when the client's first bytes have arrived, the connection is not paused, and the queue allows it.
+ */
+export class AcceptedTlsConnection implements Connection {
+  handler: ConnectionHandler = { data() {}, closed() {} }
+  tls: TlsSession | undefined
+  readonly remoteHost: string
+  readonly remotePort: number
+  readonly localHost: string
+  readonly localPort: number
+  readonly #context: () => TlsContext
+  /** The TCP socket, and from the start of the handshake the TLS socket around it. */
+  #socket: Socket
+  /** Does all the work after the handshake. */
+  #secured: NodeConnection | undefined
+  #state: 'silent' | 'waiting' | 'started' | 'closed' = 'silent'
+  #isPaused = false
+  #error: NetworkError | undefined
+  #timeout: Timer | undefined
+
+  constructor(socket: Socket, context: () => TlsContext) {
+    this.#socket = socket
+    this.#context = context
+    this.remoteHost = plainAddress(socket.remoteAddress) ?? ''
+    this.remotePort = socket.remotePort ?? 0
+    this.localHost = plainAddress(socket.localAddress) ?? ''
+    this.localPort = socket.localPort ?? 0
+    socket.on('error', (cause) => this.#fail(networkError(cause)))
+    socket.on('close', () => this.#closed())
+  }
+
+  get pendingBytes(): number {
+    return this.#secured?.pendingBytes ?? 0
+  }
+
+  start(): void {
+    this.#timeout = nodeClock.after(HANDSHAKE_TIMEOUT_MS, () =>
+      this.#fail(new NetworkError('ETIMEDOUT', 'the TLS handshake took too long')),
+    )
+    this.#socket.on('readable', this.#readable)
+  }
+
+  write(chunks: readonly OutgoingBytes[], released?: () => void): boolean {
+    assert(this.#secured !== undefined, 'a TLS listener writes only after the handshake')
+    return this.#secured.write(chunks, released)
+  }
+
+  pause(): void {
+    this.#isPaused = true
+    if (this.#secured === undefined) handshakes.remove(this.#handshake)
+    else this.#secured.pause()
+  }
+
+  resume(): void {
+    this.#isPaused = false
+    if (this.#state === 'waiting') handshakes.add(this.#handshake)
+    else this.#secured?.resume()
+  }
+
+  end(): void {
+    if (this.#secured === undefined) this.#socket.destroy()
+    else this.#secured.end()
+  }
+
+  destroy(): void {
+    if (this.#secured === undefined) this.#socket.destroy()
+    else this.#secured.destroy()
+  }
+
+  /** The bytes stay in the socket, where the TLS socket finds them. Without bytes, the client has closed the connection. */
+  readonly #readable = (): void => {
+    this.#socket.off('readable', this.#readable)
+    if (this.#socket.readableLength === 0) return this.destroy()
+    this.#state = 'waiting'
+    if (!this.#isPaused) handshakes.add(this.#handshake)
+  }
+
+  readonly #handshake: Handshake = (ended) => {
+    if (this.#socket.destroyed) return ended()
+    this.#state = 'started'
+    const { secureContext, clientAuth } = NodeTlsContext.of(this.#context())
+    const isRequired = clientAuth === 'required'
+    const options = { isServer: true, secureContext, requestCert: clientAuth !== 'none', rejectUnauthorized: isRequired }
+    const socket = new (nodeTls().TLSSocket)(this.#socket, options)
+    this.#socket = socket
+    // Outside a `tls.Server`, Node reports errors after the handshake only with the second of these events.
+    for (const event of ['error', '_tlsError']) socket.on(event, (cause) => this.#fail(networkError(cause)))
+    socket.once('close', ended)
+    socket.once('secure', () => {
+      ended()
+      try {
+        this.tls = verifiedSession(socket, isRequired)
+      } catch (error) {
+        return this.#fail(new NetworkError(TLS_FAILED, messageOf(error)))
+      }
+      this.#open(socket)
+    })
+  }
+
+  #open(socket: TLSSocket): void {
+    this.#timeout?.cancel()
+    const secured = new NodeConnection(socket, { host: this.remoteHost, port: this.remotePort, connected: true })
+    this.#secured = secured
+    secured.handler = this.handler
+    socket.on('data', (chunk: Buffer) => secured.deliver(chunk))
+    if (this.#isPaused) secured.pause()
+    this.handler.opened?.()
+  }
+
+  #fail(error: NetworkError): void {
+    this.#error ??= error
+    this.#socket.destroy()
+  }
+
+  #closed(): void {
+    if (this.#secured !== undefined || this.#state === 'closed') return
+    this.#state = 'closed'
+    this.#timeout?.cancel()
+    handshakes.remove(this.#handshake)
+    this.handler.closed(this.#error)
+  }
+}
+
+/** Throws unless the client's certificate is trusted, or may be missing. Node leaves this check to the owner of the socket. */
+function verifiedSession(socket: TLSSocket, isCertificateRequired: boolean): TlsSession {
+  const certificate = socket.getPeerX509Certificate()
+  const peerSubject = certificate && subjectOf(certificate.raw)
+  if (peerSubject === undefined) {
+    if (isCertificateRequired) throw new Error('the client has sent no certificate')
+  } else {
+    // Undocumented. If a version of Node lacks it, this throws and the client is refused.
+    const handle: { verifyError(): Error | null } = Reflect.get(socket, '_handle')
+    const problem = handle.verifyError()
+    if (problem !== null) throw new Error(`the certificate of ${peerSubject} is not trusted: ${problem.message}`)
+  }
+  return {
+    version: socket.getProtocol() ?? '',
+    cipherSuite: socket.getCipher().standardName,
+    peerSubject,
+    isResumed: socket.isSessionReused(),
+  }
+}

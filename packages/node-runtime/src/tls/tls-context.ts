@@ -1,0 +1,92 @@
+import type { X509Certificate } from 'node:crypto'
+import { isIP } from 'node:net'
+import type { OnReadOpts } from 'node:net'
+import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
+
+import { TlsSettingsError } from '@samsa/ports'
+import type { Certificate, TlsContext, TlsSettings } from '@samsa/ports'
+import { assert } from '@samsa/stdx'
+
+import { messageOf } from '../disk-error.ts'
+import { certificateOf, isIssuedBy, readKeystore, readTruststore } from './certificate-store.ts'
+import { cipherOptions } from './cipher-suites.ts'
+import { subjectOf } from './distinguished-name.ts'
+import { nodeCrypto, nodeTls } from './node-modules.ts'
+
+/** A TlsContext with `node:tls`. Sessions are resumed only within one context, so a new truststore applies to every new connection. */
+export class NodeTlsContext implements TlsContext {
+  readonly chain: readonly Certificate[]
+  readonly trusted: readonly Certificate[]
+  readonly secureContext: SecureContext
+  readonly clientAuth: NonNullable<TlsSettings['clientAuth']>
+  readonly #chain: readonly X509Certificate[]
+  readonly #trusted: readonly X509Certificate[] | undefined
+  readonly #connectOptions: ConnectionOptions
+  /** The last session ticket of each server, by `host:port`. */
+  readonly #sessions = new Map<string, Buffer>()
+
+  constructor(settings: TlsSettings) {
+    const { keystore, truststore, verifiesHostName = true, clientAuth = 'none', nodeOptions } = settings
+    const identity = keystore && readKeystore(keystore)
+    this.#chain = identity?.chain ?? []
+    this.#trusted = truststore && readTruststore(truststore)
+    this.#connectOptions = { ...(verifiesHostName ? {} : { checkServerIdentity: () => undefined }), ...nodeOptions }
+    this.clientAuth = clientAuth
+    const ciphers = cipherOptions(settings)
+    try {
+      this.chain = this.#chain.map(described)
+      this.trusted = this.#trusted?.map(described) ?? []
+      this.secureContext = nodeTls().createSecureContext({
+        ...ciphers,
+        ...(identity && { key: identity.key.export({ format: 'pem', type: 'pkcs8' }), cert: identity.chain.join('') }),
+        // Java trusts every certificate of a truststore, not only those that are self-signed.
+        ...(this.#trusted && { ca: this.#trusted.map(String), allowPartialTrustChain: true }),
+        // A second handshake would take the event loop's time without waiting in the queue.
+        secureOptions: nodeCrypto().constants.SSL_OP_NO_RENEGOTIATION,
+        sessionIdContext: 'samsa',
+        dhparam: 'auto',
+        ...nodeOptions,
+      })
+    } catch (error) {
+      throw new TlsSettingsError(`The TLS settings cannot be used: ${messageOf(error)}`)
+    }
+  }
+
+  static of(context: TlsContext): NodeTlsContext {
+    assert(context instanceof NodeTlsContext, 'a TLS context belongs to the network that created it')
+    return context
+  }
+
+  trusts(other: TlsContext): boolean {
+    const anchors = this.#trusted ?? nodeTls().getCACertificates().map(certificateOf)
+    return NodeTlsContext.of(other).#chain.some((each) => anchors.some((anchor) => anchor.raw.equals(each.raw) || isIssuedBy(each, anchor)))
+  }
+
+  /** Starts a connection. The socket emits `secureConnect` when the server is verified. */
+  connect(host: string, port: number, onread: OnReadOpts): TLSSocket {
+    const server = `${host}:${port}`
+    const options = {
+      secureContext: this.secureContext,
+      session: this.#sessions.get(server),
+      // Hosted clusters route by this name (SNI), which must not be an address (RFC 6066, 3).
+      servername: isIP(host) === 0 ? host : undefined,
+      ...this.#connectOptions,
+      host,
+      port,
+      onread,
+    }
+    this.#sessions.delete(server)
+    const socket = nodeTls().connect(options)
+    socket.on('session', (session) => this.#sessions.set(server, session))
+    return socket.setNoDelay(true).setKeepAlive(true)
+  }
+}
+
+function described(certificate: X509Certificate): Certificate {
+  return {
+    subject: subjectOf(certificate.raw),
+    alternativeNames: certificate.subjectAltName?.split(', ') ?? [],
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
+  }
+}

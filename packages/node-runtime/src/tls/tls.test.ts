@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { test } from 'node:test'
+import type { TestContext } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+
+import { createAuthority, issueCertificate } from '@samsa/certificates'
+import type { Credentials } from '@samsa/certificates'
+import { TLS_FAILED } from '@samsa/ports'
+import type { CertificateStore, Connection, NetworkError, TlsContext, TlsSession, TlsSettings } from '@samsa/ports'
+
+import { createNodeNetwork } from '../network.ts'
+
+const network = createNodeNetwork()
+const period = { nowMs: Date.now(), days: 1 }
+const authority = await createAuthority({ subject: 'CN=authority', ...period })
+const stranger = await createAuthority({ subject: 'CN=stranger', ...period })
+const store = (text: string): CertificateStore => ({ name: 'test', bytes: Buffer.from(text) })
+const truststore = store(authority.certificate)
+const node = await keystore(authority, 'CN=node')
+const alice = await keystore(authority, 'CN=alice,O=Example')
+
+async function keystore(issuer: Credentials, subject: string, more = {}): Promise<CertificateStore> {
+  const { key, certificate } = await issueCertificate(issuer, { subject, hosts: ['127.0.0.1'], ...period, ...more })
+  return store(key + certificate + issuer.certificate)
+}
+
+async function echoServer(t: TestContext, settings: TlsSettings = {}, accepted?: (connection: Connection) => void) {
+  const context = network.tlsContext({ keystore: node, truststore, ...settings })
+  const sessions: (TlsSession | undefined)[] = []
+  const bound = Promise.withResolvers<number>()
+  const firstEnd = Promise.withResolvers<NetworkError | undefined>()
+  const listener = network.listen(
+    { host: '127.0.0.1', port: 0, backlog: 500, tls: () => context },
+    {
+      listening: bound.resolve,
+      failed: bound.reject,
+      accepted(connection) {
+        accepted?.(connection)
+        return {
+          opened: () => sessions.push(connection.tls),
+          data: (chunk) => connection.write([Buffer.from(chunk)]),
+          closed: firstEnd.resolve,
+        }
+      },
+    },
+  )
+  t.after(() => listener.close(() => {}))
+  return { port: await bound.promise, sessions, firstEnd: firstEnd.promise }
+}
+
+function client(settings: TlsSettings = {}): TlsContext {
+  return network.tlsContext({ truststore, ...settings })
+}
+
+async function echo({ port }: { port: number }, tls: TlsContext, sent = randomBytes(10)): Promise<void> {
+  const ended = Promise.withResolvers<NetworkError | undefined>()
+  const received: Buffer[] = []
+  let missing = sent.length
+  const data = (chunk: Uint8Array): void => {
+    received.push(Buffer.from(chunk))
+    missing -= chunk.length
+    if (missing === 0) connection.end()
+  }
+  const connection = network.connect({ host: '127.0.0.1', port, tls }, { data, closed: ended.resolve })
+  assert.equal(connection.sendsFiles, false)
+  connection.write([sent.subarray(0, 4), sent.subarray(4)])
+  const error = await ended.promise
+  if (error !== undefined) throw error
+  assert.ok(Buffer.concat(received).equals(sent), 'the bytes came back')
+}
+
+for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
+  const versions = [version]
+
+  test(`${version}: bytes arrive unchanged, and a resumed session keeps its client`, async (t) => {
+    const server = await echoServer(t, { versions, clientAuth: 'required' })
+    const tls = client({ keystore: alice })
+    await echo(server, tls, randomBytes(3_000_000))
+    await echo(server, tls)
+    assert.deepEqual(
+      server.sessions.map((each) => `${each?.version} ${each?.peerSubject} ${each?.isResumed}`),
+      [`${version} CN=alice,O=Example false`, `${version} CN=alice,O=Example true`],
+    )
+  })
+
+  test(`${version}: a client without a certificate is refused only if one is required`, async (t) => {
+    await assert.rejects(echo(await echoServer(t, { versions, clientAuth: 'required' }), client()), { code: TLS_FAILED })
+    const lenient = await echoServer(t, { versions, clientAuth: 'requested' })
+    await echo(lenient, client())
+    assert.equal(lenient.sessions[0]?.peerSubject, undefined)
+  })
+
+  test(`${version}: an expired or foreign client certificate is refused, also at the second attempt`, async (t) => {
+    for (const refused of [await keystore(stranger, 'CN=alice'), await keystore(authority, 'CN=alice', { nowMs: Date.UTC(2020, 0) })]) {
+      for (const clientAuth of ['requested', 'required'] as const) {
+        const server = await echoServer(t, { versions, clientAuth })
+        const tls = client({ keystore: refused })
+        await assert.rejects(echo(server, tls))
+        await assert.rejects(echo(server, tls))
+        assert.match(String(await server.firstEnd), /certificate of CN=alice is not trusted/)
+        assert.deepEqual(server.sessions, [])
+      }
+    }
+  })
+}
+
+test("a client checks the server's authority and name", async (t) => {
+  const foreign = await echoServer(t, { keystore: await keystore(stranger, 'CN=node') })
+  await assert.rejects(echo(foreign, client({ verifiesHostName: false })), { code: TLS_FAILED, message: /ssl\.truststore/ })
+  const elsewhere = await echoServer(t, { keystore: await keystore(authority, 'CN=node', { hosts: ['example.org'] }) })
+  const strict = client()
+  for (let attempt = 0; attempt < 2; attempt++)
+    await assert.rejects(echo(elsewhere, strict), { code: TLS_FAILED, message: /does not match/ })
+  await echo(elsewhere, client({ verifiesHostName: false }))
+  await echo(elsewhere, client({ nodeOptions: { servername: 'example.org' } }))
+})
+
+test('an intermediate authority is sent with the certificate, and can be trusted alone', async (t) => {
+  const intermediate = await createAuthority({ subject: 'CN=intermediate', ...period }, authority)
+  const issued = await keystore(intermediate, 'CN=node')
+  const narrow = client({ truststore: store(intermediate.certificate) })
+  const server = await echoServer(t, { keystore: issued })
+  await echo(server, client())
+  await echo(server, narrow)
+  await assert.rejects(echo(await echoServer(t), narrow), { code: TLS_FAILED })
+  assert.equal(client().trusts(client({ keystore: issued })), true)
+  assert.equal(narrow.trusts(client({ keystore: node })), false)
+})
+
+test("cipher suites have Java's names, and limit the versions", async (t) => {
+  for (const suite of [
+    'TLS_CHACHA20_POLY1305_SHA256',
+    'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',
+    'TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256',
+    'TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256',
+  ]) {
+    const server = await echoServer(t, { cipherSuites: [suite] })
+    await echo(server, client())
+    assert.equal(server.sessions[0]?.cipherSuite, suite)
+  }
+  assert.throws(() => client({ cipherSuites: ['TLS_FAST'] }), /contains TLS_FAST/)
+  await assert.rejects(echo(await echoServer(t, { versions: ['TLSv1.3'] }), client({ versions: ['TLSv1.2'] })), /ssl\.enabled\.protocols/)
+})
+
+test('a paused connection has no handshake until it is resumed', async (t) => {
+  const accepted = Promise.withResolvers<Connection>()
+  const server = await echoServer(t, {}, (connection) => {
+    connection.pause()
+    accepted.resolve(connection)
+  })
+  const echoed = echo(server, client())
+  const connection = await accepted.promise
+  await sleep(50)
+  assert.equal(server.sessions.length, 0)
+  connection.resume()
+  await echoed
+})
+
+test('clients that stop in their handshake do not keep others out', async (t) => {
+  const server = await echoServer(t)
+  const stalled = Array.from({ length: 100 }, () => connect(server.port, '127.0.0.1'))
+  await Promise.all(stalled.map((socket) => new Promise((resolve) => socket.write(Uint8Array.of(22), resolve))))
+  await echo(server, client())
+  for (const socket of stalled) socket.destroy()
+  await server.firstEnd
+})
+
+test('a client without TLS is named as such, and a probe of the port is no error', async (t) => {
+  const server = await echoServer(t)
+  await once(connect(server.port, '127.0.0.1').resume().end(Buffer.alloc(20)), 'close')
+  assert.match(String(await server.firstEnd), /does not use TLS/)
+  const probed = await echoServer(t)
+  connect(probed.port, '127.0.0.1').end()
+  assert.equal(await probed.firstEnd, undefined)
+})

@@ -1,0 +1,69 @@
+/** The `code` of a NetworkError if a TLS handshake failed. Another attempt with the same settings fails too. */
+export const TLS_FAILED = 'ETLS'
+
+export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
+
+/** Keys and certificates in PEM, PKCS #12 or JKS format. The contents determine the format. */
+export interface CertificateStore {
+  /** The path or the configuration key, for error messages. */
+  readonly name: string
+  readonly bytes: Uint8Array
+  readonly password?: string | undefined
+  /** The password of the private key, if it differs from that of the store. */
+  readonly keyPassword?: string | undefined
+}
+
+export interface TlsSettings {
+  /** The own private key with its certificate chain. A listener needs one. */
+  readonly keystore?: CertificateStore | undefined
+  /** The trusted certificates; by default the public certificate authorities. */
+  readonly truststore?: CertificateStore | undefined
+  /** Both versions by default. */
+  readonly versions?: readonly TlsVersion[]
+  /** IANA's names, as Java uses them. Empty: the defaults of the TLS library. */
+  readonly cipherSuites?: readonly string[]
+  /** Whether a server's certificate must contain the host name that the client connects to; true by default. */
+  readonly verifiesHostName?: boolean
+  /** Whether a listener asks its clients for a certificate; `none` by default. A certificate that is not trusted is always refused. */
+  readonly clientAuth?: 'none' | 'requested' | 'required'
+  /** Options of Node's `tls.connect`. They replace the settings above. */
+  readonly nodeOptions?: object | undefined
+}
+
+/** An X.509 certificate (RFC 5280). */
+export interface Certificate {
+  /** The distinguished name as Java writes it (RFC 2253): `CN=alice,O=Example`. */
+  readonly subject: string
+  /** `DNS:kafka.example.org`, `IP Address:127.0.0.1`. */
+  readonly alternativeNames: readonly string[]
+  /** Milliseconds since the Unix epoch. */
+  readonly notBeforeMs: number
+  readonly notAfterMs: number
+}
+
+/** Loaded keys and certificates, for any number of listeners and connections of the Network that created it. */
+export interface TlsContext {
+  /** The own certificate, then its issuers; empty without a keystore. */
+  readonly chain: readonly Certificate[]
+  /** Empty without a truststore. */
+  readonly trusted: readonly Certificate[]
+  /** Whether the other context's chain leads to a certificate that this one trusts. Detects wrong settings early; a handshake checks more. */
+  trusts(other: TlsContext): boolean
+}
+
+/** The result of a handshake. */
+export interface TlsSession {
+  /** `TLSv1.3`. */
+  readonly version: string
+  /** IANA's name. */
+  readonly cipherSuite: string
+  /** On a listener: the subject of the client's verified certificate, if it has sent one. */
+  readonly peerSubject: string | undefined
+  /** Whether the handshake reused an earlier session (RFC 8446, 2.2). */
+  readonly isResumed: boolean
+}
+
+/** Keys, certificates or settings cannot be used. The message names the cause, and never contains a secret. */
+export class TlsSettingsError extends Error {
+  override readonly name = 'TlsSettingsError'
+}

@@ -1,8 +1,9 @@
 import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, World } from '@samsa/ports'
-import { requestHeaderVersionOf, MemoryBudget } from '@samsa/wire'
+import { requestHeaderVersionOf, MemoryBudget, ServerAuthenticator } from '@samsa/wire'
 import type { BufferPool, FairTurns, ReplyTurn, ServerConnection, ServerEnvironment, ServerRequest } from '@samsa/wire'
+import type { NodeSasl } from './authentication/node-sasl.ts'
 import type { BrokerParts } from './broker-parts.ts'
 import type { ControllerParts } from './controller/controller-parts.ts'
 import { brokerHandlers } from './handlers/broker-handlers.ts'
@@ -25,6 +26,7 @@ export interface BrokerServersOptions {
   readonly turns: FairTurns
   readonly tls: NodeTls
   readonly hooks: NodeHooks
+  readonly sasl: NodeSasl
   readonly closed: (connection: ServerConnection) => void
 }
 
@@ -86,7 +88,9 @@ export class BrokerServers {
         const { receive } = options.hooks
         const intercepted = (connection: ServerConnection, request: ServerRequest): void =>
           receive?.(connection, request, (served) => serve(connection, served))
-        const made = { ...shared, receive: receive === undefined ? serve : intercepted }
+        const sasl = options.sasl.listener(name)
+        const authenticatorOf = sasl && ((connection: ServerConnection) => new ServerAuthenticator(connection, sasl))
+        const made = { ...shared, authenticatorOf, receive: receive === undefined ? serve : intercepted }
         environments.set(name, made)
         return made
       },

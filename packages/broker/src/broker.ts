@@ -1,3 +1,4 @@
+import { securityProtocolId } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { adviceOn, LongWork } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
@@ -8,6 +9,7 @@ import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import { Disposables } from '@samsa/stdx'
 import { BufferPool, ReplyTurn } from '@samsa/wire'
 import type { FairTurns, ServerConnection } from '@samsa/wire'
+import { NodeSasl } from './authentication/node-sasl.ts'
 import type { Authorization } from './authorization/authorize.ts'
 import { AutoTopicCreation } from './auto-topic-creation.ts'
 import { AwakeClock } from './awake-clock.ts'
@@ -103,6 +105,7 @@ export class Broker implements MetadataPublisher {
   readonly #awake: AwakeClock
   readonly #topicMeters: BrokerTopicMeters
   readonly #waitingFetches: WaitingFetches
+  readonly #sasl: NodeSasl
   readonly #servers: BrokerServers
   readonly #authorization: Authorization
   #clusterId: string | undefined
@@ -128,7 +131,8 @@ export class Broker implements MetadataPublisher {
       this.#waitingFetches.drop(connection)
       this.#probes?.closed(connection)
     }
-    this.#servers = new BrokerServers({ ...options, pool: this.#pool, turn: this.#turn, closed })
+    this.#sasl = new NodeSasl({ ...options, image: () => this.#metadata.image })
+    this.#servers = new BrokerServers({ ...options, sasl: this.#sasl, pool: this.#pool, turn: this.#turn, closed })
   }
 
   get state(): BrokerState {
@@ -157,9 +161,10 @@ export class Broker implements MetadataPublisher {
     await this.#servers.bind()
     const advertise = this.#advertised
     const fatal = (error: Error): void => this.#fatal(error)
-    const opened = openQuorum({ world, awake: this.#awake, config, logging, store, clusterId, advertise, fatal }, this.#owned)
+    const link = this.#sasl.link(fixed.controllerListenerNames[0] ?? '')
+    const opened = openQuorum({ world, link, awake: this.#awake, config, logging, store, clusterId, advertise, fatal }, this.#owned)
     this.#quorum = opened.quorum
-    const channels = openControllerChannels(world, fixed, opened, this.#owned)
+    const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
     opened.quorum.publishTo(this)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
@@ -290,7 +295,7 @@ export class Broker implements MetadataPublisher {
         listeners: fixed.advertisedListeners.map((endpoint) => ({
           name: endpoint.listenerName,
           ...this.#advertised(endpoint),
-          securityProtocol: 0,
+          securityProtocol: securityProtocolId(endpoint.securityProtocol),
         })),
         features: Array.from(features, ([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max })),
         rack: fixed.get('broker.rack'),
@@ -394,15 +399,16 @@ export class Broker implements MetadataPublisher {
 
   #replicate(turnParts: TurnParts & { readonly world: World }, channels: ControllerChannels, brokerEpoch: () => number): Replication {
     const { logging, registry, config } = this.#options
-    const shared = { config, metadata: this.#metadata, partitions: this.#partitions, brokerEpoch }
+    const shared = { config, metadata: this.#metadata, partitions: this.#partitions, brokerEpoch, link: this.#betweenBrokers.link }
     return this.#owned.own(new Replication({ ...shared, turnParts, logging, registry, controller: channels.alterPartition }))
   }
 
   /** The parts for requests to other brokers. */
   get #betweenBrokers(): RemoteMarkersOptions {
-    const { world, config } = this.#options
+    const { config } = this.#options
     const { nodeId, interBrokerListenerName: listenerName } = config.static
-    return { world, nodeId, metadata: this.#metadata, listenerName, requestTimeoutMs: config.static.get('request.timeout.ms') }
+    const link = this.#sasl.link(listenerName)
+    return { link, nodeId, metadata: this.#metadata, listenerName, requestTimeoutMs: config.static.get('request.timeout.ms') }
   }
 
   #readLogs(store: LogStore, applier: PartitionApplier): Promise<void> {

@@ -8,16 +8,6 @@ export class NodeStartError extends Error {
   }
 }
 
-/** Returns an error message if the configuration needs a function that is not supported yet. */
-export function unsupportedConfig(config: BrokerConfig): string | undefined {
-  for (const listener of config.listeners) {
-    if (listener.securityProtocol.startsWith('SASL')) {
-      return `Listener ${listener.listenerName} has the security protocol ${listener.securityProtocol}: only PLAINTEXT and SSL are supported yet.`
-    }
-  }
-  return undefined
-}
-
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1']
 
 /** Whether this node is the only controller in its configuration, so that it can create a cluster by itself. */

@@ -7,7 +7,7 @@ import { FairTurns } from '@samsa/wire'
 import { Broker } from './broker.ts'
 import type { HttpReply } from './http/http-connection.ts'
 import { HttpEndpoint } from './http/http-endpoint.ts'
-import { NodeStartError, unsupportedConfig } from './node-checks.ts'
+import { NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
 import { NodeTls } from './tls/node-tls.ts'
@@ -97,8 +97,6 @@ class SingleNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
-    const unsupported = unsupportedConfig(config)
-    if (unsupported !== undefined) throw new NodeStartError(unsupported)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
     const dynamic = new DynamicBrokerConfig(config)

@@ -15,6 +15,11 @@ export interface Endpoint {
 
 const securityProtocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
+/** The code of a protocol in the registration of a node. */
+export function securityProtocolId(protocol: SecurityProtocol): number {
+  return securityProtocols.indexOf(protocol)
+}
+
 export function securityProtocol(name: string, key: string): SecurityProtocol {
   const found = securityProtocols.find((protocol) => protocol === name.toUpperCase())
   if (found === undefined) throw new ConfigException(`Invalid security protocol \`${name}\` defined in ${key}`)

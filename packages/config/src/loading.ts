@@ -6,7 +6,8 @@ import type { Properties } from './config-entry.ts'
 import { brokerDefinition, dynamicQuotaDefinition, topicDefinition } from './definitions.ts'
 import { effectOf } from './effect.ts'
 import { environmentProperties, listenersForAdvertised } from './environment.ts'
-import { ownKeys } from './own-keys.ts'
+import { jaasFileOf } from './listener-sasl.ts'
+import { OWN_SASL_KEY, ownKeys } from './own-keys.ts'
 import { parseProperties } from './properties-file.ts'
 import { listenerKeyBase } from './synonyms.ts'
 
@@ -66,15 +67,23 @@ export function loadBrokerConfig(sources: ConfigSources): LoadedConfig {
 function containerProperties(environment: Readonly<Record<string, string | undefined>>, below: Properties): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const [name, value] of environmentProperties(environment, 'KAFKA_')) {
-    const isKnown = brokerDefinition.keys.has(listenerKeyBase(name) ?? name)
-    if (value !== '' && (isKnown || nearestName(name, brokerDefinition.keys.keys()) !== undefined)) found.set(name, value)
+    if (value !== '' && (isBrokerKey(name) || nearestName(name, brokerDefinition.keys.keys()) !== undefined)) found.set(name, value)
   }
+  const jaasFile = jaasFileOf(environment)
+  if (jaasFile !== undefined) found.set('sasl.jaas.file', jaasFile)
   const advertised = found.get('advertised.listeners')
   if (advertised !== undefined && !found.has('listeners')) {
     const controllerNames = found.get('controller.listener.names') ?? below.get('controller.listener.names')
     found.set('listeners', listenersForAdvertised(advertised, below.get('listeners'), controllerNames))
   }
   return found
+}
+
+function isBrokerKey(name: string): boolean {
+  const base = listenerKeyBase(name)
+  // The SASL keys of a listener begin with the mechanism: `plain.sasl.jaas.config`.
+  const candidates = base === undefined ? [name] : [base, base.slice(base.indexOf('.') + 1)]
+  return candidates.some((key) => brokerDefinition.keys.has(key) || OWN_SASL_KEY.test(key))
 }
 
 /** Whether a key is a setting of a plug-in or a provider. */
@@ -101,10 +110,7 @@ export interface UnknownKey {
 export function unknownKeys(properties: Properties): readonly UnknownKey[] {
   const unknown: UnknownKey[] = []
   for (const name of properties.keys()) {
-    const base = listenerKeyBase(name)
-    // The SASL keys of a listener begin with the mechanism: `plain.sasl.jaas.config`.
-    const candidates = base === undefined ? [name] : [base, base.slice(base.indexOf('.') + 1)]
-    if (candidates.some((key) => brokerDefinition.keys.has(key)) || isForPlugin(name, properties) || ownKeys.has(name)) continue
+    if (isBrokerKey(name) || isForPlugin(name, properties) || ownKeys.has(name)) continue
     unknown.push({ name, hint: dynamicQuotaDefinition.keys.has(name) ? ': it can only be set while running' : hint(name) })
   }
   return unknown

@@ -9,3 +9,6 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'true starts a node although its metadata log is lost or damaged, with the records that are left or as an empty cluster. Partitions that are not in these records are renamed. Without it the node does not start.',
   ],
 ])
+
+/** The plain form of what Kafka reads from JAAS (docs/authentication.md). These keys can have the prefix of a listener and a mechanism. */
+export const OWN_SASL_KEY = /^sasl\.(?:username|password|jaas\.file|kerberos\.keytab|kerberos\.principal|plain\.user\..+)$/

@@ -1,4 +1,4 @@
-import { decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
+import { apiKeys, decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Connection, ConnectionHandler, Network, NetworkError, Timer } from '@samsa/ports'
 import { foreignPeer } from './foreign-peer.ts'
@@ -52,6 +52,9 @@ export interface RpcApi<Request extends MessageSchema, Response extends MessageS
   readonly answeredIn?: (version: number, frame: Uint8Array) => number
 }
 
+/** Authenticates a connection with `request`. Resolves with the milliseconds after which it must be repeated, or with Infinity. */
+export type RpcLogin = (peer: { readonly host: string; readonly port: number; readonly request: RpcClient['request'] }) => Promise<number>
+
 interface Pending {
   readonly correlationId: number
   readonly deadlineMs: number
@@ -79,6 +82,10 @@ export class RpcClient {
   #timerAtMs = Infinity
   #openDeadlineMs: number
   #hasData = false
+  /** The login that must be repeated before the first request after `dueMs`. */
+  #nextLogin: { readonly login: RpcLogin; readonly dueMs: number } | undefined
+  /** During a login: the other requests, which are sent after it. */
+  #held: { readonly chunks: Uint8Array[]; readonly pending: Pending[] } | undefined
 
   constructor(options: RpcClientOptions) {
     this.#options = options
@@ -105,7 +112,7 @@ export class RpcClient {
   }
 
   get inFlight(): number {
-    return this.#pending.length
+    return this.#pending.length + (this.#held?.pending.length ?? 0)
   }
 
   /** Sends a request. Calls `done` once, with the response or an error. */
@@ -140,8 +147,8 @@ export class RpcClient {
       done(undefined, response)
     }
     const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs
-    this.#enqueue(encodeRequestFrame(api.request, version, { correlationId, clientId: this.#options.clientId }, body))
-    this.#pending.push({ correlationId, deadlineMs, settle })
+    const frame = encodeRequestFrame(api.request, version, { correlationId, clientId: this.#options.clientId }, body)
+    this.#submit(api.request, frame, { correlationId, deadlineMs, settle })
     this.#watch(deadlineMs)
   }
 
@@ -162,12 +169,51 @@ export class RpcClient {
     if (this.#state === 'closed') return
     const correlationId = this.#nextCorrelationId
     this.#nextCorrelationId = correlationId === INT32_MAX ? 0 : correlationId + 1
-    this.#enqueue(encodeRequestFrame(request, version, { correlationId, clientId: this.#options.clientId }, body))
+    this.#submit(request, encodeRequestFrame(request, version, { correlationId, clientId: this.#options.clientId }, body))
+  }
+
+  /**
+   * Authenticates the connection now, and again before its session ends (KIP-368). Requests other than those of SASL wait meanwhile. If
+   * the login fails, the connection is closed, and the promise rejects with the error of the login.
+   */
+  async logIn(login: RpcLogin): Promise<void> {
+    const { host, port, clock } = this.#options
+    const held = (this.#held = { chunks: [], pending: [] })
+    this.#nextLogin = undefined
+    try {
+      const afterMs = await login({ host, port, request: this.request.bind(this) })
+      if (afterMs !== Infinity) this.#nextLogin = { login, dueMs: clock.monotonicMs() + afterMs }
+    } catch (error) {
+      this.#end(new RpcError('closed', `the login failed: ${error instanceof Error ? error.message : String(error)}`))
+      throw error
+    }
+    if (this.#state === 'closed') return
+    this.#pending = this.#unanswered
+    this.#held = undefined
+    this.#enqueue(held.chunks)
   }
 
   /** Closes the connection. Pending requests fail. */
   close(): void {
     this.#end(undefined)
+  }
+
+  get #unanswered(): Pending[] {
+    return this.#pending.concat(this.#held?.pending ?? [])
+  }
+
+  #submit({ apiKey }: MessageSchema, frame: Uint8Array[], pending?: Pending): void {
+    if (this.#nextLogin !== undefined && this.#options.clock.monotonicMs() >= this.#nextLogin.dueMs) {
+      // The waiting requests report a failure.
+      this.logIn(this.#nextLogin.login).catch(() => undefined)
+    }
+    if (this.#held === undefined || apiKey === apiKeys.SaslHandshake || apiKey === apiKeys.SaslAuthenticate) {
+      this.#enqueue(frame)
+      if (pending !== undefined) this.#pending.push(pending)
+    } else {
+      for (const chunk of frame) this.#held.chunks.push(chunk)
+      if (pending !== undefined) this.#held.pending.push(pending)
+    }
   }
 
   #enqueue(frame: Uint8Array[]): void {
@@ -242,7 +288,8 @@ export class RpcClient {
     this.#timer?.cancel()
     this.#frames.stop()
     this.#out = []
-    const pending = this.#pending
+    const pending = this.#unanswered
+    this.#held = undefined
     this.#pending = []
     for (const each of pending) each.settle(error ?? new RpcError('closed', 'the connection was closed'), undefined)
     this.#options.closed?.(error)
@@ -265,7 +312,7 @@ export class RpcClient {
       this.#end(new RpcError('connect', `no connection to ${this.#options.host}:${this.#options.port} in time`))
       return
     }
-    for (const each of this.#pending) nextMs = Math.min(nextMs, each.deadlineMs)
+    for (const each of this.#unanswered) nextMs = Math.min(nextMs, each.deadlineMs)
     if (nextMs <= nowMs) {
       this.#end(new RpcError('timeout', `no answer from ${this.#options.host}:${this.#options.port} in time`))
       return

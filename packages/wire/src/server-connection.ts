@@ -1,4 +1,5 @@
 import type { Connection, ConnectionHandler, Logger, NetworkError, OutgoingBytes } from '@samsa/ports'
+import { apiKeys } from '@samsa/protocol'
 import type { BufferPool } from './buffer-pool.ts'
 import { SHARE_MS } from './fair-turns.ts'
 import type { FairTurns, TurnTaker } from './fair-turns.ts'
@@ -36,6 +37,18 @@ export interface AnswerReceiver {
   respond(chunks: readonly OutgoingBytes[] | undefined, released?: () => void): void
 }
 
+/** Stands between the frames of a connection and the handlers on a SASL listener. */
+export interface Authenticator {
+  readonly isAuthenticated: boolean
+  /** Whether the next frame is a SASL message without a request header. */
+  readonly expectsBareMessage: boolean
+  /** Whether the connection may hold this many bytes before its login. If not, it has been closed. */
+  admits(bytes: number): boolean
+  /** Returns true if the handlers must not get the request. The authenticator then answers it or closes the connection. */
+  intercepts(request: ServerRequest): boolean
+  closed(): void
+}
+
 /** The parts that the connections of a server share. */
 export interface ServerEnvironment {
   readonly pool: BufferPool
@@ -46,6 +59,8 @@ export interface ServerEnvironment {
   readonly headerVersionOf: RequestHeaderVersion
   readonly monotonicMs: () => number
   readonly log: Logger
+  /** Set if connections must log in. */
+  readonly authenticatorOf?: ((connection: ServerConnection) => Authenticator) | undefined
   /**
    * Handles a request. Exactly one call of `respond` or `close` must follow, now or later. The next request of the connection waits for it.
    */
@@ -62,11 +77,12 @@ export interface ServerEnvironment {
 const MAX_UNSERVED_BYTES = 256 * 1024
 /** Replies of this size are written before the end of the turn. */
 const EARLY_FLUSH_BYTES = 1024 * 1024
+const BARE_MESSAGE: RequestHeader = { apiKey: apiKeys.SaslAuthenticate, apiVersion: 0, correlationId: 0, clientId: '', bodyOffset: 0 }
 
 /**
  * A connection of a server (in Kafka: KafkaChannel and Processor). Splits the stream into frames, parses the headers, serves one request
  * after another as Kafka guarantees, and writes replies together. When its share of a turn is used up, it continues in the next one. TLS
- * belongs to Network, SASL will use `session`.
+ * belongs to Network, SASL to the Authenticator.
  */
 export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHolder {
   readonly connection: Connection
@@ -74,6 +90,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   /** When bytes were last received or sent, on the monotonic clock. */
   lastActiveMs: number
   readonly #environment: ServerEnvironment
+  readonly #authenticator: Authenticator | undefined
   readonly #frames: FrameReader
   readonly #unserved: UnservedBytes
   readonly #clientIds = new ClientIdCache()
@@ -114,6 +131,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       (frame, gathered) => this.#frame(frame, gathered),
       (frameBytes) => this.#admit(frameBytes),
     )
+    this.#authenticator = environment.authenticatorOf?.(this)
   }
 
   get isClosed(): boolean {
@@ -323,11 +341,13 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   #admit(frameBytes: number): boolean {
+    if (this.#authenticator?.isAuthenticated === false) return this.#authenticator.admits(frameBytes)
     this.#awaitsRoom = !this.#environment.budget.reserve(this, frameBytes)
     return !this.#awaitsRoom
   }
 
   #keep(bytes: Uint8Array): void {
+    if (this.#authenticator?.isAuthenticated === false && !this.#authenticator.admits(this.#unserved.byteLength + bytes.byteLength)) return
     this.#unserved.keep(bytes)
     this.#environment.budget.take(bytes.byteLength)
   }
@@ -349,7 +369,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   /** Serves a request. Returns the time at which its handler returned. */
   #serve(frame: Uint8Array): number {
-    const header = parseRequestHeader(frame, this.#environment.headerVersionOf, this.#clientIds)
+    const isBare = this.#authenticator?.expectsBareMessage === true
+    const header = isBare ? BARE_MESSAGE : parseRequestHeader(frame, this.#environment.headerVersionOf, this.#clientIds)
     if (typeof header === 'string') {
       this.close(header)
       return this.#startedMs
@@ -371,7 +392,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       },
     }
     this.#current = request
-    this.#environment.receive(this, request)
+    if (this.#authenticator?.intercepts(request) !== true) this.#environment.receive(this, request)
     const { trace } = request
     trace.handledMs = trace.answeredMs >= 0 ? trace.answeredMs : this.#environment.monotonicMs()
     return trace.handledMs
@@ -386,6 +407,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   #tearDown(): void {
     this.#closed = true
+    this.#authenticator?.closed()
     this.#frames.stop()
     this.#dropUnserved()
     this.#current = undefined

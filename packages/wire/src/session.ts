@@ -1,3 +1,5 @@
+import type { Login } from '@samsa/auth'
+
 /** The principal of a connection. `ANONYMOUS` before authentication. */
 export interface Principal {
   readonly type: string
@@ -18,6 +20,8 @@ export interface Session {
   readonly clientHost: string
   /** Set by a successful authentication. */
   principal: Principal
+  /** The last successful SASL authentication. */
+  login?: Login
   /** From ApiVersions (KIP-511); `unknown` before. */
   clientSoftwareName: string
   clientSoftwareVersion: string

@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@samsa/config'
-import type { World } from '@samsa/ports'
 import type { Disposables } from '@samsa/stdx'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { ControllerChannel } from './controller-channel.ts'
 import { NodeToControllerChannel } from './node-to-controller.ts'
 import type { OpenQuorum } from './open-quorum.ts'
@@ -18,14 +18,14 @@ const RETRY_TIMEOUT_MS = 60_000
 const REGISTRATION_TIMEOUT_MS = 5000
 
 export function openControllerChannels(
-  world: World,
+  link: NodeLink,
   config: BrokerConfig,
   { quorum, controller }: OpenQuorum,
   owned: Disposables,
 ): ControllerChannels {
   const requestTimeoutMs = config.get('controller.socket.timeout.ms')
   const open = (retryTimeoutMs: number): ControllerChannel =>
-    owned.own(new NodeToControllerChannel({ world, nodeId: config.nodeId, quorum, local: controller, requestTimeoutMs, retryTimeoutMs }))
+    owned.own(new NodeToControllerChannel({ link, nodeId: config.nodeId, quorum, local: controller, requestTimeoutMs, retryTimeoutMs }))
   return {
     forwarding: open(RETRY_TIMEOUT_MS),
     heartbeat: open(config.get('broker.heartbeat.interval.ms')),

@@ -1,3 +1,4 @@
+import { securityProtocolId } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { metadataVersionSupports, randomUuid, supportedFeatures } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
@@ -37,7 +38,12 @@ export class ControllerRegistration implements MetadataPublisher {
       controllerId: config.nodeId,
       incarnationId: randomUuid(world.random),
       zkMigrationReady: false,
-      listeners: endpoints.map(({ listener, host, port }) => ({ name: listener, host, port, securityProtocol: 0 })),
+      listeners: endpoints.map(({ listener, host, port }) => ({
+        name: listener,
+        host,
+        port,
+        securityProtocol: securityProtocolId(config.listenerSecurityProtocolMap.get(listener) ?? 'PLAINTEXT'),
+      })),
       features: Array.from(supportedFeatures(config.get('unstable.feature.versions.enable')), ([name, { min, max }]) => ({
         name,
         minSupportedVersion: min,

@@ -1,9 +1,10 @@
 import { apiKeys, errors } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import type { Timer, World } from '@samsa/ports'
+import type { Timer } from '@samsa/ports'
 import type { Peer } from '@samsa/raft'
 import { code } from '../error-codes.ts'
 import { NodeConnections } from '../network/node-connections.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { ActiveController } from './active-controller.ts'
 import type { ControllerApi, ControllerCaller, ControllerChannel } from './controller-channel.ts'
 import { timedOut } from './elapsed-requests.ts'
@@ -17,7 +18,7 @@ export interface QuorumView {
 }
 
 export interface NodeToControllerOptions {
-  readonly world: World
+  readonly link: NodeLink
   readonly nodeId: number
   readonly quorum: QuorumView
   /** The controller of this process; undefined if it has none. */
@@ -63,9 +64,9 @@ export class NodeToControllerChannel implements ControllerChannel {
 
   constructor(options: NodeToControllerOptions) {
     this.#options = options
-    const { world, nodeId, quorum, requestTimeoutMs, retryTimeoutMs } = options
+    const { link, nodeId, quorum, requestTimeoutMs, retryTimeoutMs } = options
     const timeoutMs = Math.min(requestTimeoutMs, retryTimeoutMs)
-    this.#connections = new NodeConnections({ world, clientId: String(nodeId), requestTimeoutMs: timeoutMs })
+    this.#connections = new NodeConnections({ link, clientId: String(nodeId), requestTimeoutMs: timeoutMs })
     quorum.onLeaderChange(() => this.#leaderChanged())
   }
 
@@ -121,8 +122,8 @@ export class NodeToControllerChannel implements ControllerChannel {
   /** A controller that is not active any more returns NOT_CONTROLLER at once. If it does not respond, its machine has failed. */
   #leaderChanged(): void {
     this.#retry()
-    const { quorum, world } = this.#options
-    world.clock.after(ABANDON_MS, () => {
+    const { quorum, link } = this.#options
+    link.clock.after(ABANDON_MS, () => {
       if (!this.#stopped && quorum.leader !== undefined) this.#connections.closeOthers(quorum.leader)
     })
   }
@@ -139,7 +140,7 @@ export class NodeToControllerChannel implements ControllerChannel {
   #wait(errand: Errand): void {
     if (this.#stopped) return errand.expired()
     this.#waiting.push(errand)
-    this.#timer ??= this.#options.world.clock.after(RETRY_BACKOFF_MS, () => this.#retry())
+    this.#timer ??= this.#options.link.clock.after(RETRY_BACKOFF_MS, () => this.#retry())
   }
 
   /** Sends the waiting requests in the order of their arrival. */
@@ -152,7 +153,7 @@ export class NodeToControllerChannel implements ControllerChannel {
   }
 
   #nowMs(): number {
-    return this.#options.world.clock.monotonicMs()
+    return this.#options.link.clock.monotonicMs()
   }
 }
 

@@ -7,6 +7,7 @@ import type { Endpoint } from '@samsa/raft'
 import type { Disposables } from '@samsa/stdx'
 import type { AwakeClock } from '../awake-clock.ts'
 import { bootstrapRecordsOf, readDirectoryId } from '../directory-identity.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import { NodeStartError } from '../node-checks.ts'
 import { ControllerHost } from './controller-host.ts'
 import { MetadataLog, metadataLogConfig } from './metadata-log.ts'
@@ -14,6 +15,7 @@ import { QuorumHost } from './quorum-host.ts'
 
 export interface QuorumSurroundings {
   readonly world: World
+  readonly link: NodeLink
   readonly awake: AwakeClock
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
@@ -40,7 +42,7 @@ export interface OpenQuorum {
 
 /** Opens the metadata log, and creates the controller if this node has the role. Nothing is started yet. */
 export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables): OpenQuorum {
-  const { world, awake, config, logging, store, clusterId, advertise, fatal } = surroundings
+  const { world, link, awake, config, logging, store, clusterId, advertise, fatal } = surroundings
   const { static: fixed } = config
   const listener = fixed.controllerListenerNames[0] ?? 'CONTROLLER'
   const directory = store.directoryByPath(fixed.metadataLogDir)
@@ -67,7 +69,7 @@ export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables)
     ...advertise(endpoint),
   }))
   const quorum = owned.own(
-    new QuorumHost({ world, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
+    new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
   )
   if (!fixed.isController) {
     return { quorum, controller: undefined, localEndpoints, start: () => quorum.start(new QuorumObserver(quorum.raft, quorum.loader)) }

@@ -18,10 +18,10 @@ import {
   VoteRequest,
   VoteResponse,
 } from '@samsa/protocol'
-import type { World } from '@samsa/ports'
 import type { OutgoingRequest, Peer, QuorumResponse } from '@samsa/raft'
 import type { RpcError } from '@samsa/wire'
 import { NodeConnections } from '../network/node-connections.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 
 /** `isRefused`: nothing listens at the address. */
 type Answered = (response: QuorumResponse | undefined, isRefused: boolean) => void
@@ -40,8 +40,8 @@ const apiVersions = { request: ApiVersionsRequest, response: ApiVersionsResponse
 export class QuorumConnections {
   readonly #connections: NodeConnections
 
-  constructor(world: World, nodeId: number, requestTimeoutMs: number) {
-    this.#connections = new NodeConnections({ world, clientId: `raft-client-${nodeId}`, requestTimeoutMs })
+  constructor(link: NodeLink, nodeId: number, requestTimeoutMs: number) {
+    this.#connections = new NodeConnections({ link, clientId: `raft-client-${nodeId}`, requestTimeoutMs })
   }
 
   /** `answered` is called once, with undefined if there is no response. */

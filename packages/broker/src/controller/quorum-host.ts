@@ -4,6 +4,7 @@ import type { MetadataPublisher } from '@samsa/metadata'
 import type { Clock, Logger, Timer, World } from '@samsa/ports'
 import { QuorumStateFile, RaftNode, SnapshotStore } from '@samsa/raft'
 import type { Endpoint, Moment, Peer, QuorumReply, QuorumRequest, QuorumResponse, RaftEffect, Voter } from '@samsa/raft'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { QuorumFacts } from './active-controller.ts'
 import type { MetadataLog } from './metadata-log.ts'
 import { METADATA_FOLDER } from './metadata-log.ts'
@@ -11,6 +12,7 @@ import { QuorumConnections } from './quorum-connections.ts'
 
 export interface QuorumHostOptions {
   readonly world: World
+  readonly link: NodeLink
   /** The clock for timeouts, which advances only while this process runs. */
   readonly awake: Clock
   readonly config: BrokerConfig
@@ -88,7 +90,7 @@ export class QuorumHost {
         retentionMs: config.get('metadata.max.retention.ms'),
       },
     })
-    this.#connections = new QuorumConnections(world, config.nodeId, config.get('controller.quorum.request.timeout.ms'))
+    this.#connections = new QuorumConnections(options.link, config.nodeId, config.get('controller.quorum.request.timeout.ms'))
   }
 
   get facts(): QuorumFacts {

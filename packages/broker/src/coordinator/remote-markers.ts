@@ -1,13 +1,13 @@
-import type { World } from '@samsa/ports'
 import { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { addressOn } from '../metadata-view.ts'
 import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { EndMarkers, MarkerResult } from '../partitions/marker-writer.ts'
 
 export interface RemoteMarkersOptions {
-  readonly world: World
+  readonly link: NodeLink
   readonly nodeId: number
   readonly metadata: MetadataView
   /** Of the brokers among themselves. */
@@ -30,9 +30,9 @@ export class RemoteMarkers {
   readonly #busy = new Set<number>()
 
   constructor(options: RemoteMarkersOptions) {
-    const { world, nodeId, requestTimeoutMs } = options
+    const { link, nodeId, requestTimeoutMs } = options
     this.#options = options
-    this.#connections = new NodeConnections({ world, clientId: `broker-${nodeId}-txn-marker-sender`, requestTimeoutMs })
+    this.#connections = new NodeConnections({ link, clientId: `broker-${nodeId}-txn-marker-sender`, requestTimeoutMs })
   }
 
   stop(): void {
@@ -47,7 +47,7 @@ export class RemoteMarkers {
       return
     }
     this.#waiting.set(brokerId, [{ marker, done }])
-    if (!this.#busy.has(brokerId)) this.#options.world.clock.after(0, () => this.#send(brokerId))
+    if (!this.#busy.has(brokerId)) this.#options.link.clock.after(0, () => this.#send(brokerId))
   }
 
   #send(brokerId: number): void {

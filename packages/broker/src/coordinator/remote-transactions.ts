@@ -1,12 +1,12 @@
-import type { World } from '@samsa/ports'
 import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
 import { code } from '../error-codes.ts'
 import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { AddPartitions, AddPartitionsResult, Transactions } from './transactions.ts'
 
 export interface RemoteTransactionsOptions {
-  readonly world: World
+  readonly link: NodeLink
   readonly nodeId: number
   readonly metadata: MetadataView
   /** Of the brokers among themselves. */
@@ -27,9 +27,9 @@ export class RemoteTransactions implements Transactions {
   readonly #connections: NodeConnections
 
   constructor(options: RemoteTransactionsOptions) {
-    const { world, nodeId, requestTimeoutMs } = options
+    const { link, nodeId, requestTimeoutMs } = options
     this.#options = options
-    this.#connections = new NodeConnections({ world, clientId: `broker-${nodeId}-add-partitions-to-txn`, requestTimeoutMs })
+    this.#connections = new NodeConnections({ link, clientId: `broker-${nodeId}-add-partitions-to-txn`, requestTimeoutMs })
   }
 
   stop(): void {

@@ -1,6 +1,6 @@
 import { ApiVersionsRequest, ApiVersionsResponse, parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import type { World } from '@samsa/ports'
+import type { Clock, Network } from '@samsa/ports'
 import { RpcClient } from '@samsa/wire'
 import type { RpcApi, RpcError } from '@samsa/wire'
 
@@ -9,8 +9,16 @@ export interface HostAndPort {
   readonly port: number
 }
 
+/** How this node connects to one listener of other nodes, with the security protocol of that listener. */
+export interface NodeLink {
+  readonly network: Network
+  readonly clock: Clock
+  /** Starts the SASL login of a new connection, if the listener requires one. */
+  readonly logIn?: (connection: RpcClient, versions: ApiVersionsResponse, to: HostAndPort) => void
+}
+
 export interface NodeConnectionsOptions {
-  readonly world: World
+  readonly link: NodeLink
   readonly clientId: string
   /** The timeout for connecting, and for requests without their own timeout. */
   readonly requestTimeoutMs: number
@@ -79,8 +87,8 @@ export class NodeConnections {
     const address = `${host}:${port}`
     const known = this.#open.get(address)
     if (known !== undefined) return known
-    const { world, clientId, requestTimeoutMs } = this.#options
-    const { network, clock } = world
+    const { link, clientId, requestTimeoutMs } = this.#options
+    const { network, clock } = link
     const client = new RpcClient({
       network,
       clock,
@@ -96,7 +104,10 @@ export class NodeConnections {
     this.#open.set(address, connection)
     const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' }
     client.send({ request: ApiVersionsRequest, response: ApiVersionsResponse }, 3, about, (error, response) => {
-      if (response !== undefined) connection.versions = new Map(response.apiKeys.map(({ apiKey, maxVersion }) => [apiKey, maxVersion]))
+      if (response !== undefined) {
+        connection.versions = new Map(response.apiKeys.map(({ apiKey, maxVersion }) => [apiKey, maxVersion]))
+        link.logIn?.(client, response, { host, port })
+      }
       const { waiting } = connection
       connection.waiting = []
       for (const send of waiting) send(error)

@@ -5,10 +5,11 @@ import type { FetcherNews, FetcherRequest, FetcherSettings, FollowedPartition, F
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
 import { NodeConnections } from '../network/node-connections.ts'
-import type { HostAndPort } from '../network/node-connections.ts'
+import type { HostAndPort, NodeLink } from '../network/node-connections.ts'
 
 export interface LeaderConnectionOptions {
   readonly turnParts: TurnParts & { readonly world: World }
+  readonly link: NodeLink
   readonly log: Logger
   readonly brokerId: number
   readonly leaderId: number
@@ -41,11 +42,11 @@ export class LeaderConnection {
   #sent: { readonly heldUntilMs: number; abandon?: Timer } | undefined
 
   constructor(options: LeaderConnectionOptions) {
-    const { turnParts, brokerId, fetcherId, requestTimeoutMs, settings } = options
+    const { link, brokerId, fetcherId, requestTimeoutMs, settings } = options
     this.#options = options
     this.#fetcher = new ReplicaFetcher(settings)
     this.#connections = new NodeConnections({
-      world: turnParts.world,
+      link,
       clientId: `broker-${brokerId}-fetcher-${fetcherId}`,
       requestTimeoutMs,
       reusesMemory: true,

@@ -5,12 +5,14 @@ import type { FetcherNews } from '@samsa/replication'
 import type { TurnParts } from '../in-turns.ts'
 import { addressOn } from '../metadata-view.ts'
 import type { MetadataView } from '../metadata-view.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
 import { LeaderConnection } from './leader-connection.ts'
 
 export interface ReplicaFetchersOptions {
   readonly turnParts: TurnParts & { readonly world: World }
+  readonly link: NodeLink
   readonly log: Logger
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
@@ -81,6 +83,7 @@ export class ReplicaFetchers {
     const known = this.#connections.get(key)
     if (known !== undefined) return known
     const connection = new LeaderConnection({
+      link: this.#options.link,
       turnParts,
       log,
       brokerId: fixed.nodeId,

@@ -5,12 +5,14 @@ import type { LoggerLevels, World } from '@samsa/ports'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { TurnParts } from '../in-turns.ts'
 import type { MetadataView } from '../metadata-view.ts'
+import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import { IsrUpdates } from './isr-updates.ts'
 import { ReplicaFetchers } from './replica-fetchers.ts'
 
 export interface ReplicationOptions {
   readonly turnParts: TurnParts & { readonly world: World }
+  readonly link: NodeLink
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
   readonly config: DynamicBrokerConfig
@@ -25,7 +27,7 @@ export class Replication {
   readonly isrUpdates: IsrUpdates
   readonly fetchers: ReplicaFetchers
 
-  constructor({ turnParts, logging, registry, config, metadata, partitions, controller, brokerEpoch }: ReplicationOptions) {
+  constructor({ turnParts, link, logging, registry, config, metadata, partitions, controller, brokerEpoch }: ReplicationOptions) {
     this.isrUpdates = new IsrUpdates({
       turn: turnParts.turn,
       clock: turnParts.world.clock,
@@ -38,7 +40,7 @@ export class Replication {
       maxLagMs: config.static.get('replica.lag.time.max.ms'),
     })
     const log = logging.logger('kafka.server.ReplicaFetcherThread')
-    this.fetchers = new ReplicaFetchers({ turnParts, log, config, metadata, partitions, brokerEpoch })
+    this.fetchers = new ReplicaFetchers({ turnParts, link, log, config, metadata, partitions, brokerEpoch })
     config.onChange((now, before) => {
       if (now.text('num.replica.fetchers') !== before.text('num.replica.fetchers')) this.fetchers.spread()
     })

@@ -1,0 +1,54 @@
+/** The result of a successful authentication. */
+export interface Login {
+  /** The name of the principal, whose type is `User`. */
+  readonly user: string
+  /** When the credential expires, in milliseconds since the epoch. The session ends then (KIP-368). */
+  readonly expiresAtMs?: number
+  /** Whether the credential is a delegation token. Such a session cannot request further tokens. */
+  readonly isDelegated?: boolean
+  /** The claims of a verified OAuth token. */
+  readonly claims?: Readonly<Record<string, unknown>>
+}
+
+/** The response to one message of the client. The last one has `login`. */
+export interface SaslStep {
+  readonly challenge: Uint8Array
+  readonly login?: Login
+}
+
+/** The server's side of one authentication (RFC 4422). */
+export interface SaslServer {
+  /** Handles the next message. Throws or rejects with a LoginRefusal. It is not called again after a refusal or a login. */
+  step(message: Uint8Array): SaslStep | Promise<SaslStep>
+  /** Called once when the authentication has ended in any way. A step may still be running. */
+  close?(): void
+}
+
+/** The server refuses a login. `message` is for the server's log, and contains no secret. */
+export class LoginRefusal extends Error {
+  /** The message for the client. If it is undefined, the client only learns that its credentials are invalid. */
+  readonly clientMessage: string | undefined
+
+  constructor(message: string, clientMessage?: string) {
+    super(message)
+    this.name = 'LoginRefusal'
+    this.clientMessage = clientMessage
+  }
+
+  /** A refusal whose reason the client may know. */
+  static openly(message: string): LoginRefusal {
+    return new LoginRefusal(message, message)
+  }
+}
+
+export const NO_BYTES: Uint8Array = new Uint8Array(0)
+
+export function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
+}
+
+/** A client may not act as another user. */
+export function checkAuthorizationId(authorizationId: string, user: string): void {
+  if (authorizationId === '' || authorizationId === user) return
+  throw LoginRefusal.openly('Authentication failed: Client requested an authorization id that is different from username')
+}

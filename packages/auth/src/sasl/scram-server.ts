@@ -1,0 +1,84 @@
+import { isSameDigest } from './digests.ts'
+import type { DigestAlgorithm, Digests } from './digests.ts'
+import { checkAuthorizationId, LoginRefusal, textOf } from './sasl-server.ts'
+import type { Login, SaslServer, SaslStep } from './sasl-server.ts'
+import { base64, unescapeName, xor } from './scram.ts'
+import type { ScramVerifier } from './scram.ts'
+
+/** A user or a delegation token, and the login that its password allows. */
+export interface ScramAccount {
+  readonly verifier: ScramVerifier
+  readonly login: Login
+}
+
+export interface ScramServerOptions {
+  readonly digests: Digests
+  readonly algorithm: DigestAlgorithm
+  /** Random printable characters without a comma, new for each authentication. */
+  readonly nonce: string
+  /** With `isToken` the name is the id of a delegation token (KIP-48). */
+  readonly accountOf: (name: string, isToken: boolean) => ScramAccount | undefined
+}
+
+interface FirstRound {
+  readonly name: string
+  readonly isToken: boolean
+  readonly nonce: string
+  /** The two messages, with which AuthMessage begins. */
+  readonly transcript: string
+}
+
+/** The server keeps the first message, so this limits the memory of an unfinished login. */
+const MAX_MESSAGE_BYTES = 4096
+const CLIENT_FIRST = /^n,(?:a=([^,]+))?,(n=((?:[^=,]|=2C|=3D)+),r=([!-+\--~]+)((?:,[A-Za-z]+=[^,]+)*))$/
+const CLIENT_FINAL = /^(c=[A-Za-z\d+/=]*,r=([^,]+)(?:,[A-Za-z]+=[^,]+)*),p=([A-Za-z\d+/]+={0,2})$/
+
+/** SCRAM (RFC 5802, RFC 7677) without channel binding. A login costs the server three digests; only the client salts the password. */
+export class ScramServer implements SaslServer {
+  readonly #options: ScramServerOptions
+  #first: FirstRound | undefined
+
+  constructor(options: ScramServerOptions) {
+    this.#options = options
+  }
+
+  step(message: Uint8Array): SaslStep {
+    if (message.length > MAX_MESSAGE_BYTES) throw new LoginRefusal(`a SCRAM message of ${message.length} bytes is too long`)
+    return this.#first === undefined ? this.#challenge(textOf(message)) : this.#verify(this.#first, textOf(message))
+  }
+
+  #challenge(message: string): SaslStep {
+    const [, authorizationId = '', bare, escapedName = '', clientNonce = '', extensions = ''] = CLIENT_FIRST.exec(message) ?? []
+    if (bare === undefined) throw new LoginRefusal('the first SCRAM message is malformed')
+    const name = unescapeName(escapedName)
+    const isToken = extensions.toLowerCase().split(',').includes('tokenauth=true')
+    const { verifier } = this.#account(name, isToken)
+    checkAuthorizationId(unescapeName(authorizationId), name)
+    const nonce = clientNonce + this.#options.nonce
+    const challenge = `r=${nonce},s=${base64(verifier.salt)},i=${verifier.iterations}`
+    this.#first = { name, isToken, nonce, transcript: `${bare},${challenge}` }
+    return { challenge: Buffer.from(challenge) }
+  }
+
+  #verify(first: FirstRound, message: string): SaslStep {
+    const { digests, algorithm } = this.#options
+    const [, withoutProof, nonce = '', proof = ''] = CLIENT_FINAL.exec(message) ?? []
+    if (withoutProof === undefined) throw new LoginRefusal('the final SCRAM message is malformed')
+    if (nonce !== first.nonce) {
+      const hint = nonce.endsWith(first.nonce) ? ', as librdkafka before 2.6.1 sends it: upgrade the client' : ''
+      throw new LoginRefusal(`the final SCRAM message has a wrong nonce${hint}`)
+    }
+    // The account may have been removed since the first message.
+    const { verifier, login } = this.#account(first.name, first.isToken)
+    const signed = Buffer.from(`${first.transcript},${withoutProof}`)
+    const clientKey = xor(Buffer.from(proof, 'base64'), digests.hmac(algorithm, verifier.storedKey, signed))
+    if (!isSameDigest(digests.hash(algorithm, clientKey), verifier.storedKey)) throw new LoginRefusal(`wrong password for ${first.name}`)
+    return { challenge: Buffer.from(`v=${base64(digests.hmac(algorithm, verifier.serverKey, signed))}`), login }
+  }
+
+  #account(name: string, isToken: boolean): ScramAccount {
+    const account = this.#options.accountOf(name, isToken)
+    if (account === undefined) throw new LoginRefusal(isToken ? 'unknown or expired delegation token' : 'unknown user')
+    return account
+  }
+}

@@ -1,0 +1,69 @@
+import { Meter } from '@samsa/metrics'
+import type { MetricRegistry } from '@samsa/metrics'
+import type { Clock, Logger } from '@samsa/ports'
+import type { LoginAttempt, LoginObserver, Session } from '@samsa/wire'
+
+const BEAN = 'kafka.server:type=socket-server-metrics'
+/** Strangers must not be able to fill the log. */
+const MAX_LINES_PER_SECOND = 10
+
+type MeterPair = Readonly<Record<'first' | 'again', Meter>>
+
+/** The metrics and log lines about the logins of one listener. */
+export class LoginMeters implements LoginObserver {
+  readonly #clock: Clock
+  readonly #log: Logger
+  readonly #successes: MeterPair
+  readonly #failures: MeterPair
+  #withoutReauthentication = 0
+  #expired = 0
+  #latencySumMs = 0
+  #latencyMaxMs = 0
+  #second = 0
+  #linesInSecond = 0
+
+  constructor(listener: string, registry: MetricRegistry, clock: Clock, log: Logger) {
+    this.#clock = clock
+    this.#log = log
+    const attribute = (name: string, read: () => number): void => registry.attribute(BEAN, name, read, { listener, networkProcessor: '0' })
+    const meter = (name: string): Meter => {
+      const made = new Meter(clock.monotonicMs())
+      attribute(`${name}-total`, () => made.count)
+      attribute(`${name}-rate`, () => {
+        made.tick(clock.monotonicMs())
+        return made.oneMinuteRate
+      })
+      return made
+    }
+    this.#successes = { first: meter('successful-authentication'), again: meter('successful-reauthentication') }
+    this.#failures = { first: meter('failed-authentication'), again: meter('failed-reauthentication') }
+    attribute('successful-authentication-no-reauth-total', () => this.#withoutReauthentication)
+    attribute('expired-connections-killed-count', () => this.#expired)
+    attribute('reauthentication-latency-avg', () => this.#latencySumMs / this.#successes.again.count)
+    attribute('reauthentication-latency-max', () => this.#latencyMaxMs)
+  }
+
+  succeeded({ session, mechanism, isReauthentication, durationMs }: LoginAttempt, canReauthenticate: boolean): void {
+    this.#successes[isReauthentication ? 'again' : 'first'].mark()
+    if (isReauthentication) {
+      this.#latencySumMs += durationMs
+      this.#latencyMaxMs = Math.max(this.#latencyMaxMs, durationMs)
+    } else if (!canReauthenticate) this.#withoutReauthentication++
+    this.#log.debug('Successful authentication', { connection: session.connectionId, mechanism, user: session.principal.name })
+  }
+
+  failed({ session, mechanism, isReauthentication }: LoginAttempt, reason: string): void {
+    this.#failures[isReauthentication ? 'again' : 'first'].mark()
+    const second = Math.floor(this.#clock.monotonicMs() / 1000)
+    if (second !== this.#second) this.#linesInSecond = 0
+    this.#second = second
+    const level = ++this.#linesInSecond <= MAX_LINES_PER_SECOND ? 'info' : 'debug'
+    const fields = { listener: session.listenerName, client: session.clientHost, mechanism, reason }
+    this.#log[level](isReauthentication ? 'Failed re-authentication' : 'Failed authentication', fields)
+  }
+
+  expired({ connectionId, principal }: Session): void {
+    this.#expired++
+    this.#log.debug('Closing a connection whose session has expired', { connection: connectionId, user: principal.name })
+  }
+}

@@ -1,0 +1,135 @@
+import { SaslConfigError, SaslSettings } from '@samsa/auth'
+import { listenerSaslText } from '@samsa/config'
+import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
+import type { MetadataImage } from '@samsa/metadata'
+import type { MetricRegistry } from '@samsa/metrics'
+import type { Logger, LoggerLevels, World } from '@samsa/ports'
+import { LoginMemory, saslClient, saslLogin } from '@samsa/wire'
+import type { BuiltInClient, SaslListener, ServerMechanism } from '@samsa/wire'
+import type { NodeLink } from '../network/node-connections.ts'
+import { NodeStartError } from '../node-checks.ts'
+import type { NodeTls } from '../tls/node-tls.ts'
+import { LoginMeters } from './login-meters.ts'
+import { serverMechanism } from './server-mechanisms.ts'
+
+export interface NodeSaslOptions {
+  readonly world: World
+  readonly config: DynamicBrokerConfig
+  readonly logging: LoggerLevels
+  readonly registry: MetricRegistry
+  readonly tls: NodeTls
+  readonly image: () => MetadataImage
+}
+
+/** Both maps are by listener name. */
+interface Mechanisms {
+  readonly offered: ReadonlyMap<string, ReadonlyMap<string, ServerMechanism>>
+  /** For this node's logins to other nodes. */
+  readonly clients: ReadonlyMap<string, BuiltInClient>
+}
+
+const ERROR_INTERVAL_MS = 10_000
+
+/** SASL of a node: the mechanisms of its listeners, and its own logins to brokers and controllers. */
+export class NodeSasl {
+  readonly #options: NodeSaslOptions
+  readonly #log: Logger
+  readonly #listeners = new Map<string, SaslListener>()
+  #mechanisms: Mechanisms
+
+  /** Throws a NodeStartError if a setting is wrong. */
+  constructor(options: NodeSaslOptions) {
+    const { world, config, logging, registry } = options
+    this.#options = options
+    this.#log = logging.logger('org.apache.kafka.common.network.Selector')
+    this.#mechanisms = this.#load()
+    for (const name of this.#mechanisms.offered.keys()) {
+      this.#listeners.set(name, {
+        clock: world.clock,
+        memory: new LoginMemory(),
+        observer: new LoginMeters(name, registry, world.clock, this.#log),
+        maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
+        failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),
+        mechanisms: () => this.#mechanisms.offered.get(name) ?? new Map(),
+      })
+    }
+    config.onChange((now, before) => {
+      if (saslProperties(now) !== saslProperties(before)) this.#reload()
+    })
+  }
+
+  /** Undefined if the listener does not use SASL. */
+  listener(name: string): SaslListener | undefined {
+    return this.#listeners.get(name)
+  }
+
+  /** The user as which this node logs in to that listener of other nodes, if it uses SASL there and knows the name. */
+  ownUser(listenerName: string): string | undefined {
+    return this.#mechanisms.clients.get(listenerName)?.username()
+  }
+
+  /** The link to that listener of other nodes. */
+  link(listenerName: string): NodeLink {
+    const { clock, random } = this.#options.world
+    let nextErrorMs = 0
+    return {
+      network: this.#options.tls.networkOf(listenerName),
+      clock,
+      logIn: (connection, versions, { host, port }) => {
+        const client = this.#mechanisms.clients.get(listenerName)
+        if (client === undefined) return
+        connection.logIn(saslLogin(client, versions, random)).catch((error: Error) => {
+          if (clock.monotonicMs() < nextErrorMs) return
+          nextErrorMs = clock.monotonicMs() + ERROR_INTERVAL_MS
+          this.#log.warn('Cannot log in to another node', { listener: listenerName, host, port, reason: error.message })
+        })
+      },
+    }
+  }
+
+  #reload(): void {
+    try {
+      this.#mechanisms = this.#load()
+    } catch (error) {
+      if (!(error instanceof NodeStartError)) throw error
+      this.#log.error('The new SASL configuration is ignored', { problem: error.message })
+    }
+  }
+
+  #load(): Mechanisms {
+    const { world, image } = this.#options
+    const { static: config, current } = this.#options.config
+    const usesSasl = (name: string): boolean => config.listenerSecurityProtocolMap.get(name.toUpperCase())?.startsWith('SASL_') === true
+    const offered = new Map<string, ReadonlyMap<string, ServerMechanism>>()
+    for (const listenerName of config.listeners.map((each) => each.listenerName).filter(usesSasl)) {
+      const names = current.listenerGet(listenerName, 'sasl.enabled.mechanisms')
+      if (names.length === 0) throw new NodeStartError(`Listener ${listenerName}: sasl.enabled.mechanisms is empty`)
+      const create = (settings: SaslSettings) => serverMechanism({ world, config, log: this.#log, image, listenerName, settings })
+      offered.set(listenerName, new Map(names.map((name) => [name, this.#configured(listenerName, name, create)])))
+    }
+    const clients = new Map<string, BuiltInClient>()
+    const addClient = (listenerName: string, mechanism: string): void => {
+      const create = (settings: SaslSettings) => saslClient(world, settings)
+      if (usesSasl(listenerName)) clients.set(listenerName, this.#configured(listenerName, mechanism, create))
+    }
+    addClient(config.controllerListenerNames[0] ?? '', config.get('sasl.mechanism.controller.protocol'))
+    if (config.isBroker) addClient(config.interBrokerListenerName, current.get('sasl.mechanism.inter.broker.protocol'))
+    return { offered, clients }
+  }
+
+  #configured<Made>(listenerName: string, mechanism: string, create: (settings: SaslSettings) => Made): Made {
+    const { world, config } = this.#options
+    const sections = [`${listenerName.toLowerCase()}.KafkaServer`, 'KafkaServer']
+    try {
+      return create(new SaslSettings({ mechanism, textOf: listenerSaslText(config, listenerName, mechanism), sections, disk: world.disk }))
+    } catch (error) {
+      throw error instanceof SaslConfigError
+        ? new NodeStartError(`Listener ${listenerName}, mechanism ${mechanism}: ${error.message}`)
+        : error
+    }
+  }
+}
+
+function saslProperties({ properties }: BrokerConfig): string {
+  return JSON.stringify([...properties].filter(([key]) => key.includes('sasl.')))
+}

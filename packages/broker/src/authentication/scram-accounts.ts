@@ -1,0 +1,58 @@
+import { delegationTokenHmac, MIN_SCRAM_ITERATIONS, parsePrincipal, scramKeys } from '@samsa/auth'
+import type { ScramAccount, ScramMechanism, ScramVerifier } from '@samsa/auth'
+import { scramKey } from '@samsa/metadata'
+import type { DelegationToken, MetadataImage } from '@samsa/metadata'
+import type { World } from '@samsa/ports'
+import { digests } from '@samsa/wire'
+
+export interface ScramAccountsOptions {
+  readonly world: World
+  readonly mechanism: ScramMechanism
+  readonly image: () => MetadataImage
+  /** `delegation.token.secret.key` */
+  readonly tokenSecretKey: string | undefined
+  /** A user that is accepted while the metadata has no credential for it. Controllers must log in to each other before they have metadata. */
+  readonly fallback: { readonly user: string; readonly password: string } | undefined
+}
+
+/** The users and delegation tokens that can log in with one SCRAM mechanism. */
+export class ScramAccounts {
+  readonly #options: ScramAccountsOptions
+  readonly #fallback: ScramVerifier | undefined
+  /** Computed at the first login with a token, since it takes about 2 ms. */
+  readonly #ofTokens = new WeakMap<DelegationToken, ScramVerifier>()
+
+  constructor(options: ScramAccountsOptions) {
+    this.#options = options
+    this.#fallback = options.fallback && this.#verifier(options.fallback.password, options.world.random.bytes(16))
+  }
+
+  ofUser(user: string): ScramAccount | undefined {
+    const { image, mechanism, fallback } = this.#options
+    const verifier = image().scram.get(scramKey(mechanism.type, user)) ?? (user === fallback?.user ? this.#fallback : undefined)
+    return verifier && { verifier, login: { user } }
+  }
+
+  ofToken(tokenId: string): ScramAccount | undefined {
+    const { image, world, tokenSecretKey } = this.#options
+    const token = image().delegationTokens.get(tokenId)
+    if (token === undefined || tokenSecretKey === undefined || token.expirationTimestampMs <= world.clock.nowMs()) return undefined
+    const owner = parsePrincipal(token.owner)
+    if (owner?.type !== 'User') return undefined
+    let verifier = this.#ofTokens.get(token)
+    if (verifier === undefined) {
+      const password = Buffer.from(delegationTokenHmac(digests, tokenSecretKey, tokenId)).toString('base64')
+      // The id is random. With it as the salt on all brokers, a client salts the password only once.
+      verifier = this.#verifier(password, Buffer.from(tokenId))
+      this.#ofTokens.set(token, verifier)
+    }
+    return { verifier, login: { user: owner.name, expiresAtMs: token.expirationTimestampMs, isDelegated: true } }
+  }
+
+  #verifier(password: string, salt: Uint8Array): ScramVerifier {
+    const { algorithm } = this.#options.mechanism
+    const iterations = MIN_SCRAM_ITERATIONS
+    const { storedKey, serverKey } = scramKeys(digests, algorithm, digests.pbkdf2(algorithm, Buffer.from(password), salt, iterations))
+    return { salt, iterations, storedKey, serverKey }
+  }
+}

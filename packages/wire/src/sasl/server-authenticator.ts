@@ -1,0 +1,290 @@
+import { LoginRefusal } from '@samsa/auth'
+import type { Login, SaslServer, SaslStep } from '@samsa/auth'
+import type { Clock, Timer } from '@samsa/ports'
+import {
+  apiByKey,
+  apiKeys,
+  ApiVersionsRequest,
+  decodeMessage,
+  encodeResponseFrame,
+  errors,
+  parseVersions,
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+  SaslHandshakeRequest,
+  SaslHandshakeResponse,
+} from '@samsa/protocol'
+import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import type { Authenticator, ServerConnection, ServerRequest } from '../server-connection.ts'
+import type { Session } from '../session.ts'
+import type { LoginMemory } from './login-memory.ts'
+
+/** A mechanism that a listener offers. */
+export interface ServerMechanism {
+  /** `connections.max.reauth.ms`; with 0 a session lasts as long as its credential. */
+  readonly maxSessionMs: number
+  begin(): SaslServer
+}
+
+/** An authentication that has ended. */
+export interface LoginAttempt {
+  readonly session: Session
+  /** Undefined if the client has not chosen an enabled one. */
+  readonly mechanism: string | undefined
+  readonly isReauthentication: boolean
+  readonly durationMs: number
+}
+
+export interface LoginObserver {
+  /** `canReauthenticate`: the client has learned the lifetime of its session. */
+  succeeded(attempt: LoginAttempt, canReauthenticate: boolean): void
+  failed(attempt: LoginAttempt, reason: string): void
+  /** A request arrived after the end of the session, so the connection is closed. */
+  expired(session: Session): void
+}
+
+/** What the connections of a SASL listener share. */
+export interface SaslListener {
+  readonly clock: Clock
+  readonly memory: LoginMemory
+  readonly observer: LoginObserver
+  /** `sasl.server.max.receive.size` */
+  readonly maxMessageBytes: number
+  /** `connection.failed.authentication.delay.ms` */
+  readonly failureDelayMs: number
+  mechanisms(): ReadonlyMap<string, ServerMechanism>
+}
+
+/** What the connection must send next. After version 0 of SaslHandshake the messages are bare: they have no request header. */
+type State =
+  | { readonly is: 'versions or handshake' | 'handshake' | 'authenticated' | 'ended' }
+  | { readonly is: 'messages'; readonly server: SaslServer; readonly maxSessionMs: number; readonly areBare: boolean }
+
+const LOGIN_TIMEOUT_MS = 30_000
+const MIN_REAUTHENTICATION_INTERVAL_MS = 1000
+const HIGHEST_API_VERSIONS = parseVersions(ApiVersionsRequest.validVersions).highest
+
+/** SASL on one connection of a server: the login (KIP-43, KIP-152), the delay after a failure (KIP-306), and re-authentication (KIP-368). */
+export class ServerAuthenticator implements Authenticator {
+  readonly #connection: ServerConnection
+  readonly #listener: SaslListener
+  #state: State = { is: 'versions or handshake' }
+  #mechanism: string | undefined
+  /** The times are those of the monotonic clock. */
+  #beganMs = 0
+  #sessionEndMs = Infinity
+  #reauthenticatedMs = -Infinity
+  #timer: Timer | undefined
+
+  constructor(connection: ServerConnection, listener: SaslListener) {
+    this.#connection = connection
+    this.#listener = listener
+    this.#begin()
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#state.is === 'authenticated'
+  }
+
+  get expectsBareMessage(): boolean {
+    return this.#state.is === 'messages' && this.#state.areBare
+  }
+
+  admits(bytes: number): boolean {
+    const { maxMessageBytes, memory } = this.#listener
+    if (bytes <= maxMessageBytes && memory.reserve(this, bytes)) return true
+    const limit = bytes > maxMessageBytes ? 'sasl.server.max.receive.size' : 'the memory that other logins have left'
+    this.#abort(`${bytes} bytes exceed ${limit}`)
+    return false
+  }
+
+  intercepts(request: ServerRequest): boolean {
+    if (this.isAuthenticated) {
+      if (this.#sessionEndMs === Infinity) return false
+      if (!this.#beginsAgain(request)) return this.#closeIfExpired(request)
+    }
+    if (!this.admits(request.frame.byteLength)) return true
+    const state = this.#state
+    if (state.is === 'versions or handshake' && request.apiKey === apiKeys.ApiVersions) {
+      // A client with an unknown version sends the request again (KIP-511).
+      if (request.apiVersion <= HIGHEST_API_VERSIONS) this.#enter({ is: 'handshake' })
+      return false
+    }
+    try {
+      if (state.is === 'messages') this.#message(state, request)
+      else if (state.is !== 'ended' && request.apiKey === apiKeys.SaslHandshake) this.#handshake(request)
+      else this.#abort(`${unexpected(request)} during SASL handshake.`)
+    } catch (error) {
+      this.#stepFailed(request, error)
+    }
+    return true
+  }
+
+  closed(): void {
+    this.#enter({ is: 'ended' })
+    this.#release()
+  }
+
+  #begin(): void {
+    this.#beganMs = this.#listener.clock.monotonicMs()
+    this.#after(LOGIN_TIMEOUT_MS, () => this.#abort(`no login within ${LOGIN_TIMEOUT_MS} ms`))
+  }
+
+  #beginsAgain({ apiKey, trace }: ServerRequest): boolean {
+    if (apiKey !== apiKeys.SaslHandshake || trace.servedMs - this.#reauthenticatedMs < MIN_REAUTHENTICATION_INTERVAL_MS) return false
+    this.#reauthenticatedMs = trace.servedMs
+    this.#enter({ is: 'handshake' })
+    this.#begin()
+    return true
+  }
+
+  #closeIfExpired({ trace }: ServerRequest): boolean {
+    if (trace.servedMs <= this.#sessionEndMs) return false
+    this.#listener.observer.expired(this.#connection.session)
+    this.#connection.close()
+    return true
+  }
+
+  #handshake(request: ServerRequest): void {
+    const { mechanism: name } = bodyOf(SaslHandshakeRequest, request)
+    const enabled = this.#listener.mechanisms()
+    const mechanisms = [...enabled.keys()]
+    const mechanism = enabled.get(name)
+    if (mechanism === undefined) {
+      const response = frameOf(SaslHandshakeResponse, request, { errorCode: errors.UNSUPPORTED_SASL_MECHANISM.code, mechanisms })
+      this.#refuse(`Unsupported SASL mechanism ${JSON.stringify(name.slice(0, 20))}`, response)
+      return
+    }
+    this.#mechanism ??= name
+    const server = name === this.#mechanism ? mechanism.begin() : changeRefused(this.#mechanism, name)
+    this.#enter({ is: 'messages', server, maxSessionMs: mechanism.maxSessionMs, areBare: request.apiVersion === 0 })
+    this.#connection.respond(frameOf(SaslHandshakeResponse, request, { mechanisms }))
+  }
+
+  #message(state: State & { is: 'messages' }, request: ServerRequest): void {
+    if (request.apiKey !== apiKeys.SaslAuthenticate) {
+      this.#refuse(`${unexpected(request)} during SASL authentication.`, illegalState(request))
+      return
+    }
+    const answer = ({ challenge, login }: SaslStep): void => {
+      if (this.#state !== state) return
+      const sessionLifetimeMs = login === undefined ? 0 : this.#complete(login, state.maxSessionMs, request.apiVersion > 0)
+      const body = { authBytes: challenge, sessionLifetimeMs }
+      // The last message of GSSAPI has no response of its own.
+      const isSilent = login !== undefined && this.#mechanism === 'GSSAPI'
+      if (state.areBare) this.#connection.respond(isSilent ? undefined : bareFrame(challenge))
+      else this.#connection.respond(frameOf(SaslAuthenticateResponse, request, body))
+    }
+    // The frame is borrowed memory, and a step may end later.
+    const step = state.server.step(Buffer.from(state.areBare ? request.frame : bodyOf(SaslAuthenticateRequest, request).authBytes))
+    if (step instanceof Promise) step.then(answer).catch((error: unknown) => this.#stepFailed(request, error))
+    else answer(step)
+  }
+
+  /** Returns the lifetime of the session in milliseconds, 0 if it is unlimited. */
+  #complete(login: Login, maxSessionMs: number, canReauthenticate: boolean): number {
+    const { session } = this.#connection
+    const { clock, observer } = this.#listener
+    if (session.login !== undefined && session.login.user !== login.user) {
+      throw LoginRefusal.openly(`Cannot change principals during re-authentication from User.${session.login.user}: User.${login.user}`)
+    }
+    const attempt = this.#attempt()
+    session.login = login
+    session.principal = { type: 'User', name: login.user }
+    const credentialMs = Math.max(0, Math.floor((login.expiresAtMs ?? Infinity) - clock.nowMs()))
+    const lifetimeMs = Math.min(credentialMs, maxSessionMs > 0 ? maxSessionMs : Infinity)
+    this.#sessionEndMs = clock.monotonicMs() + lifetimeMs
+    this.#enter({ is: 'authenticated' })
+    this.#release()
+    observer.succeeded(attempt, canReauthenticate)
+    return Number.isSafeInteger(lifetimeMs) ? lifetimeMs : 0
+  }
+
+  /** Only a refusal gets a response. After another error, such as an identity provider that is down, clients connect again. */
+  #stepFailed(request: ServerRequest, error: unknown): void {
+    if (!(error instanceof LoginRefusal)) return this.#abort(error instanceof Error ? error.message : String(error))
+    if (this.expectsBareMessage) return this.#refuse(error.message, undefined)
+    const phase = this.#attempt().isReauthentication ? 're-authentication' : 'authentication'
+    const errorMessage =
+      error.clientMessage ?? `Authentication failed during ${phase} due to invalid credentials with SASL mechanism ${this.#mechanism}`
+    const body = { errorCode: errors.SASL_AUTHENTICATION_FAILED.code, errorMessage: errorMessage.slice(0, 1000) }
+    this.#refuse(error.message, frameOf(SaslAuthenticateResponse, request, body))
+  }
+
+  /** Sends the response after the delay, and ends the connection. */
+  #refuse(reason: string, response: Uint8Array[] | undefined): void {
+    if (this.#state.is === 'ended') return
+    this.#fail(reason)
+    this.#connection.endGracefully()
+    this.#after(this.#listener.failureDelayMs, () => {
+      this.#after(LOGIN_TIMEOUT_MS, () => this.#connection.close())
+      this.#connection.respond(response)
+    })
+  }
+
+  #abort(reason: string): void {
+    if (this.#state.is !== 'ended') this.#fail(reason)
+    this.#connection.close()
+  }
+
+  #fail(reason: string): void {
+    this.#enter({ is: 'ended' })
+    this.#listener.observer.failed(this.#attempt(), reason)
+  }
+
+  #attempt(): LoginAttempt {
+    const { session } = this.#connection
+    const durationMs = this.#listener.clock.monotonicMs() - this.#beganMs
+    return { session, mechanism: this.#mechanism, isReauthentication: session.login !== undefined, durationMs }
+  }
+
+  #enter(state: State): void {
+    if (this.#state.is === 'messages') this.#state.server.close?.()
+    this.#state = state
+  }
+
+  #after(delayMs: number, fire: () => void): void {
+    this.#timer?.cancel()
+    this.#timer = this.#listener.clock.after(delayMs, fire)
+  }
+
+  #release(): void {
+    this.#timer?.cancel()
+    this.#listener.memory.release(this)
+  }
+}
+
+/** As in Kafka, the handshake for another mechanism succeeds, and the first message fails. */
+function changeRefused(from: string, to: string): SaslServer {
+  return {
+    step() {
+      throw LoginRefusal.openly(`SASL mechanism '${to}' requested by client is not supported for re-authentication of mechanism '${from}'`)
+    },
+  }
+}
+
+function unexpected({ apiKey }: ServerRequest): string {
+  return `Unexpected Kafka request of type ${apiByKey(apiKey)?.name}`
+}
+
+/** The body of a stranger's request is not decoded, so only a top-level error code can be set. */
+function illegalState(request: ServerRequest): Uint8Array[] | undefined {
+  const response: MessageSchema | undefined = apiByKey(request.apiKey)?.response
+  const versions = response?.fields['errorCode']?.versions
+  if (response === undefined || versions === undefined || request.apiVersion < parseVersions(versions).lowest) return undefined
+  return frameOf(response, request, { errorCode: errors.ILLEGAL_SASL_STATE.code } as Input<MessageSchema>)
+}
+
+function bodyOf<Request extends MessageSchema>(schema: Request, { apiVersion, frame, bodyOffset }: ServerRequest): Message<Request> {
+  return decodeMessage(schema, apiVersion, frame, bodyOffset)
+}
+
+function frameOf<Response extends MessageSchema>(schema: Response, request: ServerRequest, body: Input<Response>): Uint8Array[] {
+  return encodeResponseFrame(schema, request.apiVersion, request.correlationId, body)
+}
+
+function bareFrame(message: Uint8Array): Uint8Array[] {
+  const frame = Buffer.alloc(4 + message.length)
+  frame.set(message, frame.writeInt32BE(message.length))
+  return [frame]
+}

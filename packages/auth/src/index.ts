@@ -3,6 +3,16 @@ export { ANONYMOUS, parsePrincipal, principalText } from './principal.ts'
 export type { Principal } from './principal.ts'
 
 // ACLs
+export { unrestricted } from './acl/access.ts'
+export type { Access } from './acl/access.ts'
+export { AclCode, aclKey, aclText, CLUSTER_NAME, operationCodes, parseAclName, resourceCodes, resourceOperations } from './acl/acl.ts'
+export type { Acl, Operation, ResourceType } from './acl/acl.ts'
+export { matchesFilter } from './acl/acl-filter.ts'
+export type { AclFilter } from './acl/acl-filter.ts'
+export { addressText, longHost, parseAddress, parseRange } from './acl/address.ts'
+export { Authorizer, ruleText } from './acl/authorizer.ts'
+export type { AuthorizerSettings, Decision } from './acl/authorizer.ts'
+export { GROUP_PREFIX, Requester } from './acl/requester.ts'
 
 // SASL
 export { delegationTokenHmac } from './sasl/delegation-token.ts'

@@ -1,0 +1,120 @@
+import { AclIndex } from './acl-index.ts'
+import type { EntriesByPrincipal } from './acl-index.ts'
+import { AclCode, aclText, operationCodes, resourceCodes, WILDCARD } from './acl.ts'
+import type { Acl, Operation, ResourceType } from './acl.ts'
+import type { Requester } from './requester.ts'
+
+export interface AuthorizerSettings {
+  /** `super.users`, as `User:admin`. */
+  readonly superUsers: ReadonlySet<string>
+  /** `allow.everyone.if.no.acl.found`. */
+  readonly allowsIfNoAcl: boolean
+}
+
+/** The result of an authorization, with the ACL or the name of the rule that decided it. */
+export interface Decision {
+  readonly isAllowed: boolean
+  readonly rule: Acl | string
+}
+
+const superUser: Decision = { isAllowed: true, rule: 'super.users' }
+const openResource: Decision = { isAllowed: true, rule: 'allow.everyone.if.no.acl.found' }
+const notAllowed: Decision = { isAllowed: false, rule: 'no ACL allows it' }
+
+/** The operations whose ALLOW entries also allow another one. A DENY entry implies nothing. */
+const impliedBy: Readonly<Partial<Record<Operation, readonly number[]>>> = {
+  Describe: [operationCodes.Read, operationCodes.Write, operationCodes.Delete, operationCodes.Alter],
+  DescribeConfigs: [operationCodes.AlterConfigs],
+}
+
+/** Kafka tries a resource with this name before it searches the ACLs of a type, so ACLs that match the name change its result. */
+const PROBED_NAME = 'hardcode'
+
+/** Decides by ACLs, with the results of Kafka's StandardAuthorizer (KIP-801). */
+export class Authorizer {
+  readonly settings: AuthorizerSettings
+  readonly #byId = new Map<string, Acl>()
+  readonly #byType: AclIndex[] = []
+
+  constructor(settings: AuthorizerSettings, acls: readonly Acl[] = []) {
+    this.settings = settings
+    for (const [id, acl] of acls.entries()) this.set(String(id), acl)
+  }
+
+  get aclCount(): number {
+    return this.#byId.size
+  }
+
+  /** Adds or replaces the ACL with this id; removes it if `acl` is undefined. */
+  set(id: string, acl: Acl | undefined): void {
+    const before = this.#byId.get(id)
+    if (before !== undefined) this.#index(before.resourceType).remove(before)
+    this.#byId.delete(id)
+    if (acl === undefined) return
+    this.#byId.set(id, acl)
+    this.#index(acl.resourceType).add(acl)
+  }
+
+  /** The first rule that applies decides: super users, a DENY entry, an ALLOW entry, the setting for resources without any ACL. */
+  decide(requester: Requester, operation: Operation, type: ResourceType, name: string): Decision {
+    if (this.settings.superUsers.has(requester.principal)) return superUser
+    const patterns = this.#index(resourceCodes[type]).matching(name)
+    if (patterns.length === 0) return this.settings.allowsIfNoAcl ? openResource : notAllowed
+    const acls = aclsOf(requester, patterns)
+    const denying = acls.find((acl) => !isAllow(acl) && covers(acl, operation))
+    if (denying !== undefined) return { isAllowed: false, rule: denying }
+    const allowing = acls.find((acl) => isAllow(acl) && (covers(acl, operation) || impliedBy[operation]?.includes(acl.operation)))
+    return allowing === undefined ? notAllowed : { isAllowed: true, rule: allowing }
+  }
+
+  /** Whether the operation is allowed on at least one resource of the type (KIP-679). */
+  allowsAny(requester: Requester, operation: Operation, type: ResourceType): boolean {
+    if (this.decide(requester, operation, type, PROBED_NAME).isAllowed) return true
+    const index = this.#index(resourceCodes[type])
+    const covering = (patterns: readonly EntriesByPrincipal[]): Acl[] => aclsOf(requester, patterns).filter((acl) => covers(acl, operation))
+    return covering([index.byPrincipal]).some(
+      (allow) => isAllow(allow) && !covering(index.matching(allow.resourceName)).some((deny) => !isAllow(deny) && includes(deny, allow)),
+    )
+  }
+
+  #index(resourceType: number): AclIndex {
+    return (this.#byType[resourceType] ??= new AclIndex())
+  }
+}
+
+/** The rule of a decision, for logs and people. */
+export function ruleText({ rule }: Decision): string {
+  return typeof rule === 'string' ? rule : aclText(rule)
+}
+
+/** The ACLs of the patterns that apply to the requester's principal and address. */
+function aclsOf(requester: Requester, patterns: readonly EntriesByPrincipal[]): Acl[] {
+  const acls: Acl[] = []
+  for (const pattern of patterns) {
+    for (const principal of requester.principals) {
+      for (const [acl, range] of pattern.get(principal) ?? []) if (requester.isFrom(acl.host, range)) acls.push(acl)
+    }
+    for (const group of requester.groupPrincipals) {
+      for (const [acl, range] of pattern.get(group) ?? []) if (isAllow(acl) && requester.isFrom(acl.host, range)) acls.push(acl)
+    }
+  }
+  return acls
+}
+
+function isAllow(acl: Acl): boolean {
+  return acl.permissionType === AclCode.ALLOW
+}
+
+function covers(acl: Acl, operation: Operation): boolean {
+  return acl.operation === AclCode.ALL || acl.operation === operationCodes[operation]
+}
+
+/** Whether `outer`, whose pattern matches the name in `inner`, matches all resources of `inner`. */
+function includes(outer: Acl, inner: Acl): boolean {
+  if (isWildcard(outer)) return true
+  return !isWildcard(inner) && (outer.patternType === AclCode.PREFIXED || inner.patternType === AclCode.LITERAL)
+}
+
+function isWildcard(acl: Acl): boolean {
+  return acl.patternType === AclCode.LITERAL && acl.resourceName === WILDCARD
+}

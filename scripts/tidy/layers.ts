@@ -17,7 +17,7 @@ const rows: readonly (readonly string[])[] = [
 /** … and from these siblings. */
 const siblings: Readonly<Record<string, readonly string[]>> = {
   raft: ['log'],
-  metadata: ['log', 'raft'],
+  metadata: ['log', 'raft', 'auth'],
   replication: ['log'],
   group: ['metadata', 'coordinator'],
   txn: ['metadata', 'coordinator'],

@@ -1,10 +1,14 @@
+import { unrestricted } from '@samsa/auth'
 import { decodeInSteps, decodeMessage, parseVersions, ProtocolError } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { assert } from '@samsa/stdx'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
-import { answerTo, describeForbidden, forbiddenOf } from './authorization/authorize.ts'
-import type { Authorization } from './authorization/authorize.ts'
+import type { Authorization } from './authorization/authorization.ts'
+import { requestDenial } from './authorization/needs.ts'
 import type { Need, Needs } from './authorization/needs.ts'
 import { Call } from './call.ts'
+import { wholeError } from './controller/error-responses.ts'
+import type { RequestError } from './controller/error-responses.ts'
 import type { TurnParts } from './in-turns.ts'
 import type { ResponseMeter } from './request-meters.ts'
 
@@ -13,14 +17,17 @@ export const LATER = Symbol('later')
 
 /** The parts that the handlers of all listeners have. */
 export interface CommonParts extends TurnParts {
-  readonly authorization: Authorization
+  /** Undefined if no authorizer is configured. */
+  readonly authorization: Authorization | undefined
 }
 
 export interface HandlerDefinition<Parts, Request extends MessageSchema, Response extends MessageSchema> {
   readonly request: Request
   readonly response: Response
-  /** What the requester must be allowed to do, as Kafka's KafkaApis and ControllerApis have it. */
+  /** The permissions that the API checks, in Kafka's order. */
   readonly needs: Needs<Request>
+  /** The response if the whole request is denied. By default it has only a top-level error. */
+  readonly errorResponse?: (request: Message<Request>, error: RequestError, apiVersion: number) => Input<Response>
   /**
    * Set if the handler keeps no bytes or records of the request after it returns, so that the request can be decoded in borrowed memory.
    * Otherwise the frame is copied first. Strings and numbers can always be kept.
@@ -39,7 +46,7 @@ export interface ApiHandler<Parts> {
   readonly highestVersion: number
   /** The highest version including an unstable one, which `unstable.api.versions.enable` allows. */
   readonly highestUnstableVersion: number
-  /** The permissions for which `serve` asks the authorizer. */
+  /** The permissions that the API checks. */
   readonly needs: readonly Need<never>[]
   /**
    * Decodes and handles a request. Throws a ProtocolError before any response if the body is malformed. If the request has thousands of elements,
@@ -60,11 +67,14 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
   const unstable: MessageSchema = definition.request
   const highestVersion = unstable.latestVersionUnstable === true ? versions.highest - 1 : versions.highest
   const inPlace = definition.inPlace === true
+  const { needs, response, errorResponse = (_request, error) => wholeError(response, error) } = definition
+  const canDeny = definition.errorResponse !== undefined || 'errorCode' in response.fields
+  assert(canDeny || needs.every(({ denial }) => denial !== 'request'), 'a denied request must get an error code')
   const handle = (parts: Parts, call: Call<Response>, message: Message<Request>): void => {
     const reason = definition.unreadable?.(message)
     if (reason !== undefined) throw new ProtocolError(definition.request.name, call.apiVersion, '', reason)
-    if (parts.authorization.authorizer !== undefined && isForbidden(parts.authorization, definition, message, call)) return
-    const answer = definition.handle(parts, message, call)
+    const denial = parts.authorization && requestDenial(call.access, needs, message, call.apiVersion)
+    const answer = denial === undefined ? definition.handle(parts, message, call) : errorResponse(message, denial, call.apiVersion)
     if (answer !== LATER) call.reply(answer)
   }
   return {
@@ -73,10 +83,11 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
     lowestVersion: versions.lowest,
     highestVersion,
     highestUnstableVersion: versions.highest,
-    needs: definition.needs,
+    needs,
     serve(parts, connection, request, meter) {
       const { apiVersion, bodyOffset } = request
-      const call = new Call<Response>(connection, request, definition.response, meter)
+      const access = parts.authorization?.accessOf(connection.session, request) ?? unrestricted
+      const call = new Call<Response>(connection, request, response, meter, access)
       const frame = inPlace ? request.frame : Buffer.from(request.frame)
       if (frame.byteLength < LONG_FRAME_BYTES) {
         handle(parts, call, decodeMessage(definition.request, apiVersion, frame, bodyOffset))
@@ -95,20 +106,4 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
       })()
     },
   }
-}
-
-/** Answers a request that its requester may not make. */
-function isForbidden<Request extends MessageSchema, Response extends MessageSchema>(
-  authorization: Authorization,
-  { needs, response }: Pick<HandlerDefinition<never, Request, Response>, 'needs' | 'response'>,
-  message: Message<Request>,
-  call: Call<Response>,
-): boolean {
-  const requester = { principal: call.principal, clientHost: call.session.clientHost }
-  const forbidden = forbiddenOf(authorization, needs, message, call.apiVersion, requester)
-  if (forbidden.length === 0) return false
-  const answer = answerTo(response, forbidden)
-  if (answer === undefined) call.close(describeForbidden(requester, forbidden))
-  else call.reply(answer)
-  return true
 }

@@ -1,8 +1,9 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { CreateTopicsRequest } from '@samsa/protocol'
 import type { Logger } from '@samsa/ports'
+import { ownCaller } from './controller/controller-channel.ts'
 import { createTopicsApi } from './controller/controller-decisions.ts'
-import type { ControllerCaller, ControllerChannel } from './controller/controller-channel.ts'
+import type { ControllerChannel } from './controller/controller-channel.ts'
 import { code } from './error-codes.ts'
 
 const API_VERSION = 7
@@ -22,8 +23,8 @@ export class AutoTopicCreation {
     this.#log = log
   }
 
-  /** Requests the creation and returns immediately. The client gets an error and retries. The names must be valid. */
-  create(names: readonly string[], caller: Omit<ControllerCaller, 'apiVersion'>): void {
+  /** Requests the creation and returns immediately. The client gets an error and retries. The names must be valid. Without a caller the broker's own permissions apply. */
+  create(names: readonly string[], caller = ownCaller(API_VERSION)): void {
     const fresh = names.filter((name) => !this.#inFlight.has(name))
     if (fresh.length === 0) return
     if (fresh.length > MOST_TOPICS) {

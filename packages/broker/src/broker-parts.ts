@@ -4,7 +4,7 @@ import type { VersionRange } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, World } from '@samsa/ports'
 import type { FairTurns, ReplyTurn } from '@samsa/wire'
-import type { Authorization } from './authorization/authorize.ts'
+import type { Authorization } from './authorization/authorization.ts'
 import type { ControllerChannel } from './controller/controller-channel.ts'
 import type { GroupCoordinator } from './coordinator/group-coordinator.ts'
 import type { TransactionCoordinator } from './coordinator/transaction-coordinator.ts'
@@ -51,5 +51,6 @@ export interface BrokerParts {
   readonly recordBuffers: RecordBuffers
   readonly turn: ReplyTurn
   readonly turns: FairTurns
-  readonly authorization: Authorization
+  /** Undefined if no authorizer is configured. */
+  readonly authorization: Authorization | undefined
 }

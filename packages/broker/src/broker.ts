@@ -10,7 +10,7 @@ import { Disposables } from '@samsa/stdx'
 import { BufferPool, ReplyTurn } from '@samsa/wire'
 import type { FairTurns, ServerConnection } from '@samsa/wire'
 import { NodeSasl } from './authentication/node-sasl.ts'
-import type { Authorization } from './authorization/authorize.ts'
+import type { Authorization } from './authorization/authorization.ts'
 import { AutoTopicCreation } from './auto-topic-creation.ts'
 import { AwakeClock } from './awake-clock.ts'
 import { addBrokerGauges } from './broker-gauges.ts'
@@ -66,6 +66,7 @@ export interface BrokerOptions {
   readonly hostName: string
   /** The cluster id for a new cluster, if the directories are empty. */
   readonly newClusterId?: string | undefined
+  readonly authorization: Authorization | undefined
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
@@ -107,7 +108,6 @@ export class Broker implements MetadataPublisher {
   readonly #waitingFetches: WaitingFetches
   readonly #sasl: NodeSasl
   readonly #servers: BrokerServers
-  readonly #authorization: Authorization
   #clusterId: string | undefined
   #quorum: QuorumHost | undefined
   #probes: BrokerProbes | undefined
@@ -119,14 +119,13 @@ export class Broker implements MetadataPublisher {
 
   constructor(options: BrokerOptions) {
     this.#options = options
-    const { world, logging, registry, hooks } = options
+    const { world, logging, registry } = options
     this.#awake = this.#owned.own(new AwakeClock(world.clock))
     this.#pool = this.#owned.own(new BufferPool(world))
     this.#log = logging.logger('kafka.server.BrokerServer')
     for (const name of CUSTOMARY_LOGGERS) logging.logger(name)
     this.#topicMeters = new BrokerTopicMeters(registry)
     this.#waitingFetches = new WaitingFetches(world.clock, this.#turn)
-    this.#authorization = { authorizer: hooks.authorizer, topicName: (id) => this.#metadata.topicById(id)?.name }
     const closed = (connection: ServerConnection): void => {
       this.#waitingFetches.drop(connection)
       this.#probes?.closed(connection)
@@ -166,6 +165,7 @@ export class Broker implements MetadataPublisher {
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
+    if (this.#options.authorization !== undefined) opened.quorum.publishTo(this.#options.authorization)
     opened.quorum.publishTo(this)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()
@@ -229,7 +229,7 @@ export class Broker implements MetadataPublisher {
       logging,
       supportedFeatures: supportedFeatures(config.static.get('unstable.feature.versions.enable')),
       turn: this.#turn,
-      authorization: this.#authorization,
+      authorization: this.#options.authorization,
       turns,
       world,
     })
@@ -472,7 +472,7 @@ export class Broker implements MetadataPublisher {
       recordBuffers: new RecordBuffers(this.#pool, { turns, turn, world }),
       turn,
       turns,
-      authorization: this.#authorization,
+      authorization: this.#options.authorization,
     }
   }
 

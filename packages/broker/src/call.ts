@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import type { FileRange, OutgoingBytes } from '@samsa/ports'
 import { encodeResponseFrame, encodeResponseInSteps, ProtocolError } from '@samsa/protocol'
 import type { Input, MessageSchema } from '@samsa/protocol'
@@ -16,18 +17,21 @@ export class Call<Response extends MessageSchema = MessageSchema> {
   /** The size of the request without its length field. */
   readonly requestBytes: number
   readonly trace: RequestTrace
+  /** What the client may do. */
+  readonly access: Access
   readonly #answers: AnswerReceiver
   readonly #schema: Response
   readonly #meter: ResponseMeter
   #turns: TurnParts | undefined
 
-  constructor(connection: ServerConnection, request: ServerRequest, schema: Response, meter: ResponseMeter) {
+  constructor(connection: ServerConnection, request: ServerRequest, schema: Response, meter: ResponseMeter, access: Access) {
     this.connection = connection
     this.apiVersion = request.apiVersion
     this.correlationId = request.correlationId
     this.clientId = request.clientId
     this.requestBytes = request.frame.byteLength
     this.trace = request.trace
+    this.access = access
     this.#answers = request.answers ?? connection
     this.#schema = schema
     this.#meter = meter

@@ -1,5 +1,4 @@
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
-import type { Authorizer } from './authorization/authorize.ts'
 import type { BrokerParts } from './broker-parts.ts'
 
 /** Hooks for tests. Without them they cost nothing. */
@@ -10,8 +9,6 @@ export interface NodeHooks {
    * get exactly one response, or be closed.
    */
   readonly receive?: (connection: ServerConnection, request: ServerRequest, serve: (request: ServerRequest) => void) => void
-  /** Decides which requests are allowed. Without it all are. */
-  readonly authorizer?: Authorizer
   /** Called with the parts of the broker before it serves requests. */
   readonly serving?: (parts: BrokerParts) => void
 }

@@ -1,13 +1,15 @@
-import { DynamicBrokerConfig } from '@samsa/config'
+import { authorizerConfig, DynamicBrokerConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables } from '@samsa/stdx'
 import { FairTurns } from '@samsa/wire'
+import { Authorization } from './authorization/authorization.ts'
+import { authorizerProblem } from './authorization/authorizer-checks.ts'
 import { Broker } from './broker.ts'
 import type { HttpReply } from './http/http-connection.ts'
 import { HttpEndpoint } from './http/http-endpoint.ts'
-import { NodeStartError } from './node-checks.ts'
+import { isOnlyController, NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
 import { NodeTls } from './tls/node-tls.ts'
@@ -97,6 +99,8 @@ class SingleNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
+    const problem = authorizerProblem(config, isOnlyController(config, this.#options.hostName ?? 'localhost'))
+    if (problem !== undefined) throw new NodeStartError(problem)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
     const dynamic = new DynamicBrokerConfig(config)
@@ -114,6 +118,9 @@ class SingleNode implements Node {
       registry: this.#registry,
       hostName: this.#options.hostName ?? 'localhost',
       newClusterId: this.#options.newClusterId,
+      authorization: authorizerConfig(config).isEnabled
+        ? new Authorization({ world, config: dynamic, logging: this.#options.logging, registry: this.#registry })
+        : undefined,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,
       onFatal: (error) => {

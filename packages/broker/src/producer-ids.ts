@@ -1,3 +1,4 @@
+import { ownCaller } from './controller/controller-channel.ts'
 import type { ControllerChannel } from './controller/controller-channel.ts'
 import { allocateProducerIdsApi } from './controller/controller-decisions.ts'
 import { code } from './error-codes.ts'
@@ -49,19 +50,23 @@ export class ProducerIds {
   #ask(): void {
     if (this.#asking) return
     this.#asking = true
-    const caller = { apiVersion: 0, principal: 'User:ANONYMOUS', clientHost: '' }
-    this.#controller.send(allocateProducerIdsApi, caller, { brokerId: this.#brokerId, brokerEpoch: this.#brokerEpoch() }, (response) => {
-      this.#asking = false
-      const errorCode = response?.errorCode ?? 0
-      if (response === undefined || errorCode !== 0) {
-        // As in Kafka, clients get COORDINATOR_LOAD_IN_PROGRESS while there is no block, and retry.
-        for (const done of this.#waiting.splice(0)) done(code.COORDINATOR_LOAD_IN_PROGRESS, -1)
-        return
-      }
-      const start = response.producerIdStart ?? 0
-      this.#following = { start, end: start + (response.producerIdLen ?? 0) }
-      this.#serve()
-    })
+    this.#controller.send(
+      allocateProducerIdsApi,
+      ownCaller(0),
+      { brokerId: this.#brokerId, brokerEpoch: this.#brokerEpoch() },
+      (response) => {
+        this.#asking = false
+        const errorCode = response?.errorCode ?? 0
+        if (response === undefined || errorCode !== 0) {
+          // As in Kafka, clients get COORDINATOR_LOAD_IN_PROGRESS while there is no block, and retry.
+          for (const done of this.#waiting.splice(0)) done(code.COORDINATOR_LOAD_IN_PROGRESS, -1)
+          return
+        }
+        const start = response.producerIdStart ?? 0
+        this.#following = { start, end: start + (response.producerIdLen ?? 0) }
+        this.#serve()
+      },
+    )
   }
 
   #serve(): void {

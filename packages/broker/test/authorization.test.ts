@@ -1,55 +1,103 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  DescribeQuorumRequest,
-  DescribeQuorumResponse,
-  HeartbeatRequest,
-  HeartbeatResponse,
-  InitProducerIdRequest,
-  InitProducerIdResponse,
-  MetadataRequest,
-  MetadataResponse,
-} from '@samsa/protocol'
-import type { NodeHooks } from '../src/index.ts'
-import { batchOf, createTopic, produce, simCluster } from './sim-cluster.ts'
+import * as protocol from '@samsa/protocol'
+import type { RpcClient } from '@samsa/wire'
+import { code } from '../src/error-codes.ts'
+import { acl, createAcls, openAuthorizer } from './sim-acls.ts'
+import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
+import type { SimCluster } from './sim-cluster.ts'
 
-const GROUP_AUTHORIZATION_FAILED = 30
-const CLUSTER_AUTHORIZATION_FAILED = 31
-const NOT_COORDINATOR = 16
+const metadata = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
+const fetch = { request: protocol.FetchRequest, response: protocol.FetchResponse }
+const deleteAcls = { request: protocol.DeleteAclsRequest, response: protocol.DeleteAclsResponse }
+const findCoordinator = { request: protocol.FindCoordinatorRequest, response: protocol.FindCoordinatorResponse }
+const heartbeat = { request: protocol.ConsumerGroupHeartbeatRequest, response: protocol.ConsumerGroupHeartbeatResponse }
+const describeTopics = { request: protocol.DescribeTopicPartitionsRequest, response: protocol.DescribeTopicPartitionsResponse }
+const DENIED = code.TOPIC_AUTHORIZATION_FAILED
 
-/** Allows all operations on resources whose names begin with `yes`, and the creation of topics. */
-const authorizer: NodeHooks['authorizer'] = {
-  isAllowed: ({ principal }, operation, _resource, name) =>
-    principal === 'User:ANONYMOUS' && (name.startsWith('yes') || (operation === 'Create' && name === 'kafka-cluster')),
-  isAllowedOnAny: (_requester, operation) => operation === 'Read',
+/** A node with the topics `open` and `secret`. */
+async function started(print?: (line: string) => void): Promise<SimCluster> {
+  const cluster = simCluster(41, { ...openAuthorizer, 'offsets.topic.replication.factor': '1', 'offsets.topic.num.partitions': '1' }, print)
+  await cluster.ready()
+  await cluster.client(async (_world, connect) => {
+    const rpc = connect()
+    for (const topic of ['open', 'secret']) await createTopic(rpc, topic, 1)
+    await createAcls(rpc, acl('DENY', 'All', 'Topic', 'secret'))
+  })
+  return cluster
 }
 
-test('a request cannot do anything that the authorizer forbids', async () => {
-  const cluster = simCluster(41, {}, undefined, { authorizer })
+async function produceError(rpc: RpcClient, topic: string): Promise<number> {
+  return (await produce(rpc, topic, 0, batchOf(['a'], 0))).errorCode
+}
+
+test('an ACL survives a restart, is logged when it denies, and ends when it is deleted', async () => {
+  const lines: string[] = []
+  const cluster = await started((line) => lines.push(line))
+  cluster.broker.kill()
+  cluster.broker.start()
   await cluster.ready()
-  await cluster.client(async (world, connect) => {
+  await cluster.client(async (_world, connect) => {
     const rpc = connect()
-    await createTopic(rpc, 'yes', 1)
-    await createTopic(rpc, 'no', 1)
-    const heartbeat = async (groupId: string): Promise<number> => {
-      const body = { groupId, memberId: 'm', generationId: 1 }
-      return (await rpc.request({ request: HeartbeatRequest, response: HeartbeatResponse }, 4, body)).errorCode
-    }
-    assert.deepEqual([await heartbeat('yes'), await heartbeat('no')], [NOT_COORDINATOR, GROUP_AUTHORIZATION_FAILED])
-    const initProducerId = { request: InitProducerIdRequest, response: InitProducerIdResponse }
-    const { errorCode } = await rpc.request(initProducerId, 4, { transactionalId: null, transactionTimeoutMs: 1000 })
-    assert.equal(errorCode, CLUSTER_AUTHORIZATION_FAILED)
-    const quorum = await rpc.request({ request: DescribeQuorumRequest, response: DescribeQuorumResponse }, 1, { topics: [] })
-    assert.equal(quorum.errorCode, CLUSTER_AUTHORIZATION_FAILED)
-    const { baseOffset } = await produce(rpc, 'yes', 0, batchOf(['a'], world.clock.nowMs()))
-    assert.equal(baseOffset, 0)
-    await assert.rejects(produce(rpc, 'no', 0, batchOf(['a'], world.clock.nowMs())), 'what is refused by topic closes the connection')
-    const other = connect()
-    const metadata = { request: MetadataRequest, response: MetadataResponse }
-    const { topics } = await other.request(metadata, 9, { topics: [{ name: 'yes' }], allowAutoTopicCreation: false })
-    assert.equal(topics[0]?.errorCode, 0)
-    await assert.rejects(other.request(metadata, 9, { topics: null }), 'the list of all topics names some that are forbidden')
-    rpc.close()
-    other.close()
+    assert.deepEqual([await produceError(rpc, 'open'), await produceError(rpc, 'secret')], [0, DENIED])
+    const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1, principalFilter: null, hostFilter: null }
+    await rpc.request(deleteAcls, 3, { filters: [{ ...any, resourceNameFilter: 'secret' }] })
+    assert.equal((await produce(rpc, 'secret', 0, batchOf(['b'], 0))).baseOffset, 0)
+  })
+  assert.match(lines.join('\n'), /operation denied.*DENY User:\* All on Topic:LITERAL:secret/)
+})
+
+test('a new ACL applies to open connections and fetch sessions', async () => {
+  await (
+    await started()
+  ).client(async (_world, connect) => {
+    const rpc = connect()
+    await produceError(rpc, 'open')
+    const topics = [{ topic: 'open', partitions: [{ partition: 0, partitionMaxBytes: 1000 }] }]
+    const { sessionId, responses } = await rpc.request(fetch, 12, { sessionEpoch: 0, topics })
+    assert.deepEqual(valuesOf(responses[0]?.partitions[0]?.records ?? null), ['0:a'])
+    await createAcls(rpc, acl('DENY', 'All', 'Topic', 'open'))
+    const next = (await rpc.request(fetch, 12, { sessionId, sessionEpoch: 1 })).responses[0]?.partitions[0]
+    assert.deepEqual([next?.errorCode, next?.records?.length, await produceError(rpc, 'open')], [DENIED, 0, DENIED])
+  })
+})
+
+test('a client cannot find out whether a forbidden topic exists', async () => {
+  await (
+    await started()
+  ).client(async (_world, connect) => {
+    const rpc = connect()
+    await createAcls(rpc, acl('DENY', 'All', 'Topic', 'absent'))
+    const [secret, absent] = (await rpc.request(metadata, 12, { topics: [{ name: 'secret' }, { name: 'absent' }] })).topics
+    assert.deepEqual(secret, { ...absent, name: 'secret', errorCode: DENIED })
+    const lists = [
+      await rpc.request(metadata, 12, { topics: null }),
+      await rpc.request(metadata, 0, { topics: [] }),
+      await rpc.request(describeTopics, 0, { topics: [], responsePartitionLimit: 1 }),
+      await rpc.request(describeTopics, 0, { topics: [], cursor: { topicName: '', partitionIndex: -1 } }),
+    ]
+    assert.deepEqual(
+      lists.map(({ topics }) => topics.length),
+      [1, 1, 1, 0],
+    )
+    assert.doesNotMatch(JSON.stringify(lists), /secret/)
+  })
+})
+
+test('a regular expression matches only topics that the member may describe, and the broker creates the offsets topic itself', async () => {
+  await (
+    await started()
+  ).client(async ({ clock }, connect) => {
+    const rpc = connect()
+    const pause = (): Promise<void> => new Promise((resolve) => clock.after(2000, resolve))
+    await createAcls(rpc, acl('DENY', 'All', 'Topic', '__consumer_offsets'), acl('DENY', 'All', 'Cluster', 'kafka-cluster'))
+    await rpc.request(findCoordinator, 4, { coordinatorKeys: ['g'] })
+    await pause()
+    const member = { groupId: 'g', memberId: 'm', rebalanceTimeoutMs: 10_000, subscribedTopicRegex: '.*', topicPartitions: [] }
+    const { memberEpoch } = await rpc.request(heartbeat, 1, member)
+    await pause()
+    const { assignment } = await rpc.request(heartbeat, 1, { ...member, memberEpoch })
+    const [open] = (await rpc.request(metadata, 12, { topics: null })).topics
+    assert.deepEqual(assignment?.topicPartitions, [{ topicId: open?.topicId, partitions: [0] }])
   })
 })

@@ -1,3 +1,4 @@
+export { authorizerConfig, STANDARD_AUTHORIZER } from './authorizer-config.ts'
 export { applyOperations, malformedOperations, validateBrokerOperations } from './alter.ts'
 export type { ConfigChanges } from './alter.ts'
 export { BrokerConfig } from './broker-config.ts'

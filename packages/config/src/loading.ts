@@ -1,4 +1,5 @@
 import { nearestName } from '@samsa/stdx'
+import { authorizerKeys } from './authorizer-config.ts'
 import { BrokerConfig } from './broker-config.ts'
 import { resolveVariables } from './config-providers.ts'
 import type { ProviderAccess } from './config-providers.ts'
@@ -67,7 +68,8 @@ export function loadBrokerConfig(sources: ConfigSources): LoadedConfig {
 function containerProperties(environment: Readonly<Record<string, string | undefined>>, below: Properties): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const [name, value] of environmentProperties(environment, 'KAFKA_')) {
-    if (value !== '' && (isBrokerKey(name) || nearestName(name, brokerDefinition.keys.keys()) !== undefined)) found.set(name, value)
+    const isKnown = isBrokerKey(name) || isForPlugin(name, below)
+    if (value !== '' && (isKnown || nearestName(name, brokerDefinition.keys.keys()) !== undefined)) found.set(name, value)
   }
   const jaasFile = jaasFileOf(environment)
   if (jaasFile !== undefined) found.set('sasl.jaas.file', jaasFile)
@@ -83,7 +85,7 @@ function isBrokerKey(name: string): boolean {
   const base = listenerKeyBase(name)
   // The SASL keys of a listener begin with the mechanism: `plain.sasl.jaas.config`.
   const candidates = base === undefined ? [name] : [base, base.slice(base.indexOf('.') + 1)]
-  return candidates.some((key) => brokerDefinition.keys.has(key) || OWN_SASL_KEY.test(key))
+  return candidates.some((key) => brokerDefinition.keys.has(key) || OWN_SASL_KEY.test(key)) || authorizerKeys.has(name)
 }
 
 /** Whether a key is a setting of a plug-in or a provider. */

@@ -1,6 +1,10 @@
 /** The keys of Samsa that Kafka does not have. */
 export const ownKeys: ReadonlyMap<string, string> = new Map([
   [
+    'authorizer.node.principals',
+    'Principals of other nodes, separated by semicolons, if they differ from the one that this node logs in with. They have ClusterAction on the controller listener unless an ACL denies it.',
+  ],
+  [
     'http.listener',
     'host:port for /metrics, /health, /health/live and /health/ready; empty disables them. The default is 127.0.0.1:9404, if that is free.',
   ],

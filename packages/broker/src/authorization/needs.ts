@@ -1,113 +1,83 @@
-import { ConfigResourceType } from '@samsa/config'
-import type { Message, MessageSchema } from '@samsa/protocol'
-
-/** Kafka's ACL operations, as its tools print them. */
-export type Operation =
-  | 'Read'
-  | 'Write'
-  | 'Create'
-  | 'Delete'
-  | 'Alter'
-  | 'Describe'
-  | 'ClusterAction'
-  | 'DescribeConfigs'
-  | 'AlterConfigs'
-  | 'IdempotentWrite'
-  | 'CreateTokens'
-  | 'TwoPhaseCommit'
-
-export type ResourceType = 'Topic' | 'Group' | 'Cluster' | 'TransactionalId' | 'User'
-
-/** A resource as a request names it: topics also come by id. */
-export type Named = string | { readonly topicId: string }
-
-/** What a request needs to be allowed. */
-export interface Need<Request> {
-  readonly operation: Operation
-  readonly resource: ResourceType
-  /** Which resources; the cluster has one name. `each`: Kafka refuses every one by itself and serves the others. */
-  readonly names: ((request: Request, apiVersion: number) => readonly Named[]) | undefined
-  readonly each: boolean
-  /** Any one of these is enough instead, for all names: on the cluster, or on at least one resource of another type. */
-  readonly or: readonly Permission[]
-}
+import { CLUSTER_NAME } from '@samsa/auth'
+import type { Access, Operation, ResourceType } from '@samsa/auth'
+import { errors } from '@samsa/protocol'
+import type { KafkaError, Message, MessageSchema } from '@samsa/protocol'
+import type { RequestError } from '../controller/error-responses.ts'
 
 export interface Permission {
   readonly operation: Operation
   readonly resource: ResourceType
 }
 
-export type Needs<Request extends MessageSchema> = readonly Need<Message<Request>>[]
-
-/** The cluster as Kafka names it in ACLs. */
-export const CLUSTER_NAME = 'kafka-cluster'
-
-/** An operation on the cluster; `when` says which requests need it. */
-export function cluster<Request>(
-  operation: Operation,
-  { or = [], when }: { readonly or?: readonly Permission[]; readonly when?: (request: Request, apiVersion: number) => boolean } = {},
-): Need<Request> {
-  const names = when && ((request: Request, apiVersion: number): readonly Named[] => (when(request, apiVersion) ? [CLUSTER_NAME] : []))
-  return { operation, resource: 'Cluster', names, each: false, or }
+/** A permission that an API checks. `docs/reference/permissions.md` is generated from these. */
+export interface Need<Request> extends Permission {
+  /**
+   * What a client without it gets. `request`: an error for the whole request, before its handler runs. `item`: an error for the resource, from the
+   * handler. `hidden`: a response without the resource.
+   */
+  readonly denial: 'request' | 'item' | 'hidden'
+  /** The resource of a `request` need; null if this request does not need the permission. */
+  readonly nameOf?: (request: Request, apiVersion: number) => string | null
+  /** This permission is enough instead: on the cluster, or on at least one resource of another type. */
+  readonly or?: Permission | undefined
 }
 
-/** The request is refused as a whole if this is not allowed; null: it names none. */
+export type Needs<Request extends MessageSchema> = readonly Need<Message<Request>>[]
+
+/** The request needs an operation on the cluster; with `when` only some requests do. */
+export function cluster<Request>(
+  operation: Operation,
+  { or, when }: { readonly or?: Permission; readonly when?: (request: Request, apiVersion: number) => boolean } = {},
+): Need<Request> {
+  return { ...one('Cluster', operation, (request, version) => (when?.(request, version) === false ? null : CLUSTER_NAME)), or }
+}
+
+/** The request needs an operation on one resource, unless `nameOf` returns null. */
 export function one<Request>(
   resource: ResourceType,
   operation: Operation,
   nameOf: (request: Request, apiVersion: number) => string | null,
 ): Need<Request> {
-  const names = (request: Request, apiVersion: number): readonly string[] => {
-    const name = nameOf(request, apiVersion)
-    return name === null ? [] : [name]
+  return { operation, resource, denial: 'request', nameOf }
+}
+
+/** The handler calls `access.allows` for each resource, at the point where Kafka does among its other checks. */
+export function eachOf(resource: ResourceType, operation: Operation, orOnCluster?: Operation): Need<unknown> {
+  return { operation, resource, denial: 'item', or: orOnCluster && { operation: orOnCluster, resource: 'Cluster' } }
+}
+
+/** The handler calls `access.has` for each resource that it finds, and leaves out the others. */
+export function found(resource: ResourceType, operation: Operation, orOnCluster?: Operation): Need<unknown> {
+  return { ...eachOf(resource, operation, orOnCluster), denial: 'hidden' }
+}
+
+/** The needs of a handler that calls `configDenial`. */
+export function ofConfigs(operation: 'AlterConfigs' | 'DescribeConfigs'): readonly Need<unknown>[] {
+  return [eachOf('Topic', operation), eachOf('Group', operation), eachOf('Cluster', operation)]
+}
+
+const denials: Readonly<Record<ResourceType, KafkaError>> = {
+  Topic: errors.TOPIC_AUTHORIZATION_FAILED,
+  Group: errors.GROUP_AUTHORIZATION_FAILED,
+  Cluster: errors.CLUSTER_AUTHORIZATION_FAILED,
+  TransactionalId: errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  DelegationToken: errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+  User: errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+}
+
+/** Checks the needs of the whole request in their order. Returns the error for the first one that is denied. */
+export function requestDenial<Request>(
+  access: Access,
+  needs: readonly Need<Request>[],
+  request: Request,
+  apiVersion: number,
+): RequestError | undefined {
+  for (const { operation, resource, nameOf, or } of needs) {
+    const name = nameOf?.(request, apiVersion) ?? null
+    if (name === null || (or !== undefined && or.resource !== 'Cluster' && access.hasAny(or.operation, or.resource))) continue
+    if (access.allows(operation, resource, name, or?.resource === 'Cluster' ? or.operation : undefined)) continue
+    const errorMessage = resource === 'Cluster' ? `The request needs the ${operation} permission on the cluster.` : null
+    return { errorCode: denials[resource].code, errorMessage }
   }
-  return { operation, resource, names, each: false, or: [] }
-}
-
-/** Each of the resources that a request names is refused by itself. */
-export function eachOf<Request>(
-  resource: ResourceType,
-  operation: Operation,
-  names: (request: Request, apiVersion: number) => readonly Named[],
-  or: readonly Permission[] = [],
-): Need<Request> {
-  return { operation, resource, names, each: true, or }
-}
-
-/**
- * Resources that only the answer names: Kafka leaves out those that the requester may not see. Until a handler does, it serves only who may do this with every
- * resource.
- */
-export function found<Request>(
-  resource: ResourceType,
-  operation: Operation,
-  { or = [], when }: { readonly or?: readonly Permission[]; readonly when?: (request: Request, apiVersion: number) => boolean } = {},
-): Need<Request> {
-  const names = (request: Request, apiVersion: number): readonly Named[] =>
-    when === undefined || when(request, apiVersion) ? [EVERY_RESOURCE] : []
-  return { operation, resource, names, each: true, or }
-}
-
-const EVERY_RESOURCE = '*'
-
-/** Configurations: a topic's and a group's by their own rights, all others by the cluster's. */
-export function ofConfigs<Request>(
-  operation: 'AlterConfigs' | 'DescribeConfigs',
-  resourcesOf: (request: Request) => readonly { readonly resourceType: number; readonly resourceName: string }[],
-): readonly Need<Request>[] {
-  const named = (type: number) => (request: Request) =>
-    resourcesOf(request).flatMap(({ resourceType, resourceName }) => (resourceType === type ? resourceName : []))
-  const { TOPIC, GROUP } = ConfigResourceType
-  return [
-    eachOf('Topic', operation, named(TOPIC)),
-    eachOf('Group', operation, named(GROUP)),
-    eachOf('Cluster', operation, (request) =>
-      resourcesOf(request).some(({ resourceType }) => resourceType !== TOPIC && resourceType !== GROUP) ? [CLUSTER_NAME] : [],
-    ),
-  ]
-}
-
-/** Topics by id or name, whichever a version has. */
-export function namedTopics(topics: readonly { readonly name?: string | null; readonly topicId?: string }[] | null): readonly Named[] {
-  return (topics ?? []).map(({ name, topicId }) => (name ? name : { topicId: topicId ?? '' }))
+  return undefined
 }

@@ -1,6 +1,7 @@
 import type { BrokerRegistration, MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { Clock, Logger, Network } from '@samsa/ports'
 import type { ActiveController } from './active-controller.ts'
+import { ownCaller } from './controller-channel.ts'
 
 export interface BrokerProbesOptions {
   readonly nodeId: number
@@ -25,7 +26,7 @@ const PROBE_MS = 1000
 const RETRIES_MS = [1000, 5000, 30_000]
 /** The delays before further checks. The kernel closes the sockets of a dead process one by one, so its listener may still accept the first probe. */
 const RECHECKS_MS = [20, 200]
-const CALLER = { apiVersion: 0, principal: 'User:ANONYMOUS', clientHost: '' }
+const CALLER = ownCaller(0)
 
 /**
  * Finds dead brokers before their sessions expire. When a process dies, the kernel closes its connections and refuses new ones. When the connection with a

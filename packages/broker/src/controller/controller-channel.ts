@@ -1,5 +1,9 @@
+import { unrestricted } from '@samsa/auth'
+import type { Access } from '@samsa/auth'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { requestDenial } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
+import type { Call } from '../call.ts'
 import type { ActiveController } from './active-controller.ts'
 import type { RequestError } from './error-responses.ts'
 
@@ -12,6 +16,20 @@ export interface ControllerCaller {
   readonly clientId?: string
   /** The request came to a controller listener, not through a broker. */
   readonly direct?: true
+  /** The node sends the request for itself, not in an Envelope request for a client. */
+  readonly isOwn?: true
+  /** What the caller may do, if the active controller is in this process. Another node asks its own authorizer. */
+  readonly access: Access
+}
+
+/** The caller of a request that is passed on for a client. */
+export function callerOf({ apiVersion, principal, session, clientId, access }: Call): ControllerCaller {
+  return { apiVersion, principal, clientHost: session.clientHost, clientId, access }
+}
+
+/** The caller of a request that this node makes for itself. */
+export function ownCaller(apiVersion: number): ControllerCaller {
+  return { apiVersion, principal: 'User:ANONYMOUS', clientHost: '', isOwn: true, access: unrestricted }
 }
 
 /** An API of the controller: its messages, and the function with which an active controller in this process answers it. */
@@ -31,6 +49,19 @@ export interface ControllerApi<Request extends MessageSchema, Response extends M
     /** undefined: this node is not the active controller. */
     done: (response: Input<Response> | undefined) => void,
   ): void
+}
+
+/** Serves a request that a broker has passed on, unless its caller lacks a permission for all of it. */
+export function serveForwarded<Request extends MessageSchema, Response extends MessageSchema>(
+  api: ControllerApi<Request, Response>,
+  controller: ActiveController,
+  caller: ControllerCaller,
+  body: Message<Request>,
+  done: (response: Input<Response> | undefined) => void,
+): void {
+  const denial = requestDenial(caller.access, api.needs, body, caller.apiVersion)
+  if (denial === undefined) api.serve(controller, caller, body, done)
+  else done(api.errorResponse(body, denial))
 }
 
 /** Sends requests to the active controller (Kafka's NodeToControllerChannelManager and ForwardingManager). */

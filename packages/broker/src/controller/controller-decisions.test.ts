@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { decodeMessage, encodeMessage } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ActiveController } from './active-controller.ts'
+import { ownCaller } from './controller-channel.ts'
 import type { ControllerApi } from './controller-channel.ts'
 import { createTopicsApi, electLeadersApi } from './controller-decisions.ts'
 
@@ -15,7 +16,7 @@ function answerOf<Request extends MessageSchema, Response extends MessageSchema>
   const request: Message<Request> = decodeMessage(api.request, version, Buffer.concat(encodeMessage(api.request, version, body)))
   let answer: Input<Response> | undefined
   const controller = { decide: () => undefined } as unknown as ActiveController
-  api.serve(controller, { apiVersion: version, principal: 'User:ANONYMOUS', clientHost: '' }, request, (given) => (answer = given))
+  api.serve(controller, ownCaller(version), request, (given) => (answer = given))
   return answer
 }
 

@@ -50,7 +50,7 @@ import {
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerContext, ControllerOperations, ControllerResult } from '@samsa/metadata'
-import { cluster, ofConfigs, eachOf, one, namedTopics } from '../authorization/needs.ts'
+import { cluster, eachOf, found, ofConfigs, one } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
 import { code } from '../error-codes.ts'
 import type { ControllerApi } from './controller-channel.ts'
@@ -89,7 +89,7 @@ export const createTopicsApi = withinTime(
   decision(
     CreateTopicsRequest,
     CreateTopicsResponse,
-    [eachOf('Topic', 'Create', ({ topics }) => topics.map(({ name }) => name), [{ operation: 'Create', resource: 'Cluster' }])],
+    [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
     (c, context, body) => c.createTopics(context, body),
     errors.createTopicsError,
   ),
@@ -99,11 +99,7 @@ export const deleteTopicsApi = withinTime(
   decision(
     DeleteTopicsRequest,
     DeleteTopicsResponse,
-    [
-      eachOf('Topic', 'Delete', ({ topics, topicNames }) => [...topicNames, ...namedTopics(topics)], [
-        { operation: 'Delete', resource: 'Cluster' },
-      ]),
-    ],
+    [eachOf('Topic', 'Describe', 'Delete'), eachOf('Topic', 'Delete', 'Delete')],
     (c, context, body) => c.deleteTopics(context, body),
     errors.deleteTopicsError,
   ),
@@ -113,7 +109,7 @@ export const createPartitionsApi = withinTime(
   decision(
     CreatePartitionsRequest,
     CreatePartitionsResponse,
-    [eachOf('Topic', 'Alter', ({ topics }) => topics.map(({ name }) => name))],
+    [eachOf('Topic', 'Alter')],
     (c, context, body) => c.createPartitions(context, body),
     errors.createPartitionsError,
   ),
@@ -122,14 +118,14 @@ export const createPartitionsApi = withinTime(
 export const incrementalAlterConfigsApi = decision(
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-  ofConfigs('AlterConfigs', ({ resources }) => resources),
+  ofConfigs('AlterConfigs'),
   (c, context, body) => c.incrementalAlterConfigs(context, body),
   errors.alterConfigsError,
 )
 export const alterConfigsApi = decision(
   AlterConfigsRequest,
   AlterConfigsResponse,
-  ofConfigs('AlterConfigs', ({ resources }) => resources),
+  ofConfigs('AlterConfigs'),
   (c, context, body) => c.alterConfigs(context, body),
   errors.alterConfigsError,
 )
@@ -199,6 +195,7 @@ export const listPartitionReassignmentsApi = decision(
   ListPartitionReassignmentsResponse,
   [cluster('Describe')],
   (c, context, body) => c.listPartitionReassignments(context, body),
+  errors.listReassignmentsError,
 )
 export const allocateProducerIdsApi = decision(
   AllocateProducerIdsRequest,

@@ -1,3 +1,4 @@
+import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { QuorumController } from '@samsa/metadata'
 import type {
@@ -58,7 +59,8 @@ export class ControllerHost implements ActiveController {
           ? config.get('leader.imbalance.check.interval.seconds') * 1000
           : undefined,
         unstableFeatureVersionsEnabled: config.get('unstable.feature.versions.enable'),
-        authorizerPresent: false,
+        authorizerPresent: authorizerConfig(config).isEnabled,
+        usesTokenGroups: authorizerConfig(config).groupsClaim !== undefined,
         voterIds: () => raft.voters.ids(),
         kraftVersion: () => raft.kraftVersion,
         refuseKRaftVersion: (level) => raft.refuseKRaftVersion(level),
@@ -101,6 +103,7 @@ export class ControllerHost implements ActiveController {
       apiVersion: caller.apiVersion,
       principal: caller.principal,
       direct: caller.direct === true,
+      access: caller.access,
     }
     this.#quorum.run(
       () => this.#controller.submit(now, (operations) => operation(operations, context), done),

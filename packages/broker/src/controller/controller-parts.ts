@@ -1,7 +1,7 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { VersionRange } from '@samsa/metadata'
 import type { Clock, LoggerLevels } from '@samsa/ports'
-import type { Authorization } from '../authorization/authorize.ts'
+import type { Authorization } from '../authorization/authorization.ts'
 import type { TurnParts } from '../in-turns.ts'
 import type { ActiveController } from './active-controller.ts'
 import type { BrokerProbes } from './broker-probes.ts'
@@ -15,5 +15,6 @@ export interface ControllerParts extends TurnParts {
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
   readonly supportedFeatures: ReadonlyMap<string, VersionRange>
-  readonly authorization: Authorization
+  /** Undefined if no authorizer is configured. */
+  readonly authorization: Authorization | undefined
 }

@@ -5,7 +5,8 @@ import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/met
 import type { ControllerRegistrationRequest } from '@samsa/protocol'
 import type { Logger, World } from '@samsa/ports'
 import type { Endpoint } from '@samsa/raft'
-import type { ControllerCaller, ControllerChannel } from './controller-channel.ts'
+import { ownCaller } from './controller-channel.ts'
+import type { ControllerChannel } from './controller-channel.ts'
 import { controllerRegistrationApi } from './controller-decisions.ts'
 
 export interface ControllerRegistrationOptions {
@@ -16,7 +17,7 @@ export interface ControllerRegistrationOptions {
   readonly log: Logger
 }
 
-const CALLER: ControllerCaller = { apiVersion: 0, principal: 'User:ANONYMOUS', clientHost: '' }
+const CALLER = ownCaller(0)
 const FIRST_RETRY_MS = 100
 const MAX_RETRY_MS = 120_000
 

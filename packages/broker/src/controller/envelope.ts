@@ -1,3 +1,4 @@
+import { parseAddress } from '@samsa/auth'
 import {
   decodeMessage,
   decodeResponseHeader,
@@ -26,7 +27,7 @@ export function sealed<Request extends MessageSchema>(
   return {
     requestData: Buffer.concat(encodeRequestFrame(request, caller.apiVersion, head, body)).subarray(SIZE_BYTES),
     requestPrincipal: principalBytes(caller.principal),
-    clientHostAddress: addressBytes(caller.clientHost),
+    clientHostAddress: parseAddress(caller.clientHost) ?? new Uint8Array(0),
   }
 }
 
@@ -40,23 +41,4 @@ function principalBytes(principal: string): Uint8Array {
   const colon = principal.indexOf(':')
   const data = { type: principal.slice(0, colon), name: principal.slice(colon + 1) }
   return Buffer.concat([Buffer.from([0, 0]), ...encodeMessage(DefaultPrincipalData, 0, data)])
-}
-
-/** The bytes of an IPv4 or IPv6 address. */
-export function addressBytes(text: string): Uint8Array {
-  const [address = ''] = text.split('%')
-  if (!address.includes(':')) return Uint8Array.from(address.split('.'), Number)
-  const mapped = /^(.*:)(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)
-  if (mapped !== null) {
-    const [a = 0, b = 0, c = 0, d = 0] = mapped.slice(2).map(Number)
-    // A listener for both protocols reports IPv4 clients like this. Java converts the address to IPv4.
-    if (mapped[1]?.toLowerCase() === '::ffff:') return Uint8Array.of(a, b, c, d)
-    return addressBytes(`${mapped[1]}${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}`)
-  }
-  const [head = '', tail] = address.split('::')
-  const groupsOf = (part: string | undefined): number[] =>
-    part === undefined || part === '' ? [] : part.split(':').map((group) => parseInt(group, 16))
-  const [first, last] = [groupsOf(head), groupsOf(tail)]
-  const groups = [...first, ...Array.from({ length: 8 - first.length - last.length }, () => 0), ...last]
-  return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 0xff]))
 }

@@ -21,6 +21,8 @@ import type {
   ElectLeadersResponse,
   IncrementalAlterConfigsRequest,
   Input,
+  ListPartitionReassignmentsRequest,
+  ListPartitionReassignmentsResponse,
   MessageSchema,
 } from '@samsa/protocol'
 import { code } from '../error-codes.ts'
@@ -105,4 +107,15 @@ export function reassignmentsError(
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...error })),
   }))
   return { ...error, responses }
+}
+
+export function listReassignmentsError(
+  request: ListPartitionReassignmentsRequest,
+  error: RequestError,
+): Input<typeof ListPartitionReassignmentsResponse> {
+  const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
+    name,
+    partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
+  }))
+  return { ...error, topics }
 }

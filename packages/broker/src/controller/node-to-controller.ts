@@ -1,4 +1,4 @@
-import { apiKeys, errors } from '@samsa/protocol'
+import { errors } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Timer } from '@samsa/ports'
 import type { Peer } from '@samsa/raft'
@@ -6,6 +6,7 @@ import { code } from '../error-codes.ts'
 import { NodeConnections } from '../network/node-connections.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import type { ActiveController } from './active-controller.ts'
+import { serveForwarded } from './controller-channel.ts'
 import type { ControllerApi, ControllerCaller, ControllerChannel } from './controller-channel.ts'
 import { timedOut } from './elapsed-requests.ts'
 import { envelopeApi, sealed, unsealed } from './envelope.ts'
@@ -29,15 +30,6 @@ export interface NodeToControllerOptions {
   readonly retryTimeoutMs: number
 }
 
-/** Requests that nodes send for themselves. All others are forwarded for a client, in an Envelope request. */
-const OWN_REQUESTS: ReadonlySet<number> = new Set([
-  apiKeys.AlterPartition,
-  apiKeys.BrokerRegistration,
-  apiKeys.BrokerHeartbeat,
-  apiKeys.AllocateProducerIds,
-  apiKeys.ControllerRegistration,
-  apiKeys.AssignReplicasToDirs,
-])
 const RETRY_BACKOFF_MS = 50
 /** How long requests wait for a response of the last active controller when there is a new one. */
 const ABANDON_MS = 1000
@@ -82,9 +74,9 @@ export class NodeToControllerChannel implements ControllerChannel {
     }
     const errand: Errand = {
       deadlineMs: this.#nowMs() + this.#options.retryTimeoutMs,
-      askLocal: (controller) => api.serve(controller, caller, body, answered),
+      askLocal: (controller) => serveForwarded(api, controller, caller, body, answered),
       askLeader: (leader) => {
-        if (OWN_REQUESTS.has(api.request.apiKey ?? -1)) {
+        if (caller.isOwn === true) {
           this.#connections.send(leader, api, body as Input<Request>, (response) => answered(response as Input<Response> | undefined))
         } else this.#forward(leader, api, caller, body, answered, done)
       },

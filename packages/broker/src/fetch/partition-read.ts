@@ -1,3 +1,5 @@
+import { CLUSTER_NAME } from '@samsa/auth'
+import type { Access } from '@samsa/auth'
 import type { AbortedTransaction, Isolation, PartitionLog, RecordsSlice } from '@samsa/log'
 import { ZERO_UUID } from '@samsa/protocol'
 import { divergingEpoch } from '@samsa/replication'
@@ -12,6 +14,7 @@ import type { RackedConsumer } from './preferred-replica.ts'
 
 /** The parameters of a fetch request. */
 export interface FetchParameters {
+  readonly access: Access
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number
@@ -110,6 +113,7 @@ function readPartition(
   maxBytes: number,
   minOneMessage: boolean,
 ): PartitionRead {
+  if (!isAllowed(target, parameters)) return unknown(target, code.TOPIC_AUTHORIZATION_FAILED)
   if (target.topic === undefined) return unknown(target, code.UNKNOWN_TOPIC_ID)
   const partition = source.partitions.get(target.topic, target.partition)
   if (partition === undefined) {
@@ -156,6 +160,12 @@ function readPartition(
     divergingEpoch: undefined,
     preferredReadReplica: NO_REPLICA,
   }
+}
+
+/** Every read is checked, so a fetch session ends its deliveries as soon as an ACL is removed. */
+function isAllowed({ topic }: FetchTarget, { access, follower }: FetchParameters): boolean {
+  if (follower !== undefined) return access.allows('ClusterAction', 'Cluster', CLUSTER_NAME)
+  return topic === undefined || access.allows('Read', 'Topic', topic)
 }
 
 /** False if the fetch is of an earlier life of the follower's broker. */

@@ -1,7 +1,7 @@
 import { ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { Input, Refusal } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
-import { eachOf, one, namedTopics } from '../authorization/needs.ts'
+import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import type { UnverifiedBatches, Verdicts } from '../partitions/transaction-verification.ts'
@@ -20,18 +20,15 @@ const NO_VERDICTS: Verdicts = new Map()
 export const produce = apiHandler<BrokerParts, typeof ProduceRequest, typeof ProduceResponse>({
   request: ProduceRequest,
   response: ProduceResponse,
-  needs: [
-    one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId),
-    eachOf('Topic', 'Write', ({ topicData }) => namedTopics(topicData)),
-  ],
+  needs: [eachOf('TransactionalId', 'Write'), eachOf('Topic', 'Write')],
   inPlace: true,
   handle(parts, request, call) {
     const { acks } = request
-    const refusal = refusalOf(request)
+    const refusal = refusalOf(request, call.access)
     const topicData = withoutRepeats(request.topicData)
     if (refusal !== undefined) return refuseAll(topicData, acks, call, refusal)
     if (request.transactionalId !== null) {
-      const batches = transactionalBatches(parts, request.transactionalId, topicData, call.apiVersion)
+      const batches = transactionalBatches(parts, request.transactionalId, topicData, call)
       if (batches !== undefined && 'errorCode' in batches) return refuseAll(topicData, acks, call, batches)
       if (batches !== undefined) return appendVerified(parts, request, topicData, call, batches)
     }
@@ -66,7 +63,7 @@ function refuseAll(
   { errorCode, errorMessage }: Refusal,
 ): Input<typeof ProduceResponse> | typeof LATER {
   if (acks === 0) {
-    call.close(errorMessage ?? 'transactional records without a transactional id')
+    call.close(errorMessage ?? 'transactional records without an authorized transactional id')
     return LATER
   }
   return {

@@ -2,7 +2,7 @@ import type { FileRange } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
-import { cluster, eachOf, found } from '../authorization/needs.ts'
+import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
@@ -24,20 +24,13 @@ import type { NodeAddress } from '../metadata-view.ts'
 export const fetch = apiHandler<BrokerParts, typeof FetchRequest, typeof FetchResponse>({
   request: FetchRequest,
   response: FetchResponse,
-  needs: [
-    cluster('ClusterAction', { when: isOfReplica }),
-    eachOf('Topic', 'Read', (request, version) =>
-      isOfReplica(request, version) ? [] : request.topics.map(({ topic, topicId }) => topic || { topicId }),
-    ),
-    // A session may have topics that are not in this request.
-    found('Topic', 'Read', { when: (request, version) => request.sessionEpoch > 0 && !isOfReplica(request, version) }),
-  ],
+  needs: [eachOf('Topic', 'Read'), eachOf('Cluster', 'ClusterAction')],
   inPlace: true,
   handle(parts, request, call) {
     const nameOf = (topicId: string): string | undefined => parts.metadata.topicById(topicId)?.name
     const context = fetchContext(parts.fetchSessions, request, call.apiVersion, parts.world.clock.monotonicMs(), nameOf)
     if (context.kind === 'error') return { errorCode: context.errorCode }
-    if (request.isolationLevel !== 0 && request.isolationLevel !== 1 && context.targets.some((target) => isKnown(parts, target))) {
+    if (request.isolationLevel !== 0 && request.isolationLevel !== 1 && context.targets.some((target) => isReadable(parts, call, target))) {
       return refuseAll(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
     const parameters = parametersOf(parts, request, call)
@@ -94,8 +87,8 @@ function serve(
   parts.waitingFetches.add(call.connection, reads, { wantedBytes: minBytes - bytes, maxWaitMs, isolation, measure }, complete)
 }
 
-function isKnown(parts: BrokerParts, { topic, partition }: FetchTarget): boolean {
-  return topic !== undefined && parts.metadata.contains(topic, partition)
+function isReadable(parts: BrokerParts, { access }: Call, { topic, partition }: FetchTarget): boolean {
+  return topic !== undefined && parts.metadata.contains(topic, partition) && access.has('Read', 'Topic', topic)
 }
 
 /** The response for a top-level error. Before version 13 each partition also has the error code, because old clients read only that. */
@@ -110,10 +103,6 @@ function refuseAll(request: FetchRequest, apiVersion: number, errorCode: number)
   return { errorCode, sessionId, responses }
 }
 
-function isOfReplica(request: FetchRequest, apiVersion: number): boolean {
-  return replicaIdOf(request, apiVersion) >= 0
-}
-
 function replicaIdOf(request: FetchRequest, apiVersion: number): number {
   return apiVersion < 15 ? request.replicaId : request.replicaState.replicaId
 }
@@ -121,7 +110,7 @@ function replicaIdOf(request: FetchRequest, apiVersion: number): number {
 function parametersOf(
   { config, recordBuffers }: BrokerParts,
   request: FetchRequest,
-  { apiVersion, listenerName }: Call<typeof FetchResponse>,
+  { apiVersion, listenerName, access }: Call<typeof FetchResponse>,
 ): FetchParameters {
   const brokerId = replicaIdOf(request, apiVersion)
   const isFollower = brokerId >= 0
@@ -129,6 +118,7 @@ function parametersOf(
   // Slow consumers must not hold up replication.
   const maxBytes = Math.min(request.maxBytes, isFollower ? limitBytes : recordBuffers.limit(limitBytes))
   return {
+    access,
     maxWaitMs: request.maxWaitMs,
     minBytes: Math.min(request.minBytes, maxBytes),
     maxBytes,

@@ -35,7 +35,7 @@ const POINTS: ReadonlyMap<number, { readonly point: OffsetPoint | 'maxTimestamp'
 export const listOffsets = apiHandler<BrokerParts, typeof ListOffsetsRequest, typeof ListOffsetsResponse>({
   request: ListOffsetsRequest,
   response: ListOffsetsResponse,
-  needs: [eachOf('Topic', 'Describe', ({ topics }) => topics.map(({ name }) => name))],
+  needs: [eachOf('Topic', 'Describe')],
   handle: (parts, request, call) => new Lookups(parts, request, call).run(),
 })
 
@@ -99,6 +99,10 @@ class Lookups {
 
   /** Looks up one partition. Returns false if a worker searches its records; the lookup then continues later. */
   #answer(asked: Asked, answers: Answer[], name: string): boolean {
+    if (!this.#call.access.allows('Describe', 'Topic', name)) {
+      answers.push(failed(asked, code.TOPIC_AUTHORIZATION_FAILED))
+      return true
+    }
     if (this.#duplicates?.get(name)?.has(asked.partitionIndex) === true) {
       // As in Kafka, a duplicate partition gets one error.
       if (!this.#refused.has(asked.partitionIndex)) answers.push(failed(asked, code.INVALID_REQUEST))

@@ -3,10 +3,11 @@ import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
 import { apiHandler } from '../api-handler.ts'
-import { eachOf, found, namedTopics } from '../authorization/needs.ts'
-import { CLUSTER_OPERATIONS, TOPIC_OPERATIONS, OPERATIONS_NOT_ASKED } from '../authorized-operations.ts'
+import { authorizedOperations, clusterOperations } from '../authorization/authorized-operations.ts'
+import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
+import { callerOf } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
 import { isInternalTopic } from '../internal-topics.ts'
@@ -21,10 +22,7 @@ import { placementOf } from './partition-placement.ts'
 export const metadata = apiHandler<BrokerParts, typeof MetadataRequest, typeof MetadataResponse>({
   request: MetadataRequest,
   response: MetadataResponse,
-  needs: [
-    eachOf('Topic', 'Describe', ({ topics }) => namedTopics(topics)),
-    found('Topic', 'Describe', { when: ({ topics }) => topics === null }),
-  ],
+  needs: [eachOf('Topic', 'Describe'), eachOf('Topic', 'Create', 'Create'), found('Topic', 'Describe')],
   handle: (parts, request, call) => answerInTurns(parts, call, answer(parts, request, call)),
 })
 
@@ -41,7 +39,11 @@ function* answer(
   }
   const topics = yield* topicsOf(parts, request, call)
   if (request.includeTopicAuthorizedOperations) {
-    for (const topic of topics) if (topic.errorCode !== code.UNKNOWN_TOPIC_ID) topic.topicAuthorizedOperations = TOPIC_OPERATIONS
+    for (const topic of topics) {
+      if (topic.errorCode === code.UNKNOWN_TOPIC_ID || topic.errorCode === code.TOPIC_AUTHORIZATION_FAILED) continue
+      topic.topicAuthorizedOperations = authorizedOperations(call.access, 'Topic', topic.name ?? '')
+      yield
+    }
   }
   const brokers = parts.metadata.addresses(call.listenerName)
   return {
@@ -50,8 +52,7 @@ function* answer(
     // With KRaft any live broker accepts the requests that only the controller accepted before.
     controllerId: brokers[parts.world.random.below(Math.max(1, brokers.length))]?.id ?? -1,
     topics,
-    clusterAuthorizedOperations:
-      version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations ? CLUSTER_OPERATIONS : OPERATIONS_NOT_ASKED,
+    clusterAuthorizedOperations: clusterOperations(call.access, request.includeClusterAuthorizedOperations),
   }
 }
 
@@ -72,38 +73,43 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
 function* topicsOf(parts: BrokerParts, request: MetadataRequest, call: Call<typeof MetadataResponse>): Generator<void, TopicAnswer[]> {
   const { topics } = request
+  const { access } = call
   const answers: TopicAnswer[] = []
   if (topics === null || (call.apiVersion === 0 && topics.length === 0)) {
-    for (const [, topic] of parts.metadata.image.topics.byName) answers.push(yield* describe(parts, topic, call))
+    for (const [name, topic] of parts.metadata.image.topics.byName) {
+      if (access.has('Describe', 'Topic', name)) answers.push(yield* describe(parts, topic, call))
+      else yield
+    }
     return answers
   }
   const asked = topics.filter((topic) => topic.topicId !== ZERO_UUID)
   if (asked.length > 0) {
     for (const id of new Set(asked.map((topic) => topic.topicId))) {
       const topic = parts.metadata.topicById(id)
-      answers.push(
-        topic === undefined ? { errorCode: code.UNKNOWN_TOPIC_ID, name: null, topicId: id } : yield* describe(parts, topic, call),
-      )
+      if (topic !== undefined && access.allows('Describe', 'Topic', topic.name)) answers.push(yield* describe(parts, topic, call))
+      else
+        answers.push({ errorCode: topic === undefined ? code.UNKNOWN_TOPIC_ID : code.TOPIC_AUTHORIZATION_FAILED, name: null, topicId: id })
     }
     return answers
   }
-  const missing: TopicAnswer[] = []
+  const creates = request.allowAutoTopicCreation && parts.config.current.get('auto.create.topics.enable')
+  const failed: TopicAnswer[] = []
   const creatable: string[] = []
   for (const name of new Set(topics.map((topic) => topic.name ?? ''))) {
     const topic = parts.metadata.topic(name)
-    if (topic !== undefined) answers.push(yield* describe(parts, topic, call))
+    if (!access.allows('Describe', 'Topic', name)) failed.push({ errorCode: code.TOPIC_AUTHORIZATION_FAILED, name })
+    else if (topic !== undefined) answers.push(yield* describe(parts, topic, call))
     else {
-      const isValid = topicNameProblem(name) === undefined
-      if (isValid) creatable.push(name)
-      const errorCode = isValid ? code.UNKNOWN_TOPIC_OR_PARTITION : code.INVALID_TOPIC_EXCEPTION
-      missing.push({ errorCode, name, topicId: ZERO_UUID, isInternal: isInternalTopic(name) })
-      yield
+      let errorCode: number = code.UNKNOWN_TOPIC_OR_PARTITION
+      if (creates && !access.allows('Create', 'Topic', name, 'Create')) errorCode = code.TOPIC_AUTHORIZATION_FAILED
+      else if (topicNameProblem(name) !== undefined) errorCode = code.INVALID_TOPIC_EXCEPTION
+      else if (creates) creatable.push(name)
+      failed.push({ errorCode, name, isInternal: isInternalTopic(name) })
     }
+    yield
   }
-  if (creatable.length > 0 && request.allowAutoTopicCreation && parts.config.current.get('auto.create.topics.enable')) {
-    parts.autoTopicCreation.create(creatable, { principal: call.principal, clientHost: call.session.clientHost })
-  }
-  pushAll(answers, missing)
+  if (creatable.length > 0) parts.autoTopicCreation.create(creatable, callerOf(call))
+  pushAll(answers, failed)
   return answers
 }
 

@@ -1,9 +1,9 @@
 import { OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
-import { eachOf, one, namedTopics } from '../authorization/needs.ts'
+import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { eachInTurns } from '../answer-in-turns.ts'
-import { CommitAnswer } from './commit-answer.ts'
+import { allPartitions, CommitAnswer } from './commit-answer.ts'
 
 /** 3 throttle time · 5 no retention · 6 leader epoch · 7 static members · 8 flexible · 9 consumer groups (KIP-848) · 10 topic ids */
 const TOPIC_ID_VERSION = 10
@@ -14,10 +14,11 @@ const PIECE_PARTITIONS = 1000
 export const offsetCommit = apiHandler<BrokerParts, typeof OffsetCommitRequest, typeof OffsetCommitResponse>({
   request: OffsetCommitRequest,
   response: OffsetCommitResponse,
-  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read', ({ topics }) => namedTopics(topics))],
+  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
+  errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(parts, request, call) {
     const answer = new CommitAnswer(call.apiVersion >= TOPIC_ID_VERSION)
-    const topics = answer.existing(parts.metadata, request.topics)
+    const topics = answer.existing(parts.metadata, call.access, request.topics)
     if (topics.length === 0) return answer.body()
     const pieces = inPieces(topics, PIECE_PARTITIONS)
     let unanswered = pieces.length

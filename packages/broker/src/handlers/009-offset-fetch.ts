@@ -2,7 +2,7 @@ import type { FetchedGroup } from '@samsa/group'
 import { OffsetFetchRequest, OffsetFetchResponse, ZERO_UUID } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
-import { eachOf, found, namedTopics } from '../authorization/needs.ts'
+import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
@@ -22,11 +22,7 @@ type FetchedTopic = NonNullable<FetchedGroup['topics']>[number]
 export const offsetFetch = apiHandler<BrokerParts, typeof OffsetFetchRequest, typeof OffsetFetchResponse>({
   request: OffsetFetchRequest,
   response: OffsetFetchResponse,
-  needs: [
-    eachOf('Group', 'Describe', (request, version) => groupsOf(request, version).map(({ groupId }) => groupId)),
-    eachOf('Topic', 'Describe', (request, version) => groupsOf(request, version).flatMap(({ topics }) => namedTopics(topics))),
-    found('Topic', 'Describe', { when: (request, version) => groupsOf(request, version).some(({ topics }) => topics === null) }),
-  ],
+  needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle(parts, request, call) {
     const asked = groupsOf(request, call.apiVersion)
     const answers: (FetchedGroup | undefined)[] = asked.map(() => undefined)
@@ -56,32 +52,41 @@ function fetchGroup(
   done: (fetched: FetchedGroup) => void,
 ): void {
   const { groupId } = asked
+  const { access } = call
+  if (!access.allows('Describe', 'Group', groupId)) return done(failedGroup(asked, code.GROUP_AUTHORIZATION_FAILED, call.apiVersion))
   const byId = call.apiVersion >= TOPIC_ID_VERSION
-  const unknown: FetchedTopic[] = []
+  const refused: FetchedTopic[] = []
   const topics: NonNullable<AskedGroup['topics']> = []
   for (const topic of asked.topics ?? []) {
     const name = byId ? parts.metadata.topicById(topic.topicId)?.name : topic.name
-    if (name === undefined) unknown.push(failedTopic(topic, code.UNKNOWN_TOPIC_ID))
+    if (name === undefined) refused.push(failedTopic(topic, code.UNKNOWN_TOPIC_ID))
+    else if (!access.allows('Describe', 'Topic', name)) refused.push(failedTopic(topic, code.TOPIC_AUTHORIZATION_FAILED))
     else topics.push({ ...topic, name })
   }
   const request = { ...asked, topics: asked.topics === null ? null : topics }
   const error = parts.groups.ask(groupId, (shard, nowMs) =>
     shard.fetchOffsets(nowMs, request, requireStable, (fetched) => {
       if ((fetched.errorCode ?? 0) !== 0) done(fetched)
-      else if (asked.topics === null && byId) done({ ...fetched, topics: withTopicIds(parts, fetched) })
-      else done({ ...fetched, topics: [...(fetched.topics ?? []), ...unknown] })
+      else if (asked.topics !== null) done({ ...fetched, topics: [...(fetched.topics ?? []), ...refused] })
+      else {
+        const visible = (fetched.topics ?? []).filter(({ name = '' }) => access.has('Describe', 'Topic', name))
+        done({ ...fetched, topics: byId ? withTopicIds(parts, visible) : visible })
+      }
     }),
   )
-  if (error === 0) return
+  if (error !== 0) done(failedGroup(asked, error, call.apiVersion))
+}
+
+function failedGroup({ groupId, topics }: AskedGroup, errorCode: number, apiVersion: number): FetchedGroup {
   // Before version 2 only partitions have error codes.
-  if (call.apiVersion >= TOP_ERROR_VERSION) done({ groupId, errorCode: error })
-  else done({ groupId, topics: (asked.topics ?? []).map((topic) => failedTopic(topic, error)) })
+  if (apiVersion >= TOP_ERROR_VERSION) return { groupId, errorCode }
+  return { groupId, topics: (topics ?? []).map((topic) => failedTopic(topic, errorCode)) }
 }
 
 /** Adds the topic ids. Topics that were deleted have none, and are left out. */
-function withTopicIds(parts: BrokerParts, fetched: FetchedGroup): FetchedTopic[] {
+function withTopicIds(parts: BrokerParts, fetched: readonly FetchedTopic[]): FetchedTopic[] {
   const topics: FetchedTopic[] = []
-  for (const topic of fetched.topics ?? []) {
+  for (const topic of fetched) {
     const topicId = parts.metadata.topic(topic.name ?? '')?.id
     if (topicId !== undefined) topics.push({ ...topic, topicId })
   }

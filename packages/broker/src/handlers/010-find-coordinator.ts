@@ -1,9 +1,11 @@
+import { partitionForId } from '@samsa/coordinator'
 import { errors, FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
 import type { Input, KafkaError } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
 import { cluster, eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
+import type { RequestError } from '../controller/error-responses.ts'
 import { OFFSETS_TOPIC } from '../coordinator/group-coordinator.ts'
 import { TRANSACTIONS_TOPIC } from '../coordinator/transaction-coordinator.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
@@ -15,6 +17,9 @@ const SHARE = 2
 
 const BATCH_VERSION = 4
 const SHARE_VERSION = 6
+const SHARE_STATE_TOPIC = '__share_group_state'
+/** Group id, topic id and partition (KIP-932). */
+const SHARE_KEY = /^.+:[\w-]{22}:-?\d+$/
 const NO_NODE = { nodeId: -1, host: '', port: -1 }
 
 /**
@@ -25,16 +30,16 @@ export const findCoordinator = apiHandler<BrokerParts, typeof FindCoordinatorReq
   request: FindCoordinatorRequest,
   response: FindCoordinatorResponse,
   needs: [
-    eachOf('Group', 'Describe', (request, version) => keysOf(request, version, GROUP)),
-    eachOf('TransactionalId', 'Describe', (request, version) => keysOf(request, version, TRANSACTION)),
+    eachOf('Group', 'Describe'),
+    eachOf('TransactionalId', 'Describe'),
     cluster('ClusterAction', { when: ({ keyType }, version) => keyType === SHARE && version >= SHARE_VERSION }),
   ],
+  errorResponse,
   handle(parts, request, call) {
     const { keyType } = request
     if (keyType !== GROUP && keyType !== TRANSACTION && keyType !== SHARE) {
       const { code: errorCode, message: errorMessage } = errors.INVALID_REQUEST
-      const failed = { errorCode, errorMessage, ...NO_NODE }
-      return call.apiVersion < BATCH_VERSION ? failed : { coordinators: request.coordinatorKeys.map((key) => ({ ...failed, key })) }
+      return errorResponse(request, { errorCode, errorMessage }, call.apiVersion)
     }
     if (call.apiVersion >= BATCH_VERSION) return answerInTurns(parts, call, coordinatorsOf(parts, call, request))
     const found = coordinatorOf(parts, call, keyType, request.key)
@@ -58,9 +63,9 @@ function* coordinatorsOf(
   return { coordinators }
 }
 
-function keysOf(request: FindCoordinatorRequest, apiVersion: number, keyType: number): readonly string[] {
-  if (request.keyType !== keyType) return []
-  return apiVersion < BATCH_VERSION ? [request.key] : request.coordinatorKeys
+function errorResponse(request: FindCoordinatorRequest, error: RequestError, apiVersion: number): Input<typeof FindCoordinatorResponse> {
+  const failed = { ...error, ...NO_NODE }
+  return apiVersion < BATCH_VERSION ? failed : { coordinators: request.coordinatorKeys.map((key) => ({ ...failed, key })) }
 }
 
 function coordinatorOf(
@@ -69,16 +74,18 @@ function coordinatorOf(
   keyType: number,
   key: string,
 ): NodeAddress | KafkaError {
-  if (keyType === SHARE && call.apiVersion < SHARE_VERSION) return errors.INVALID_REQUEST
-  // Share groups are not supported yet. The client gets an error and retries.
-  if (keyType === SHARE) return errors.COORDINATOR_NOT_AVAILABLE
-  const name = keyType === GROUP ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC
+  const { access, apiVersion } = call
+  if (keyType === GROUP && !access.allows('Describe', 'Group', key)) return errors.GROUP_AUTHORIZATION_FAILED
+  if (keyType === TRANSACTION && !access.allows('Describe', 'TransactionalId', key)) return errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  if (keyType === SHARE && (apiVersion < SHARE_VERSION || !SHARE_KEY.test(key))) return errors.INVALID_REQUEST
+  const name = keyType === GROUP ? OFFSETS_TOPIC : keyType === TRANSACTION ? TRANSACTIONS_TOPIC : SHARE_STATE_TOPIC
   const topic = parts.metadata.topic(name)
   if (topic === undefined) {
-    parts.autoTopicCreation.create([name], { principal: call.principal, clientHost: call.session.clientHost })
+    parts.autoTopicCreation.create([name])
     return errors.COORDINATOR_NOT_AVAILABLE
   }
-  const partition = keyType === GROUP ? parts.groups.partitionOf(key) : parts.transactions.partitionOf(key)
+  const coordinator = keyType === GROUP ? parts.groups : parts.transactions
+  const partition = keyType === SHARE ? partitionForId(key, topic.partitions.length) : coordinator.partitionOf(key)
   const leader = topic.partitions[partition]?.leader ?? -1
   return parts.metadata.address(leader, call.listenerName) ?? errors.COORDINATOR_NOT_AVAILABLE
 }

@@ -16,6 +16,7 @@ export const joinGroup = apiHandler<BrokerParts, typeof JoinGroupRequest, typeof
   request: JoinGroupRequest,
   response: JoinGroupResponse,
   needs: [one('Group', 'Read', ({ groupId }) => groupId)],
+  errorResponse: (_request, { errorCode }, apiVersion) => answer({ errorCode }, apiVersion),
   handle(parts, request, call) {
     const { groupId, memberId } = request
     if (groupId === '') return answer({ memberId, errorCode: code.INVALID_GROUP_ID }, call.apiVersion)
@@ -27,6 +28,7 @@ export const joinGroup = apiHandler<BrokerParts, typeof JoinGroupRequest, typeof
         request: join,
         clientId: call.clientId,
         clientHost: `/${call.session.clientHost}`,
+        mayDescribe: (topic) => call.access.has('Describe', 'Topic', topic),
         uuid: memberId === '' ? javaUuid(parts.world.random) : '',
         to: (body) => call.reply(answer(body, call.apiVersion)),
       }),

@@ -10,13 +10,16 @@ const PROTOCOL_VERSION = 5
 export const syncGroup = apiHandler<BrokerParts, typeof SyncGroupRequest, typeof SyncGroupResponse>({
   request: SyncGroupRequest,
   response: SyncGroupResponse,
-  needs: [one('Group', 'Read', ({ groupId }) => groupId)],
+  needs: [one('Group', 'Read', (request, version) => (lacksProtocol(request, version) ? null : request.groupId))],
   handle(parts, request, call) {
-    if (call.apiVersion >= PROTOCOL_VERSION && (request.protocolType === null || request.protocolName === null)) {
-      return { errorCode: code.INCONSISTENT_GROUP_PROTOCOL }
-    }
+    if (lacksProtocol(request, call.apiVersion)) return { errorCode: code.INCONSISTENT_GROUP_PROTOCOL }
     if (request.groupId === '') return { errorCode: code.INVALID_GROUP_ID }
     const error = parts.groups.ask(request.groupId, (shard, nowMs) => shard.sync(nowMs, { request, to: (body) => call.reply(body) }))
     return error === 0 ? LATER : { errorCode: error }
   },
 })
+
+/** Kafka checks this before the permission. */
+function lacksProtocol({ protocolType, protocolName }: SyncGroupRequest, apiVersion: number): boolean {
+  return apiVersion >= PROTOCOL_VERSION && (protocolType === null || protocolName === null)
+}

@@ -1,6 +1,6 @@
+import { CLUSTER_NAME } from '@samsa/auth'
 import type { ListedGroup } from '@samsa/group'
 import { ListGroupsRequest, ListGroupsResponse } from '@samsa/protocol'
-import { pushAll } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
@@ -10,8 +10,9 @@ import { code } from '../error-codes.ts'
 export const listGroups = apiHandler<BrokerParts, typeof ListGroupsRequest, typeof ListGroupsResponse>({
   request: ListGroupsRequest,
   response: ListGroupsResponse,
-  needs: [found('Group', 'Describe', { or: [{ operation: 'Describe', resource: 'Cluster' }] })],
+  needs: [found('Group', 'Describe', 'Describe')],
   handle(parts, request, call) {
+    const seesAll = call.access.has('Describe', 'Cluster', CLUSTER_NAME)
     const groups: ListedGroup[] = []
     // One more than the number of shards, so that the response is not sent before all shards got the request.
     let missing = parts.groups.shardCount + 1
@@ -22,7 +23,7 @@ export const listGroups = apiHandler<BrokerParts, typeof ListGroupsRequest, type
     }
     const errors = parts.groups.askAll((shard, nowMs) =>
       shard.list(nowMs, request, (listed) => {
-        pushAll(groups, listed)
+        for (const group of listed) if (seesAll || call.access.has('Describe', 'Group', group.groupId ?? '')) groups.push(group)
         answered()
       }),
     )

@@ -16,7 +16,7 @@ const NO_LOW_WATERMARK = -1
 export const deleteRecords = apiHandler<BrokerParts, typeof DeleteRecordsRequest, typeof DeleteRecordsResponse>({
   request: DeleteRecordsRequest,
   response: DeleteRecordsResponse,
-  needs: [eachOf('Topic', 'Delete', ({ topics }) => topics.map(({ name }) => name))],
+  needs: [eachOf('Topic', 'Delete')],
   handle: (parts, request, call) => handleInTurns(parts, call, new RecordsDeletion(parts, request, call).steps()),
 })
 
@@ -69,7 +69,8 @@ class RecordsDeletion {
   }
 
   #delete(topic: string, partitionIndex: number, offset: number): Answer {
-    const leader = leaderOf(this.#parts, topic, partitionIndex)
+    const isAllowed = this.#call.access.allows('Delete', 'Topic', topic)
+    const leader = isAllowed ? leaderOf(this.#parts, topic, partitionIndex) : code.TOPIC_AUTHORIZATION_FAILED
     if (typeof leader === 'number') return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: leader }
     const { partition, log } = leader
     const { error: errorCode, lowWatermark } = log.deleteRecordsBefore(offset)

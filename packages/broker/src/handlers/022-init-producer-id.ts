@@ -1,4 +1,5 @@
 import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
+import type { Input } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { cluster, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
@@ -21,12 +22,12 @@ export const initProducerId = apiHandler<BrokerParts, typeof InitProducerIdReque
     one('TransactionalId', 'TwoPhaseCommit', ({ transactionalId, enable2Pc }) => (enable2Pc ? transactionalId : null)),
     cluster('IdempotentWrite', {
       when: ({ transactionalId }) => transactionalId === null,
-      or: [{ operation: 'Write', resource: 'Topic' }],
+      or: { operation: 'Write', resource: 'Topic' },
     }),
   ],
+  errorResponse: (_request, { errorCode }) => failed(errorCode),
   handle(parts, request, call) {
     const { transactionalId, producerId, producerEpoch } = request
-    const failed = (errorCode: number) => ({ errorCode, producerId: NO_PRODUCER, producerEpoch: NO_EPOCH })
     if ((producerId === NO_PRODUCER) !== (producerEpoch === NO_EPOCH)) return failed(code.INVALID_REQUEST)
     if (transactionalId === null) {
       parts.producerIds.take((errorCode, freshId) => {
@@ -48,3 +49,7 @@ export const initProducerId = apiHandler<BrokerParts, typeof InitProducerIdReque
     return LATER
   },
 })
+
+function failed(errorCode: number): Input<typeof InitProducerIdResponse> {
+  return { errorCode, producerId: NO_PRODUCER, producerEpoch: NO_EPOCH }
+}

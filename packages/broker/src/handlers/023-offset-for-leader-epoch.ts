@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
@@ -13,21 +14,21 @@ const UNDEFINED_OFFSET = -1
 export const offsetForLeaderEpoch = apiHandler<BrokerParts, typeof OffsetForLeaderEpochRequest, typeof OffsetForLeaderEpochResponse>({
   request: OffsetForLeaderEpochRequest,
   response: OffsetForLeaderEpochResponse,
-  needs: [
-    eachOf('Topic', 'Describe', ({ topics }) => topics.map(({ topic }) => topic), [{ operation: 'ClusterAction', resource: 'Cluster' }]),
-  ],
-  handle: (parts, request, call) => answerInTurns(parts, call, endOffsets(parts, request)),
+  needs: [eachOf('Topic', 'Describe', 'ClusterAction')],
+  handle: (parts, request, call) => answerInTurns(parts, call, endOffsets(parts, request, call.access)),
 })
 
 function* endOffsets(
   parts: BrokerParts,
   request: OffsetForLeaderEpochRequest,
+  access: Access,
 ): Generator<void, Input<typeof OffsetForLeaderEpochResponse>> {
   const topics = []
   for (const { topic, partitions } of request.topics) {
+    const isAllowed = access.allows('Describe', 'Topic', topic, 'ClusterAction')
     const answers = []
     for (const asked of partitions) {
-      answers.push(endOffset(parts, topic, asked))
+      answers.push(isAllowed ? endOffset(parts, topic, asked) : { partition: asked.partition, errorCode: code.TOPIC_AUTHORIZATION_FAILED })
       yield
     }
     topics.push({ topic, partitions: answers })

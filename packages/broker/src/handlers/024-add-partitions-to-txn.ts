@@ -32,8 +32,10 @@ export const addPartitionsToTxn = apiHandler<BrokerParts, typeof AddPartitionsTo
   needs: [
     cluster('ClusterAction', { when: (_request, version) => version >= 4 }),
     one('TransactionalId', 'Write', (request, version) => (version < 4 ? request.v3AndBelowTransactionalId : null)),
-    eachOf('Topic', 'Write', (request, version) => (version < 4 ? request.v3AndBelowTopics.map(({ name }) => name) : [])),
+    eachOf('Topic', 'Write'),
   ],
+  errorResponse: ({ v3AndBelowTopics }, { errorCode }, version) =>
+    version < BATCH_VERSION ? { resultsByTopicV3AndBelow: resultsOf(v3AndBelowTopics, new Map(), errorCode, version) } : { errorCode },
   handle(parts, request, call) {
     if (call.apiVersion < BATCH_VERSION) {
       const transaction: AskedTransaction = {
@@ -66,8 +68,10 @@ function add(
 ): void {
   const { transactionalId, producerId, producerEpoch, verifyOnly } = asked
   const topics = partitionsByTopic(asked.topics)
-  if (call.apiVersion < BATCH_VERSION && [...topics.keys()].some(isInternalTopic)) {
-    done(resultsOf(asked.topics, topics, forbidden(parts, topics), call.apiVersion))
+  const isDenied = (topic: string): boolean => isInternalTopic(topic) || !call.access.allows('Write', 'Topic', topic)
+  const denied = call.apiVersion < BATCH_VERSION ? [...topics.keys()].filter(isDenied) : []
+  if (denied.length > 0) {
+    done(resultsOf(asked.topics, topics, forbidden(parts, topics, new Set(denied)), call.apiVersion))
     return
   }
   parts.transactions.addPartitions(
@@ -77,13 +81,13 @@ function add(
   )
 }
 
-/** The result if a client adds internal topics, to which it must not write. No partition is added then. */
-function forbidden({ metadata }: BrokerParts, topics: PartitionsByTopic): AddPartitionsResult {
+/** The result if a client adds topics to which it must not write. No partition is added then. */
+function forbidden({ metadata }: BrokerParts, topics: PartitionsByTopic, denied: ReadonlySet<string>): AddPartitionsResult {
   return new Map(
     Array.from(topics, ([topic, partitions]) => [
       topic,
       partitions.map((partition) => {
-        if (isInternalTopic(topic)) return code.TOPIC_AUTHORIZATION_FAILED
+        if (denied.has(topic)) return code.TOPIC_AUTHORIZATION_FAILED
         return metadata.contains(topic, partition) ? code.OPERATION_NOT_ATTEMPTED : code.UNKNOWN_TOPIC_OR_PARTITION
       }),
     ]),

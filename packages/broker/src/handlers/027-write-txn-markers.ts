@@ -1,4 +1,5 @@
 import { NO_PRODUCER_EPOCH, NO_PRODUCER_ID, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
+import type { Input } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { cluster } from '../authorization/needs.ts'
@@ -11,20 +12,13 @@ import { partitionsByTopic } from './partitions-by-topic.ts'
 export const writeTxnMarkers = apiHandler<BrokerParts, typeof WriteTxnMarkersRequest, typeof WriteTxnMarkersResponse>({
   request: WriteTxnMarkersRequest,
   response: WriteTxnMarkersResponse,
-  needs: [cluster('ClusterAction', { or: [{ operation: 'Alter', resource: 'Cluster' }] })],
+  needs: [cluster('ClusterAction', { or: { operation: 'Alter', resource: 'Cluster' } })],
+  errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(parts, request, call) {
     const markers = request.markers.map(markersOf)
     // Kafka cannot create such a marker, and refuses the whole request.
     if (markers.some(({ producerId, producerEpoch }) => producerId === NO_PRODUCER_ID || producerEpoch === NO_PRODUCER_EPOCH)) {
-      return {
-        markers: request.markers.map(({ producerId, topics }) => ({
-          producerId,
-          topics: topics.map(({ name, partitionIndexes }) => ({
-            name,
-            partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode: code.UNKNOWN_SERVER_ERROR })),
-          })),
-        })),
-      }
+      return allPartitions(request, code.UNKNOWN_SERVER_ERROR)
     }
     parts.markers.write(markers, (results) => {
       call.reply({ markers: Array.from(byProducer(markers, results), ([producerId, of]) => ({ producerId, topics: byTopic(of) })) })
@@ -32,6 +26,18 @@ export const writeTxnMarkers = apiHandler<BrokerParts, typeof WriteTxnMarkersReq
     return LATER
   },
 })
+
+function allPartitions(request: WriteTxnMarkersRequest, errorCode: number): Input<typeof WriteTxnMarkersResponse> {
+  return {
+    markers: request.markers.map(({ producerId, topics }) => ({
+      producerId,
+      topics: topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      })),
+    })),
+  }
+}
 
 function markersOf(marker: WriteTxnMarkersRequest['markers'][number]): EndMarkers {
   const { producerId, producerEpoch, coordinatorEpoch, transactionResult: commit, transactionVersion } = marker

@@ -2,14 +2,14 @@ import type { VerificationGuard } from '@samsa/log'
 import { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
-import { eachOf, one, namedTopics } from '../authorization/needs.ts'
+import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { OFFSETS_TOPIC } from '../coordinator/group-coordinator.ts'
 import { coordinatorErrorOf } from '../coordinator/coordinator-error.ts'
 import { code } from '../error-codes.ts'
 import { commitSupport } from '../partitions/transaction-verification.ts'
-import { CommitAnswer } from './commit-answer.ts'
+import { allPartitions, CommitAnswer } from './commit-answer.ts'
 
 /**
  * 2 leader epoch · 3 member, flexible (KIP-447) · 4 TRANSACTION_ABORTABLE · 5 the broker adds the group's partition (KIP-890) · 6 topic
@@ -27,11 +27,12 @@ export const txnOffsetCommit = apiHandler<BrokerParts, typeof TxnOffsetCommitReq
   needs: [
     one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId),
     one('Group', 'Read', ({ groupId }) => groupId),
-    eachOf('Topic', 'Read', ({ topics }) => namedTopics(topics)),
+    eachOf('Topic', 'Read'),
   ],
+  errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(parts, request, call) {
     const merged = new CommitAnswer(call.apiVersion >= TOPIC_ID_VERSION)
-    const topics = merged.existing(parts.metadata, request.topics)
+    const topics = merged.existing(parts.metadata, call.access, request.topics)
     if (topics.length === 0) return merged.body()
     commit(parts, { ...request, topics }, call, (body) => call.reply(understood(merged.merge(body), call.apiVersion)))
     return LATER
@@ -88,14 +89,4 @@ function understood(body: ReturnType<CommitAnswer['body']>, apiVersion: number):
     if (partition.errorCode === code.COORDINATOR_LOAD_IN_PROGRESS) partition.errorCode = code.COORDINATOR_NOT_AVAILABLE
   }
   return body
-}
-
-function allPartitions(request: TxnOffsetCommitRequest, errorCode: number): CommitBody {
-  return {
-    topics: request.topics.map(({ name, topicId, partitions }) => ({
-      name,
-      topicId,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-    })),
-  }
 }

@@ -1,15 +1,39 @@
+import { matchesFilter } from '@samsa/auth'
+import type { Acl } from '@samsa/auth'
+import type { MetadataImage } from '@samsa/metadata'
 import { DescribeAclsRequest, DescribeAclsResponse } from '@samsa/protocol'
+import type { Input } from '@samsa/protocol'
+import { answerInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
+import type { ApiHandler, CommonParts } from '../api-handler.ts'
 import { cluster } from '../authorization/needs.ts'
-import type { BrokerParts } from '../broker-parts.ts'
-import { code } from '../error-codes.ts'
 import { unknownAclElement } from '../controller/acl-elements.ts'
+import { code } from '../error-codes.ts'
 
-/** 1 pattern types (KIP-290) · 2 flexible · 3 user resources (KIP-373). Without an authorizer there are no ACLs. */
-export const describeAcls = apiHandler<BrokerParts, typeof DescribeAclsRequest, typeof DescribeAclsResponse>({
-  request: DescribeAclsRequest,
-  response: DescribeAclsResponse,
-  needs: [cluster('Describe')],
-  unreadable: unknownAclElement.described,
-  handle: () => ({ errorCode: code.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured on the broker' }),
-})
+/** 1 pattern types (KIP-290) · 2 flexible · 3 user resources (KIP-373). Brokers and controllers answer from their own metadata. */
+export function describeAcls<Parts extends CommonParts>(imageOf: (parts: Parts) => MetadataImage): ApiHandler<Parts> {
+  return apiHandler<Parts, typeof DescribeAclsRequest, typeof DescribeAclsResponse>({
+    request: DescribeAclsRequest,
+    response: DescribeAclsResponse,
+    needs: [cluster('Describe')],
+    unreadable: unknownAclElement.described,
+    handle(parts, filter, call) {
+      if (parts.authorization !== undefined) return answerInTurns(parts, call, describe(imageOf(parts), filter))
+      return { errorCode: code.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured on the broker' }
+    },
+  })
+}
+
+function* describe(image: MetadataImage, filter: DescribeAclsRequest): Generator<void, Input<typeof DescribeAclsResponse>> {
+  const resources = new Map<string, { resourceType: number; resourceName: string; patternType: number; acls: Acl[] }>()
+  for (const acl of image.acls.values()) {
+    yield
+    if (!matchesFilter(filter, acl)) continue
+    const { resourceType, resourceName, patternType } = acl
+    const key = `${resourceType}:${patternType}:${resourceName}`
+    const resource = resources.get(key) ?? { resourceType, resourceName, patternType, acls: [] }
+    resources.set(key, resource)
+    resource.acls.push(acl)
+  }
+  return { resources: [...resources.values()] }
+}

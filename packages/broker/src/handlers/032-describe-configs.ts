@@ -1,6 +1,7 @@
+import type { Access } from '@samsa/auth'
 import { ConfigResourceType, ConfigSource, describeBroker, describeClientMetrics, describeGroup, describeTopic } from '@samsa/config'
 import type { ConfigEntry, DescribeOptions, DynamicBrokerConfig, Properties } from '@samsa/config'
-import { configKey } from '@samsa/metadata'
+import { configDenial, configKey } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
 import type { LoggerLevels } from '@samsa/ports'
 import { DescribeConfigsRequest, DescribeConfigsResponse, errors } from '@samsa/protocol'
@@ -16,10 +17,10 @@ import { topicNameProblem } from '../topic-name.ts'
 export const describeConfigs = apiHandler<BrokerParts, typeof DescribeConfigsRequest, typeof DescribeConfigsResponse>({
   request: DescribeConfigsRequest,
   response: DescribeConfigsResponse,
-  needs: ofConfigs('DescribeConfigs', ({ resources }) => resources),
+  needs: ofConfigs('DescribeConfigs'),
   handle(parts, request, call) {
     const source = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, image: parts.metadata.image }
-    return answerInTurns(parts, call, describeResources(source, request))
+    return answerInTurns(parts, call, describeResources(source, request, call.access))
   },
 })
 
@@ -47,6 +48,7 @@ type Described = readonly ConfigEntry[] | { readonly errorCode: number; readonly
 export function* describeResources(
   source: DescribeSource,
   request: DescribeConfigsRequest,
+  access: Access,
 ): Generator<void, Input<typeof DescribeConfigsResponse>> {
   if (request.resources.some((resource) => !DESCRIBED_TYPES.has(resource.resourceType))) {
     // As in Kafka, an unknown resource type fails the whole request.
@@ -61,7 +63,8 @@ export function* describeResources(
       includeSynonyms: request.includeSynonyms,
       includeDocumentation: request.includeDocumentation,
     }
-    const described = describe(source, resource, options)
+    const denial = configDenial(access, 'DescribeConfigs', { type: resourceType, name: resourceName })
+    const described = denial === undefined ? describe(source, resource, options) : { errorCode: denial.code, errorMessage: denial.message }
     if ('errorCode' in described) results.push({ ...described, resourceType, resourceName })
     else results.push({ errorCode: 0, resourceType, resourceName, configs: described.map(resultOf) })
     yield

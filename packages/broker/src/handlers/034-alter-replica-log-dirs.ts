@@ -14,6 +14,14 @@ export const alterReplicaLogDirs = apiHandler<BrokerParts, typeof AlterReplicaLo
   request: AlterReplicaLogDirsRequest,
   response: AlterReplicaLogDirsResponse,
   needs: [cluster('Alter')],
+  errorResponse: ({ dirs }, { errorCode }) => ({
+    results: dirs.flatMap(({ topics }) =>
+      topics.map(({ name, partitions }) => ({
+        topicName: name,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      })),
+    ),
+  }),
   handle(parts, request) {
     const results = new Map<string, { partitionIndex: number; errorCode: number }[]>()
     for (const { path, topics } of request.dirs) {

@@ -5,6 +5,7 @@ import { eachInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
+import { code } from '../error-codes.ts'
 
 type Results = NonNullable<Input<typeof DeleteGroupsResponse>['results']>
 
@@ -12,18 +13,22 @@ type Results = NonNullable<Input<typeof DeleteGroupsResponse>['results']>
 export const deleteGroups = apiHandler<BrokerParts, typeof DeleteGroupsRequest, typeof DeleteGroupsResponse>({
   request: DeleteGroupsRequest,
   response: DeleteGroupsResponse,
-  needs: [eachOf('Group', 'Delete', ({ groupsNames }) => groupsNames)],
+  needs: [eachOf('Group', 'Delete')],
   handle(parts, request, call) {
+    const answers: Results[number][] = []
     const byPartition = new Map<number, string[]>()
     for (const groupId of new Set(request.groupsNames)) {
+      if (!call.access.allows('Delete', 'Group', groupId)) {
+        answers.push({ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED })
+        continue
+      }
       const partition = parts.groups.partitionOf(groupId)
       const others = byPartition.get(partition)
       if (others === undefined) byPartition.set(partition, [groupId])
       else others.push(groupId)
     }
-    const answers: Results[number][] = []
     let missing = byPartition.size
-    if (missing === 0) return {}
+    if (missing === 0) return { results: answers }
     const answered = (results: Results): void => {
       pushAll(answers, results)
       missing--

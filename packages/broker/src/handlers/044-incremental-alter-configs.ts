@@ -1,14 +1,16 @@
+import { CLUSTER_NAME } from '@samsa/auth'
 import { ConfigResourceType } from '@samsa/config'
 import { IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
-import { ofConfigs } from '../authorization/needs.ts'
+import { eachOf, ofConfigs } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
+import { callerOf } from '../controller/controller-channel.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
 import { incrementalAlterConfigsApi } from '../controller/controller-decisions.ts'
 import { alterConfigsError, notController } from '../controller/error-responses.ts'
 import { code } from '../error-codes.ts'
 import { applyLoggerOperations } from './broker-loggers.ts'
-import { preprocessChanges, refused } from './config-preprocessing.ts'
+import { mergeOutcomes, preprocessChanges, refused } from './config-preprocessing.ts'
 
 /** 1 flexible (KIP-339). */
 export const incrementalAlterConfigs = apiHandler<
@@ -18,7 +20,7 @@ export const incrementalAlterConfigs = apiHandler<
 >({
   request: IncrementalAlterConfigsRequest,
   response: IncrementalAlterConfigsResponse,
-  needs: ofConfigs('AlterConfigs', ({ resources }) => resources),
+  needs: ofConfigs('AlterConfigs'),
   handle(parts, request, call) {
     const changes = request.resources.map(({ resourceType, resourceName, configs }) => ({
       resourceType,
@@ -26,19 +28,12 @@ export const incrementalAlterConfigs = apiHandler<
       operations: configs,
     }))
     const context = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, validateOnly: request.validateOnly }
-    const done = preprocessChanges(changes, { ...context, servesLoggers: true })
-    const answerWith = (controllers: readonly { errorCode?: number | undefined; errorMessage?: string | null | undefined }[]) => ({
-      responses: request.resources.map(({ resourceType, resourceName }, i) => {
-        const outcome = done[i] ?? controllers[done.slice(0, i).filter((each) => each === undefined).length]
-        return { ...(outcome ?? refused(code.UNKNOWN_SERVER_ERROR, null)), resourceType, resourceName }
-      }),
-    })
+    const done = preprocessChanges(changes, { ...context, access: call.access, servesLoggers: true })
     const resources = request.resources.filter((_, i) => done[i] === undefined)
-    if (resources.length === 0) return answerWith([])
-    const caller = { apiVersion: call.apiVersion, principal: call.principal, clientHost: call.session.clientHost, clientId: call.clientId }
-    parts.controller.send(incrementalAlterConfigsApi, caller, { ...request, resources }, (answer) => {
+    if (resources.length === 0) return mergeOutcomes(changes, done, [])
+    parts.controller.send(incrementalAlterConfigsApi, callerOf(call), { ...request, resources }, (answer) => {
       if (answer === undefined) call.close('no controller could be reached')
-      else parts.turn.run(() => call.reply(answerWith(answer.responses ?? [])))
+      else parts.turn.run(() => call.reply(mergeOutcomes(changes, done, answer.responses ?? [])))
     })
     return LATER
   },
@@ -52,7 +47,7 @@ export const controllerIncrementalAlterConfigs = apiHandler<
 >({
   request: IncrementalAlterConfigsRequest,
   response: IncrementalAlterConfigsResponse,
-  needs: ofConfigs('AlterConfigs', ({ resources }) => resources),
+  needs: [...ofConfigs('AlterConfigs'), eachOf('Cluster', 'ClusterAction')],
   handle(parts, request, call) {
     const isLogger = (type: number): boolean => type === ConfigResourceType.BROKER_LOGGER
     const levels = request.resources
@@ -60,11 +55,13 @@ export const controllerIncrementalAlterConfigs = apiHandler<
       .map(({ resourceType, resourceName, configs }) => ({
         resourceType,
         resourceName,
-        ...applyLoggerOperations(parts.logging, parts.nodeId, { resourceType, resourceName, operations: configs }, request.validateOnly),
+        ...(call.access.allows('ClusterAction', 'Cluster', CLUSTER_NAME)
+          ? applyLoggerOperations(parts.logging, parts.nodeId, { resourceType, resourceName, operations: configs }, request.validateOnly)
+          : refused(code.CLUSTER_AUTHORIZATION_FAILED, null)),
       }))
     const resources = request.resources.filter(({ resourceType }) => !isLogger(resourceType))
     if (resources.length === 0) return { responses: levels }
-    const caller = { apiVersion: call.apiVersion, principal: call.principal, clientHost: call.session.clientHost, direct: true } as const
+    const caller = { ...callerOf(call), direct: true } as const
     incrementalAlterConfigsApi.serve(parts.controller, caller, { ...request, resources }, (answer) => {
       const { responses = [] } = answer ?? alterConfigsError({ ...request, resources }, notController(parts.controller))
       parts.turn.run(() => call.reply({ responses: [...responses, ...levels] }))

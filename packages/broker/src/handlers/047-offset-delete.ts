@@ -13,19 +13,21 @@ type DeletedTopic = NonNullable<DeleteBody['topics']>[number]
 export const offsetDelete = apiHandler<BrokerParts, typeof OffsetDeleteRequest, typeof OffsetDeleteResponse>({
   request: OffsetDeleteRequest,
   response: OffsetDeleteResponse,
-  needs: [one('Group', 'Delete', ({ groupId }) => groupId), eachOf('Topic', 'Read', ({ topics }) => topics.map(({ name }) => name))],
+  needs: [one('Group', 'Delete', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   handle(parts, request, call) {
     const { groupId } = request
     if (groupId === '') return { errorCode: code.INVALID_GROUP_ID }
     const refused: DeletedTopic[] = []
     const topics: OffsetDeleteRequest['topics'] = []
     for (const { name, partitions } of request.topics) {
-      const known = partitions.filter(({ partitionIndex }) => parts.metadata.contains(name, partitionIndex))
-      if (known.length > 0) topics.push({ name, partitions: known })
-      const unknown = partitions.filter(({ partitionIndex }) => !parts.metadata.contains(name, partitionIndex))
-      if (unknown.length === 0) continue
-      const errorCode = code.UNKNOWN_TOPIC_OR_PARTITION
-      refused.push({ name, partitions: unknown.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) })
+      const isAllowed = call.access.allows('Read', 'Topic', name)
+      const { valid, invalid } = Object.groupBy(partitions, ({ partitionIndex }) =>
+        isAllowed && parts.metadata.contains(name, partitionIndex) ? 'valid' : 'invalid',
+      )
+      if (valid !== undefined) topics.push({ name, partitions: valid })
+      if (invalid === undefined) continue
+      const errorCode = isAllowed ? code.UNKNOWN_TOPIC_OR_PARTITION : code.TOPIC_AUTHORIZATION_FAILED
+      refused.push({ name, partitions: invalid.map(({ partitionIndex }) => ({ partitionIndex, errorCode })) })
     }
     const error = parts.groups.ask(groupId, (shard, nowMs) =>
       shard.deleteOffsets(nowMs, { request: { groupId, topics }, to: (body) => call.reply(merge(refused, body)) }),

@@ -14,6 +14,7 @@ export const describeClientQuotas = apiHandler<BrokerParts, typeof DescribeClien
   request: DescribeClientQuotasRequest,
   response: DescribeClientQuotasResponse,
   needs: [cluster('DescribeConfigs')],
+  errorResponse: (_request, error) => ({ ...error, entries: null }),
   handle(parts, request) {
     const filter = filterOf(request)
     if (filter instanceof Refusal) return { errorCode: filter.errorCode, errorMessage: filter.errorMessage, entries: null }

@@ -16,6 +16,7 @@ export const describeUserScramCredentials = apiHandler<
   request: DescribeUserScramCredentialsRequest,
   response: DescribeUserScramCredentialsResponse,
   needs: [cluster('Describe')],
+  errorResponse: ({ users }, error) => ({ ...error, results: (users ?? []).map(() => error) }),
   handle: (parts, request, call) => answerInTurns(parts, call, describe(parts, request)),
 })
 

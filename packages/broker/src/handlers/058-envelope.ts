@@ -1,3 +1,4 @@
+import { addressText, unrestricted } from '@samsa/auth'
 import {
   decodeMessage,
   decodeRequestHeader,
@@ -11,10 +12,9 @@ import {
 import type { Input, MessageSchema } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
 import type { ApiHandler } from '../api-handler.ts'
-import { answerTo, forbiddenOf } from '../authorization/authorize.ts'
-import type { Authorization } from '../authorization/authorize.ts'
 import { cluster } from '../authorization/needs.ts'
 import type { ActiveController } from '../controller/active-controller.ts'
+import { serveForwarded } from '../controller/controller-channel.ts'
 import type { ControllerApi, ControllerCaller } from '../controller/controller-channel.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
 import { code } from '../error-codes.ts'
@@ -35,7 +35,7 @@ export interface ForwardedApi {
   readonly highestVersion: number
   /** `done` gets the response with its header, or an error code of the envelope. */
   serve(
-    parts: { readonly controller: ActiveController; readonly authorization: Authorization },
+    controller: ActiveController,
     caller: ControllerCaller,
     bytes: Uint8Array,
     head: Head,
@@ -51,15 +51,9 @@ export function forwardedApi<Request extends MessageSchema, Response extends Mes
     apiKey: api.request.apiKey ?? -1,
     lowestVersion: lowest,
     highestVersion: highest,
-    serve({ controller, authorization }, caller, bytes, head, done) {
+    serve(controller, caller, bytes, head, done) {
       const body = decodeMessage(api.request, head.apiVersion, bytes, head.end)
-      const forbidden = forbiddenOf(authorization, api.needs, body, head.apiVersion, caller)
-      if (forbidden.length > 0) {
-        const refusal = answerTo(api.response, forbidden)
-        done(refusal === undefined ? code.CLUSTER_AUTHORIZATION_FAILED : encoded(api.response, head, refusal))
-        return
-      }
-      api.serve(controller, caller, body, (answer) => {
+      serveForwarded(api, controller, caller, body, (answer) => {
         if (answer === undefined) done(code.NOT_CONTROLLER)
         else done(encoded(api.response, head, answer))
       })
@@ -87,7 +81,7 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
     handle(parts, { requestData, requestPrincipal, clientHostAddress }, call) {
       const principal = principalOf(requestPrincipal)
       if (principal === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
-      const clientHost = hostOf(clientHostAddress)
+      const clientHost = addressText(clientHostAddress)
       if (clientHost === undefined) return { errorCode: code.INVALID_REQUEST }
       try {
         const head = decodeRequestHeader(requestData)
@@ -95,7 +89,9 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
         if (api === undefined) return { errorCode: code.INVALID_REQUEST }
         const { apiVersion } = head
         if (apiVersion < api.lowestVersion || apiVersion > api.highestVersion) return { errorCode: code.UNSUPPORTED_VERSION }
-        api.serve(parts, { apiVersion, principal, clientHost }, requestData, head, (responseData) => {
+        const access = parts.authorization?.accessFor({ principal, clientHost }, head) ?? unrestricted
+        const caller = { apiVersion, principal, clientHost, clientId: head.clientId ?? '', access }
+        api.serve(parts.controller, caller, requestData, head, (responseData) => {
           const answer = typeof responseData === 'number' ? { errorCode: responseData } : { responseData }
           parts.turn.run(() => call.reply(answer))
         })
@@ -118,12 +114,4 @@ function principalOf(bytes: Uint8Array | null): string | undefined {
     if (!(error instanceof ProtocolError)) throw error
     return undefined
   }
-}
-
-function hostOf(address: Uint8Array): string | undefined {
-  if (address.length === 4) return address.join('.')
-  if (address.length !== 16) return undefined
-  const groups: string[] = []
-  for (let at = 0; at < 16; at += 2) groups.push((((address[at] ?? 0) << 8) | (address[at + 1] ?? 0)).toString(16))
-  return groups.join(':')
 }

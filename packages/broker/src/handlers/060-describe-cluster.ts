@@ -1,6 +1,6 @@
 import { DescribeClusterRequest, DescribeClusterResponse } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
-import { CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from '../authorized-operations.ts'
+import { clusterOperations } from '../authorization/authorized-operations.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { addressOn } from '../metadata-view.ts'
 import { BROKER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
@@ -24,7 +24,7 @@ export const describeCluster = apiHandler<BrokerParts, typeof DescribeClusterReq
     return {
       clusterId: parts.clusterId,
       controllerId: alive[parts.world.random.below(Math.max(1, alive.length))]?.brokerId ?? -1,
-      clusterAuthorizedOperations: request.includeClusterAuthorizedOperations ? CLUSTER_OPERATIONS : OPERATIONS_NOT_ASKED,
+      clusterAuthorizedOperations: clusterOperations(call.access, request.includeClusterAuthorizedOperations),
       brokers,
       endpointType: BROKER_ENDPOINT,
     }

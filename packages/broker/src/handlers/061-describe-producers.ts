@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import { DescribeProducersRequest, DescribeProducersResponse, errors } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
@@ -11,16 +12,20 @@ import { topicNameProblem } from '../topic-name.ts'
 export const describeProducers = apiHandler<BrokerParts, typeof DescribeProducersRequest, typeof DescribeProducersResponse>({
   request: DescribeProducersRequest,
   response: DescribeProducersResponse,
-  needs: [eachOf('Topic', 'Read', ({ topics }) => topics.map(({ name }) => name))],
-  handle: (parts, request, call) => answerInTurns(parts, call, describeAll(parts, request)),
+  needs: [eachOf('Topic', 'Read')],
+  handle: (parts, request, call) => answerInTurns(parts, call, describeAll(parts, call.access, request)),
 })
 
-function* describeAll(parts: BrokerParts, request: DescribeProducersRequest): Generator<void, Input<typeof DescribeProducersResponse>> {
+function* describeAll(
+  parts: BrokerParts,
+  access: Access,
+  request: DescribeProducersRequest,
+): Generator<void, Input<typeof DescribeProducersResponse>> {
   const topics = []
   for (const { name, partitionIndexes } of request.topics) {
     const partitions = []
     for (const partitionIndex of partitionIndexes) {
-      partitions.push({ partitionIndex, ...describe(parts, name, partitionIndex) })
+      partitions.push({ partitionIndex, ...describe(parts, access, name, partitionIndex) })
       yield
     }
     topics.push({ name, partitions })
@@ -33,9 +38,12 @@ type Answer = Omit<
   'partitionIndex'
 >
 
-function describe(parts: BrokerParts, topic: string, index: number): Answer {
+function describe(parts: BrokerParts, access: Access, topic: string, index: number): Answer {
   const problem = topicNameProblem(topic)
   if (problem !== undefined) return { errorCode: code.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
+  if (!access.allows('Read', 'Topic', topic)) {
+    return { errorCode: code.TOPIC_AUTHORIZATION_FAILED, errorMessage: errors.TOPIC_AUTHORIZATION_FAILED.message }
+  }
   if (parts.metadata.topic(topic) === undefined) {
     return { errorCode: code.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: errors.UNKNOWN_TOPIC_OR_PARTITION.message }
   }

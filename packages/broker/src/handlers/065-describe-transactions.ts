@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import { DescribeTransactionsRequest, DescribeTransactionsResponse } from '@samsa/protocol'
 import type { DescribedTransaction } from '@samsa/txn'
 import { apiHandler } from '../api-handler.ts'
@@ -10,15 +11,16 @@ import { eachInTurns } from '../answer-in-turns.ts'
 export const describeTransactions = apiHandler<BrokerParts, typeof DescribeTransactionsRequest, typeof DescribeTransactionsResponse>({
   request: DescribeTransactionsRequest,
   response: DescribeTransactionsResponse,
-  needs: [eachOf('TransactionalId', 'Describe', ({ transactionalIds }) => transactionalIds), found('Topic', 'Describe')],
+  needs: [eachOf('TransactionalId', 'Describe'), found('Topic', 'Describe')],
   handle(parts, request, call) {
     const { transactionalIds } = request
     const answers: (DescribedTransaction | undefined)[] = transactionalIds.map(() => undefined)
     let missing = transactionalIds.length
     if (missing === 0) return {}
     return eachInTurns(parts, call, transactionalIds.entries(), ([index, transactionalId]) => {
-      describe(parts, transactionalId, (described) => {
-        answers[index] = described
+      describe(parts, call.access, transactionalId, (described) => {
+        const topics = (described.topics ?? []).filter(({ topic = '' }) => call.access.has('Describe', 'Topic', topic))
+        answers[index] = { ...described, topics }
         missing--
         if (missing === 0) call.reply({ transactionStates: answers.filter((answer) => answer !== undefined) })
       })
@@ -26,7 +28,10 @@ export const describeTransactions = apiHandler<BrokerParts, typeof DescribeTrans
   },
 })
 
-function describe(parts: BrokerParts, transactionalId: string, done: (described: DescribedTransaction) => void): void {
+function describe(parts: BrokerParts, access: Access, transactionalId: string, done: (described: DescribedTransaction) => void): void {
+  if (!access.allows('Describe', 'TransactionalId', transactionalId)) {
+    return done({ transactionalId, errorCode: code.TRANSACTIONAL_ID_AUTHORIZATION_FAILED })
+  }
   const { transactions } = parts
   const isNamed = transactionalId !== '' || transactions.isStopped
   const error = isNamed

@@ -1,5 +1,4 @@
 import { ListTransactionsRequest, ListTransactionsResponse } from '@samsa/protocol'
-import { pushAll } from '@samsa/stdx'
 import { transactionFilter } from '@samsa/txn'
 import type { ListedTransaction } from '@samsa/txn'
 import { apiHandler, LATER } from '../api-handler.ts'
@@ -28,7 +27,8 @@ export const listTransactions = apiHandler<BrokerParts, typeof ListTransactionsR
     const errors = parts.transactions.askAll((shard, nowMs) => {
       if (read === undefined) return [{ do: 'reply', send: answered, refuse: answered }]
       return shard.list(nowMs, read.filter, (listed) => {
-        pushAll(transactionStates, listed)
+        for (const each of listed)
+          if (call.access.has('Describe', 'TransactionalId', each.transactionalId ?? '')) transactionStates.push(each)
         answered()
       })
     })

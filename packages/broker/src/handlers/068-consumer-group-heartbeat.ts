@@ -12,18 +12,19 @@ import { speaksConsumerProtocol } from './consumer-protocol.ts'
 export const consumerGroupHeartbeat = apiHandler<BrokerParts, typeof ConsumerGroupHeartbeatRequest, typeof ConsumerGroupHeartbeatResponse>({
   request: ConsumerGroupHeartbeatRequest,
   response: ConsumerGroupHeartbeatResponse,
-  needs: [
-    one('Group', 'Read', ({ groupId }) => groupId),
-    eachOf('Topic', 'Describe', ({ subscribedTopicNames }) => subscribedTopicNames ?? []),
-  ],
+  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Describe')],
   handle(parts, request, call) {
     if (!speaksConsumerProtocol(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (request.subscribedTopicNames?.some((topic) => !call.access.allows('Describe', 'Topic', topic)) === true) {
+      return { errorCode: code.TOPIC_AUTHORIZATION_FAILED }
+    }
     const error = parts.groups.ask(request.groupId, (shard, nowMs) =>
       shard.heartbeatOfConsumer(nowMs, {
         apiVersion: call.apiVersion,
         request,
         clientId: call.clientId,
         clientHost: `/${call.session.clientHost}`,
+        mayDescribe: (topic) => call.access.has('Describe', 'Topic', topic),
         uuid: request.memberId === '' ? randomUuid(parts.world.random) : '',
         to: (body) => call.reply(body),
       }),

@@ -2,8 +2,8 @@ import { DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, ZERO_U
 import type { Input } from '@samsa/protocol'
 import type { TopicImage } from '@samsa/metadata'
 import { apiHandler } from '../api-handler.ts'
-import { eachOf, found, namedTopics } from '../authorization/needs.ts'
-import { TOPIC_OPERATIONS } from '../authorized-operations.ts'
+import { authorizedOperations } from '../authorization/authorized-operations.ts'
+import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
@@ -20,10 +20,7 @@ export const describeTopicPartitions = apiHandler<
 >({
   request: DescribeTopicPartitionsRequest,
   response: DescribeTopicPartitionsResponse,
-  needs: [
-    eachOf('Topic', 'Describe', ({ topics }) => namedTopics(topics)),
-    found('Topic', 'Describe', { when: ({ topics }) => topics.length === 0 }),
-  ],
+  needs: [eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle: (parts, request, call) => answerInTurns(parts, call, describeTopics(parts, request, call)),
 })
 
@@ -38,8 +35,27 @@ function* describeTopics(
   const asked = all ? Array.from(parts.metadata.image.topics.byName, ([name]) => name) : request.topics.map((topic) => topic.name)
   const names = [...new Set(asked)].filter((name) => name >= from).sort((a, b) => (a < b ? -1 : 1))
   if (cursor !== null && (cursor.partitionIndex < 0 || (!all && !names.includes(cursor.topicName)))) {
-    return { topics: asked.map((name) => ({ errorCode: code.INVALID_REQUEST, name })) }
+    return { topics: request.topics.map(({ name }) => ({ errorCode: code.INVALID_REQUEST, name })) }
   }
+  const visible: string[] = []
+  const denied: TopicAnswer[] = []
+  for (const name of names) {
+    if (all ? call.access.has('Describe', 'Topic', name) : call.access.allows('Describe', 'Topic', name)) visible.push(name)
+    else if (!all) denied.push({ errorCode: code.TOPIC_AUTHORIZATION_FAILED, name })
+    yield
+  }
+  const { topics = [], nextCursor = null } = yield* page(parts, request, visible, call)
+  return { topics: [...topics, ...denied], nextCursor }
+}
+
+/** Describes the topics until the limit of partitions is reached. */
+function* page(
+  parts: BrokerParts,
+  request: DescribeTopicPartitionsRequest,
+  names: readonly string[],
+  call: Call,
+): Generator<void, Input<typeof DescribeTopicPartitionsResponse>> {
+  const { cursor } = request
   const limit = parts.config.current.get('max.request.partition.size.limit')
   let left = Math.max(1, Math.min(limit, request.responsePartitionLimit))
   const topics: TopicAnswer[] = []
@@ -47,13 +63,14 @@ function* describeTopics(
     yield
     if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } }
     const topic = parts.metadata.topic(name)
+    const topicAuthorizedOperations = authorizedOperations(call.access, 'Topic', name)
     if (topic === undefined) {
-      if (!all) topics.push(notFound(name))
+      if (request.topics.length > 0) topics.push({ ...notFound(name), topicAuthorizedOperations })
       continue
     }
     const first = cursor !== null && name === cursor.topicName ? cursor.partitionIndex : 0
     const end = Math.min(topic.partitions.length, first + left)
-    topics.push(describe(parts, topic, first, end, call.listenerName))
+    topics.push({ ...describe(parts, topic, first, end, call.listenerName), topicAuthorizedOperations })
     if (end < topic.partitions.length) return { topics, nextCursor: { topicName: name, partitionIndex: end } }
     left -= Math.max(0, end - first)
   }
@@ -68,7 +85,6 @@ function notFound(name: string): TopicAnswer {
     name,
     topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),
-    topicAuthorizedOperations: TOPIC_OPERATIONS,
   }
 }
 
@@ -96,6 +112,5 @@ function describe(parts: BrokerParts, topic: TopicImage, first: number, end: num
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
     partitions,
-    topicAuthorizedOperations: TOPIC_OPERATIONS,
   }
 }

@@ -32,7 +32,7 @@ const own: readonly ApiHandler<BrokerParts>[] = [
   metadata,
   deleteRecords,
   offsetForLeaderEpoch,
-  describeAcls,
+  describeAcls<BrokerParts>((parts) => parts.metadata.image),
   describeConfigs,
   alterConfigs,
   alterReplicaLogDirs,

@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import { ZERO_UUID } from '@samsa/protocol'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
@@ -36,14 +37,20 @@ export class CommitAnswer {
     this.#byId = byId
   }
 
-  /** Returns the topics and partitions that exist, with name and id. Refuses the others. */
+  /** Returns the topics and partitions that exist and that the client may read, with name and id. Refuses the others. */
   existing<Topic extends NamedTopic & { readonly partitions: readonly { readonly partitionIndex: number }[] }>(
     metadata: BrokerParts['metadata'],
+    access: Access,
     topics: readonly Topic[],
   ): Topic[] {
     const found: Topic[] = []
     for (const topic of topics) {
       const known = this.#byId ? metadata.topicById(topic.topicId) : metadata.topic(topic.name)
+      const name = this.#byId ? known?.name : topic.name
+      if (name !== undefined && !access.allows('Read', 'Topic', name)) {
+        this.addAll([topic], code.TOPIC_AUTHORIZATION_FAILED)
+        continue
+      }
       if (known === undefined) {
         const named = { name: topic.name, topicId: this.#byId ? topic.topicId : ZERO_UUID }
         this.addAll([{ ...named, partitions: topic.partitions }], this.#byId ? code.UNKNOWN_TOPIC_ID : code.UNKNOWN_TOPIC_OR_PARTITION)
@@ -85,5 +92,19 @@ export class CommitAnswer {
 
   body(): { topics: AnsweredTopic[] } {
     return { topics: [...this.#topics.values()] }
+  }
+}
+
+/** The response with the same error for all partitions of a request. */
+export function allPartitions(
+  request: { readonly topics: readonly (NamedTopic & { readonly partitions: readonly { readonly partitionIndex: number }[] })[] },
+  errorCode: number,
+): { topics: AnsweredTopic[] } {
+  return {
+    topics: request.topics.map(({ name, topicId, partitions }) => ({
+      name,
+      topicId,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
   }
 }

@@ -1,7 +1,10 @@
+import { CLUSTER_NAME } from '@samsa/auth'
+import type { Access } from '@samsa/auth'
 import { ConfigResourceType, malformedOperations, validateBrokerOperations } from '@samsa/config'
 import type { ConfigOperation, DynamicBrokerConfig } from '@samsa/config'
 import { errors } from '@samsa/protocol'
 import type { LoggerLevels } from '@samsa/ports'
+import type { AlterConfigsResponse, Input } from '@samsa/protocol'
 import { applyLoggerOperations } from './broker-loggers.ts'
 import { code } from '../error-codes.ts'
 
@@ -21,6 +24,7 @@ export interface PreprocessingContext {
   readonly nodeId: number
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
+  readonly access: Access
   readonly validateOnly: boolean
   /** Whether the request supports broker loggers. AlterConfigs does not. */
   readonly servesLoggers: boolean
@@ -40,7 +44,25 @@ export function preprocessChanges(changes: readonly ResourceChange[], context: P
   })
 }
 
-function keyOf(change: ResourceChange): string {
+type Response = Input<typeof AlterConfigsResponse>
+type Result = NonNullable<Response['responses']>[number]
+
+/** The response with the outcomes of `preprocessChanges` and the controller's results for the rest, which may be in any order. */
+export function mergeOutcomes(
+  changes: readonly ResourceChange[],
+  done: readonly (ChangeOutcome | undefined)[],
+  results: readonly Result[],
+): Response {
+  const byResource = new Map(results.map((result) => [keyOf(result), result]))
+  const responses = changes.map((change, at) => ({
+    ...(done[at] ?? byResource.get(keyOf(change)) ?? refused(code.UNKNOWN_SERVER_ERROR, null)),
+    resourceType: change.resourceType,
+    resourceName: change.resourceName,
+  }))
+  return { responses }
+}
+
+function keyOf(change: ResourceChange | Result): string {
   return `${change.resourceType}:${change.resourceName}`
 }
 
@@ -50,6 +72,7 @@ function preprocess(change: ResourceChange, context: PreprocessingContext): Chan
   switch (change.resourceType) {
     case ConfigResourceType.BROKER_LOGGER:
       if (!context.servesLoggers) break
+      if (!context.access.allows('AlterConfigs', 'Cluster', CLUSTER_NAME)) return refused(code.CLUSTER_AUTHORIZATION_FAILED, null)
       return applyLoggerOperations(context.logging, context.nodeId, change, context.validateOnly)
     case ConfigResourceType.BROKER:
       return preprocessBroker(change, context)

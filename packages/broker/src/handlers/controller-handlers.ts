@@ -1,6 +1,4 @@
 import {
-  DescribeAclsRequest,
-  DescribeAclsResponse,
   DescribeClusterRequest,
   DescribeClusterResponse,
   DescribeConfigsRequest,
@@ -12,10 +10,11 @@ import {
 } from '@samsa/protocol'
 import type { Message, MessageSchema } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
+import { clusterOperations } from '../authorization/authorized-operations.ts'
 import { cluster, ofConfigs } from '../authorization/needs.ts'
 import type { ApiHandler } from '../api-handler.ts'
-import { CLUSTER_OPERATIONS, OPERATIONS_NOT_ASKED } from '../authorized-operations.ts'
 import type { Call } from '../call.ts'
+import { callerOf } from '../controller/controller-channel.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
 import * as decisions from '../controller/controller-decisions.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
@@ -24,10 +23,10 @@ import { addRaftVoterApi, describeQuorumApi, removeRaftVoterApi } from '../contr
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
 import { apiVersions } from './018-api-versions.ts'
+import { describeAcls } from './029-describe-acls.ts'
 import { describeResources } from './032-describe-configs.ts'
 import { controllerIncrementalAlterConfigs } from './044-incremental-alter-configs.ts'
 import { envelope, forwardedApi } from './058-envelope.ts'
-import { unknownAclElement } from '../controller/acl-elements.ts'
 import { CONTROLLER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
 import { quorumHandlers } from './quorum-handlers.ts'
 import { saslHandlers } from './sasl.ts'
@@ -41,10 +40,11 @@ function direct<Request extends MessageSchema, Response extends MessageSchema>(
     request: api.request,
     response: api.response,
     needs: api.needs,
+    errorResponse: api.errorResponse,
     unreadable: api.unreadable,
     handle(parts, body, call) {
       arrived?.(parts, body, call)
-      const caller = { apiVersion: call.apiVersion, principal: call.principal, clientHost: call.session.clientHost, direct: true } as const
+      const caller = { ...callerOf(call), direct: true } as const
       api.serve(parts.controller, caller, body, (answer) => {
         const response = answer ?? api.errorResponse(body, notController(parts.controller))
         parts.turn.run(() => call.reply(response))
@@ -70,7 +70,7 @@ const describeCluster = apiHandler<ControllerParts, typeof DescribeClusterReques
     return {
       clusterId: quorum.clusterId,
       controllerId: brokers.some((each) => each.brokerId === quorum.leaderId) ? quorum.leaderId : -1,
-      clusterAuthorizedOperations: request.includeClusterAuthorizedOperations ? CLUSTER_OPERATIONS : OPERATIONS_NOT_ASKED,
+      clusterAuthorizedOperations: clusterOperations(call.access, request.includeClusterAuthorizedOperations),
       brokers,
       endpointType: CONTROLLER_ENDPOINT,
     }
@@ -80,19 +80,11 @@ const describeCluster = apiHandler<ControllerParts, typeof DescribeClusterReques
 const describeConfigs = apiHandler<ControllerParts, typeof DescribeConfigsRequest, typeof DescribeConfigsResponse>({
   request: DescribeConfigsRequest,
   response: DescribeConfigsResponse,
-  needs: ofConfigs('DescribeConfigs', ({ resources }) => resources),
+  needs: ofConfigs('DescribeConfigs'),
   handle(parts, request, call) {
     const source = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, image: parts.controller.image }
-    return answerInTurns(parts, call, describeResources(source, request))
+    return answerInTurns(parts, call, describeResources(source, request, call.access))
   },
-})
-
-const describeAcls = apiHandler<ControllerParts, typeof DescribeAclsRequest, typeof DescribeAclsResponse>({
-  request: DescribeAclsRequest,
-  response: DescribeAclsResponse,
-  needs: [cluster('Describe')],
-  unreadable: unknownAclElement.described,
-  handle: () => ({ errorCode: code.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured on the broker' }),
 })
 
 /** Kafka's controllers advertise this API and the next one, but do not support them. */
@@ -110,7 +102,7 @@ const describeUserScramCredentials = apiHandler<
 >({
   request: DescribeUserScramCredentialsRequest,
   response: DescribeUserScramCredentialsResponse,
-  needs: [cluster('Describe')],
+  needs: [],
   handle(_parts, { users }) {
     const error = { errorCode: code.UNKNOWN_SERVER_ERROR, errorMessage: null }
     return { ...error, results: (users ?? []).map(() => error) }
@@ -159,7 +151,7 @@ export const controllerHandlers: readonly ApiHandler<ControllerParts>[] = [
   ),
   describeCluster,
   describeConfigs,
-  describeAcls,
+  describeAcls<ControllerParts>((parts) => parts.controller.image),
   controllerIncrementalAlterConfigs,
   direct(decisions.createTopicsApi),
   direct(decisions.deleteTopicsApi),

@@ -2,6 +2,7 @@ import type { MessageSchema } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
 import type { ApiHandler } from '../api-handler.ts'
 import type { BrokerParts } from '../broker-parts.ts'
+import { callerOf } from '../controller/controller-channel.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
 import {
   alterClientQuotasApi,
@@ -27,16 +28,11 @@ function forwarded<Request extends MessageSchema, Response extends MessageSchema
   return apiHandler<BrokerParts, Request, Response>({
     request: api.request,
     response: api.response,
-    needs: api.needs,
+    // The controller checks the permissions.
+    needs: [],
     unreadable: api.unreadable,
     handle(parts, body, call) {
-      const caller = {
-        apiVersion: call.apiVersion,
-        principal: call.principal,
-        clientHost: call.session.clientHost,
-        clientId: call.clientId,
-      }
-      parts.controller.send(api, caller, body, (answer) => {
+      parts.controller.send(api, callerOf(call), body, (answer) => {
         if (answer === undefined) call.close('no controller could be reached')
         else parts.turn.run(() => call.reply(answer))
       })

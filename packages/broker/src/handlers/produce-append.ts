@@ -128,6 +128,7 @@ export class ProduceAppend {
     const checked = this.#checked
     this.#checked = undefined
     const partition = hosted?.partitions[index]
+    if (!this.#mayWrite(data, partition)) return this.#refuse(index, code.TOPIC_AUTHORIZATION_FAILED)
     if (partition === undefined) return this.#refuse(index, this.#missing(data, index))
     const invalid = checkProducedRecords(records, this.#call.apiVersion)
     if (invalid !== 0 || records === null) return this.#refuse(index, invalid)
@@ -144,6 +145,12 @@ export class ProduceAppend {
     const outcome = partition.leader.produce(records, checked, options, this.#acks)
     if (outcome === undefined) return this.#checkElsewhere(partition, records, options)
     return 'baseOffset' in outcome ? this.#appended(partition, outcome) : this.#refused(partition, outcome)
+  }
+
+  /** An unknown topic id has no name that could be denied. It gets its own error. */
+  #mayWrite(data: TopicData, partition: Partition | undefined): boolean {
+    const topic = partition?.topic ?? (this.#call.apiVersion >= 13 ? this.#parts.metadata.topicById(data.topicId)?.name : data.name)
+    return topic === undefined || this.#call.access.allows('Write', 'Topic', topic)
   }
 
   #checkElsewhere({ log }: Partition, records: Uint8Array, options: AppendOptions): undefined {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { unrestricted } from '@samsa/auth'
 import { buildBatch, decodeMessage, encodeMessage, ProduceRequest, Refusal } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { refusalOf, withoutRepeats } from './produced-records.ts'
@@ -19,15 +20,18 @@ function topic(name: string, ...partitions: readonly (readonly [number, Uint8Arr
 
 test('transactional records need a transactional id', () => {
   const topicData = [topic('t', [0, plain]), topic('u', [0, transactional])]
-  assert.deepEqual(refusalOf(request({ topicData, transactionalId: null })), new Refusal('TRANSACTIONAL_ID_AUTHORIZATION_FAILED'))
-  assert.equal(refusalOf(request({ topicData, transactionalId: 'one' })), undefined)
-  assert.equal(refusalOf(request({ topicData: [topic('t', [0, plain])], transactionalId: null })), undefined)
+  assert.deepEqual(
+    refusalOf(request({ topicData, transactionalId: null }), unrestricted),
+    new Refusal('TRANSACTIONAL_ID_AUTHORIZATION_FAILED'),
+  )
+  assert.equal(refusalOf(request({ topicData, transactionalId: 'one' }), unrestricted), undefined)
+  assert.equal(refusalOf(request({ topicData: [topic('t', [0, plain])], transactionalId: null }), unrestricted), undefined)
 })
 
 test('a request with malformed records is refused as a whole', () => {
   const short = Buffer.from(plain)
   short.writeInt32BE(3, 8)
-  assert.equal(refusalOf(request({ topicData: [topic('t', [0, short])] }))?.errorCode, 2)
+  assert.equal(refusalOf(request({ topicData: [topic('t', [0, short])] }), unrestricted)?.errorCode, 2)
 })
 
 test('of a repeated partition only the last entry is used', () => {

@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import { batchHeader, HEADER_UP_TO_MAGIC, LOG_OVERHEAD, readInt32, Refusal } from '@samsa/protocol'
 import type { ProduceRequest } from '@samsa/protocol'
 import { code } from '../error-codes.ts'
@@ -25,10 +26,10 @@ export function checkProducedRecords(records: Uint8Array | null, apiVersion: num
 
 /**
  * The error if the records of any partition fail the whole request: they cannot be split into batches, or they are transactional and the
- * request has no transactional id.
+ * request has no transactional id that the client may use.
  */
-export function refusalOf(request: ProduceRequest): Refusal | undefined {
-  for (const { partitionData } of request.topicData) {
+export function refusalOf({ topicData, transactionalId }: ProduceRequest, access: Access): Refusal | undefined {
+  for (const { partitionData } of topicData) {
     for (const { records } of partitionData) {
       if (records === null || records.byteLength < LOG_OVERHEAD) continue
       const batchBytes = readInt32(records, 8)
@@ -37,7 +38,8 @@ export function refusalOf(request: ProduceRequest): Refusal | undefined {
       }
       const magic = records.byteLength >= HEADER_UP_TO_MAGIC ? (batchHeader.magic(records, 0) << 24) >> 24 : 2
       if (magic < 0 || magic > 2) return corrupt(`Invalid magic found in record: ${magic}`)
-      if (request.transactionalId === null && magic === 2 && isTransactional(records, batchBytes)) {
+      if (magic !== 2 || !isTransactional(records, batchBytes)) continue
+      if (transactionalId === null || !access.allows('Write', 'TransactionalId', transactionalId)) {
         return new Refusal('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
       }
     }

@@ -1,6 +1,7 @@
 import { errorByCode, NO_PRODUCER_ID, Refusal } from '@samsa/protocol'
 import type { ProduceRequest } from '@samsa/protocol'
 import type { BrokerParts } from '../broker-parts.ts'
+import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
 import type { UnverifiedBatches } from '../partitions/transaction-verification.ts'
 import { produceSupport } from '../partitions/transaction-verification.ts'
@@ -15,14 +16,15 @@ export function transactionalBatches(
   parts: BrokerParts,
   transactionalId: string,
   topicData: readonly TopicData[],
-  apiVersion: number,
+  { apiVersion, access }: Call,
 ): UnverifiedBatches | Refusal | undefined {
   let producer: { readonly producerId: number; readonly producerEpoch: number } | undefined
   const batches: UnverifiedBatches['batches'][number][] = []
   for (const { name, topicId, partitionData } of topicData) {
     const topic = apiVersion >= 13 ? parts.metadata.topicById(topicId) : parts.metadata.topic(name)
+    if (topic === undefined || !access.has('Write', 'Topic', topic.name)) continue
     for (const { index, records } of partitionData) {
-      if (records === null || topic?.partitions[index] === undefined || checkProducedRecords(records, apiVersion) !== 0) continue
+      if (records === null || topic.partitions[index] === undefined || checkProducedRecords(records, apiVersion) !== 0) continue
       const { producerId, producerEpoch, baseSequence, isTransactional } = producerOf(records)
       if (!isTransactional || producerId <= NO_PRODUCER_ID) continue
       if (producer !== undefined && (producer.producerId !== producerId || producer.producerEpoch !== producerEpoch))

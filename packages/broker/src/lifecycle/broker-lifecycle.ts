@@ -1,6 +1,7 @@
 import { errorByCode } from '@samsa/protocol'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, Input } from '@samsa/protocol'
 import type { Clock, Logger, Timer } from '@samsa/ports'
+import { ownCaller } from '../controller/controller-channel.ts'
 import { brokerHeartbeatApi, brokerRegistrationApi } from '../controller/controller-decisions.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
@@ -36,8 +37,6 @@ export interface BrokerLifecycleOptions {
   /** Called with a message if the controller refuses this broker and a retry would not help. */
   readonly refused: (message: string) => void
 }
-
-const CALLER = { principal: 'User:ANONYMOUS', clientHost: '' }
 
 /**
  * The registration of a broker with the controller (KIP-631, Kafka's BrokerLifecycleManager). Sends heartbeats, requests to be unfenced
@@ -125,7 +124,7 @@ export class BrokerLifecycle {
   }
 
   #register(): void {
-    this.#options.controller.send(brokerRegistrationApi, { ...CALLER, apiVersion: 4 }, this.#options.registration, (response) => {
+    this.#options.controller.send(brokerRegistrationApi, ownCaller(4), this.#options.registration, (response) => {
       if (this.#state === 'SHUTTING_DOWN') return
       const errorCode = response?.errorCode ?? code.UNKNOWN_SERVER_ERROR
       if (response !== undefined && errorCode === 0) {
@@ -139,7 +138,9 @@ export class BrokerLifecycle {
       // After a crash the controller refuses the broker until the session of the last process expires, with many attempts in between.
       if (name !== this.#lastRefusal) this.#options.log.warn('the controller did not register this broker yet', { error: name })
       this.#lastRefusal = name
-      const waits = response === undefined || retriable || errorCode === code.DUPLICATE_BROKER_REGISTRATION
+      // A controller denies requests until it has loaded its ACLs.
+      const mayChange = errorCode === code.DUPLICATE_BROKER_REGISTRATION || errorCode === code.CLUSTER_AUTHORIZATION_FAILED
+      const waits = response === undefined || retriable || mayChange
       if (waits) this.#timer = this.#options.clock.after(this.#options.retryBackoffMs, () => this.#register())
       else this.#options.refused(`the controller refused to register this broker: ${name}`)
     })
@@ -159,7 +160,7 @@ export class BrokerLifecycle {
       offlineLogDirs,
       cordonedLogDirs: cordoned === null ? null : [...cordoned],
     }
-    this.#options.controller.send(brokerHeartbeatApi, { ...CALLER, apiVersion: 2 }, body, (response) => {
+    this.#options.controller.send(brokerHeartbeatApi, ownCaller(2), body, (response) => {
       this.#heartbeatInFlight = false
       this.#answered(response)
     })

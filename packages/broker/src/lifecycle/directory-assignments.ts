@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/ports'
+import { ownCaller } from '../controller/controller-channel.ts'
 import { assignReplicasToDirsApi } from '../controller/controller-decisions.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { Partition } from '../partitions/partition.ts'
@@ -55,8 +56,7 @@ export class DirectoryAssignments {
         topics: Array.from(topics, ([topicId, partitions]) => ({ topicId, partitions })),
       })),
     }
-    const caller = { apiVersion: 0, principal: 'User:ANONYMOUS', clientHost: '' }
-    this.#controller.send(assignReplicasToDirsApi, caller, body, (response) => {
+    this.#controller.send(assignReplicasToDirsApi, ownCaller(0), body, (response) => {
       if (response !== undefined && (response.errorCode ?? 0) === 0) return
       for (const [partition, directoryId] of sent) if (!this.#pending.has(partition)) this.#pending.set(partition, directoryId)
       this.#schedule(RETRY_MS)

@@ -3,6 +3,7 @@ import type { Clock, Logger, Timer } from '@samsa/ports'
 import type { AlterPartitionRequest, AlterPartitionResponse, Input } from '@samsa/protocol'
 import type { ClusterView, IsrAnswer, IsrChange } from '@samsa/replication'
 import type { ReplyTurn } from '@samsa/wire'
+import { ownCaller } from '../controller/controller-channel.ts'
 import { alterPartitionApi } from '../controller/controller-decisions.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../metadata-view.ts'
@@ -23,7 +24,7 @@ export interface IsrUpdatesOptions {
 }
 
 const RETRY_MS = 50
-const CALLER = { apiVersion: 3, principal: 'User:ANONYMOUS', clientHost: '' }
+const CALLER = ownCaller(3)
 const BEAN = 'kafka.server:type=ReplicaManager'
 
 /**

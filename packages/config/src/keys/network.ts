@@ -35,7 +35,7 @@ export const networkKeys = {
   ),
   'early.start.listeners': list(null, 'HIGH', 'Listeners opened before the authorizer is ready. Without it those of the controller.', {
     valid: listOf({ empty: true, orNull: true }),
-    pending: 'security',
+    pending: 'not built',
   }),
   'socket.send.buffer.bytes': int(102400, 'HIGH', 'Send buffer of each accepted socket in bytes; -1 leaves it to the operating system.'),
   'socket.receive.buffer.bytes': int(

@@ -3,10 +3,14 @@ import { atLeast, listOf, nonNullString } from '../validator.ts'
 
 /** Authorization, quotas, metrics, providers. */
 export const operationsKeys = {
-  'authorizer.class.name': string('', 'LOW', 'Class of the authorizer. If empty, all requests are allowed.', {
-    valid: nonNullString,
-    pending: 'security',
-  }),
+  'authorizer.class.name': string(
+    '',
+    'LOW',
+    '`org.apache.kafka.metadata.authorizer.StandardAuthorizer` enforces ACLs. If empty, all requests are allowed.',
+    {
+      valid: nonNullString,
+    },
+  ),
   'client.quota.callback.class': className(null, 'LOW', 'Class that computes the quotas of clients in place of the built-in rules.', {
     pending: 'Java plugins',
   }),

@@ -13,6 +13,8 @@ export interface Join {
   readonly request: JoinGroupRequest
   readonly clientId: string
   readonly clientHost: string
+  /** The topics that regular expressions may match if this request has them resolved. If absent, all. */
+  readonly mayDescribe?: (topic: string) => boolean
   /** A random UUID for the id of a new member: cores have no randomness of their own. */
   readonly uuid: string
   readonly to: Answer<JoinBody>

@@ -23,6 +23,8 @@ export interface ConsumerHeartbeat {
   readonly request: ConsumerGroupHeartbeatRequest
   readonly clientId: string
   readonly clientHost: string
+  /** The topics that regular expressions may match if this request has them resolved. If absent, all. */
+  readonly mayDescribe?: (topic: string) => boolean
   /** A random id for a member that has none. */
   readonly uuid: string
   readonly to: Answer<HeartbeatBody>
@@ -54,7 +56,7 @@ function beat(scope: Scope, heartbeat: ConsumerHeartbeat): Refusal | undefined {
   const change = { group, before, after, records }
 
   const hasNamesChanged = !sameTopicNames(before.subscribedTopicNames, after.subscribedTopicNames)
-  const regexChange = updateRegexes(scope, change)
+  const regexChange = updateRegexes(scope, change, heartbeat.mayDescribe)
   if (regexChange instanceof Refusal) return regexChange
   let { groupEpoch } = group
   // An expression that is not resolved yet changes nothing: the epoch follows once it is.

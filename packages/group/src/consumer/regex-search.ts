@@ -10,6 +10,15 @@ const STEPS_OF_A_MATCH = 500
 const STEPS_OF_COMPILING = 50_000
 const STEPS_OF_COMPILING_A_CHARACTER = 2000
 
+/** Whether the client of a request may describe a topic. */
+export type TopicFilter = (topic: string) => boolean
+
+interface SearchedTopics {
+  readonly names: Iterable<string>
+  readonly version: number
+  readonly mayDescribe?: TopicFilter | undefined
+}
+
 /** Looks which names expressions match, some at a time. */
 export class RegexSearch {
   /** Of the topics. */
@@ -18,13 +27,15 @@ export class RegexSearch {
   readonly matches: ReadonlyMap<string, Set<string>>
   readonly #names: readonly string[]
   readonly #regexes: [string, Set<string>][]
+  readonly #mayDescribe: TopicFilter | undefined
   #pattern: RE2JS | undefined
   #next = 0
 
-  constructor(regexes: Iterable<string>, topics: { readonly names: Iterable<string>; readonly version: number }, startedMs: number) {
+  constructor(regexes: Iterable<string>, topics: SearchedTopics, startedMs: number) {
     this.matches = new Map(Array.from(regexes, (regex) => [regex, new Set()]))
     this.#regexes = [...this.matches]
     this.#names = [...topics.names]
+    this.#mayDescribe = topics.mayDescribe
     this.version = topics.version
     this.startedMs = startedMs
   }
@@ -53,7 +64,7 @@ export class RegexSearch {
     const size = pattern.programSize()
     let left = steps
     for (let name = this.#names[this.#next]; name !== undefined && left > 0; name = this.#names[this.#next]) {
-      if (pattern.matches(name)) matched.add(name)
+      if (pattern.matches(name) && this.#mayDescribe?.(name) !== false) matched.add(name)
       left -= STEPS_OF_A_MATCH + size * name.length
       this.#next++
     }

@@ -6,6 +6,7 @@ import { regexOf } from './consumer-member.ts'
 import type { MemberChange } from './rebalance.ts'
 import { groupEpochRecord, regexRecord } from './records.ts'
 import { RegexSearch, syntaxProblem } from './regex-search.ts'
+import type { TopicFilter } from './regex-search.ts'
 import { countRegexes, Subscriptions } from './subscriptions.ts'
 
 /** Expressions of a group are resolved together, and not more often than this. Kafka has it fixed. */
@@ -14,7 +15,11 @@ const LEAST_INTERVAL_MS = 10_000
 export type RegexChange = 'none' | 'unresolved' | 'resolved'
 
 /** Takes note of a member's new expression, and has the group's expressions resolved if it is time. */
-export function updateRegexes(scope: Scope, { group, before, after, records }: MemberChange): RegexChange | Refusal {
+export function updateRegexes(
+  scope: Scope,
+  { group, before, after, records }: MemberChange,
+  mayDescribe: TopicFilter | undefined,
+): RegexChange | Refusal {
   const oldRegex = regexOf(before)
   const newRegex = regexOf(after)
   let change: RegexChange = 'none'
@@ -33,7 +38,7 @@ export function updateRegexes(scope: Scope, { group, before, after, records }: M
     }
   }
   if (!isNew && group.regexes.size === 0) return change
-  const { decision, settings, timers, newTopicsVersion } = scope
+  const { decision, settings, searches, timers, newTopicsVersion } = scope
   const last = lastResolution(group)
   if (decision.nowMs <= last.timestampMs + LEAST_INTERVAL_MS) return change
   const wanted = countRegexes(group.regexes, before, after)
@@ -42,8 +47,11 @@ export function updateRegexes(scope: Scope, { group, before, after, records }: M
     wanted.size !== group.resolvedRegexes.size ||
     last.version < newTopicsVersion ||
     decision.nowMs > last.timestampMs + settings.consumer.regexRefreshIntervalMs
+  if (!isDue || wanted.size === 0) return change
+  // As in Kafka, the permissions of the member that comes first apply to all expressions of the group.
+  if (!searches.has(group.groupId)) searches.set(group.groupId, { mayDescribe })
   // Not within this answer: there may be many topics to look at.
-  if (isDue && wanted.size > 0) timers.setIfAbsent(decision, { on: 'regexes', groupId: group.groupId }, 0)
+  timers.setIfAbsent(decision, { on: 'regexes', groupId: group.groupId }, 0)
   return change
 }
 
@@ -58,18 +66,22 @@ function regexProblem(regex: string): Refusal | undefined {
   return new Refusal('INVALID_REGULAR_EXPRESSION', `SubscribedTopicRegex \`${regex}\` is not a valid regular expression: ${description}.`)
 }
 
-/** Expressions that are being matched with the topics, by group id. */
-export type RegexSearches = Map<string, RegexSearch>
+/** The searches that are due or under way, by group id. */
+export type RegexSearches = Map<string, { readonly mayDescribe: TopicFilter | undefined; search?: RegexSearch }>
 
 /** Looks which topics the group's expressions match now, some of them at a time. A change calls for a new assignment. */
 export function resolveRegexes(scope: Scope, group: ConsumerGroup): void {
   const { decision, searches, timers, topics } = scope
   const { groupId } = group
-  // Of the topics that the client may see; without an authorizer these are all.
-  const search =
-    searches.get(groupId) ?? new RegexSearch(group.regexes.keys(), { names: topics.names(), version: topics.version }, decision.nowMs)
+  const due = searches.get(groupId)
+  if (due === undefined) return
+  const { mayDescribe } = due
+  const search = (due.search ??= new RegexSearch(
+    group.regexes.keys(),
+    { names: topics.names(), version: topics.version, mayDescribe },
+    decision.nowMs,
+  ))
   if (!search.advance()) {
-    searches.set(groupId, search)
     timers.set(decision, { on: 'regexes', groupId }, 0)
     return
   }

@@ -52,7 +52,7 @@ function admit(scope: Scope, group: ConsumerGroup, join: Join): Refusal | undefi
   const after = withRequest(before, join, subscription)
   if (after !== before) records.push(memberRecord(groupId, after))
   const change = { group, before, after, records }
-  const regexChange = updateRegexes(scope, change)
+  const regexChange = updateRegexes(scope, change, join.mayDescribe)
   if (regexChange instanceof Refusal) return regexChange
   const hasChanged = !sameTopicNames(before.subscribedTopicNames, after.subscribedTopicNames) || regexChange !== 'none'
   let { groupEpoch } = group

@@ -7,6 +7,7 @@ export { errorCodes as ErrorCode } from '@samsa/protocol'
 /** The standard messages of error codes. */
 const texts: ReadonlyMap<number, string> = new Map([
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'],
+  [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'Topic authorization failed.'],
   [errorCodes.TOPIC_DELETION_DISABLED, 'Topic deletion is disabled.'],
   [errorCodes.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader was not available.'],
   [errorCodes.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'Eligible topic partition leaders are not available.'],
@@ -20,6 +21,8 @@ export function apiError(code: number, message?: string | null): ApiError {
 }
 
 export const noError: ApiError = { code: errorCodes.NONE, message: null }
+
+export const quotaExceeded: ApiError = apiError(errorCodes.THROTTLING_QUOTA_EXCEEDED, null)
 
 /** The error of a request that would write more than 10,000 records. */
 export const tooLarge: ApiError = apiError(errorCodes.POLICY_VIOLATION, 'Unable to perform excessively large batch operation.')

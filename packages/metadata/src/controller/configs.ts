@@ -11,6 +11,7 @@ import type { ConfigResource } from '../image/metadata-image.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { configDenial } from './config-access.ts'
 import type { ControllerState } from './controller-state.ts'
 import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
 
@@ -186,6 +187,7 @@ interface AskedResource {
 
 function alterEach<Asked extends AskedResource>(
   state: ControllerState,
+  { access }: ControllerContext,
   resources: readonly Asked[],
   validateOnly: boolean,
   alter: (resource: ConfigResource, asked: Asked) => Altered,
@@ -207,7 +209,8 @@ function alterEach<Asked extends AskedResource>(
     } else if (type === ResourceType.BROKER_LOGGER)
       answer(asked, apiError(ErrorCode.INVALID_REQUEST, 'Unexpected resource type BROKER_LOGGER.'))
     else {
-      const altered = alter({ type, name }, asked)
+      const denial = access && configDenial(access, 'AlterConfigs', { type, name })
+      const altered = denial === undefined ? alter({ type, name }, asked) : { error: denial }
       if ('records' in altered) records.push(...altered.records)
       answer(asked, 'error' in altered ? altered.error : noError)
     }
@@ -239,7 +242,7 @@ export function incrementalAlterConfigs(
     }))
     return { records: [], atomic: true, response: { responses } }
   }
-  const { records, responses } = alterEach(state, request.resources, request.validateOnly, (resource, asked) => {
+  const { records, responses } = alterEach(state, context, request.resources, request.validateOnly, (resource, asked) => {
     const operations = new Map(asked.configs.map(({ name, configOperation, value }) => [name, { operation: configOperation, value }]))
     return alterResource(state, context, resource, operations, false)
   })
@@ -252,7 +255,7 @@ export function alterConfigs(
   context: ControllerContext,
   request: AlterConfigsRequest,
 ): ControllerResult<Input<typeof AlterConfigsResponse>> {
-  const { records, responses } = alterEach(state, request.resources, request.validateOnly, (resource, asked) =>
+  const { records, responses } = alterEach(state, context, request.resources, request.validateOnly, (resource, asked) =>
     replaceResource(state, context, resource, new Map(asked.configs.map(({ name, value }) => [name, value]))),
   )
   return { records, atomic: true, response: { responses } }

@@ -1,3 +1,4 @@
+import { aclKey } from '@samsa/auth'
 import type { Random } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import { DIRECTORY_MIGRATING, DIRECTORY_UNASSIGNED, isOnlineDirectory } from '../image/directory-id.ts'
@@ -26,6 +27,7 @@ export class ControllerState {
   #image: MetadataImage = emptyImage
   /** The topics with `.` or `_` in their names, by the name with `_` only. */
   #collisions = new Map<string, Set<string>>()
+  #aclKeys = new Set<string>()
 
   constructor(options: ControllerOptions) {
     this.options = options
@@ -57,6 +59,7 @@ export class ControllerState {
   load(image: MetadataImage): void {
     this.#image = image
     this.heartbeats = newHeartbeats(this.options)
+    this.#aclKeys = new Set(Array.from(image.acls.values(), aclKey))
     this.#collisions = new Map()
     for (const topic of image.topics.byId.values()) this.#trackCollision(topic.name, true)
     this.registrationOffsets.clear()
@@ -89,6 +92,11 @@ export class ControllerState {
   collidingTopic(name: string): string | undefined {
     if (!hasCollisionCharacters(name)) return undefined
     return this.#collisions.get(unifyCollisionCharacters(name))?.values().next().value
+  }
+
+  /** Whether an ACL with this `aclKey` exists. */
+  hasAcl(key: string): boolean {
+    return this.#aclKeys.has(key)
   }
 
   isActive(brokerId: number): boolean {
@@ -140,6 +148,11 @@ export class ControllerState {
   }
 
   #adopt(image: MetadataImage, delta: MetadataDelta): void {
+    for (const id of delta.changedAcls) {
+      const [removed, added] = [this.#image.acls.get(id), image.acls.get(id)]
+      if (removed !== undefined) this.#aclKeys.delete(aclKey(removed))
+      if (added !== undefined) this.#aclKeys.add(aclKey(added))
+    }
     this.#image = image
     for (const change of delta.changedTopics.values()) if (change.created) this.#trackCollision(change.name, true)
     for (const name of delta.deletedTopics.values()) if (!image.topics.byName.has(name)) this.#trackCollision(name, false)

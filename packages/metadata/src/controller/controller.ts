@@ -2,6 +2,7 @@ import type * as protocol from '@samsa/protocol'
 import type { MetadataDelta } from '../image/metadata-delta.ts'
 import type { MetadataImage } from '../image/metadata-image.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
+import { createAcls, deleteAcls } from './acls.ts'
 import { alterPartition } from './alter-partition.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import {
@@ -25,7 +26,7 @@ import { updateFeatures } from './features.ts'
 import type { ControllerOperations } from './operations.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts'
 import { alterUserScramCredentials } from './scram.ts'
-import { createAcls, createDelegationToken, deleteAcls, expireDelegationToken, renewDelegationToken } from './security.ts'
+import { createDelegationToken, expireDelegationToken, renewDelegationToken } from './security.ts'
 import type { ControllerContext, ControllerOptions } from './types.ts'
 
 const UNCLEAN_ELECTION_INTERVAL_MS = 5 * 60_000
@@ -110,8 +111,8 @@ export class Controller implements ControllerOperations {
   deleteTopics(context: ControllerContext, request: protocol.DeleteTopicsRequest) {
     return deleteTopics(this.#state, context, request)
   }
-  createPartitions(_context: ControllerContext, request: protocol.CreatePartitionsRequest) {
-    return createPartitions(this.#state, request)
+  createPartitions(context: ControllerContext, request: protocol.CreatePartitionsRequest) {
+    return createPartitions(this.#state, context, request)
   }
   incrementalAlterConfigs(context: ControllerContext, request: protocol.IncrementalAlterConfigsRequest) {
     return incrementalAlterConfigs(this.#state, context, request)
@@ -165,10 +166,10 @@ export class Controller implements ControllerOperations {
     return unregisterController(this.#state, request)
   }
   createAcls(_context: ControllerContext, request: protocol.CreateAclsRequest) {
-    return createAcls(request)
+    return createAcls(this.#state, request)
   }
   deleteAcls(_context: ControllerContext, request: protocol.DeleteAclsRequest) {
-    return deleteAcls(request)
+    return deleteAcls(this.#state, request)
   }
   createDelegationToken(context: ControllerContext) {
     return createDelegationToken(context)

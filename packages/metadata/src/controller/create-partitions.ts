@@ -2,10 +2,10 @@ import type { CreatePartitionsRequest, CreatePartitionsResponse, Input } from '@
 import { partitionRecord } from '../image/partition-record.ts'
 import { placeReplicas } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import { newPartition, refuseAssignment } from './new-partition.ts'
-import type { ApiError, ControllerResult } from './types.ts'
+import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
 
 const MAX_PARTITIONS_PER_REQUEST = 10_000
 
@@ -13,23 +13,26 @@ type Response = Input<typeof CreatePartitionsResponse>
 type Topic = CreatePartitionsRequest['topics'][number]
 
 /** CreatePartitions (37): adds partitions to existing topics. */
-export function createPartitions(state: ControllerState, request: CreatePartitionsRequest): ControllerResult<Response> {
+export function createPartitions(
+  state: ControllerState,
+  context: ControllerContext,
+  request: CreatePartitionsRequest,
+): ControllerResult<Response> {
   const results: NonNullable<Response['results']>[number][] = []
   const counts = new Map<string, number>()
   for (const { name } of request.topics) counts.set(name, (counts.get(name) ?? 0) + 1)
   for (const [name, count] of counts)
     if (count > 1) results.push({ name, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'Duplicate topic name.' })
-  if (
-    partitionsAdded(
-      state,
-      request.topics.filter(({ name }) => counts.get(name) === 1),
-    ) > MAX_PARTITIONS_PER_REQUEST
+  const { topics = [], denied = [] } = Object.groupBy(
+    request.topics.filter(({ name }) => counts.get(name) === 1),
+    ({ name }) => (context.access?.allows('Alter', 'Topic', name) === false ? 'denied' : 'topics'),
   )
+  for (const { name } of denied) results.push({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
+  if (partitionsAdded(state, topics) > MAX_PARTITIONS_PER_REQUEST)
     return failAll(request, apiError(ErrorCode.POLICY_VIOLATION, 'Excessively large number of additional partitions per request.'))
   const records: MetadataRecord[] = []
-  for (const topic of request.topics) {
-    if (counts.get(topic.name) !== 1) continue
-    const added = addPartitions(state, topic)
+  for (const topic of topics) {
+    const added = addPartitions(state, context, topic)
     if ('error' in added) results.push({ name: topic.name, ...errorFields(added.error) })
     else {
       records.push(...added.records)
@@ -52,7 +55,7 @@ function failAll({ topics }: CreatePartitionsRequest, error: ApiError): Controll
 
 type Added = { readonly records: readonly MetadataRecord[] } | { readonly error: ApiError }
 
-function addPartitions(state: ControllerState, asked: Topic): Added {
+function addPartitions(state: ControllerState, context: ControllerContext, asked: Topic): Added {
   const refuse = (code: number, message: string | null) => ({ error: apiError(code, message) })
   const topic = state.topic(asked.name)
   if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null)
@@ -69,6 +72,7 @@ function addPartitions(state: ControllerState, asked: Topic): Added {
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
       `Attempted to add ${additional} additional partition(s), but only ${asked.assignments.length} assignment(s) were specified.`,
     )
+  if (context.admitsMutations?.(additional) === false) return { error: quotaExceeded }
   const replicationFactor = topic.partitions[0]?.replicas.length ?? 0
   const placements = asked.assignments?.map((assignment) => assignment.brokerIds) ?? placed(state, additional, replicationFactor)
   if ('error' in placements) return placements

@@ -1,3 +1,4 @@
+import { unrestricted } from '@samsa/auth'
 import type { CreateTopicsRequest, CreateTopicsResponse, Input } from '@samsa/protocol'
 import { ResourceType } from '../image/keys.ts'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
@@ -6,7 +7,7 @@ import { placeReplicas } from '../placement/striped-replica-placer.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { randomUuid } from '../records/random-uuid.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
 import { alterResource, withClearElr } from './configs.ts'
 import type { ControllerState } from './controller-state.ts'
 import { newPartition, refuseAssignment } from './new-partition.ts'
@@ -25,7 +26,11 @@ const ALL_FENCED = 'All brokers are currently fenced or in controlled shutdown.'
 export function createTopics(state: ControllerState, context: ControllerContext, request: CreateTopicsRequest): ControllerResult<Response> {
   const counts = new Map<string, number>()
   for (const { name } of request.topics) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const topics = request.topics.filter(({ name }) => counts.get(name) === 1 && name !== CLUSTER_METADATA_TOPIC)
+  const { access = unrestricted } = context
+  const { topics = [], denied = [] } = Object.groupBy(
+    request.topics.filter(({ name }) => counts.get(name) === 1 && name !== CLUSTER_METADATA_TOPIC),
+    ({ name }) => (access.allows('Create', 'Topic', name, 'Create') ? 'topics' : 'denied'),
+  )
   if (partitionsAsked(state, topics) > MAX_PARTITIONS_PER_REQUEST)
     return failAll(request, apiError(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.'))
   const records: MetadataRecord[] = []
@@ -46,6 +51,8 @@ export function createTopics(state: ControllerState, context: ControllerContext,
       results.push({ name, errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
     }
   }
+  for (const { name } of denied)
+    results.push({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: 'Authorization failed.' })
   return { records: request.validateOnly ? [] : records, atomic: true, response: { topics: results } }
 }
 
@@ -83,6 +90,8 @@ function createTopic(state: ControllerState, context: ControllerContext, topic: 
   }
   const partitions = topic.assignments.length > 0 ? assigned(state, topic, configs) : placed(state, topic, configs)
   if ('error' in partitions) return partitions
+  const numPartitions = partitions.partitions.length
+  if (context.admitsMutations?.(numPartitions) === false) return { error: quotaExceeded }
   const topicId = randomUuid(state.random)
   const { metadataVersion, elrEnabled } = state
   const records = [
@@ -90,7 +99,9 @@ function createTopic(state: ControllerState, context: ControllerContext, topic: 
     ...configRecords,
     ...partitions.partitions.map((partition, index) => partitionRecord(partition, topicId, index, metadataVersion, elrEnabled)),
   ]
-  const numPartitions = partitions.partitions.length
+  if (context.access?.has('DescribeConfigs', 'Topic', name) === false) {
+    return { records, result: { name, topicId, ...errorFields(noError), topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED } }
+  }
   return { records, result: { ...topicResult(state, name, configs, partitions.partitions), topicId, numPartitions } }
 }
 

@@ -1,13 +1,16 @@
+import { unrestricted } from '@samsa/auth'
 import { ZERO_UUID } from '@samsa/protocol'
 import type { DeleteTopicsRequest, DeleteTopicsResponse, Input } from '@samsa/protocol'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
 
 type Response = Input<typeof DeleteTopicsResponse>
 type Result = NonNullable<Response['responses']>[number]
+
+const denied = apiError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
 
 /** DeleteTopics (20): by name up to version 5, by name or id from version 6 on. Deletes all valid topics in one atomic batch. */
 export function deleteTopics(state: ControllerState, context: ControllerContext, request: DeleteTopicsRequest): ControllerResult<Response> {
@@ -35,17 +38,23 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
   }
   for (const [name, count] of names) if (count > 1) answer(name, ZERO_UUID, invalid('Duplicate topic name.'))
   for (const [id, count] of ids) if (count > 1) answer(null, id, invalid('Duplicate topic id.'))
+  const { access = unrestricted } = context
+  const may = (operation: 'Describe' | 'Delete', name: string): boolean => access.allows(operation, 'Topic', name, 'Delete')
   const chosen = new Map<string, string>()
   for (const [id, count] of ids) {
     if (count > 1) continue
     const topic = state.topicById(id)
     if (topic === undefined) answer(null, id, apiError(ErrorCode.UNKNOWN_TOPIC_ID))
-    else chosen.set(id, topic.name)
+    else if (may('Delete', topic.name)) chosen.set(id, topic.name)
+    else answer(may('Describe', topic.name) ? topic.name : null, id, denied)
   }
   for (const [name, count] of names) {
     if (count > 1) continue
     const topic = state.topic(name)
-    if (topic === undefined) answer(name, ZERO_UUID, apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+    // A client that may not describe a topic must not learn whether it exists.
+    if (!may('Describe', name)) answer(name, ZERO_UUID, denied)
+    else if (topic === undefined) answer(name, ZERO_UUID, apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+    else if (!may('Delete', name)) answer(name, ZERO_UUID, denied)
     else if (ids.has(topic.id)) {
       chosen.delete(topic.id)
       answer(name, topic.id, invalid('The provided topic name maps to an ID that was already supplied.'))
@@ -54,8 +63,9 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
   if (chosen.size > MAX_RECORDS_PER_OPERATION) return failAll(asked, tooLarge)
   const records: MetadataRecord[] = []
   for (const [topicId, name] of chosen) {
-    records.push(makeRecord('RemoveTopicRecord', 0, { topicId }))
-    answer(name, topicId, noError)
+    const isAdmitted = context.admitsMutations?.(state.topicById(topicId)?.partitions.length ?? 0) ?? true
+    if (isAdmitted) records.push(makeRecord('RemoveTopicRecord', 0, { topicId }))
+    answer(name, topicId, isAdmitted ? noError : quotaExceeded)
   }
   return { records, atomic: true, response: { responses: results } }
 }

@@ -1,28 +1,6 @@
-import type {
-  CreateAclsRequest,
-  CreateAclsResponse,
-  CreateDelegationTokenResponse,
-  DeleteAclsRequest,
-  DeleteAclsResponse,
-  ExpireDelegationTokenResponse,
-  Input,
-  RenewDelegationTokenResponse,
-} from '@samsa/protocol'
-import { apiError, ErrorCode, errorFields } from './api-error.ts'
+import type { CreateDelegationTokenResponse, ExpireDelegationTokenResponse, Input, RenewDelegationTokenResponse } from '@samsa/protocol'
+import { ErrorCode } from './api-error.ts'
 import type { ControllerContext, ControllerResult } from './types.ts'
-
-const noAuthorizer = apiError(ErrorCode.SECURITY_DISABLED, 'No Authorizer is configured.')
-
-/** CreateAcls (30) in a cluster without an authorizer. */
-export function createAcls(request: CreateAclsRequest): ControllerResult<Input<typeof CreateAclsResponse>> {
-  return { records: [], atomic: true, response: { results: request.creations.map(() => errorFields(noAuthorizer)) } }
-}
-
-/** DeleteAcls (31) in a cluster without an authorizer. */
-export function deleteAcls(request: DeleteAclsRequest): ControllerResult<Input<typeof DeleteAclsResponse>> {
-  const filterResults = request.filters.map(() => ({ ...errorFields(noAuthorizer), matchingAcls: [] }))
-  return { records: [], atomic: true, response: { filterResults } }
-}
 
 /** CreateDelegationToken (38) without `delegation.token.secret.key`. */
 export function createDelegationToken(context: ControllerContext): ControllerResult<Input<typeof CreateDelegationTokenResponse>> {

@@ -1,3 +1,4 @@
+import type { Access } from '@samsa/auth'
 import type { Random } from '@samsa/ports'
 import type { ConfigResource } from '../image/metadata-image.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
@@ -24,6 +25,10 @@ export interface ControllerContext {
   readonly principal?: string
   /** The client sent the request to the controller's listener, so no broker has validated it before. */
   readonly direct?: boolean
+  /** What the client may do with single topics and configurations. If absent, everything. */
+  readonly access?: Access
+  /** Counts partitions that are created or deleted. Returns false if the client's quota does not allow it (KIP-599). */
+  readonly admitsMutations?: ((partitions: number) => boolean) | undefined
 }
 
 export interface ApiError {
@@ -123,6 +128,8 @@ export interface ControllerOptions {
   readonly unstableFeatureVersionsEnabled: boolean
   /** Whether an authorizer is configured. Without one the ACL requests return SECURITY_DISABLED. */
   readonly authorizerPresent: boolean
+  /** Whether ACLs for `Group:NAME` apply to the groups of OIDC tokens. */
+  readonly usesTokenGroups?: boolean
   /** Ids of the quorum's voters. */
   readonly voterIds: () => readonly number[]
   /** The current kraft.version. */

@@ -69,6 +69,7 @@ export const metadataVersionSupports = {
   directoryAssignment: (level: number) => level >= 17,
   eligibleLeaderReplicas: (level: number) => level >= 23,
   cordonedDirectories: (level: number) => level >= 30,
+  addressRanges: (level: number) => level >= 32,
   controllerUnregistration: (level: number) => level >= 33,
 }
 

@@ -56,8 +56,9 @@ export class MetadataDelta {
   get scramChanged(): ReadonlySet<string> {
     return this.#security?.scramChanged ?? nothing
   }
-  get aclsChanged(): boolean {
-    return this.#security?.aclsChanged ?? false
+  /** The ids of the ACLs that were added or removed. */
+  get changedAcls(): ReadonlySet<string> {
+    return this.#security?.changedAcls ?? nothing
   }
   get tokensChanged(): boolean {
     return this.#security?.tokensChanged ?? false

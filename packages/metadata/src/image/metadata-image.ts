@@ -1,3 +1,4 @@
+import type { Acl } from '@samsa/auth'
 import type { PersistentMap } from './persistent-map.ts'
 
 export interface ListenerEndpoint {
@@ -111,15 +112,8 @@ export interface ScramCredential {
   readonly iterations: number
 }
 
-export interface StandardAcl {
+export interface StandardAcl extends Acl {
   readonly id: string
-  readonly resourceType: number
-  readonly resourceName: string
-  readonly patternType: number
-  readonly principal: string
-  readonly host: string
-  readonly operation: number
-  readonly permissionType: number
 }
 
 export interface DelegationToken {

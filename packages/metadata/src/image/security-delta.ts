@@ -11,7 +11,7 @@ import { PersistentMap } from './persistent-map.ts'
 /** Applies records to the SCRAM credentials, ACLs and delegation tokens. */
 export class SecurityDelta {
   readonly scramChanged = new Set<string>()
-  aclsChanged = false
+  readonly changedAcls = new Set<string>()
   tokensChanged = false
   readonly #base: MetadataImage
   #scram
@@ -27,7 +27,8 @@ export class SecurityDelta {
 
   startSnapshot(): void {
     for (const key of this.#base.scram.keys()) this.scramChanged.add(key)
-    this.aclsChanged = this.tokensChanged = true
+    for (const id of this.#base.acls.keys()) this.changedAcls.add(id)
+    this.tokensChanged = true
     this.#scram = PersistentMap.empty<string, ScramCredential>().builder()
     this.#acls = PersistentMap.empty<string, StandardAcl>().builder()
     this.#tokens = PersistentMap.empty<string, DelegationToken>().builder()
@@ -55,12 +56,12 @@ export class SecurityDelta {
   }
 
   addAcl(record: AccessControlEntryRecord): void {
-    this.aclsChanged = true
+    this.changedAcls.add(record.id)
     this.#acls.set(record.id, { ...record })
   }
 
   removeAcl(id: string): void {
-    this.aclsChanged = true
+    this.changedAcls.add(id)
     this.#acls.delete(id)
   }
 

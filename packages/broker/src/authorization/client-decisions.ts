@@ -1,0 +1,86 @@
+import { Requester } from '@samsa/auth'
+import type { Authorizer, Decision, Operation, ResourceType } from '@samsa/auth'
+
+/** The rules of a node. Each change creates a new object, which ends the validity of cached decisions. */
+export interface Rules {
+  readonly authorizer: Authorizer
+  /** Whether the node has read the committed metadata log, so that it knows the ACLs. */
+  readonly isLoaded: boolean
+  /** The principals with which the nodes of the cluster log in on the controller listener. */
+  readonly nodePrincipals: ReadonlySet<string>
+  /** Whether the groups of OIDC tokens count. */
+  readonly usesGroups: boolean
+}
+
+/** An authenticated client. */
+export interface Client {
+  /** `User:alice`. */
+  readonly principal: string
+  readonly groups?: readonly string[] | undefined
+  readonly clientHost: string
+  /** The listener of its connection; undefined if a broker forwarded the request. */
+  readonly listenerName?: string
+  readonly isOnControllerListener?: boolean
+}
+
+const notLoaded: Decision = { isAllowed: false, rule: 'the ACLs are not loaded yet' }
+const ofNode: Decision = { isAllowed: true, rule: 'the principal of the nodes' }
+
+const MAX_CACHED_TOPICS = 1000
+const MAX_TOPIC_LENGTH = 249
+
+/** The decisions about one client. Those that produce and fetch requests repeat are cached until the rules change. */
+export class ClientDecisions {
+  readonly identity: Client
+  readonly #source: { readonly rules: Rules }
+  readonly #allowedTopics = { Read: new Map<string, Decision>(), Write: new Map<string, Decision>() }
+  #rules: Rules
+  #requester: Requester
+
+  constructor(source: { readonly rules: Rules }, identity: Client) {
+    this.identity = identity
+    this.#source = source
+    this.#rules = source.rules
+    this.#requester = this.#newRequester()
+  }
+
+  decide(operation: Operation, type: ResourceType, name: string): Decision {
+    this.#refresh()
+    if (type !== 'Topic' || (operation !== 'Read' && operation !== 'Write')) return this.#evaluate(operation, type, name)
+    const cache = operation === 'Read' ? this.#allowedTopics.Read : this.#allowedTopics.Write
+    const cached = cache.get(name)
+    if (cached !== undefined) return cached
+    const decision = this.#evaluate(operation, type, name)
+    if (cache.size >= MAX_CACHED_TOPICS) cache.clear()
+    if (decision.isAllowed && name.length <= MAX_TOPIC_LENGTH) cache.set(name, decision)
+    return decision
+  }
+
+  allowsAny(operation: Operation, type: ResourceType): boolean {
+    this.#refresh()
+    return this.#rules.isLoaded && this.#rules.authorizer.allowsAny(this.#requester, operation, type)
+  }
+
+  #evaluate(operation: Operation, type: ResourceType, name: string): Decision {
+    const { authorizer, isLoaded, nodePrincipals } = this.#rules
+    const { principal, isOnControllerListener } = this.identity
+    const isKnown = isLoaded || authorizer.settings.superUsers.has(principal)
+    const decision = isKnown ? authorizer.decide(this.#requester, operation, type, name) : notLoaded
+    if (decision.isAllowed || typeof decision.rule !== 'string') return decision
+    // Without a quorum no ACL can be loaded or created, so the requests that form it cannot depend on an ALLOW entry.
+    return operation === 'ClusterAction' && isOnControllerListener === true && nodePrincipals.has(principal) ? ofNode : decision
+  }
+
+  #refresh(): void {
+    if (this.#rules === this.#source.rules) return
+    this.#rules = this.#source.rules
+    this.#requester = this.#newRequester()
+    this.#allowedTopics.Read.clear()
+    this.#allowedTopics.Write.clear()
+  }
+
+  #newRequester(): Requester {
+    const { principal, clientHost, groups } = this.identity
+    return new Requester(principal, clientHost, this.#rules.usesGroups ? groups : [])
+  }
+}

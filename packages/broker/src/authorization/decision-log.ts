@@ -1,0 +1,53 @@
+import { ruleText } from '@samsa/auth'
+import type { Decision, Operation, ResourceType } from '@samsa/auth'
+import type { Meter, MetricRegistry } from '@samsa/metrics'
+import type { Clock, Logger } from '@samsa/ports'
+import { apiByKey } from '@samsa/protocol'
+import type { DecisionListener, RequestAccess } from './request-access.ts'
+
+/** One request can name thousands of forbidden resources. */
+const MAX_DENIALS_PER_SECOND = 100
+
+/** Counts decisions and writes them to `kafka.authorizer.logger`: denials at the level INFO, others at DEBUG. */
+export class DecisionLog implements DecisionListener {
+  readonly #log: Logger
+  readonly #clock: Clock
+  readonly #allowed: Meter
+  readonly #denied: Meter
+  #secondEndsMs = -Infinity
+  #denialsInSecond = 0
+
+  constructor(log: Logger, clock: Clock, registry: MetricRegistry) {
+    this.#log = log
+    this.#clock = clock
+    this.#allowed = registry.meter('samsa.server:type=Authorizer,name=AllowedPerSec')
+    this.#denied = registry.meter('samsa.server:type=Authorizer,name=DeniedPerSec')
+  }
+
+  decided(request: RequestAccess, operation: Operation, type: ResourceType, name: string, decision: Decision): void {
+    const meter = decision.isAllowed ? this.#allowed : this.#denied
+    meter.count++
+    if (decision.isAllowed ? !this.#log.enabled('DEBUG') : !this.#mayLogDenial()) return
+    const { principal, clientHost: host } = request.client.identity
+    const fields = {
+      principal,
+      host,
+      operation,
+      resource: `${type}:${name}`,
+      api: apiByKey(request.apiKey)?.name,
+      rule: ruleText(decision),
+    }
+    if (decision.isAllowed) this.#log.debug('operation allowed', fields)
+    else this.#log.info('operation denied', fields)
+  }
+
+  #mayLogDenial(): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs >= this.#secondEndsMs) {
+      this.#secondEndsMs = nowMs + 1000
+      this.#denialsInSecond = 0
+    }
+    if (this.#denialsInSecond++ === MAX_DENIALS_PER_SECOND) this.#log.info('further denials in this second are not logged')
+    return this.#denialsInSecond <= MAX_DENIALS_PER_SECOND
+  }
+}

@@ -1,0 +1,55 @@
+import { CLUSTER_NAME } from '@samsa/auth'
+import type { Access, Decision, Operation, ResourceType } from '@samsa/auth'
+import type { ClientDecisions } from './client-decisions.ts'
+
+/** The header fields of a request that appear in logs. */
+export interface RequestName {
+  readonly apiKey: number
+  readonly clientId: string | null
+}
+
+/** Receives the decisions about operations that requests asked for. */
+export interface DecisionListener {
+  decided(request: RequestAccess, operation: Operation, type: ResourceType, name: string, decision: Decision): void
+}
+
+/** The access of one request on a node with an authorizer. */
+export class RequestAccess implements Access {
+  readonly client: ClientDecisions
+  readonly apiKey: number
+  readonly clientId: string
+  readonly #listener: DecisionListener
+  #lastDecision: Decision | undefined
+  #lastOperation = ''
+  #lastType = ''
+  #lastName = ''
+
+  constructor(client: ClientDecisions, { apiKey, clientId }: RequestName, listener: DecisionListener) {
+    this.client = client
+    this.apiKey = apiKey
+    this.clientId = clientId ?? ''
+    this.#listener = listener
+  }
+
+  allows(operation: Operation, type: ResourceType, name: string, orOnCluster?: Operation): boolean {
+    const onCluster = orOnCluster && this.client.decide(orOnCluster, 'Cluster', CLUSTER_NAME)
+    const decision = onCluster?.isAllowed === true ? onCluster : this.client.decide(operation, type, name)
+    // Handlers ask for each partition, and the partitions of a topic are logged once.
+    if (decision !== this.#lastDecision || name !== this.#lastName || operation !== this.#lastOperation || type !== this.#lastType) {
+      this.#lastDecision = decision
+      this.#lastOperation = operation
+      this.#lastType = type
+      this.#lastName = name
+      this.#listener.decided(this, operation, type, name, decision)
+    }
+    return decision.isAllowed
+  }
+
+  has(operation: Operation, type: ResourceType, name: string): boolean {
+    return this.client.decide(operation, type, name).isAllowed
+  }
+
+  hasAny(operation: Operation, type: ResourceType): boolean {
+    return this.client.allowsAny(operation, type)
+  }
+}

@@ -1,4 +1,4 @@
-// npm run nightly: what takes hours. Every small fault in the cores, new seeds for the simulator, and all suites of interop at full length.
+// npm run nightly: the checks that take hours. Every small fault in the cores, new seeds for the simulator, and all suites of interop at full length.
 import { cores } from './mutate/cores.ts'
 import { runSteps } from './steps.ts'
 

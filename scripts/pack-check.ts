@@ -1,6 +1,6 @@
-// node scripts/pack-check.ts [--short] [--keep]: what users get, as they get it: packs the packages and installs the archives in empty folders. There each must load
-// alone on every Node that it is for and refuse an older one in a sentence, all together must compile and run, and the projects of README.md and docs/recipes.md must
-// work as the pages say. Needs the npm registry. `--short` is for every change: one Node, no test runners, no pages.
+// node scripts/pack-check.ts [--short] [--keep]: packs the packages and installs the archives in empty folders. There each must load alone on
+// every Node that it is for and refuse an older one with a clear message, all together must compile and run, and the projects of README.md and
+// docs/recipes.md must work as the pages say. Needs the npm registry. `--short` is for every change: one Node, no test runners, no pages.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

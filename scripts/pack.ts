@@ -1,5 +1,5 @@
-// node scripts/pack.ts [--out FOLDER] [package …]: the packages that users install, a tarball each, in FOLDER (.publish). Each holds all of our code that it uses
-// (docs/adr/0013), so that one tarball is enough.
+// node scripts/pack.ts [--out FOLDER] [package …]: the packages that users install, a tarball each, in FOLDER (.publish). Each holds all of
+// our code that it uses (docs/adr/0016), so that one tarball is enough.
 import { execFileSync } from 'node:child_process'
 import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
@@ -89,7 +89,7 @@ function withoutLinks(markdown: string): string {
   return markdown.replace(/(?<!!)\[([^\]]+)\]\((?!https?:|#)[^)]+\)/g, '$1')
 }
 
-/** Stands before everything else, in words that any Node understands: an old one would stop at newer syntax or a missing module, and say only that. */
+/** Runs first, in syntax that every Node accepts. Otherwise an old Node would only report a syntax error or a missing module. */
 function versionCheck(name: string, needed: string): string {
   const [major, minor] = needed.split('.')
   return `var node = process.versions.node.split('.').map(Number)
@@ -97,7 +97,8 @@ if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw ne
 }
 
 /**
- * What the clone's shell launcher does. A file for each tool, with and without `.sh`: package managers that write scripts instead of links lose the name that a
+ * The equivalent of the clone's shell launcher. A file for each tool, with and without `.sh`: package managers that write scripts instead of
+ * links lose the name that a
  * command was called by.
  */
 function launcher(target: string, command: string, needed: string): string {

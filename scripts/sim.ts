@@ -20,7 +20,7 @@ const { values, positionals } = parseArgs({
 })
 const firstSeed = Number(values.seed)
 const stride = Number(values.stride)
-// A seed by itself means that one.
+// `--seed` without a count runs only that seed.
 const count = Number(values.seeds ?? (process.argv.includes('--seed') ? 1 : 100))
 const jobs = Number(values.jobs)
 let failures = 0
@@ -28,7 +28,7 @@ let failures = 0
 if (jobs > 1) await inProcesses()
 else await here()
 
-/** Each process takes every so many-th seed. */
+/** With N processes, each takes every Nth seed. */
 async function inProcesses(): Promise<void> {
   const passed = [...positionals, '--seconds', values.seconds, '--stride', `${jobs}`, ...(values.trace ? ['--trace'] : [])]
   const codes = await Promise.all(
@@ -59,7 +59,7 @@ async function here(): Promise<void> {
       await runSeed(scenario, firstSeed + seeds * stride)
       spentMs.set(scenario, (spentMs.get(scenario) ?? 0) + performance.now() - start)
     }
-    // Long runs tell that they live.
+    // Long runs report their progress.
     if ((seeds + 1) % 100 === 0 && seeds + 1 < count) console.log(`… ${seeds + 1} seeds from ${firstSeed}, ${failures} failures`)
   }
   const times = [...spentMs].map(([{ name }, ms]) => `${name} ${(ms / 1000).toFixed(1)} s`).join(', ')

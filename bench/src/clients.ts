@@ -41,7 +41,7 @@ const row = (name: string, title: string, of: Partial<Row>): Row => ({
 
 /** Enough for the fastest to read on until its time is over. */
 const CONSUMED = 5_000_000
-/** More lies behind them: at the end of a topic its partitions end one by one, and the last fetches wait for records that never come. */
+/** Extra records after those that are read: at the end of a topic its partitions end one by one, and the last fetches wait for records that never come. */
 const BEYOND = 1_000_000
 const FIRST = 200_000
 const rows: readonly Row[] = [
@@ -141,7 +141,7 @@ for (const target of targets) {
   try {
     const kafka = new Kafka({ bootstrapServers: node.bootstrap })
     await using admin = kafka.admin()
-    // Whoever comes first would else pay for the broker's cold code: a JVM takes tens of thousands of requests until it is at speed.
+    // The first client would otherwise pay for the broker's cold code: a JVM takes tens of thousands of requests until it is at speed.
     const compressions = [...new Set(chosen.map(({ compression }) => compression))]
     await warmBroker(kafka, compressions, compressions.length * (options.quick ? 5000 : 10_000))
     for (const [index, each] of chosen.entries()) {
@@ -159,7 +159,7 @@ for (const target of targets) {
         for (const taken of await takeTurns(inTurns, turns, pin('1'), task)) measured.push({ target, row: each.name, ...taken })
       }
       for (let round = 0; round < rounds; round++) {
-        // Whoever comes first in one row or round comes later in the next.
+        // The order of clients rotates between rows and rounds.
         const order = clients.map((_client, place) => clients[(place + index + round) % clients.length] ?? '')
         for (const client of order.filter((name) => !lacks(name, each) && !inTurns.includes(name))) {
           try {

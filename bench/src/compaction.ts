@@ -1,4 +1,4 @@
-// Compaction: how fast a log is cleaned, and what a producer feels meanwhile.
+// Compaction: how fast a log is cleaned, and a producer's latency meanwhile.
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { BatchBuilder } from '@samsa/protocol'

@@ -13,7 +13,7 @@ export function referencePage(packageName: string, guide: string, declarations: 
   return [
     `# ${packageName}`,
     '',
-    `Generated from the sources of the package by \`node scripts/api-reference.ts\`. How the parts go together is told by the [guide](${guide}).`,
+    `Generated from the sources of the package by \`node scripts/api-reference.ts\`. The [guide](${guide}) explains how to use them.`,
     '',
     ...chapters.map(({ title, members }) => `**${title}**: ${members.map(({ name }) => anchors.get(name)).join(', ')}\n`),
     ...chapters.flatMap(({ title, members }) => [`## ${title}`, '', ...members.map((each) => entry(each, anchors))]),

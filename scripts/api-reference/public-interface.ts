@@ -14,7 +14,7 @@ export interface PublicDeclaration {
   /** The path of the source file below the package's `src`. */
   readonly file: string
   readonly documentation: string
-  /** The declaration without bodies; docstrings of members stand in it. */
+  /** The declaration without bodies, with the docstrings of its members. */
   readonly code: string
 }
 
@@ -111,7 +111,7 @@ function unexportedBase(project: Project, node: ClassDeclaration, exported: Read
 function isPublic(member: ClassElement, exported: ReadonlySet<string>): boolean {
   if ('name' in member && member.name !== undefined && is.isPrivateIdentifier(member.name as Node)) return false
   if (is.isClassStaticBlockDeclaration(member) || /@internal\b/.test(docstring(member))) return false
-  // Made by the package itself, of parts that it keeps to itself.
+  // Only the package itself constructs it, from private parts.
   if (is.isConstructorDeclaration(member))
     return member.parameters.every((parameter) => namesIn(parameter).every((used) => exported.has(used)))
   return !modifiersOf(member).some((word) => word === 'private' || word === 'protected')
@@ -134,7 +134,7 @@ function memberCode(project: Project, member: ClassElement): string {
   return withoutBody(project, member)
 }
 
-/** The signature; where the source leaves the type of what is returned to the compiler, the compiler says it. */
+/** The signature, with the inferred return type if the source declares none. */
 function withoutBody(project: Project, node: Node): string {
   if (!('parameters' in node)) return node.getText()
   const body = 'body' in node && node.body !== undefined ? (node.body as Node) : undefined

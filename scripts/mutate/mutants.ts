@@ -6,7 +6,7 @@ export interface Mutant {
   readonly path: string
   readonly line: number
   readonly kind: 'comparison' | 'boundary' | 'dropped call' | 'broken rule'
-  /** What stands there, on one line (of a broken rule: the rule), and what replaces it. */
+  /** The original code on one line (for a broken rule: the rule), and its replacement. */
   readonly before: string
   readonly after: string
   /** The bytes that are replaced, as positions in the source's string. */
@@ -34,7 +34,7 @@ export function mutantsOf(path: string, text: string): Mutant[] {
       const opposite = opposites[operator]
       if (opposite === undefined) return
       const start = text.indexOf(operator, left.end)
-      // A comment or a bracket may stand between the operands; only the operator is replaced.
+      // A comment or a bracket may be between the operands; only the operator is replaced.
       if (start < 0 || start >= right.start) return
       add('comparison', start, start + operator.length, opposite)
       const neighbour = neighbours[operator]

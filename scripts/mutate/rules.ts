@@ -1,4 +1,4 @@
-/** One way to break a rule: `code`, which stands once in the source, becomes `broken`. */
+/** One way to break a rule: `code`, which occurs once in the source, becomes `broken`. */
 interface Fault {
   /** Below `packages/NAME/src`. */
   readonly file: string
@@ -6,7 +6,7 @@ interface Fault {
   readonly broken: string
 }
 
-/** A line under "Invariants" in a package's README, and what holds it. */
+/** A line under "Invariants" in a package's README, and how it is checked. */
 export interface Rule {
   /** Words from the line that no other line of that list has. */
   readonly line: string
@@ -18,7 +18,7 @@ export interface Rule {
 
 const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbers'
 
-/** By package. `npm run mutate -- --rules` plants the faults and reports lines that nothing holds. */
+/** By package. `npm run mutate -- --rules` plants the faults and reports lines that have no check. */
 export const rules: Readonly<Record<string, readonly Rule[]>> = {
   log: [
     {

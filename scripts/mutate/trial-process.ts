@@ -1,4 +1,4 @@
-// One process of trial.ts: gives one module with a fault in it, as the environment variable TRIAL describes it, and runs test files one after another.
+// One process of trial.ts: loads one module with a fault in it, as the environment variable TRIAL describes it, and runs test files one after another.
 import { registerHooks } from 'node:module'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'

@@ -5,7 +5,7 @@ const NEEDED = ['package.json', 'README.md', 'LICENSE', 'dist/index.js', 'dist/i
 const ALLOWED =
   /^(package\.json|README\.md|LICENSE|dist\/[\w-]+\.(js|js\.map)|dist\/index\.d\.ts|dist\/instrumented\/.+\.(js|json)|bin\/[\w-]+\.js)$/
 
-/** What is wrong with the files of an archive. */
+/** Lists the problems with the files of an archive. */
 export function archiveFaults(archive: string): string[] {
   const files = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8' })
     .trim()
@@ -13,6 +13,6 @@ export function archiveFaults(archive: string): string[] {
     .map((file) => file.replace(/^package\//, ''))
   return [
     ...NEEDED.filter((file) => !files.includes(file)).map((file) => `${archive} has no ${file}`),
-    ...files.filter((file) => !ALLOWED.test(file)).map((file) => `${archive} has ${file}, which nobody needs`),
+    ...files.filter((file) => !ALLOWED.test(file)).map((file) => `${archive} has ${file}, which is not needed`),
   ]
 }

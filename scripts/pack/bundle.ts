@@ -6,12 +6,12 @@ import type { InputOptions, OutputOptions, Plugin } from 'rolldown'
 import { root } from '../command.ts'
 import { WorkerModules } from './worker-modules.ts'
 
-/** Everything that is not ours stays outside: Node's modules, and what the manifest names. */
+/** Node's modules and the manifest's dependencies are not bundled. */
 const isForeign = (id: string): boolean => !/^[./\0]|^jobs:|^library:|^@samsa\//.test(id)
 
 const LIBRARY = 'library:'
 
-/** Lets the errors and other classes of several packages pass for each other, as each has a copy of its own. */
+/** Makes `instanceof` work across packages, each of which has its own copy of the classes. */
 const sharedClasses: Plugin = {
   name: 'shared classes',
   resolveId: (id) => (id.startsWith(LIBRARY) ? id : undefined),

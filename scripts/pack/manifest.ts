@@ -12,7 +12,7 @@ export interface Manifest {
   readonly [key: string]: unknown
 }
 
-/** What a published package is beside its code. */
+/** The metadata of a published package. */
 export interface Publication {
   readonly folder: string
   readonly description: string
@@ -23,7 +23,7 @@ export interface Publication {
   readonly keywords: readonly string[]
 }
 
-/** Declarations speak of Buffer. Any version will do, so that a project's own is the only one. */
+/** Declarations use Buffer. Any version will do, so that a project's own is the only one. */
 const TYPES = { '@types/node': '*' }
 /** Native code that is quicker than ours: without it everything works. */
 const ACCELERATORS: ReadonlySet<string> = new Set(['@node-rs/crc32', 'lz4-napi', 'snappy'])
@@ -38,7 +38,7 @@ export function manifestOf(folder: string): Manifest {
   return manifest
 }
 
-/** The manifest of a package that has taken in all of ours. It depends on those packages of others whose names are in its `code`. */
+/** The manifest of a bundled package. It depends on the third-party packages whose names occur in its `code`. */
 export function publishedManifest(publication: Publication, code: string, bin: Readonly<Record<string, string>>): object {
   const { name, version, license } = manifestOf(publication.folder)
   const used = Object.entries(foreignDependencies()).filter(([dependency]) => code.includes(`"${dependency}"`))
@@ -66,7 +66,7 @@ export function publishedManifest(publication: Publication, code: string, bin: R
   }
 }
 
-/** What our packages need of others, with versions. */
+/** The third-party dependencies of our packages, with versions. */
 function foreignDependencies(): Record<string, string> {
   const manifests = globSync('packages/*/package.json', { cwd: root }).map((path) => manifestOf(path.split('/')[1] ?? ''))
   const all = manifests.flatMap(({ dependencies, optionalDependencies }) => Object.entries({ ...dependencies, ...optionalDependencies }))

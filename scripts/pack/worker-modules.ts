@@ -29,7 +29,7 @@ export class WorkerModules {
           ;(isJob ? this.#jobs : this.#workers).add(module)
           return `new URL('./${isJob ? jobFile(module) : workerFile(module)}', import.meta.url).href`
         })
-        // Lines stay where they are, so the sources' own places are right.
+        // Line numbers do not change, so source maps stay correct.
         return { code: changed, map: null }
       },
     },
@@ -40,13 +40,13 @@ export class WorkerModules {
     },
   }
 
-  /** What is still to be bundled, each into one file: the entry by the file's name. */
+  /** The entry modules that remain to be bundled, by output file name. */
   entries(): ReadonlyMap<string, string> {
     const workers = Array.from(this.#workers, (module) => [workerFile(module), module] as const)
     return new Map([...workers, ...(this.#jobs.size === 0 ? [] : [[JOBS_FILE, JOBS] as const])])
   }
 
-  /** `import()` of CommonJS finds as `default` what the whole module is. */
+  /** `import()` of CommonJS returns the whole module as `default`. */
   writeJobFiles(folder: string): void {
     for (const module of this.#jobs)
       writeFileSync(join(folder, jobFile(module)), `module.exports = require('./${JOBS_FILE}').${jobName(module)}\n`)

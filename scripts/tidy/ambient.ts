@@ -1,7 +1,7 @@
 import { codeOf } from './sources.ts'
 import type { Finding, Source } from './sources.ts'
 
-/** Here the world is real: the runtime, what a person starts, and what stands outside the platform. */
+/** These may use the real clock and random numbers: the runtime, the commands, and code outside the platform. */
 const exempt = /^(packages\/(node-runtime|cli|samsa|console|monitor)\/|scripts\/|bench\/|interop\/)/
 
 const forbidden: readonly (readonly [RegExp, string])[] = [

@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import { root } from '../command.ts'
 import type { Finding, Source } from './sources.ts'
 
-/** Files that nothing reaches, and exports that nobody imports. What an index exports is for whoever comes; it must exist, not be used. */
+/** Finds unreachable files and unused exports. The exports of an index are public and need no importer. */
 export function deadFindings(sources: ReadonlyMap<string, Source>): Finding[] {
   return [...deadFiles(sources), ...deadExports(sources)]
 }
@@ -32,7 +32,7 @@ function* entries(sources: ReadonlyMap<string, Source>): Generator<string> {
     for (const match of readFileSync(root + bin, 'utf8').matchAll(/\.\.\/src\/[\w/-]+\.ts/g))
       yield posix.normalize(posix.join(posix.dirname(bin), match[0]))
   }
-  // What a script puts into packages or projects it names by its path.
+  // Scripts refer by path to the files that they copy into packages or projects.
   for (const { path, text } of sources.values())
     if (path.startsWith('scripts/')) for (const match of text.matchAll(/\bscripts\/pack\/[\w-]+\.ts\b/g)) yield match[0]
   // Generators and other programs of a package are started by hand.
@@ -56,9 +56,9 @@ function deadExports(sources: ReadonlyMap<string, Source>): Finding[] {
     const users = used.get(path)
     if (users === 'all' || isTest || !path.startsWith('packages/') || path.endsWith('/src/index.ts')) continue
     for (const [name, line] of exports) {
-      // A type that only describes this file's own functions is exported for whoever calls them.
+      // A type that only describes this file's own functions is exported for their callers.
       const describes = /^export (type|interface) /.test(lines[line - 1] ?? '') && text.split(new RegExp(`\\b${name}\\b`)).length > 2
-      if (users?.has(name) !== true && !describes) found.push({ path, line, what: `nobody imports ${name}` })
+      if (users?.has(name) !== true && !describes) found.push({ path, line, what: `no file imports ${name}` })
     }
   }
   return found

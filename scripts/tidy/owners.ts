@@ -1,7 +1,7 @@
 import { codeOf } from './sources.ts'
 import type { Finding, Source } from './sources.ts'
 
-/** What one source of a package does, and no other may: a second place would decide by rules of its own. */
+/** Calls that only one source of a package may make, so that their rules have one owner. */
 const owned: readonly { readonly package: string; readonly owner: string; readonly code: RegExp; readonly what: string }[] = [
   {
     package: 'broker',

@@ -1,4 +1,4 @@
-/** What the benchmark asks of each client: the same work through the form that suits the client best. */
+/** The interface of each client in the benchmark: the same work through the form that suits the client best. */
 export interface BenchClient {
   /** One record, resolved when it is acknowledged by all replicas. */
   send(topic: string, value: Buffer): Promise<unknown>
@@ -9,7 +9,7 @@ export interface BenchClient {
   close(): Promise<void>
 }
 
-/** Told of every record, or of every batch; true ends the reading. */
+/** Called for every record or every batch; true ends the reading. */
 export type Seen = (records: number, bytes: number) => boolean
 
 export interface ClientSettings {

@@ -8,8 +8,8 @@ const VERSION = 12
 const PARTITIONS = 3
 
 /**
- * No client, but what the others can be held against: ready-made Produce requests on a bare socket of Node's. Whatever a client does comes on top of
- * that, so where it is hardly quicker, the broker, the kernel and Node's event loop are what is measured.
+ * A baseline for the clients: ready-made Produce requests on a bare socket. If it is hardly faster than a client, the row measures the broker,
+ * the kernel and Node's event loop.
  */
 export const open: OpenClient = async ({ bootstrap, compression }) => {
   const [host = '', port = ''] = bootstrap.split(':')

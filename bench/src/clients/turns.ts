@@ -12,7 +12,7 @@ export interface Taken {
   readonly outcome: Outcome
 }
 
-/** `rounds` short measurements of each client, one client at a time; whoever is first in one round is last in the next. */
+/** `rounds` short measurements of each client, one client at a time; the client that is first in one round is last in the next. */
 export async function takeTurns(
   clients: readonly string[],
   rounds: number,

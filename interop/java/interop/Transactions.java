@@ -125,7 +125,7 @@ public final class Transactions {
         else all();
     }
 
-    /** The producer is never closed: the transaction is open until somebody ends it. */
+    /** The producer is never closed: the transaction is open until another client ends it. */
     private static void open(String transactionalId, String topic, int count) throws Exception {
         KafkaProducer<String, String> producer = producer(transactionalId, "transaction.timeout.ms", "600000");
         producer.initTransactions();

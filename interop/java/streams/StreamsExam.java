@@ -27,7 +27,7 @@ import org.apache.kafka.streams.tests.SmokeTestDriver;
 
 /**
  * Kafka Streams with exactly_once_v2. Verbs: "smoke" generates the input of Apache's smoke test and runs its verification; "count" is a word
- * count that runs until it is stopped; "lines" writes its input; "words" reads its output and tells whether each word was counted once.
+ * count that runs until it is stopped; "lines" writes its input; "words" reads its output and reports whether each word was counted once.
  */
 public final class StreamsExam {
     private static final String[] WORDS = "the quick brown fox jumps over the lazy dog and a hundred more of them stay at home".split(" ");

@@ -14,7 +14,7 @@ export const start = (command: string, args: readonly string[], options: SpawnOp
   alive.add(child)
   child.on('exit', () => alive.delete(child))
   child.on('error', () => alive.delete(child))
-  child.stdin.on('error', () => {}) // a child that ends early closes its input: its exit status tells the story
+  child.stdin.on('error', () => {}) // A child that ends early closes its input. Its exit status reports the failure.
   return child
 }
 

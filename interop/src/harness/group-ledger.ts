@@ -1,4 +1,4 @@
-// What members of a group say they get, give up, read and commit; and what must hold of it whoever they are.
+// Records what the members of a group are assigned, revoke, read and commit, and checks the group's invariants.
 import { createInterface } from 'node:readline'
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { exited, sleep, start } from './children.ts'
@@ -32,7 +32,7 @@ export class GroupLedger {
     else if (what === 'error') this.problems.push(`${member}: ${line}`)
   }
 
-  /** A member died: it gives up what it had without a word. */
+  /** A member died, so it loses its partitions without reporting it. */
   gone(member: string): void {
     for (const partition of this.#partitions.values()) partition.owners.delete(member)
   }
@@ -61,7 +61,7 @@ export class GroupLedger {
     return sum
   }
 
-  /** To be called now and then: who shares a partition for longer than lines take to arrive breaks the rule. */
+  /** Call this periodically. Two members must not own a partition for longer than their output takes to arrive. */
   checkOwners(): void {
     const now = Date.now()
     for (const [index, { owners }] of this.#partitions) {
@@ -83,7 +83,7 @@ export class GroupLedger {
       this.problems.push(`${member} reads ${index}-${offset} again, below ${partition.committed}`)
   }
 
-  /** Around a change of owner the former one's commit may be told late. */
+  /** Around a change of owner the former one's commit may be reported late. */
   #isRecent(index: number): boolean {
     const now = Date.now()
     return [...this.#at(index).owners.values()].some(({ sinceMs }) => now - sinceMs < TOLERANCE_MS)

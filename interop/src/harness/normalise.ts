@@ -1,4 +1,4 @@
-// Takes out of an output what must differ between two clusters that behave the same.
+// Removes the parts of an output that differ even between clusters that behave the same.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrokerNode } from './nodes.ts'

@@ -1,4 +1,4 @@
-// Tells what failed and sums up; the differences also go to a file that people read at leisure.
+// Prints failures and a summary, and writes the differences to a file.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir } from './artifacts.ts'

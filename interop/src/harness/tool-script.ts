@@ -10,7 +10,7 @@ export interface ToolOptions {
   timeoutMs?: number
   /** Lines in any order: they are sorted before they are compared. */
   sorted?: boolean
-  /** Takes away what differs by itself. */
+  /** Removes output that varies between runs. */
   clean?: (text: string) => string
   controller?: boolean
   name?: string

@@ -16,7 +16,7 @@ interface Programs {
   readonly python: string
 }
 
-/** A group, its topic, who is in it, and our producer that writes to every partition. */
+/** A group, its topic, its members, and our producer that writes to every partition. */
 class Scene {
   readonly ledger = new GroupLedger()
   readonly node: BrokerNode
@@ -125,7 +125,7 @@ async function together(scene: Scene, clients: readonly Client[]): Promise<void>
   await scene.end()
 }
 
-/** One member at a time: the group goes from Java to us and back, and nobody reads anything again. */
+/** One member at a time: the group goes from Java to us and back, and no record is read twice. */
 async function handedOver(scene: Scene): Promise<void> {
   await scene.begin()
   for (const client of ['java', 'samsa', 'java', 'samsa', 'python', 'samsa'] as const) {
@@ -138,7 +138,7 @@ async function handedOver(scene: Scene): Promise<void> {
   await scene.end(true)
 }
 
-/** The coordinator is stopped, killed, and comes back; our members and Java's go on. */
+/** The coordinator is stopped, killed, and comes back; our members and Java's continue. */
 async function restarts(scene: Scene): Promise<void> {
   await scene.begin()
   scene.join('samsa-1', 'samsa')
@@ -156,7 +156,7 @@ async function restarts(scene: Scene): Promise<void> {
   await scene.end()
 }
 
-/** A static member of ours is killed and comes back before its session ends: nobody else gets its partitions. */
+/** A static member of ours is killed and comes back before its session ends: no other member gets its partitions. */
 async function staticRestart(scene: Scene): Promise<void> {
   await scene.begin()
   scene.join('java', 'java', 'one')

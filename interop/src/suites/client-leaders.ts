@@ -11,7 +11,7 @@ const SETTINGS = {
   'broker.session.timeout.ms': '3000',
   'broker.heartbeat.interval.ms': '500',
   'replica.lag.time.max.ms': '3000',
-  // What goes on here does not wait for the balance.
+  // The suite does not wait for the automatic leader balance.
   'auto.leader.rebalance.enable': 'false',
 }
 const INTERNAL = ['__consumer_offsets', '__transaction_state']

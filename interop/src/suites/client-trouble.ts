@@ -1,4 +1,4 @@
-// Our client while its broker is killed and its link is cut: nothing lost, nothing twice with idempotence, nobody stalls.
+// Our client while its broker is killed and its link is cut: nothing lost, nothing twice with idempotence, no client stalls.
 import { Kafka } from '@samsa/client'
 import { sleep } from '../harness/children.ts'
 import { Link } from '../harness/link.ts'
@@ -6,12 +6,12 @@ import { BrokerNode } from '../harness/nodes.ts'
 import type { Suite } from '../harness/suite.ts'
 import { WORK_SETTINGS, Workload } from './client-workload.ts'
 
-/** A machine that has much to do lets a JVM wait. */
+/** A JVM starts slowly on a busy machine. */
 const START_MS = 300_000
 
 export const clientTrouble: Suite = {
   name: 'client-trouble',
-  title: 'Our client while its broker is killed and its link cut, held and one-sided: nothing lost or twice, nobody stalls',
+  title: 'Our client while its broker is killed and its link cut, held and one-sided: nothing lost or twice, no client stalls',
   ownNode: true,
   async run({ target, log, smoke }) {
     const link = await Link.open()

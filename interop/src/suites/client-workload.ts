@@ -1,4 +1,4 @@
-// A producer, groups of both protocols and a copier in transactions, all ours, that go on whatever happens; and what must hold at the end.
+// A workload of our clients that continues through failures: a producer, groups of both protocols and a transactional copier, with final checks.
 import type { Consumer, Kafka } from '@samsa/client'
 import { sleep } from '../harness/children.ts'
 import type { Transcript } from '../harness/suite.ts'
@@ -7,7 +7,7 @@ export const PARTITIONS = 3
 const TOPIC = 'trouble'
 const COPIES = 'trouble-copies'
 export const WORK_TOPICS = [TOPIC, COPIES]
-/** How long anybody may take to go on behind a trouble that is over. */
+/** How long a client may take to recover after a failure has ended. */
 const PATIENCE_MS = 90_000
 
 /** Writes numbers, each to its partition, and knows which of them were acknowledged. */
@@ -46,7 +46,7 @@ class Writer {
   }
 }
 
-/** Somebody who reads on whatever happens. */
+/** A consumer that keeps reading through failures. */
 interface Reader {
   readonly name: string
   /** Times that each number was seen. */
@@ -97,7 +97,7 @@ function iterating(kafka: Kafka): Reader {
   }
 }
 
-/** Copies in transactions; whoever fails begins anew, as a process that is started again does. */
+/** Copies in transactions. After a failure it starts over, like a restarted process. */
 function copying(kafka: Kafka, restarts: string[]): Reader {
   const seen = new Map<number, number>()
   let isOver = false
@@ -166,7 +166,7 @@ async function contents(kafka: Kafka, topic: string): Promise<number[][]> {
   return found
 }
 
-/** Everything sent until now reaches everybody; false when that takes too long. */
+/** Waits until all readers have all records sent so far. Returns false on a timeout. */
 async function caughtUp(log: Transcript, what: string, writer: Writer, readers: readonly Reader[]): Promise<void> {
   const target = writer.sent
   const startedAtMs = performance.now()
@@ -189,7 +189,7 @@ function hasAll(seen: ReadonlyMap<number, number>, end: number): boolean {
   return true
 }
 
-/** Everybody who works, and what they did. */
+/** All clients of the workload and their results. */
 export class Workload {
   readonly #log: Transcript
   readonly #kafka: Kafka
@@ -218,7 +218,7 @@ export class Workload {
     return workload
   }
 
-  /** Everything sent until now reaches everybody in time. */
+  /** Checks that all readers get all records sent so far in time. */
   async catchUp(behindWhat: string): Promise<void> {
     await caughtUp(this.#log, behindWhat, this.#writer, this.#readers)
   }
@@ -246,12 +246,12 @@ export class Workload {
     }
     const again = [...this.#shared.values()].reduce((sum, times) => sum + times - 1, 0)
     log.note(
-      `${writer.sent} records; handled again by a group: ${again}; copies begun anew ${this.#begunAgain.length} times: ${[...new Set(this.#begunAgain)].join(' | ')}`,
+      `${writer.sent} records; handled again by a group: ${again}; copies restarted ${this.#begunAgain.length} times: ${[...new Set(this.#begunAgain)].join(' | ')}`,
     )
   }
 }
 
-/** Short sessions, so that a trouble is noticed while it lasts. */
+/** Short sessions, so that a failure is noticed while it lasts. */
 export const WORK_SETTINGS = {
   'group.consumer.min.session.timeout.ms': '1000',
   'group.consumer.session.timeout.ms': '6000',

@@ -106,7 +106,7 @@ async function transactions(context: SuiteContext, kafka: Kafka, admin: Admin): 
   )
 }
 
-/** Transactions of version 1: partitions and groups are told to the coordinator first. */
+/** Transactions of version 1: partitions and groups are registered with the coordinator first. */
 async function olderTransactions(context: SuiteContext, kafka: Kafka, admin: Admin): Promise<void> {
   const lowered = await admin.updateFeatures({ 'transaction.version': { maxVersionLevel: 1, upgradeType: 'SAFE_DOWNGRADE' } })
   context.log.check('transaction.version 1', lowered.errors().size === 0, String([...lowered.errors().values()]))

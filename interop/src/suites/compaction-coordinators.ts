@@ -30,13 +30,13 @@ const SETTINGS = {
   'offsets.topic.segment.bytes': '1048576',
   'transaction.state.log.num.partitions': '2',
 }
-/** Small segments and eager cleaning, as anybody may set them on these topics. */
+/** Small segments and eager cleaning, as an operator may set them on these topics. */
 const TOPIC_CONFIGS = { 'segment.ms': '400', 'min.cleanable.dirty.ratio': '0.01', 'delete.retention.ms': '100' }
 
-/** Errors that pass: coordinators that load, transactions that end. */
+/** Temporary errors: coordinators that load, transactions that end. */
 const PASSING = /"(?:partitionE|e)rrorCode":(?:3|5|6|14|15|16|51)\b/
 
-/** Arrays in an order of their own: brokers answer in that of their maps. */
+/** Sorts arrays, since brokers answer in the order of their maps. */
 const text = (value: unknown): string =>
   JSON.stringify(value, (_key, each: unknown) => {
     if (typeof each === 'bigint') return Number(each)
@@ -158,7 +158,7 @@ const transact = async (dialogue: Dialogue, clients: Clients, producer: Producer
   clients.commits++
 }
 
-/** Everybody at work until told to stop, or until the node is gone. */
+/** Runs all clients until they are stopped or the node is gone. */
 const work = (node: BrokerNode, clients: Clients): { stop(): Promise<void> } => {
   let isOver = false
   const task = async (run: (dialogue: Dialogue, round: number) => Promise<void>): Promise<void> => {
@@ -268,7 +268,7 @@ const compare = (clients: Clients, found: ReadonlyMap<string, number>): string[]
   return wrong
 }
 
-/** Keys that occur twice below the cleaner's checkpoint, and how many records there are, in files that nobody writes to. */
+/** Keys that occur twice below the cleaner's checkpoint, and how many records there are, in files that are no longer written. */
 const cleanKeys = (node: BrokerNode): { twice: string[]; records: number } => {
   const twice: string[] = []
   let records = 0
@@ -300,7 +300,7 @@ const play = async (context: SuiteContext, parts: readonly Part[]): Promise<void
   const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-coordinators-'))
   const clients = new Clients()
   let node: BrokerNode | undefined
-  /** What the one before told at its end. */
+  /** The final state that the previous node reported. */
   let last: { offsets: string; transactions: string } | undefined
   try {
     for (const [index, { target, ending }] of parts.entries()) {

@@ -164,7 +164,7 @@ const cleanTo = (logDir: string): number => {
   return line === undefined ? -1 : Number(line.split(' ')[2])
 }
 
-/** Milliseconds on the main loop, as the cleaner itself tells. */
+/** Milliseconds on the main loop, as the cleaner itself reports. */
 const longestTurn = (output: string): number =>
   Math.max(0, ...Array.from(output.matchAll(/longestTurnMs[=":\s]+([\d.]+)/g), ([, milliseconds]) => Number(milliseconds)))
 

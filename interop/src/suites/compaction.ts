@@ -1,5 +1,5 @@
-// Compaction: the same records into both brokers, each cleans, and what is left must be equal: records, offsets, batches, times of deletion. Then the other broker goes on
-// with the cleaned directory.
+// Compaction: the same records into both brokers, each cleans, and what is left must be equal: records, offsets, batches, times of deletion.
+// Then the other broker continues with the cleaned directory.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -380,7 +380,7 @@ const dump = async (context: SuiteContext, node: BrokerNode, topic: string, labe
 
 const SETTINGS = { 'log.cleaner.backoff.ms': '100', 'log.segment.delete.delay.ms': '1000' }
 
-/** The first broker writes and cleans; the second goes on with its directory, cleans again; the first reads what that left. */
+/** The first broker writes and cleans; the second continues with its directory, cleans again; the first reads what that left. */
 const exchange = async (context: SuiteContext, first: Target, second: Target, isRecorded: boolean): Promise<void> => {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-compaction-'))
   const label = `${first} first`
@@ -460,7 +460,7 @@ const readEverything = async (writer: Writer, startMs: number): Promise<string> 
 export const compaction: Suite = {
   name: 'compaction',
   title:
-    'compaction: records, offsets, batches, horizons and segments that are left; each broker goes on with what the other one has cleaned',
+    'compaction: records, offsets, batches, horizons and segments that are left; each broker continues with what the other one has cleaned',
   smoke: true,
   ownNode: true,
   async run(context) {

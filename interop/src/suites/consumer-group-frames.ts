@@ -270,7 +270,7 @@ async function offsets(context: SuiteContext, port: number): Promise<void> {
   group.end()
 }
 
-/** Who is silent is out; who does not give up partitions in time as well. */
+/** Members are removed if they stop sending heartbeats or do not revoke partitions in time. */
 async function timeouts(context: SuiteContext, port: number): Promise<void> {
   const group = new GroupDialogue(context, port, 'timeouts')
   const topic = 'timeouts-topic'
@@ -385,7 +385,7 @@ export const consumerGroupFrames: Suite = {
   },
 }
 
-/** All at once and ahead of time: Apache Kafka's coordinator hears of topics a little later than clients do. */
+/** All at once and ahead of time: Apache Kafka's coordinator learns of topics a little later than clients do. */
 async function createTopics(node: BrokerNode): Promise<void> {
   const counts: { readonly [name: string]: number } = {
     'topics-uniform-t': 4,
@@ -400,7 +400,7 @@ async function createTopics(node: BrokerNode): Promise<void> {
     'migration-topic': 4,
     'migration-static-topic': 3,
     'migration-custom-topic': 1,
-    // One partition each: who gets which must not depend on the ids of topics.
+    // One partition each: the assignment must not depend on the ids of topics.
     'regex-1': 1,
     'regex-2': 1,
     'other-1': 2,

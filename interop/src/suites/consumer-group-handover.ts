@@ -1,4 +1,4 @@
-// Consumer groups handed over: Apache Kafka goes on with ours, and we with its own, members at their epochs.
+// Apache Kafka continues Samsa's consumer groups and the reverse. Members keep their epochs.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ const settings = {
 }
 const TOPICS = { 'hand-one': 5, 'hand-two': 1 }
 
-/** Three nodes on one directory, one after another. What members hear must not depend on who is whose successor. */
+/** Three nodes on one directory, one after another. The responses must not depend on the order of the implementations. */
 async function handOver(context: SuiteContext, targets: readonly Target[], isKilled: boolean): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-groups-'))
   const first = await BrokerNode.prepare(targets[0] ?? 'samsa', { dir, settings })

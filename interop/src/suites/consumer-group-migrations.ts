@@ -31,7 +31,7 @@ class ClassicClient {
   memberId: string
   generationId = -1
 
-  /** Coordinators take any member id in a consumer group: so it is no matter of chance who gets which partition. */
+  /** Coordinators accept any member id in a consumer group. Fixed ids make the assignment deterministic. */
   constructor(group: GroupDialogue, name: string, instance: string | null = null, memberId = '') {
     this.#group = group
     this.name = name

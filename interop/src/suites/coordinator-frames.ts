@@ -14,7 +14,7 @@ interface Producer {
   producerEpoch: number
 }
 
-/** Asks and records answers; producer ids are told as the first, second … that a transactional id had. */
+/** Asks and records answers; producer ids are printed as the first, second … that a transactional id had. */
 class Dialogue {
   readonly #context: SuiteContext
   readonly #speaker: Speaker
@@ -122,7 +122,7 @@ function take(producer: Producer, answer: Body): void {
 const newProducer = (transactionalId: string): Producer => ({ transactionalId, producerId: -1, producerEpoch: -1 })
 const later = (producer: Producer, epochs: number): Producer => ({ ...producer, producerEpoch: producer.producerEpoch + epochs })
 
-/** Everybody who has no transaction. */
+/** Requests without a transaction. */
 async function strangers(dialogue: Dialogue): Promise<void> {
   dialogue.what = 'strangers'
   for (const version of apiOf('InitProducerId').versions.filter((each) => each < 6)) {
@@ -368,7 +368,7 @@ async function levels(dialogue: Dialogue): Promise<void> {
       if ((features.find(({ name }) => name === 'transaction.version')?.maxVersionLevel ?? 0) === level) break
       await sleep(20)
     }
-    // Nobody speaks version 2 at level 0, and Apache Kafka cannot write the record that it would need.
+    // No client uses version 2 at level 0, and Apache Kafka cannot write the record that it would need.
     const versions = level === 0 ? [4] : [4, 5]
     for (const version of versions) {
       const add = version === 4 ? 3 : 5

@@ -1,4 +1,4 @@
-// Apache Kafka goes on with our groups and open transactions, and we with its own: what the coordinators wrote is what the others read.
+// Apache Kafka continues Samsa's groups and open transactions and the reverse: each reads the other's coordinator records.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ interface Producer {
   sequence: number
 }
 
-/** Errors that pass: coordinators that load, transactions that end. */
+/** Temporary errors: coordinators that load, transactions that end. */
 const PASSING = new Set([3, 5, 6, 14, 15, 16, 51])
 
 class Dialogue {
@@ -103,7 +103,7 @@ class Dialogue {
     }
   }
 
-  /** What everybody can see of groups and transactions. */
+  /** The state of groups and transactions that clients can see. */
   async look(): Promise<string> {
     const lines: string[] = []
     const say = (what: string, value: unknown): void => void lines.push(`${what} ${text(value)}`)
@@ -128,7 +128,7 @@ function errorsOf(answer: Body): string {
   return [...text(answer).matchAll(/"(?:partitionE|e)rrorCode":(-?\d+)/g)].map(([, code]) => code).join()
 }
 
-/** Arrays in an order of their own: brokers answer in that of their maps. */
+/** Sorts arrays, since brokers answer in the order of their maps. */
 function text(value: unknown): string {
   return JSON.stringify(value, (_key, each: unknown) => {
     if (typeof each === 'bigint') return String(each)
@@ -157,7 +157,7 @@ async function dump(context: SuiteContext, dir: string): Promise<void> {
         ),
       )
     }
-    // Partitions apart: which one it is tells the key. What other transactional ids do meanwhile is chance.
+    // Group the records by key, which determines their partition. The order between transactional ids varies.
     await context.log.step(`${topic}, decoded`, () =>
       records.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : keyOf(a) > keyOf(b) ? 1 : 0)).join('\n'),
     )
@@ -168,7 +168,7 @@ function keyOf(line: string): string {
   return /key:.*?(?= payload)/.exec(line)?.[0] ?? line
 }
 
-/** Three nodes on one directory, one after another; each goes on with what the one before has left open. */
+/** Three nodes on one directory, one after another; each continues the open transactions of the previous one. */
 async function handOver(context: SuiteContext, targets: readonly [Target, Target, Target], isKilled: boolean): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-handover-'))
   const label = `${targets.join(', ')}${isKilled ? ', killed' : ''}`

@@ -33,7 +33,7 @@ const fill = async (speaker: Speaker, topic: string, count: number): Promise<voi
   }
 }
 
-/** One that gives up, as it does when a restart takes longer than its patience, is started again; its successor fences what it left. */
+/** A copier that times out during a broker restart is started again; its successor fences what it left. */
 class Copier {
   readonly name: string
   readonly #command: readonly string[]
@@ -104,7 +104,7 @@ class Copier {
   }
 }
 
-/** What readers of committed records find in a partition, told from 0, 1, 2, … */
+/** How the committed records of a partition differ from 0, 1, 2, … */
 const defects = async (context: SuiteContext, topic: string, partition: number, count: number): Promise<string> => {
   const args = ['--bootstrap-server', context.node.bootstrap, '--topic', topic, '--partition', String(partition), '--offset', 'earliest']
   const more = ['--isolation-level', 'read_committed', '--timeout-ms', '8000']

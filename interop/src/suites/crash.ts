@@ -22,7 +22,7 @@ class NumberedProducer {
     this.#producerId = producerId
   }
 
-  /** Produces until told to stop or the connection breaks. */
+  /** Produces until it is stopped or the connection breaks. */
   async run(port: number, running: () => boolean): Promise<void> {
     const connection = await Connection.open(port).catch(() => undefined)
     if (!connection) return

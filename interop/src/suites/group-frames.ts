@@ -7,7 +7,7 @@ const metadata = Buffer.from('00000000000100066d656d62657200000000', 'hex')
 /** `member` is the one topic that members subscribe to. */
 const topics = ['member', 'other']
 
-/** A client on a connection of its own, so that its parked requests hold up nobody else's. */
+/** A client on a connection of its own, so that its waiting requests do not block other clients. */
 class Client {
   readonly name: string
   readonly speaker: Speaker
@@ -230,7 +230,7 @@ async function statics(context: SuiteContext, version: number): Promise<void> {
   for (const client of [a, b]) client.speaker.end()
 }
 
-/** What is asked of groups that are not there, with names that are none. */
+/** Requests for missing groups and with invalid names. */
 async function strangers(context: SuiteContext): Promise<void> {
   const dialogue = new Dialogue(context)
   const x = new Client('x', context.node.port)

@@ -107,7 +107,7 @@ export const javaConsumerGroups: Suite = {
     `,
       options,
     )
-    // A member of the classic protocol beside it: who gets which partitions is chance, but not how many.
+    // A member of the classic protocol beside it: the assignment varies, but the partition counts do not.
     const classic = start(await kcat(), ['-b', context.node.bootstrap, '-X', 'client.id=cc', '-G', 'live-modern', 'modern'])
     classic.stdout.resume()
     classic.stderr.resume()

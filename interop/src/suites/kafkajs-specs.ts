@@ -83,7 +83,7 @@ async function verdicts(face: Face, source: string, port: number, paths: readonl
     env,
     timeoutMs: 3_600_000,
   })
-  if (!existsSync(report)) throw new Error(`Jest told nothing: ${outcome.stderr.slice(-2000)}`)
+  if (!existsSync(report)) throw new Error(`Jest reported nothing: ${outcome.stderr.slice(-2000)}`)
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by Jest
   const { testResults } = JSON.parse(readFileSync(report, 'utf8')) as JestReport
   return testResults.flatMap(({ name, message, assertionResults }) => {

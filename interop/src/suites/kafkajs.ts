@@ -7,7 +7,7 @@ const { CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs
 const sorted = async <T extends { partition: number }>(rows: Promise<T[]>): Promise<T[]> =>
   (await rows).sort((a, b) => a.partition - b.partition)
 
-// kafkajs cannot read without a group; its consumer joins this suite when groups land.
+// Only the producer and the admin run here. kafkajs's consumer needs a group and runs in other suites.
 export const kafkaJs: Suite = {
   name: 'kafkajs',
   title: 'kafkajs: admin and producer',

@@ -35,7 +35,7 @@ class Source {
     this.#running = this.#run()
   }
 
-  /** Stops, and tells where the partitions end. */
+  /** Stops, and returns the end offsets. */
   async stop(): Promise<number[]> {
     this.#isStopped = true
     await this.#running
@@ -64,7 +64,7 @@ class Source {
           timeoutMs: 5000,
           topicData: [{ name: this.#topic, partitionData: [{ index, records: batch({ records, baseTimestamp: Date.now() }) }] }],
         })
-        // Nobody is there while the broker starts again.
+        // The broker is unreachable while it restarts.
         await produced.catch(() => sleep(100))
       }
       await sleep(30)
@@ -72,7 +72,7 @@ class Source {
   }
 }
 
-/** A group, its topic, and who is in it. */
+/** A group, its topic, and its members. */
 class Scene {
   readonly ledger = new GroupLedger()
   readonly #context: SuiteContext
@@ -192,7 +192,7 @@ async function migration(scene: Scene, classic: Protocol, clients: readonly Clie
   await scene.end()
 }
 
-/** The broker is killed and started again: members go on where they were. */
+/** The broker is killed and started again: members continue where they were. */
 async function restart(scene: Scene, node: BrokerNode): Promise<void> {
   await scene.begin()
   for (const client of ['java', 'python', 'franz'] as const) scene.join(`modern ${client}`, client, 'consumer')

@@ -237,7 +237,7 @@ async function life(dialogue: Dialogue, generation: Generation): Promise<void> {
   await dialogue.produce('no such partition', producer, produce, 0, {}, 9)
 }
 
-/** Markers that nobody but a coordinator or an administrator sends. */
+/** Markers that only a coordinator or an administrator sends. */
 async function markers(dialogue: Dialogue): Promise<void> {
   dialogue.what = 'markers'
   const hanging: Producer = { transactionalId: 'tx-hanging', producerId: -1, producerEpoch: -1 }
@@ -319,7 +319,7 @@ export const transactionFrames: Suite = {
       const group = await speaker.text('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['tx-group'] })
       const described = await speaker.text('DescribeGroups', 5, { groups: ['tx-group', 'none', 'a', 'b', 'c', 'd', 'e'] })
       const transaction = await speaker.text('FindCoordinator', 4, { keyType: 1, coordinatorKeys: ['tx-old'] })
-      // Each id's coordinator has to be there; that it knows nothing of the id is well.
+      // Wait for each id's coordinator. It need not know the id.
       const transactions = await speaker.text('DescribeTransactions', 0, { transactionalIds: ids })
       const isLoaded = !/"errorCode": (14|15|16)\b/.test(transactions)
       if (isLoaded && [group, described, transaction].every((text) => !/"errorCode": [1-9]/.test(text))) break

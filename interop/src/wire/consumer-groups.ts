@@ -10,7 +10,7 @@ export interface Member {
   readonly name: string
   memberId: string
   epoch: number
-  /** As the last answer that had an assignment told it. */
+  /** From the last response that had an assignment. */
   owned: readonly Body[]
 }
 
@@ -81,7 +81,7 @@ export class GroupDialogue {
     return typeof answer === 'string' ? {} : answer
   }
 
-  /** A heartbeat with what is given, and the member's id and epoch. The member goes on with what the answer says. */
+  /** A heartbeat with what is given, and the member's id and epoch. The member adopts the response. */
   async beat(member: Member, what: string, body: Body = {}, version = 1): Promise<Body> {
     const { groupId } = this
     const answer = await this.ask(`${member.name} ${what}`, 'ConsumerGroupHeartbeat', version, {
@@ -114,7 +114,7 @@ export class GroupDialogue {
     return this.beat(member, 'acknowledges', { topicPartitions: member.owned })
   }
 
-  /** Heartbeats of all, until nobody hears anything new. */
+  /** Sends heartbeats for all members until no response changes anything. */
   async settle(...members: readonly Member[]): Promise<void> {
     for (let round = 0; round < 4; round++) for (const member of members) await this.acknowledge(member)
   }

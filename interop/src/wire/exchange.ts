@@ -72,7 +72,7 @@ const volatile = new Set([
 ])
 const plainStates = new Set<unknown>([0, -1, '', null])
 
-/** APIs of KIP-848, shares and Streams come with the next issues: until then they are left out of the lists that are compared. */
+/** Samsa does not serve the APIs of share groups and streams groups yet, so the compared lists omit them. */
 const later = new Set([76, 77, 78, 79, 83, 84, 85, 86, 87, 88, 89, 90, 91, 92, 93])
 
 const canonical = (value: unknown, name: string): unknown => {

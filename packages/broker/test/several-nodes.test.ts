@@ -26,7 +26,7 @@ async function create(rpc: RpcClient, name: string, numPartitions: number, repli
   assert.deepEqual([topic?.name, topic?.errorCode, topic?.errorMessage], [name, 0, null])
 }
 
-/** Partition by partition, who has it and who leads it. */
+/** The replicas and the leader of each partition. */
 function placesOf(topic: Message<typeof MetadataResponse>['topics'][number] | undefined): string[] {
   const partitions = [...(topic?.partitions ?? [])].sort((a, b) => a.partitionIndex - b.partitionIndex)
   return partitions.map(({ partitionIndex, leaderId, replicaNodes }) => `${partitionIndex}: ${replicaNodes.join()} led by ${leaderId}`)

@@ -1,7 +1,7 @@
 import type { CoordinatorEffect, Decision as CoordinatorDecision } from '@samsa/coordinator'
 import type { GroupRecord } from './record.ts'
 
-/** What a shard asks of its host. */
+/** An action that a shard requests from its host. */
 export type Effect = CoordinatorEffect<GroupRecord>
 
 /** Collects the effects of one decision. */

@@ -1,4 +1,4 @@
-/** What coordinators have done since they started, for metrics: counted when it is decided. */
+/** Counters for metrics, since the node started. An event counts when it is decided. */
 export interface GroupCounters {
   offsetCommits: number
   offsetExpirations: number

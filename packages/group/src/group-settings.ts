@@ -1,4 +1,4 @@
-/** What the broker's configuration says of groups. Times in milliseconds. */
+/** The broker's settings for groups. Times in milliseconds. */
 export interface GroupSettings {
   /** `group.min.session.timeout.ms`, `group.max.session.timeout.ms` */
   readonly minSessionTimeoutMs: number
@@ -7,7 +7,7 @@ export interface GroupSettings {
   readonly initialRebalanceDelayMs: number
   /** `group.max.size` */
   readonly maxSize: number
-  /** How long a new member's join may be parked before it must ask again; Kafka has it fixed. */
+  /** How long a new member's JoinGroup may wait before it must be sent again. The value is a constant in Kafka too. */
   readonly newMemberJoinTimeoutMs: number
   /** `offset.metadata.max.bytes`; Kafka counts UTF-16 units. */
   readonly offsetMetadataMaxBytes: number
@@ -30,7 +30,7 @@ export interface ConsumerGroupSettings {
   readonly migrationPolicy: MigrationPolicy
   /** `group.consumer.regex.refresh.interval.ms` */
   readonly regexRefreshIntervalMs: number
-  /** What holds for a group now: its own configuration before the broker's. */
+  /** The current settings of a group. Its own configuration overrides the broker's. */
   timesOf(groupId: string): ConsumerGroupTimes
 }
 
@@ -39,7 +39,7 @@ export interface ConsumerGroupTimes {
   readonly sessionTimeoutMs: number
   /** `consumer.heartbeat.interval.ms`, `group.consumer.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number
-  /** `consumer.assignment.interval.ms`, `group.consumer.assignment.interval.ms`: the least between two assignments; 0 for none. */
+  /** `consumer.assignment.interval.ms`, `group.consumer.assignment.interval.ms`: the minimum time between two assignments; 0 for none. */
   readonly assignmentIntervalMs: number
 }
 

@@ -27,7 +27,7 @@ export class GroupTable {
     return group?.type === 'consumer' ? group : undefined
   }
 
-  /** Soft state only: the record is to follow. */
+  /** Changes memory only; the caller writes the record. */
   set(group: Group): void {
     this.#groups.set(group.groupId, group)
   }
@@ -47,7 +47,7 @@ export class GroupTable {
     let group = this.consumer(groupId)
     if (group === undefined) {
       if (record.value === null) return
-      // What is there can only be a group that stores offsets and has no record of its own.
+      // An existing group can only be one that stores offsets and has no record of its own.
       group = new ConsumerGroup(groupId)
       this.#groups.set(groupId, group)
     }

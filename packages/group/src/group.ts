@@ -4,7 +4,7 @@ import type { ConsumerGroup } from './consumer/consumer-group.ts'
 /** A group, of either protocol. */
 export type Group = ClassicGroup | ConsumerGroup
 
-/** Who asks to commit offsets. */
+/** The sender of an offset commit. */
 export interface CommitIdentity {
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -14,5 +14,5 @@ export interface CommitIdentity {
   readonly apiVersion: number
 }
 
-/** An error code, 0 if all is well; or it depends on the partition, and one error there refuses the whole request. */
+/** An error code or 0, or a check per partition. An error for one partition fails the whole request. */
 export type CommitVerdict = number | ((topicId: string, partition: number) => number)

@@ -9,7 +9,7 @@ import { joinConsumerGroup } from './migration/join.ts'
 import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
 
-/** JoinGroup: to a group of either kind, or to a new classic one. An empty consumer group makes room for it. */
+/** JoinGroup: to a group of either kind, or to a new classic one. An empty consumer group is replaced. */
 export function joinGroup(scope: Scope, join: Join): void {
   const { decision, groups, settings } = scope
   const { groupId, memberId, sessionTimeoutMs } = join.request
@@ -34,14 +34,14 @@ export function joinGroup(scope: Scope, join: Join): void {
   groups.set(group)
   const record = emptyGroupRecord(group)
   joinClassicGroup(scope, group, join)
-  // The group exists from now on, so the log must know of it.
+  // The group exists from now on, so it needs a record.
   const before = known === undefined ? [] : groupTombstones(known)
   decision.persist([...before, record], (later, errorCode) => {
     if (errorCode !== 0) withdraw(scope, later, group, known, errorCode)
   })
 }
 
-/** The log refused a new group: as if nobody had asked for it. */
+/** Removes a new group whose record could not be written. */
 function withdraw({ groups }: Scope, decision: Decision, group: ClassicGroup, before: Group | undefined, errorCode: number): void {
   if (groups.get(group.groupId) !== group) return
   if (before === undefined) groups.delete(group.groupId)

@@ -7,7 +7,7 @@ import type { GroupTopics } from './metadata/group-topics.ts'
 import type { TopicHashes } from './metadata/metadata-hash.ts'
 import type { GroupTimers } from './timers.ts'
 
-/** What deciding about a group needs beside the group. */
+/** The context of a decision about a group. */
 export interface Scope {
   readonly decision: Decision
   readonly settings: GroupSettings

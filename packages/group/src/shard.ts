@@ -50,8 +50,8 @@ export interface TopicsChange {
 }
 
 /**
- * The coordinator of the groups of one partition of `__consumer_offsets`. Every method decides on one input and returns what is to be done;
- * offsets, consumer groups and the existence of groups change only as `apply` is given records, which is also how a shard is loaded.
+ * The coordinator of the groups of one partition of `__consumer_offsets`. Every method decides on one input and returns effects;
+ * offsets, consumer groups and the existence of groups change only through `apply`, which is also how a shard is loaded.
  */
 export class GroupShard {
   readonly #settings: GroupSettings
@@ -100,13 +100,13 @@ export class GroupShard {
     this.#offsets.endTransaction(producerId, isCommitted)
   }
 
-  /** All records of the log have been applied: sessions begin to count. */
+  /** All records of the log have been applied: starts the session timers. */
   loaded(nowMs: number): readonly Effect[] {
     this.#newTopicsVersion = this.#topics.version
     return this.#decide(nowMs, resumeGroups)
   }
 
-  /** Another broker leads the partition now: whoever waits is sent there. Only replies come back. */
+  /** Another broker leads the partition now. Returns only the replies that redirect the waiting requests. */
   unloaded(nowMs: number): readonly Effect[] {
     return this.#decide(nowMs, ({ decision, groups }) => {
       const errorCode = errors.NOT_COORDINATOR.code
@@ -121,7 +121,7 @@ export class GroupShard {
     })
   }
 
-  /** A timer asked for by a `wake` effect went off. */
+  /** Handles a timer that a `wake` effect requested. */
   wake(nowMs: number, key: string): readonly Effect[] {
     const event = this.#timers.take(key)
     if (event === undefined) return []
@@ -154,7 +154,7 @@ export class GroupShard {
     })
   }
 
-  /** `members` in place of the request's where it is of a version that has but one. */
+  /** `members` replaces the request's list for versions that name a single member. */
   leave(
     nowMs: number,
     request: Pick<LeaveGroupRequest, 'groupId' | 'members'>,
@@ -180,7 +180,7 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => commitOffsets(scope, this.#groups.get(commit.request.groupId), commit))
   }
 
-  /** What is committed here is pending until `endTransaction`. */
+  /** These offsets are pending until `endTransaction`. */
   commitTransactionalOffsets(nowMs: number, commit: TransactionalCommit): readonly Effect[] {
     return this.#decide(nowMs, (scope) => commitTransactionalOffsets(scope, this.#groups.get(commit.request.groupId), commit))
   }
@@ -220,7 +220,7 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => deleteGroups(scope, this.#offsets, groupIds, to))
   }
 
-  /** Topics were created, changed or deleted: their consumer groups look at them with the next heartbeat. */
+  /** Topics were created, changed or deleted: their consumer groups refresh their metadata with the next heartbeat. */
   topicsChanged(nowMs: number, { changed, hasCreated }: TopicsChange): readonly Effect[] {
     if (hasCreated) this.#newTopicsVersion = this.#topics.version
     const names = new Set(changed)
@@ -232,7 +232,7 @@ export class GroupShard {
     })
   }
 
-  /** Topics were deleted: nobody needs their offsets. By name, with the id of the topic that is gone. */
+  /** Deletes the offsets of deleted topics, given by name and former id. */
   topicsDeleted(nowMs: number, topics: ReadonlyMap<string, string>): readonly Effect[] {
     return this.#decide(nowMs, ({ decision }) => {
       const records: GroupRecord[] = []

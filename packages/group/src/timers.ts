@@ -1,7 +1,7 @@
 import { Timers } from '@samsa/coordinator'
 import type { Decision } from './effect.ts'
 
-/** What a shard wakes up for. */
+/** The events of a shard's timers. */
 export type TimerEvent =
   | { readonly on: 'heartbeat'; readonly groupId: string; readonly memberId: string }
   | { readonly on: 'join'; readonly groupId: string }
@@ -42,7 +42,7 @@ function keyOf(event: TimerEvent): string {
     case 'revocation':
     case 'rejoin':
     case 'resync':
-      // The length keeps apart what group and member ids could otherwise spell alike.
+      // The length prefix keeps different pairs of group id and member id distinct.
       return `${event.on}:${event.groupId.length}:${event.groupId}:${event.memberId}`
     case 'join':
     case 'initialJoin':

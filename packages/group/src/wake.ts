@@ -11,7 +11,7 @@ import { resolveRegexes } from './consumer/regexes.ts'
 import type { Scope } from './scope.ts'
 import type { TimerEvent } from './timers.ts'
 
-/** A timer of a group went off. The group may be of the other kind meanwhile, or gone: then it was not for it. */
+/** Handles a group's timer. It is ignored if the group was deleted or converted meanwhile. */
 export function wakeGroup(scope: Scope, event: Exclude<TimerEvent, { readonly on: 'expiration' }>): void {
   switch (event.on) {
     case 'session':
@@ -51,7 +51,7 @@ function wakeClassicGroup(scope: Scope, event: ClassicEvent): void {
   }
 }
 
-/** The groups of a log that has just been loaded: sessions begin to count. */
+/** Starts the session timers of groups that were just loaded. */
 export function resumeGroups(scope: Scope): void {
   const { decision, groups, settings, timers } = scope
   for (const group of groups.all.values()) {

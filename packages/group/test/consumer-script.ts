@@ -8,7 +8,7 @@ const GROUP = 'g'
 
 type Listed = readonly { readonly topicId?: string | undefined; readonly partitions?: readonly number[] | undefined }[]
 
-/** A member of the consumer protocol, with what the last answer told it. */
+/** A member of the consumer protocol, with the state from its last response. */
 interface Member {
   epoch: number
   owned: NonNullable<ConsumerGroupHeartbeatRequest['topicPartitions']>
@@ -19,7 +19,7 @@ export class ConsumerScript {
   readonly #members = new Map<string, Member>()
 
   /**
-   * `beat a`: goes on. `topics=t,u`, `regex=`, `instance=`, `rack=`, `assignor=`, `rebalance=` are sent where given; `owned` says what it has, and
+   * `beat a`: sends a heartbeat. `topics=t,u`, `regex=`, `instance=`, `rack=`, `assignor=`, `rebalance=` are sent where given; `owned` reports its partitions, and
    * `owned=t:0,1` something else; `epoch=` instead of its own.
    */
   beat(host: ScriptedHost, name: string, values: Values, say: (line: string) => void): void {

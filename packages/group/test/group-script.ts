@@ -14,7 +14,7 @@ interface Client {
   generationId: number
 }
 
-/** Commands that drive one group, each answered by what it brought about: appends, then replies, in order. */
+/** Commands that drive one group. Each prints its effects: appends, then replies, in order. */
 export class GroupScript {
   #host = new ScriptedHost(defaultGroupSettings)
   readonly #clients = new Map<string, Client>()

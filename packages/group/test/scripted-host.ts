@@ -24,14 +24,14 @@ export class ScriptedHost extends ScriptedEffects<GroupRecord> {
     this.perform(this.shard.loaded(this.nowMs))
   }
 
-  /** A topic is created, grows, or with 0 partitions is deleted, and the shard hears of it. */
+  /** A topic is created, grows, or with 0 partitions is deleted, and the shard is notified. */
   setTopic(name: string, partitionCount: number): void {
     const hasCreated = this.topics.topic(name) === undefined
     this.topics.set(name, partitionCount)
     this.perform(this.shard.topicsChanged(this.nowMs, { changed: [name], hasCreated }))
   }
 
-  /** What a coordinator knows that has nothing but the log. */
+  /** A new shard, loaded from the log alone. */
   loadedShard(): GroupShard {
     const shard = new GroupShard(this.#settings, undefined, this.topics)
     this.log.forEach((entry, offset) => {

@@ -1,7 +1,7 @@
 import { INT64_MAX } from '@samsa/protocol'
 
 /**
- * What a partition's log must know of its topic's configuration, by Kafka's topic keys in camel case (`segment.bytes` is `segmentBytes`).
+ * The topic settings that a log uses, by Kafka's topic keys in camel case (`segment.bytes` is `segmentBytes`).
  * Java's Long.MAX_VALUE is INT64_MAX here (2^53) and means "never".
  */
 export interface LogConfig {
@@ -17,7 +17,7 @@ export interface LogConfig {
   /** -1: without limit. */
   readonly retentionMs: number
   readonly maxMessageBytes: number
-  /** Of one record of a compressed batch. */
+  /** The limit for one record of a compressed batch. */
   readonly maxDecompressedMessageBytes: number
   readonly fileDeleteDelayMs: number
   readonly deleteRetentionMs: number

@@ -4,7 +4,7 @@ import type { LogConfig } from './log-config.ts'
 import type { MetaProperties } from './files/meta-properties.ts'
 import type { PartitionLog, Refusal } from './partition-log-api.ts'
 
-/** What a store needs; times are broker settings. */
+/** The options of a log store; times are broker settings. */
 export interface LogStoreOptions {
   readonly world: { readonly clock: Clock; readonly disk: Disk; readonly compute: Compute; readonly random: Random }
   /** The logger `kafka.log.LogManager` is taken from it. */
@@ -21,7 +21,7 @@ export interface LogStoreOptions {
   readonly highWatermarkCheckpointIntervalMs?: number
   /** `log.retention.check.interval.ms`, 300000. */
   readonly retentionCheckIntervalMs?: number
-  /** `log.flush.scheduler.interval.ms`: how often `flush.ms` is looked at. Never by default. */
+  /** `log.flush.scheduler.interval.ms`: how often `flush.ms` is checked. Never by default. */
   readonly flushCheckIntervalMs?: number
   /** `log.initial.task.delay.ms`, 30000: before the first retention check, flush and checkpoint. */
   readonly initialTaskDelayMs?: number

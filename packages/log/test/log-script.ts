@@ -21,7 +21,7 @@ export class LogScript {
     const world = this.#world
     if (world === undefined) return 'begin with log'
     const answer = this.#answer(world, command, words, argumentsOf, number)
-    // What was begun in the background is through before the next command.
+    // Background work finishes before the next command.
     world.disk.settle()
     return answer
   }

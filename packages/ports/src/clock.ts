@@ -3,7 +3,7 @@ export interface Timer {
   cancel(): void
 }
 
-/** Time as the process sees it. Cores are handed `nowMs` values; only shells hold a Clock. */
+/** Time and timers. Cores receive `nowMs` values; only shells hold a Clock. */
 export interface Clock {
   /** Wall-clock milliseconds since the Unix epoch, an integer. May jump in either direction. */
   nowMs(): number

@@ -15,7 +15,7 @@ export type JobFunction<Input, Output> = (input: Input, context: JobContext) => 
 export interface JobContext {
   /** File ranges are read and written here; a job never shares an open File with the main loop. */
   readonly disk: Disk
-  /** Tells the submitter how far the job is, 0 … 1. */
+  /** Reports the job's progress, from 0 to 1. */
   progress(fraction: number): void
 }
 

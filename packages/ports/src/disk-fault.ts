@@ -1,8 +1,9 @@
 import type { DiskError } from './disk.ts'
 
 /**
- * What the operating system's code says of a disk. `passing`: the process or the machine lacks something for the moment. The operation at hand is refused, with an error that
- * clients retry, and nothing else changes. `broken`: what is on the disk and what is in memory may differ from now on, so the directory goes offline, as in Apache Kafka.
+ * Classifies the operating system's error codes.
+ * `passing`: the process or the machine temporarily lacks a resource. Only the current operation fails, with an error that clients retry.
+ * `broken`: the disk and the state in memory may now differ, so the directory goes offline, as in Apache Kafka.
  */
 const FAULTS: ReadonlyMap<string, 'passing' | 'broken'> = new Map([
   // No descriptors left, in the process or the machine.
@@ -12,12 +13,12 @@ const FAULTS: ReadonlyMap<string, 'passing' | 'broken'> = new Map([
   ['ENOMEM', 'passing'],
   ['ENOBUFS', 'passing'],
   ['EAGAIN', 'passing'],
-  // Calls that a signal interrupts are made again where that is safe; the others were not begun.
+  // Interrupted calls are repeated where that is safe; the others had no effect.
   ['EINTR', 'passing'],
-  // Full, also for an index or a checkpoint: what follows could not be written either, and Kafka's log directory fails with the first of them.
+  // The disk is full. As in Kafka, the first failed write takes the directory offline, even that of an index or a checkpoint.
   ['ENOSPC', 'broken'],
   ['EDQUOT', 'broken'],
-  // Gone, not ours any more, or failing.
+  // The disk is missing, inaccessible or failing.
   ['EIO', 'broken'],
   ['EROFS', 'broken'],
   ['ENODEV', 'broken'],
@@ -27,7 +28,7 @@ const FAULTS: ReadonlyMap<string, 'passing' | 'broken'> = new Map([
   ['EPERM', 'broken'],
 ])
 
-/** Whether the operation may succeed when it is tried again, with nothing wrong about the disk. Codes that are not known count as a broken disk. */
+/** Whether the disk is healthy and a retry may succeed. Unknown codes count as a broken disk. */
 export function isPassing(error: Pick<DiskError, 'code'>): boolean {
   return FAULTS.get(error.code) === 'passing'
 }

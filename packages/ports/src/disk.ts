@@ -1,12 +1,11 @@
 /**
- * A file system. Plain calls are synchronous and meant for the page cache: appends and reads of hot bytes (PERFORMANCE: a synchronous
- * write costs 3 microseconds of CPU, a thread-pool one 13). What waits for a device is submitted with a completion that is called in a
- * later turn. Every failure is a DiskError with the operating system's code; paths use `/`.
+ * A file system. Plain calls are synchronous and meant for the page cache (docs/adr/0002). Calls that wait for the device take a completion,
+ * which is called in a later turn. Every failure is a DiskError with the operating system's code. Paths use `/`.
  */
 export interface Disk {
   /** Opens for reading and writing, creating the file when `create` is set. Fails with ENOENT otherwise. */
   open(path: string, options?: OpenOptions): File
-  /** undefined where nothing exists. */
+  /** Returns undefined if the path does not exist. */
   stat(path: string): FileStat | undefined
   /** Names (not paths) in a directory, sorted. */
   list(path: string): string[]
@@ -29,7 +28,7 @@ export interface Disk {
   /** fdatasync of a file that is not open, in the background; `done` comes in a later turn. Covers every write that was made before the call. Nothing happens if it is gone by then. */
   syncFileLater(path: string, done: Completion): void
   /**
-   * Everything that was written on the volume of `path` before the call, names included, in the background: one call instead of thousands. An error
+   * Flushes everything that was written on the volume of `path` before the call, names included, in the background: one call instead of thousands. An error
    * (ENOSYS where the system has no such call) says nothing about single files: flush them one by one.
    */
   syncVolumeLater(path: string, done: Completion): void
@@ -73,7 +72,7 @@ export interface File {
   sync(done: Completion): void
   /** A read that may wait for the device, in the background. `into` must not be touched until `done`. */
   readCold(into: Uint8Array, at: number, length: number, position: number, done: Completion<number>): void
-  /** Whether a range lies in the page cache, so that reading it waits for no device; undefined where the system does not say. */
+  /** Whether a range is in the page cache; undefined if the system does not report this. */
   isCached?(position: number, length: number): boolean | undefined
   /** No call on a closed file is allowed, close included; pending completions still come. */
   close(): void

@@ -1,10 +1,10 @@
 export type LogLevel = 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'FATAL' | 'OFF'
 
-/** Facts that belong to a log line, by name. Values must be plain data; secrets never go in. */
+/** The named values of a log line. Values must be plain data and never secrets. */
 export type LogFields = Readonly<Record<string, unknown>>
 
 /**
- * A named logger, one per subject (`broker.network`, `log`, `controller`). The message is a fixed sentence; what varies goes into fields.
+ * A named logger, one per subject (`broker.network`, `log`, `controller`). The message is a fixed sentence; variable values go into fields.
  * Levels change while running, by name, through `LoggerLevels`.
  */
 export interface Logger {
@@ -25,6 +25,6 @@ export interface LoggerLevels {
   /** Names of all loggers made so far, and `root`, with the level in force. */
   levels(): ReadonlyMap<string, LogLevel>
   setLevel(name: string, level: LogLevel): void
-  /** Back to the level of the prefix. `root` goes back to its start-up level. */
+  /** Resets a logger to the level of its prefix, or `root` to its start-up level. */
   unsetLevel(name: string): void
 }

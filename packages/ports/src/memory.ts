@@ -1,5 +1,5 @@
 /** The memory of the process, as its allocator sees it. */
 export interface Memory {
-  /** Buffers of so many bytes in all were freed. Allocators keep such memory for later unless they are asked to return it to the system. */
+  /** Reports that buffers of this total size were freed. Allocators keep such memory for later unless they are asked to return it to the system. */
   freed(bytes: number): void
 }

@@ -39,18 +39,18 @@ export interface RemoteAddress {
 }
 
 export interface ListenHandlers {
-  /** The port really bound. */
+  /** Reports the port that was bound. */
   listening(port: number): void
   /** Binding failed (`EADDRINUSE`, `EACCES`, …); the listener is dead. */
   failed(error: NetworkError): void
   /** A peer connected. Returns the handler of the connection. With TLS the handshake follows, and nothing may be written before `opened`. */
   accepted(connection: Connection): ConnectionHandler
-  /** A peer was refused, since the process has so many connections open that it needs what is left for its files. */
+  /** A connection was refused because the remaining file descriptors are reserved for files. */
   crowded?(open: number): void
 }
 
 export interface Listener {
-  /** Stops accepting; `closed` is called once the port is free. Open connections live on. */
+  /** Stops accepting; `closed` is called once the port is free. Open connections stay open. */
   close(closed: () => void): void
 }
 
@@ -62,9 +62,9 @@ export interface ConnectionHandler {
    * so whatever must live longer is copied (or consumed, e.g. written to a file) before returning.
    */
   data(chunk: Uint8Array): void
-  /** Everything written has left for the kernel after `write` had returned false. */
+  /** The kernel has accepted all pending bytes after `write` returned false. */
   drained?(): void
-  /** The end: by the peer, by us, or by an error. Called exactly once, nothing follows it. */
+  /** The connection was closed by either side or by an error. Called exactly once, as the last callback. */
   closed(error?: NetworkError): void
 }
 
@@ -73,7 +73,7 @@ export interface FileRange {
   readonly file: File
   readonly position: number
   readonly byteLength: number
-  /** Hears how long the system took for a part of it: a device may have been slow. */
+  /** Reports how long sending a part took, to detect a slow device. */
   took?(durationMs: number): void
 }
 

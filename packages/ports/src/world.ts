@@ -5,13 +5,13 @@ import type { Memory } from './memory.ts'
 import type { Network } from './network.ts'
 import type { Random } from './random.ts'
 
-/** Everything outside the process. `node-runtime` makes it of sockets and files, `sim` of a seed. */
+/** All ports. `node-runtime` implements them with sockets and files; `sim` simulates them from a seed. */
 export interface World {
   readonly clock: Clock
   readonly network: Network
   readonly disk: Disk
   readonly compute: Compute
   readonly random: Random
-  /** Where memory is real. */
+  /** Absent in the simulator. */
   readonly memory?: Memory
 }

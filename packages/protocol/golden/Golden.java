@@ -70,7 +70,7 @@ public class Golden {
                 try {
                     return Class.forName(prefix + name + suffix);
                 } catch (ClassNotFoundException next) {
-                    // Another package then.
+                    // Try the next package.
                 }
             }
         }

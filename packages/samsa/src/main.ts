@@ -1,13 +1,13 @@
 import { resolveOwnModulesQuickly } from './module-resolution.ts'
 
 async function main(args: readonly string[]): Promise<never> {
-  // A node starts once and runs for long; a tool is a moment, half of which would be spent on finding its modules.
+  // Tools run briefly and would spend half of their time resolving modules. A node does not need this.
   if (args[0] === 'tool') resolveOwnModulesQuickly()
   const { run } = await import('@samsa/cli')
   const code = await run(args)
-  // A reader may be slower than we are: what it has not taken yet waits in this process.
+  // Output that a slow reader has not read is still buffered in this process.
   await Promise.all([drained(process.stdout), drained(process.stderr)])
-  // A start that failed may leave sockets and timers behind: the answer is what counts, not they.
+  // Exit explicitly: a failed start may leave sockets and timers open.
   process.exit(code)
 }
 

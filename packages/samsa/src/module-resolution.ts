@@ -1,12 +1,12 @@
 import { registerHooks } from 'node:module'
 
 /**
- * Node looks at the disk several times for every import. The modules of the clone name each other exactly, so for them the name is the place:
- * a third of a tool's start time. Packed, the packages are JavaScript among that of others, and Node finds them itself.
+ * Skips Node's disk checks for each import, which take a third of a tool's start time. This works because the modules of a clone import each
+ * other by exact paths. Packed packages use Node's own resolution.
  */
 export function resolveOwnModulesQuickly(): void {
   if (!import.meta.url.endsWith('.ts')) return
-  /** Of packages, by name. */
+  /** The resolved URLs of packages, by name. */
   const places = new Map<string, string>()
   registerHooks({
     resolve(specifier, context, next) {

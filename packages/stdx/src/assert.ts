@@ -3,12 +3,12 @@ export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure'
 }
 
-/** States what must hold, also in production. The message says what held instead; a function of it is called only on failure. */
+/** Checks an invariant, also in production. The message describes the violation; a message function is called only on failure. */
 export function assert(condition: boolean, message: string | (() => string)): asserts condition {
   if (!condition) throw new AssertionFailure(typeof message === 'string' ? message : message())
 }
 
-/** The value, which must be there. */
+/** Returns the value, asserting that it is not null or undefined. */
 export function present<T>(value: T | null | undefined, message: string | (() => string)): T {
   if (value === null || value === undefined) throw new AssertionFailure(typeof message === 'string' ? message : message())
   return value

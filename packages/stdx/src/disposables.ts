@@ -1,9 +1,6 @@
 type Stop = () => void | Promise<void>
 
-/**
- * The parts of an owner. Each is registered where it is made, and `dispose` stops them one after the other, the last first: a part is there as long as those that
- * were made with it.
- */
+/** The parts of an owner. Each is registered where it is created. `dispose` stops them in reverse order, so a part outlives those that depend on it. */
 export class Disposables {
   readonly #stops: Stop[] = []
   #isDisposed = false
@@ -14,13 +11,13 @@ export class Disposables {
     return part
   }
 
-  /** What comes after `dispose`, from a start that was still under way, is stopped at once. */
+  /** A part that is added after `dispose`, by a start still in progress, is stopped at once. */
   add(stop: Stop): void {
     if (this.#isDisposed) void stop()
     else this.#stops.push(stop)
   }
 
-  /** Stops every part, also when some of them fail; then it throws what they threw. */
+  /** Stops every part, even if some fail, and then throws their errors. */
   async dispose(): Promise<void> {
     const errors: unknown[] = []
     for (let stop = this.#stops.pop(); stop !== undefined; stop = this.#stops.pop()) {

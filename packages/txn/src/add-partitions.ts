@@ -23,7 +23,7 @@ export interface AddPartitions extends PartitionsOfTransaction {
 export function addPartitions(scope: Scope, add: AddPartitions): void {
   const { decision } = scope
   const transaction = scope.transactions.get(add.transactionalId)
-  // First of all: at an overflow of epochs the producer may use an id that is still on its way into the log.
+  // Check this first: after an epoch overflow, the producer may use an id whose record is still being written.
   const isPending = transaction?.pendingState !== undefined
   const problem = isPending ? errors.CONCURRENT_TRANSACTIONS.code : problemOf(transaction, add)
   if (transaction === undefined || problem !== 0) {
@@ -31,7 +31,7 @@ export function addPartitions(scope: Scope, add: AddPartitions): void {
   } else if (transaction.metadata.state === 'Ongoing' && hasAll(transaction.metadata.partitions, add.topics)) {
     decision.reply(add.to, 0, asItIs)
   } else if (transaction.metadata.producerEpoch < 0 || !canFollow('Ongoing', transaction.metadata.state)) {
-    // The log never took its first epoch, or has a state that nobody writes.
+    // Its first epoch was never written, or the log holds a state that no coordinator writes.
     decision.reply(add.to, errors.UNKNOWN_SERVER_ERROR.code, asItIs)
   } else {
     const next = transaction.prepareAddPartitions(add.topics, add.clientTransactionVersion, decision.nowMs)

@@ -9,7 +9,7 @@ import type { Transaction } from './transaction.ts'
 const FIRST_RETRY_MS = 10
 const LONGEST_RETRY_MS = 1000
 
-/** The end of a transaction is in the log: its markers are written, now or after a while, then that they are. */
+/** Completes a prepared commit or abort: writes the markers, with retries, and then the final state. */
 export function complete(scope: Scope, transaction: Transaction, afterMs = 0): void {
   const completion = { next: transaction.prepareComplete(scope.decision.nowMs), failures: 0 }
   scope.completions.set(transaction.transactionalId, completion)
@@ -17,7 +17,7 @@ export function complete(scope: Scope, transaction: Transaction, afterMs = 0): v
   else goOn(scope, transaction, completion)
 }
 
-/** Time to try again. */
+/** Retries the markers after a backoff. */
 export function resumeCompletion(scope: Scope, transactionalId: string): void {
   const transaction = scope.transactions.get(transactionalId)
   const completion = scope.completions.get(transactionalId)
@@ -43,14 +43,14 @@ function goOn(scope: Scope, transaction: Transaction, completion: Completion): v
   })
 }
 
-/** Takes off the partitions that are done with. */
+/** Removes the partitions that need no further marker. */
 function settle(scope: Scope, transaction: Transaction, results: readonly MarkerResult[]): void {
   const settled = new Map<string, Set<number>>()
   for (const { topic, partition, outcome } of results) {
     switch (outcome) {
       case errors.INVALID_PRODUCER_EPOCH.code:
       case errors.TRANSACTION_COORDINATOR_FENCED.code:
-        // Another coordinator or a later epoch has taken over: this end is theirs.
+        // Another coordinator or a later epoch has taken over and completes the transaction.
         scope.completions.delete(transaction.transactionalId)
         break
       case 0:

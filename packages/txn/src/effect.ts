@@ -2,22 +2,22 @@ import { decide } from '@samsa/coordinator'
 import type { CoordinatorEffect, Decision as CoordinatorDecision } from '@samsa/coordinator'
 import type { TransactionRecord } from './record.ts'
 
-/** What a shard asks of its host. It applies its records itself, when they are committed: until then the transition is pending. */
+/** An action that a shard requests from its host. The shard applies its records when they are committed; until then the transition is pending. */
 export type Effect = CoordinatorEffect<TransactionRecord, OutsideRequest>
 
 /** Collects the effects of one decision. */
 export type Decision = CoordinatorDecision<TransactionRecord, OutsideRequest>
 
-/** What goes beyond the log and the clock. `done` is called unless the shard is unloaded meanwhile. */
+/** A request for something other than an append or a timer. `done` is called unless the shard is unloaded meanwhile. */
 export type OutsideRequest = ProducerIdRequest | MarkersRequest
 
-/** A producer id that nobody has had, or an error code. */
+/** Requests an unused producer id. The result may be an error code. */
 export interface ProducerIdRequest {
   readonly ask: 'producerId'
   readonly done: (nowMs: number, errorCode: number, producerId: number) => readonly Effect[]
 }
 
-/** To write the end of a transaction to its partitions. */
+/** Requests that a transaction's markers are written to its partitions. */
 export interface MarkersRequest {
   readonly ask: 'markers'
   readonly transactionalId: string

@@ -7,7 +7,7 @@ import { NO_EPOCH, NO_PRODUCER_ID } from './transaction.ts'
 import type { Transaction } from './transaction.ts'
 import { bumpsEpoch, PLAIN_CLIENT } from './transaction-version.ts'
 
-/** Id and epoch that the producer goes on with under transaction.version 2; otherwise -1. */
+/** Id and epoch that the producer continues with under transaction.version 2; otherwise -1. */
 export interface EndAnswer {
   readonly errorCode: number
   readonly producerId: number
@@ -23,7 +23,7 @@ export interface EndTransaction {
   readonly producerId: number
   readonly producerEpoch: number
   readonly commit: boolean
-  /** False where the coordinator itself aborts: a new producer came, or time ran out. The epoch is then the one that fences. */
+  /** False where the coordinator itself aborts: a new producer started, or the transaction timed out. The epoch is then the one that fences. */
   readonly isFromClient: boolean
   readonly transactionVersion: number
   readonly done: (later: Scope, answer: EndAnswer) => void
@@ -32,7 +32,7 @@ export interface EndTransaction {
 /** A producer id if one was found to be needed, for the second attempt. */
 type FreshId = number | undefined
 
-/** What a state and an end ask for: an error code (0: nothing is left to be done), or to go on. */
+/** An error code (0 if nothing is left to do), or the next action. */
 type Verdict = number | 'end' | 'abort nothing'
 
 export function endTransaction(scope: Scope, end: EndTransaction): void {
@@ -40,7 +40,7 @@ export function endTransaction(scope: Scope, end: EndTransaction): void {
   else endPlain(scope, end)
 }
 
-/** Before transaction.version 2: the epoch stays, and asking again is told from the state alone. */
+/** Before transaction.version 2: the epoch stays, and a retry is recognized from the state alone. */
 function endPlain(scope: Scope, end: EndTransaction): void {
   const transaction = scope.transactions.get(end.transactionalId)
   const metadata = transaction?.metadata
@@ -58,7 +58,7 @@ function endPlain(scope: Scope, end: EndTransaction): void {
     }
     const isEpochFence = !end.commit && transaction.pendingState === 'PrepareEpochFence'
     if (isEpochFence) {
-      // In force at once: should the log refuse it, the fenced producer stays fenced, as in Kafka.
+      // The epoch takes effect at once. If the write fails, the producer stays fenced, as in Kafka.
       transaction.pendingState = undefined
       transaction.metadata = { ...metadata, producerEpoch: end.producerEpoch, lastProducerEpoch: NO_EPOCH }
     }
@@ -77,8 +77,8 @@ function endPlain(scope: Scope, end: EndTransaction): void {
 }
 
 /**
- * Since transaction.version 2 each end bumps the epoch, so a request with the epoch before is one asked again, and one with the current epoch
- * is a new one. At the last epoch but one the producer goes on under a new id.
+ * Since transaction.version 2, each commit or abort bumps the epoch. A request with the previous epoch is a retry; one with the current epoch
+ * is new. At the second-to-last epoch the producer gets a new id.
  */
 function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void {
   const { decision } = scope
@@ -89,7 +89,7 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
   }
   const { metadata } = transaction
   const isEpochFence = transaction.pendingState === 'PrepareEpochFence'
-  // Asked again after an overflow: the new id is in force already.
+  // A retry after an overflow: the new id is already in effect.
   const isAgainAfterOverflow =
     !isEpochFence &&
     metadata.previousProducerId === end.producerId &&
@@ -139,7 +139,7 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
   }
 }
 
-/** Largest epoch that a client is told of. */
+/** The largest epoch that a client receives. */
 const LAST_CLIENT_EPOCH = 32766
 
 /** Only an epoch that is about to be fenced may be overtaken. */
@@ -165,7 +165,7 @@ function isEpochInTime({ metadata }: Transaction, { producerEpoch }: EndTransact
   }
 }
 
-/** `isAgain`: may be the request that brought about the state, asked again. */
+/** `isAgain`: the request may be a retry of the one that caused this state. */
 function judge({ metadata }: Transaction, { commit, transactionVersion }: EndTransaction, isAgain: boolean): Verdict {
   const invalid = errors.INVALID_TXN_STATE.code
   const mayAbortNothing = bumpsEpoch(transactionVersion) && !commit && !isAgain

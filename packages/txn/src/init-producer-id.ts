@@ -23,12 +23,12 @@ export interface InitProducerId {
   /** KIP-939: another system decides on the transactions, so they have no timeout. */
   readonly enable2Pc: boolean
   readonly keepPreparedTxn: boolean
-  /** What the producer was before an error that it recovers from (KIP-360). */
+  /** The producer's id and epoch before an error that it recovers from (KIP-360). */
   readonly expected: ProducerSession | undefined
   readonly to: Answer<InitProducerIdAnswer>
 }
 
-/** What is wrong with the request whoever coordinates: an error code, 0 if nothing. */
+/** The checks that do not depend on the coordinator. Returns an error code or 0. */
 export function initProducerIdProblem(
   request: Pick<InitProducerId, 'transactionalId' | 'timeoutMs' | 'enable2Pc' | 'keepPreparedTxn'>,
   settings: Pick<TransactionSettings, 'maxTimeoutMs' | 'isTwoPhaseCommitEnabled'>,
@@ -36,7 +36,7 @@ export function initProducerIdProblem(
   const { transactionalId, timeoutMs, enable2Pc, keepPreparedTxn } = request
   if (transactionalId === '') return errors.INVALID_REQUEST.code
   if (enable2Pc && !settings.isTwoPhaseCommitEnabled) return errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code
-  // Kafka 4.3 has the field and not yet what it stands for.
+  // Kafka defines the field but does not implement it yet.
   if (keepPreparedTxn) return errors.UNSUPPORTED_VERSION.code
   if (!enable2Pc && (timeoutMs <= 0 || timeoutMs > settings.maxTimeoutMs)) return errors.INVALID_TRANSACTION_TIMEOUT.code
   return 0
@@ -63,7 +63,7 @@ export function initProducerId(scope: Scope, init: InitProducerId, freshId?: num
   } else if (state === 'PrepareCommit' || state === 'PrepareAbort') {
     refuse(scope, init, errors.CONCURRENT_TRANSACTIONS.code)
   } else if (state === 'Dead' || state === 'PrepareEpochFence') {
-    // Nobody writes these.
+    // No coordinator writes these states.
     refuse(scope, init, errors.UNKNOWN_SERVER_ERROR.code)
   } else if (state === 'Ongoing') {
     fence(scope, init, transaction)
@@ -86,8 +86,8 @@ export function initProducerId(scope: Scope, init: InitProducerId, freshId?: num
 }
 
 /**
- * A producer that was never told of its id may ask with any; otherwise it must be the current one, or the one before if its epochs are
- * exhausted: the answer that told of the new id may have been lost.
+ * A producer that never received an id may send any. Otherwise it must send the current id, or the previous one if its epochs are exhausted,
+ * since the response with the new id may have been lost.
  */
 function isKnown({ metadata }: Transaction, expected: ProducerSession): boolean {
   return (
@@ -105,7 +105,7 @@ function begin(scope: Scope, init: InitProducerId, transaction: Transaction, nex
   })
 }
 
-/** A transaction is open: it is aborted under an epoch that nobody has, and the producer asks again. */
+/** Aborts the open transaction under an unused epoch. The producer then retries. */
 function fence(scope: Scope, init: InitProducerId, transaction: Transaction): void {
   const producerEpoch = transaction.prepareEpochFence()
   endTransaction(scope, {

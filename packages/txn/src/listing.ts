@@ -8,17 +8,17 @@ import type { TransactionState } from './transaction-state.ts'
 export type DescribedTransaction = NonNullable<Input<typeof DescribeTransactionsResponse>['transactionStates']>[number]
 export type ListedTransaction = NonNullable<Input<typeof ListTransactionsResponse>['transactionStates']>[number]
 
-/** What ListTransactions asks for; each filter lets everything through if it is empty (the duration: if it is negative). */
+/** The filters of ListTransactions. An empty filter or a negative duration matches everything. */
 export interface TransactionFilter {
   readonly states: ReadonlySet<TransactionState> | undefined
   readonly producerIds: ReadonlySet<number>
-  /** Open for longer than this. What never began counts as open since 1970, as in Kafka. */
+  /** Open for longer than this. A transaction that never began counts as open since 1970, as in Kafka. */
   readonly durationMs: number
   /** RE2; must match the whole transactional id. */
   readonly pattern: RE2JS | undefined
 }
 
-/** Reads the filters of a request: states that are none are told apart; undefined if the pattern is no regular expression. */
+/** Reads the filters of a request and separates unknown states. Returns undefined if the pattern is invalid. */
 export function transactionFilter(request: {
   readonly stateFilters: readonly string[]
   readonly producerIdFilters: readonly number[]

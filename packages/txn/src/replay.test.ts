@@ -42,7 +42,7 @@ class Model {
     }
   }
 
-  /** What a client has been told: now, or some answers ago. */
+  /** The id and epoch that a client received, in the last response or an earlier one. */
   producer(id: string, age: number): Producer {
     return this.#producers.get(id)?.at(-1 - age) ?? { producerId: 100, producerEpoch: 0 }
   }
@@ -174,7 +174,7 @@ for (const version of [0, 1, 2]) {
           if (host.isHolding) continue
           const loaded = host.loadedShard()
           for (const [transactionalId, { metadata, hasFailedEpochFence }] of host.shard.transactions) {
-            // Never told to anybody, or in memory alone.
+            // Never sent to a client, or only in memory.
             if (metadata.producerEpoch < 0 || hasFailedEpochFence) continue
             const found = loaded.transactions.get(transactionalId)?.metadata
             assert.deepEqual(found && durable(found, version), durable(metadata, version))

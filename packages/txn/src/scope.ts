@@ -7,13 +7,13 @@ import type { TransactionSettings } from './transaction-settings.ts'
 
 /** A transaction whose end is in the log and whose markers are being written. */
 export interface Completion {
-  /** What the transaction is once they are written. */
+  /** The transaction's state after the markers are written. */
   readonly next: TransactionMetadata
   /** Attempts that failed one after another. */
   failures: number
 }
 
-/** What decisions are made with. */
+/** The context of a decision about a transaction. */
 export interface Scope {
   readonly decision: Decision
   readonly timers: Timers<TimerEvent>
@@ -24,7 +24,8 @@ export interface Scope {
 }
 
 /**
- * Writes a transition that has been prepared; it is applied when it is committed. `done` hears of a coordinator's error, or 0 when the transition is made. The transition is
+ * Writes a transition that has been prepared; it is applied when it is committed. `done` receives a coordinator's error, or 0 when the
+ * transition is made. The transition is
  * given up after an error, unless `isRetried`.
  */
 export function write(

@@ -22,9 +22,9 @@ export interface EndTxn extends Omit<EndTransaction, 'isFromClient' | 'done'> {
 }
 
 /**
- * The coordinator of the transactional ids of one partition of `__transaction_state`. Every method decides on one input and returns what is
- * to be done; what the log knows changes only as `apply` is given records, which is also how a shard is loaded. Between a decision and its
- * record a transition is pending, and others that would change the same transaction are told to come again.
+ * The coordinator of the transactional ids of one partition of `__transaction_state`. Every method decides on one input and returns effects.
+ * Durable state changes only through `apply`, which also loads a shard. While a transition is pending, other requests that would change the
+ * same transaction get CONCURRENT_TRANSACTIONS.
  */
 export class TransactionShard {
   readonly #settings: TransactionSettings
@@ -32,7 +32,7 @@ export class TransactionShard {
   readonly #completions = new Map<string, Completion>()
   readonly #timers = newTimers()
 
-  /** `settings` is read anew for each decision: the level of transaction.version may change. */
+  /** `settings` is read again for each decision: the level of transaction.version may change. */
   constructor(settings: TransactionSettings) {
     this.#settings = settings
   }
@@ -41,7 +41,7 @@ export class TransactionShard {
     return this.#transactions
   }
 
-  /** Transactions whose markers are all written, but not that they are. */
+  /** The number of transactions whose markers are written but whose final record is not. */
   get completionRetryCount(): number {
     let count = 0
     for (const id of this.#completions.keys()) if (this.#transactions.get(id)?.metadata.partitions.size === 0) count++
@@ -61,7 +61,7 @@ export class TransactionShard {
     }
   }
 
-  /** All records of the log have been applied: what was being ended goes on. */
+  /** All records of the log have been applied: resumes prepared commits and aborts. */
   loaded(nowMs: number): readonly Effect[] {
     return this.#decide(nowMs, (scope) => {
       let count = 0
@@ -75,13 +75,13 @@ export class TransactionShard {
     })
   }
 
-  /** Another broker leads the partition now. Nobody is parked here: who waits for an append hears of its end from the host. */
+  /** Another broker leads the partition now. No request waits here: the host fails pending appends. */
   unloaded(): readonly Effect[] {
     this.#completions.clear()
     return []
   }
 
-  /** A timer asked for by a `wake` effect went off. */
+  /** Handles a timer that a `wake` effect requested. */
   wake(nowMs: number, key: string): readonly Effect[] {
     return this.#decide(nowMs, (scope) => {
       const event = this.#timers.take(key)

@@ -36,7 +36,7 @@ export function abortTimedOut(scope: Scope): void {
   }
 }
 
-/** Forgets transactional ids that were not used for long; of many, the rest in the next turn. */
+/** Deletes expired transactional ids. If there are many, it continues in the next turn. */
 export function expireIds(scope: Scope): void {
   const { decision, settings, transactions } = scope
   const records: TransactionRecord[] = []

@@ -1,6 +1,6 @@
 import { Timers } from '@samsa/coordinator'
 
-/** What a shard wakes up for. */
+/** The events of a shard's timers. */
 export type TimerEvent =
   /** Transactions that have been open for too long. */
   | { readonly on: 'timeouts' }

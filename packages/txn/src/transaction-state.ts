@@ -1,4 +1,4 @@
-/** States of a transaction under the names that DescribeTransactions and ListTransactions tell. */
+/** States of a transaction under the names that DescribeTransactions and ListTransactions return. */
 export type TransactionState =
   | 'Empty'
   | 'Ongoing'
@@ -21,7 +21,7 @@ const STATES: readonly TransactionState[] = [
   'PrepareEpochFence',
 ]
 
-/** From which states each can be reached. */
+/** The valid previous states of each state. */
 const PREVIOUS: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
   Empty: ['Empty', 'CompleteCommit', 'CompleteAbort'],
   Ongoing: ['Ongoing', 'Empty', 'CompleteCommit', 'CompleteAbort'],
@@ -38,7 +38,7 @@ export function stateId(state: TransactionState): number {
   return STATES.indexOf(state)
 }
 
-/** Undefined for a number that is none. */
+/** Returns undefined for an unknown number. */
 export function stateOfId(id: number): TransactionState | undefined {
   return STATES[id]
 }

@@ -1,4 +1,4 @@
-/** The client that began or ended a transaction knows nothing of KIP-890. */
+/** The client that began or ended a transaction does not support KIP-890. */
 export const PLAIN_CLIENT = 0
 
 /** Since 2, each end bumps the producer's epoch (KIP-890). */

@@ -11,14 +11,14 @@ const MAX_EPOCH = 32767
 /** Timeout of transactions that another system decides on: none (KIP-939). */
 export const NO_TIMEOUT_MS = 2147483647
 
-/** What the log knows of a transactional id, except for `lastProducerEpoch`. */
+/** The state of a transactional id. All of it is in the log except `lastProducerEpoch`. */
 export interface TransactionMetadata {
   readonly producerId: number
   /** The id before the last transition. */
   readonly previousProducerId: number
-  /** While a transaction ends that exhausts the epochs: the id that the producer goes on with; otherwise -1. */
+  /** While a transaction ends that exhausts the epochs: the id that the producer continues with; otherwise -1. */
   readonly nextProducerId: number
-  /** -1 until a producer has been told its id. */
+  /** -1 until a producer has received its id. */
   readonly producerEpoch: number
   /** The epoch before the last bump if the producer asked for the bump itself, so that it may ask again; otherwise -1. Not in the log. */
   readonly lastProducerEpoch: number
@@ -38,14 +38,14 @@ export function isEpochExhausted(producerEpoch: number): boolean {
 }
 
 /**
- * A transactional id: what the log says of it, and the transition that is on its way into the log. The `prepare` methods begin a
- * transition: they return what it will be and block others until it is written (`TransactionShard.apply`) or given up.
+ * A transactional id: its durable state and its pending transition. The `prepare` methods begin a
+ * transition: they return the next state and block others until it is written (`TransactionShard.apply`) or given up.
  */
 export class Transaction {
   readonly transactionalId: string
   metadata: TransactionMetadata
   pendingState: TransactionState | undefined
-  /** The log refused to fence an epoch that nobody was told of: the next attempt does not bump it again. Only before transaction.version 2. */
+  /** Writing the fencing epoch failed. No client has seen it, so the next attempt does not bump it again. Only before transaction.version 2. */
   hasFailedEpochFence = false
 
   constructor(transactionalId: string, metadata: TransactionMetadata) {
@@ -57,7 +57,7 @@ export class Transaction {
     return isEpochExhausted(this.metadata.producerEpoch)
   }
 
-  /** The epoch that shuts out the producer of an open transaction; it is never told to anybody. */
+  /** The epoch that fences the producer of an open transaction. No client ever receives it. */
   prepareEpochFence(): number {
     const { producerEpoch } = this.metadata
     const epoch = this.hasFailedEpochFence || producerEpoch === MAX_EPOCH ? producerEpoch : producerEpoch + 1
@@ -65,7 +65,7 @@ export class Transaction {
     return epoch
   }
 
-  /** A producer begins, or goes on after an error with the epoch it expects; undefined if that has been fenced. */
+  /** A producer begins, or recovers after an error with the epoch it expects; undefined if that has been fenced. */
   prepareEpochBump(timeoutMs: number, expectedEpoch: number | undefined, nowMs: number): TransactionMetadata | undefined {
     const { producerEpoch, lastProducerEpoch } = this.metadata
     assert(!this.isEpochExhausted, 'no epoch is left to bump to')
@@ -76,12 +76,12 @@ export class Transaction {
     if (producerEpoch === NO_EPOCH || expectedEpoch === producerEpoch) {
       return this.#begin('Empty', { ...newSession(timeoutMs, nowMs), producerEpoch: bumped, lastProducerEpoch: producerEpoch })
     }
-    // Asked again after an answer that was lost: another producer would have set the last epoch to -1.
+    // A retry after a lost response: another producer would have set the last epoch to -1.
     if (expectedEpoch === lastProducerEpoch) return this.#begin('Empty', newSession(timeoutMs, nowMs))
     return undefined
   }
 
-  /** The epochs are exhausted: goes on under another id. */
+  /** Switches to a new producer id because the epochs are exhausted. */
   prepareProducerIdRotation(producerId: number, timeoutMs: number, nowMs: number, keepsLastEpoch: boolean): TransactionMetadata {
     const lastProducerEpoch = keepsLastEpoch ? this.metadata.producerEpoch : NO_EPOCH
     return this.#begin('Empty', { ...newSession(timeoutMs, nowMs), producerId, producerEpoch: 0, lastProducerEpoch })
@@ -110,24 +110,24 @@ export class Transaction {
     const { clientTransactionVersion, nextProducerId, hasNoPartitions } = end
     const isBumped = bumpsEpoch(clientTransactionVersion)
     return this.#begin(state, {
-      // At the largest epoch nothing but the abort can go on.
+      // At the largest epoch only an abort is possible.
       producerEpoch: isBumped ? Math.min(producerEpoch + 1, MAX_EPOCH) : producerEpoch,
       lastProducerEpoch: isBumped ? producerEpoch : lastProducerEpoch,
       nextProducerId,
-      // An abort of what never began has no start of its own.
+      // An aborted transaction that never began has no start time.
       startTimestampMs: hasNoPartitions ? nowMs : startTimestampMs,
       lastUpdateTimestampMs: nowMs,
       clientTransactionVersion,
     })
   }
 
-  /** What a transaction becomes once its markers are written. */
+  /** The state of a transaction once its markers are written. */
   prepareComplete(nowMs: number): TransactionMetadata {
     const { state, nextProducerId, clientTransactionVersion } = this.metadata
     this.hasFailedEpochFence = false
     const isRotated = bumpsEpoch(clientTransactionVersion) && nextProducerId !== NO_PRODUCER_ID
     return this.#begin(state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort', {
-      // The last epoch stays what the client saw: it is told of the largest but one, then 0.
+      // Keep the last epoch that the client saw: it receives the second largest, then 0.
       ...(isRotated ? { producerId: nextProducerId, producerEpoch: 0 } : {}),
       nextProducerId: NO_PRODUCER_ID,
       partitions: noPartitions,

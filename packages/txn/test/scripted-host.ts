@@ -12,7 +12,7 @@ export class ScriptedHost extends ScriptedEffects<TransactionRecord, OutsideRequ
   shard: TransactionShard
   /** An error code in place of producer ids. */
   idRefusal = 0
-  /** What becomes of a marker; undefined: it is not answered. */
+  /** The outcome of a marker; undefined: it is not answered. */
   markerOutcome: (request: MarkersRequest, topic: string, partition: number) => number | 'gone' | undefined = () => 0
   onMarkers: (request: MarkersRequest) => void = () => {}
   #nextProducerId = 100
@@ -25,12 +25,12 @@ export class ScriptedHost extends ScriptedEffects<TransactionRecord, OutsideRequ
     this.perform(this.shard.loaded(this.nowMs))
   }
 
-  /** A record that somebody else has written. */
+  /** A record that another coordinator has written. */
   seed(record: TransactionRecord): void {
     this.log.push(encodeTransactionRecord(record, this.settings.transactionVersion))
   }
 
-  /** What a coordinator knows that has nothing but the log. */
+  /** A new shard, loaded from the log alone. */
   loadedShard(): TransactionShard {
     const shard = new TransactionShard(this.settings)
     for (const { key, value } of this.log) {

@@ -11,7 +11,7 @@ interface Producer {
 
 type Topics = ReadonlyMap<string, readonly number[]>
 
-/** Commands of producers, each answered by what it brought about: appends, markers and replies, in order. */
+/** Commands of producers. Each prints its effects: appends, markers and replies, in order. */
 export class TransactionScript {
   #host = new ScriptedHost(defaultTransactionSettings)
   readonly #producers = new Map<string, Producer>()

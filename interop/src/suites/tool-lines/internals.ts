@@ -56,7 +56,7 @@ export const internalLines: readonly TwinStep[] = [
   dump(`<log>/lines-0/${FIRST}.index`, '--verify-index-only'),
   dump(`<log>/lines-0/${FIRST}.timeindex`, '--index-sanity-check'),
   dump('<log>/meta.properties', ''),
-  // Last, for they leave groups with random names where chance puts them.
+  // These come last, since they leave groups with random names in arbitrary partitions.
   printed('__consumer_offsets', 'OffsetsMessageFormatter'),
   printed('__consumer_offsets', 'GroupMetadataMessageFormatter'),
   printed('__transaction_state', 'TransactionLogMessageFormatter'),

@@ -1,6 +1,6 @@
 import type { TwinStep } from '../../harness/twin-tools.ts'
 
-/** The valid states stand in the order of a Java set, which changes from run to run. */
+/** The valid states are in the order of a Java set, which changes from run to run. */
 const sorted = (text: string): string => text.replaceAll(/(?<=Valid states are: ).*/g, (states) => states.split(', ').sort().join(', '))
 const share = (options: string): TwinStep => [`kafka-share-groups ${options}`, { clean: sorted }]
 const streams = (options: string): TwinStep => [`kafka-streams-groups ${options}`, { clean: sorted }]

@@ -44,7 +44,7 @@ function settled(text: string): string {
   return text.replaceAll(/(?:^ +\t[A-Z][A-Za-z]+ *\n)+/gm, operations).replaceAll(/perf-consumer-\d+/g, 'perf-consumer-N')
 }
 
-/** How each tool tells what it takes, and what it says of a line that it does not understand. */
+/** Each tool's help, and its error for an invalid command line. */
 export const usageLines: readonly TwinStep[] = [
   ...plain.flatMap((tool) => ['', '--help', '--version', '--bogus', '--help --bogus', 'stray', '-x'].map((args) => line(tool, args))),
   ...Object.entries(nested).flatMap(([tool, verbs]) => [

@@ -37,7 +37,7 @@ export class LedReplicas {
     this.#deletions?.committed(this.lowWatermark(log))
   }
 
-  /** Where the high watermark may go, at most to `endOffset`; undefined if it must stand still. */
+  /** Where the high watermark may go, at most to `endOffset`; undefined if it must not move. */
   highWatermark(endOffset: number): number | undefined {
     return this.#view.highWatermark(endOffset, this.#partition.minInSyncReplicas, this.#updates.nowMs())
   }
@@ -68,7 +68,7 @@ export class LedReplicas {
     return this.#view.lowWatermark(logStartOffset)
   }
 
-  /** Answers 0 once every replica has deleted what lies below `offset`, or an error code if this broker will not see that. */
+  /** Answers 0 once every replica has deleted the records below `offset`, or an error code if this broker will not see that. */
   whenDeleted(offset: number, answer: (errorCode: number) => void, owner: object): void {
     this.#deletions ??= new CommitWaiters(this.#updates.turn)
     this.#deletions.add(offset, answer, owner)

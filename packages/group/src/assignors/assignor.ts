@@ -1,11 +1,11 @@
 import type { Partitions } from '../consumer/partitions.ts'
 
-/** What an assignor is told of a member. */
+/** A member as an assignor sees it. */
 export interface AssignorMember {
   readonly instanceId: string | null
   /** Topics that exist. */
   readonly topicIds: ReadonlySet<string>
-  /** What it was to have before. */
+  /** Its previous target assignment. */
   readonly target: Partitions
 }
 
@@ -18,5 +18,5 @@ export interface AssignorInput {
   isAssigned(topicId: string, partition: number): boolean
 }
 
-/** Decides who gets which partitions. A member that is missing in the result gets none. */
+/** Assigns partitions to members. A member that is missing in the result gets none. */
 export type Assignor = (input: AssignorInput) => ReadonlyMap<string, Partitions>

@@ -95,7 +95,7 @@ function load(partitions: Partitions | undefined): number {
   return [...(partitions?.values() ?? [])].reduce((sum, each) => sum + each.size, 0)
 }
 
-/** Every partition of a topic that somebody wants has one owner, who wants it. */
+/** Every partition of a subscribed topic has one owner, which subscribes to it. */
 function checkComplete(step: Step, made: ReadonlyMap<string, Partitions>): void {
   const input = inputOf(step, new Map())
   const { members } = input
@@ -139,7 +139,7 @@ test('uniform: loads differ by one at most where all want the same, and nothing 
       const second = assignUniformly(inputOf(after, targets))
       const loads = after.members.map(([memberId]) => load(second.get(memberId)))
       assert.ok(Math.max(...loads) - Math.min(...loads) <= 1, `loads ${loads.join()}`)
-      // Who stays keeps what it had, up to its fair share.
+      // A remaining member keeps its partitions, up to its fair share.
       const least = Math.min(...loads)
       for (const [memberId] of after.members) {
         const kept = [...(second.get(memberId) ?? [])].reduce(

@@ -1,7 +1,7 @@
 import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
 
-// Kafka's assignors go through Java's hash tables. Which member gives up a partition, and which one gets it, follows from the order in which
-// these yield their keys: the same tables of the same sizes here make the same assignments.
+// Kafka's assignors iterate over Java's hash tables, and that order decides which member loses or gets a partition. These functions reproduce
+// the order, so the assignments are the same.
 
 const LEAST_CAPACITY = 16
 

@@ -12,7 +12,7 @@ export class LoadRanges {
   #leastLoad = -1
   #nextLeast = 0
   #mostStart = 0
-  /** Members at and behind it have nothing of the topic to give up. */
+  /** Members from this index on have no partition of the topic to give up. */
   #mostEnd = 0
   #mostLoad = 1
   #nextMost = -1
@@ -38,7 +38,7 @@ export class LoadRanges {
     return most - least
   }
 
-  /** Who gets the next partition. */
+  /** The member that gets the next partition. */
   nextLeastLoaded(): number {
     if (this.#nextLeast >= this.#leastEnd) {
       this.#leastLoad++
@@ -48,10 +48,10 @@ export class LoadRanges {
     return this.#member(this.#nextLeast++)
   }
 
-  /** Who gives up the next partition; undefined if nobody is left. */
+  /** The member that gives up the next partition; undefined if none is left. */
   nextMostLoaded(): number | undefined {
     if (this.#nextMost < this.#mostStart) {
-      // All of an emptied range were excluded: the next member begins a new one, however much less it has.
+      // All members of the range were excluded. The next member starts a new range, whatever its load.
       if (this.#mostEnd <= this.#mostStart && this.#mostStart > 0) this.#mostLoad = this.#loadAt(this.#mostStart - 1)
       else this.#mostLoad--
       while (this.#mostStart > 0 && this.#loadAt(this.#mostStart - 1) === this.#mostLoad) this.#mostStart--
@@ -60,7 +60,7 @@ export class LoadRanges {
     return this.#nextMost < 0 ? undefined : this.#member(this.#nextMost--)
   }
 
-  /** The last one that `nextMostLoaded` gave has nothing to give up. */
+  /** Excludes the member that `nextMostLoaded` returned last: it has nothing to give up. */
   excludeMostLoaded(): void {
     const at = this.#nextMost + 1
     const excluded = this.#member(at)

@@ -9,8 +9,8 @@ interface Topic {
 }
 
 /**
- * Every topic's partitions in ranges, to its subscribers in the order of their instance ids, then member ids. Partitions of topics with the
- * same number of partitions and subscribers so go to the same members, for joins.
+ * Assigns each topic's partitions in ranges to its subscribers in the order of their instance ids, then member ids. Partitions of topics with the
+ * same number of partitions and subscribers therefore go to the same members, for joins.
  */
 export const assignRanges: Assignor = (input) => {
   const order = sortedMemberIds(input)

@@ -7,7 +7,7 @@ import { assignByLoad } from './uniform-by-load.ts'
 type Mutable = Map<string, Set<number>>
 type TopicPartition = readonly [topicId: string, partition: number]
 
-/** Every member the same number of partitions, give or take one; members keep what they have as far as that allows. */
+/** Gives every member the same number of partitions, within one. Members keep their partitions where possible. */
 export const assignUniformly: Assignor = (input) => {
   if (input.members.size === 0) return new Map()
   return input.isHomogeneous ? assignAlike(input) : assignByLoad(input)
@@ -65,7 +65,7 @@ class Quotas {
     return this.#extra > 0
   }
 
-  /** Somebody later in the order can take the extra partition. */
+  /** Whether a later member can take the extra partition. */
   canPassOn(memberIndex: number): boolean {
     return this.#memberCount - memberIndex > this.#extra
   }
@@ -75,7 +75,7 @@ class Quotas {
   }
 }
 
-/** What of its previous target a member keeps; the rest goes to `unassigned`. */
+/** The part of its previous target that a member keeps; the rest goes to `unassigned`. */
 function keep(
   target: Partitions,
   subscribed: ReadonlySet<string>,

@@ -10,7 +10,7 @@ import type { ClassicProtocol, JoinBody, SyncBody } from './classic-member.ts'
 
 export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
-/** From which states each may be entered. */
+/** The valid previous states of each state. */
 const PREVIOUS_STATES: Readonly<Record<ClassicGroupState, readonly ClassicGroupState[]>> = {
   Empty: ['PreparingRebalance'],
   PreparingRebalance: ['Stable', 'CompletingRebalance', 'Empty'],
@@ -22,8 +22,8 @@ const PREVIOUS_STATES: Readonly<Record<ClassicGroupState, readonly ClassicGroupS
 const CONSUMER_PROTOCOL = 'consumer'
 
 /**
- * A group of the classic protocol: its members, who of them waits for what, and where the rebalance stands. Only a stable or empty group is
- * in the log; what happens in between is soft state, which a coordinator that takes over does not know: members then join again.
+ * A group of the classic protocol: its members, their waiting requests and the state of the rebalance. Only a stable or empty group is written
+ * to the log. A new coordinator does not know the states in between, so members then join again.
  */
 export class ClassicGroup {
   readonly type = 'classic'
@@ -37,7 +37,7 @@ export class ClassicGroup {
   protocolName: string | null = null
   generationId = 0
   leaderId: string | null = null
-  /** A member came during the initial rebalance: it may be delayed further. */
+  /** A member joined during the initial rebalance: it may be delayed further. */
   newMemberAdded = false
   readonly members = new Map<string, ClassicMember>()
   /** Member ids that were given out (KIP-394) and have not joined yet. */
@@ -71,7 +71,7 @@ export class ClassicGroup {
     return PREVIOUS_STATES.PreparingRebalance.includes(this.state)
   }
 
-  /** The longest of the members. */
+  /** The longest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0
     for (const member of this.members.values()) longest = Math.max(longest, member.rebalanceTimeoutMs)
@@ -117,7 +117,7 @@ export class ClassicGroup {
     this.pendingSyncMembers.delete(memberId)
   }
 
-  /** A static member came back with another id (KIP-345): whoever still waits under the old one is fenced. */
+  /** A static member rejoined with a new member id (KIP-345). Requests that wait under the old id are fenced. */
   replaceStaticMember(decision: Decision, groupInstanceId: string, oldMemberId: string, newMemberId: string): ClassicMember {
     const old = present(this.members.get(oldMemberId), `group ${this.groupId} has no member ${oldMemberId} to replace`)
     this.completeJoin(decision, old, {
@@ -176,7 +176,7 @@ export class ClassicGroup {
     return this.members.has(memberId) ? 0 : errors.UNKNOWN_MEMBER_ID.code
   }
 
-  /** The error of an offset commit, 0 if it may. */
+  /** The error of an offset commit, 0 if it is allowed. */
   commitVerdict({ generationIdOrMemberEpoch: generationId, memberId, groupInstanceId, isTransactional }: CommitIdentity): number {
     if (this.state === 'Dead') return errors.COORDINATOR_NOT_AVAILABLE.code
     // From an administrator, or a consumer that assigns its partitions itself.
@@ -215,7 +215,7 @@ export class ClassicGroup {
     return present(best, `group ${this.groupId} has no member to vote`)
   }
 
-  /** If the leader has not rejoined, another member that has takes its place. False if nobody has. */
+  /** If the leader has not rejoined, another member that has takes its place. Returns false if no member has rejoined. */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false
     if (this.members.get(this.leaderId)?.awaitingJoin !== undefined) return true
@@ -240,12 +240,12 @@ export class ClassicGroup {
     this.subscribedTopics = this.usesConsumerProtocol ? this.#readSubscriptions() : undefined
   }
 
-  /** Where subscriptions cannot be read, every topic counts as subscribed: offsets are rather kept. */
+  /** Where subscriptions cannot be read, every topic counts as subscribed, so that offsets are kept. */
   isSubscribedTo(topic: string): boolean {
     return this.subscribedTopics?.has(topic) ?? this.usesConsumerProtocol
   }
 
-  /** What the leader is given to assign partitions. */
+  /** The member list that the leader receives to assign partitions. */
   leaderView(): NonNullable<Input<typeof JoinGroupResponse>['members']> {
     return Array.from(this.members.values(), (member) => ({
       memberId: member.memberId,
@@ -307,7 +307,7 @@ export class ClassicGroup {
   }
 }
 
-/** The group as its record tells; `undefined` timestamps where old versions have none. */
+/** Builds a group from its record. Old record versions have no timestamps. */
 export function loadedClassicGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const timestampMs = value.currentStateTimestamp === -1 ? undefined : value.currentStateTimestamp
   const group = new ClassicGroup(groupId, timestampMs)

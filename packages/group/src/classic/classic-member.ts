@@ -13,7 +13,7 @@ export type SyncBody = Input<typeof SyncGroupResponse>
 
 export const NO_ASSIGNMENT = new Uint8Array(0)
 
-/** A member of a classic group, with the requests of it that are parked. */
+/** A member of a classic group, with its waiting requests. */
 export class ClassicMember {
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -26,7 +26,7 @@ export class ClassicMember {
   /** In the member's order of preference. */
   protocols: readonly ClassicProtocol[]
   assignment: Uint8Array
-  /** Has never heard of its generation: may be expired although its join is parked. */
+  /** The member has not received a generation yet. It can expire while its JoinGroup waits. */
   isNew = false
   awaitingJoin: Answer<JoinBody> | undefined
   awaitingSync: Answer<SyncBody> | undefined

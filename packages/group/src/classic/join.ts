@@ -22,7 +22,7 @@ export interface Join {
 
 /** From this version on a new member must come back with the id it was given (KIP-394). */
 const KNOWN_MEMBER_ID_VERSION = 4
-/** From this version on a leader can be told to leave the assignment as it is (KIP-814). */
+/** From this version on, a response can instruct the leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
 export function joinClassicGroup(scope: Scope, group: ClassicGroup, join: Join): void {
@@ -51,7 +51,7 @@ function accepts({ settings }: Scope, group: ClassicGroup, memberId: string): bo
     case 'Dead':
       return true
     case 'PreparingRebalance':
-      // Who waits already is counted, not who is a member: so the last to rejoin are out when the limit was lowered.
+      // Count the members that have rejoined, not all members. If the limit was lowered, the last ones to rejoin are removed.
       return group.members.get(memberId)?.awaitingJoin !== undefined || group.awaitingJoinCount < settings.maxSize
     case 'CompletingRebalance':
     case 'Stable':
@@ -116,12 +116,12 @@ function joinExisting(scope: Scope, group: ClassicGroup, join: Join): void {
       rejoin(scope, group, join, member)
       return
     case 'CompletingRebalance':
-      // The same again: most likely the answer to its first join was lost.
+      // The request is a repeat. Most likely the response to the first one was lost.
       if (member.matches(protocols)) replyCurrentGeneration(scope, group, join, group.isLeader(memberId))
       else rejoin(scope, group, join, member)
       return
     case 'Stable':
-      // A leader that joins wants to assign anew, for a reason that its metadata need not show.
+      // A JoinGroup from the leader requests a new assignment, even if its metadata is unchanged.
       if (group.isLeader(memberId) || !member.matches(protocols)) rejoin(scope, group, join, member)
       else replyCurrentGeneration(scope, group, join, false)
       return
@@ -189,7 +189,7 @@ function replaceMember(
 function answerReplaced({ decision }: Scope, group: ClassicGroup, join: Join, member: ClassicMember, oldLeaderId: string | null): void {
   const { memberId } = member
   if (join.apiVersion < SKIP_ASSIGNMENT_VERSION) {
-    // An old client that hears it is the leader would assign anew: it is told of the leader before.
+    // An old client would compute a new assignment if it were named as leader, so it gets the previous leader's id.
     group.completeJoin(decision, member, { memberId, ...generationOf(group), leader: oldLeaderId ?? '' })
     return
   }

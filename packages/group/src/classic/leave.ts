@@ -5,7 +5,7 @@ import type { ClassicGroup } from './classic-group.ts'
 import { completeJoinPhaseIfReady, expel, prepareRebalanceOrCompleteJoin, rescheduleHeartbeat } from './rebalance.ts'
 import type { Scope } from '../scope.ts'
 
-/** The error code of a heartbeat, 0 while all is well. */
+/** The error code of a heartbeat, or 0. */
 export function heartbeatClassicGroup(scope: Scope, group: ClassicGroup, request: HeartbeatRequest): number {
   if (group.state === 'Dead') return errors.COORDINATOR_NOT_AVAILABLE.code
   const error = group.memberError(request.memberId, request.groupInstanceId)

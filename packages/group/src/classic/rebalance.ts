@@ -13,7 +13,7 @@ export function rescheduleHeartbeat(
   timers.set(decision, { on: 'heartbeat', groupId: group.groupId, memberId: member.memberId }, afterMs)
 }
 
-/** Starts a rebalance where none is under way, otherwise sees whether the one under way can go on. */
+/** Starts a rebalance, or tries to complete the join phase of the one in progress. */
 export function prepareRebalanceOrCompleteJoin(scope: Scope, group: ClassicGroup): void {
   if (group.canRebalance) prepareRebalance(scope, group)
   else completeJoinPhaseIfReady(scope, group)
@@ -42,7 +42,7 @@ export function prepareRebalance(scope: Scope, group: ClassicGroup): void {
   else timers.set(decision, { on: 'join', groupId: group.groupId }, group.rebalanceTimeoutMs)
 }
 
-/** The initial delay is over: longer if somebody joined meanwhile and the rebalance timeout allows it. */
+/** The initial delay has elapsed. It is extended if a member joined meanwhile and the rebalance timeout allows it. */
 export function completeInitialRebalance(scope: Scope, group: ClassicGroup, delayMs: number, remainingMs: number): void {
   if (!group.newMemberAdded || remainingMs === 0) {
     completeJoinPhase(scope, group)
@@ -55,7 +55,7 @@ export function completeInitialRebalance(scope: Scope, group: ClassicGroup, dela
   scope.timers.set(scope.decision, event, nextDelayMs)
 }
 
-/** Everybody has joined, or the time is up: those who have not joined are out, the others get their generation. */
+/** Ends the join phase when all members have joined or the timeout expires. Missing members are removed; the others get the new generation. */
 export function completeJoinPhase(scope: Scope, group: ClassicGroup): void {
   const { decision, timers } = scope
   timers.cancelJoin(decision, group.groupId)
@@ -67,13 +67,13 @@ export function completeJoinPhase(scope: Scope, group: ClassicGroup): void {
   }
   if (group.state === 'Dead') return
   if (!group.electJoinedLeader() && group.members.size > 0) {
-    // Only static members are left and none of them came: wait until their sessions end.
+    // Only static members are left and none of them rejoined: wait until their sessions end.
     timers.set(decision, { on: 'join', groupId: group.groupId }, group.rebalanceTimeoutMs)
     return
   }
   group.startNextGeneration(decision.nowMs)
   if (group.members.size === 0) {
-    // If this cannot be written, the generation before comes back with the next coordinator and times out: no harm.
+    // A failed write is harmless: the next coordinator loads the previous generation, whose members time out.
     decision.persist([group.record(new Map())], () => {})
     return
   }
@@ -93,7 +93,7 @@ export function completeJoinPhase(scope: Scope, group: ClassicGroup): void {
   timers.set(decision, { on: 'sync', groupId: group.groupId }, group.rebalanceTimeoutMs)
 }
 
-/** Sets what the leader decided and tells everybody who waits. */
+/** Stores the leader's assignments and answers all waiting SyncGroup requests. */
 export function propagateAssignments(scope: Scope, group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array>): void {
   for (const member of group.members.values()) member.assignment = assignments.get(member.memberId) ?? NO_ASSIGNMENT
   answerSyncs(scope, group, 0)
@@ -113,12 +113,12 @@ function answerSyncs(scope: Scope, group: ClassicGroup, errorCode: number): void
       assignment: member.assignment,
       errorCode,
     })
-    // A session that ended while its sync was parked went unnoticed: it starts anew.
+    // Restart the session: it may have expired unnoticed while the SyncGroup waited.
     if (answered) rescheduleHeartbeat(scope, group, member)
   }
 }
 
-/** Members of the generation have not sent SyncGroup for a whole rebalance timeout: they are out (KIP-800's predecessor, KAFKA-9752). */
+/** Removes the members that have not sent SyncGroup within the rebalance timeout (KAFKA-9752). */
 export function expirePendingSync(scope: Scope, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
   if (group.pendingSyncMembers.size === 0) return
@@ -143,7 +143,7 @@ export function expireHeartbeat(scope: Scope, group: ClassicGroup, memberId: str
   else completeIfAllJoined(scope, group)
 }
 
-/** Removes a member; a join of it that is parked is told to come again with a new id. */
+/** Removes a member. Its waiting JoinGroup fails, so it joins again with a new id. */
 export function expel(scope: Scope, group: ClassicGroup, member: ClassicMember): void {
   group.completeJoin(scope.decision, member, { memberId: '', errorCode: errors.UNKNOWN_MEMBER_ID.code })
   group.remove(member.memberId)

@@ -58,13 +58,13 @@ function received({ decision, timers }: Scope, group: ClassicGroup, memberId: st
   if (group.pendingSyncMembers.size === 0) timers.cancelSync(decision, group.groupId)
 }
 
-/** The leader has assigned: once that is in the log, everybody is told. */
+/** Writes the leader's assignment to the log, then sends it to the members. */
 function storeAssignments(scope: Scope, group: ClassicGroup, request: SyncGroupRequest): void {
   const assignments = new Map<string, Uint8Array>()
   for (const { memberId, assignment } of request.assignments) assignments.set(memberId, assignment)
   for (const memberId of group.members.keys()) if (!assignments.has(memberId)) assignments.set(memberId, NO_ASSIGNMENT)
   scope.decision.persist([group.record(assignments)], (decision, errorCode) => {
-    // Somebody may have joined or left meanwhile: then this assignment is void already.
+    // The assignment is obsolete if a member joined or left meanwhile.
     if (group.state !== 'CompletingRebalance' || group.generationId !== request.generationId) return
     const later = { ...scope, decision }
     if (errorCode === 0) {

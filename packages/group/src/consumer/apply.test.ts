@@ -47,7 +47,7 @@ test('partitions without epochs, as Kafka before 4.3 wrote them, are from the me
   assert.deepEqual(epochsOf(loaded([current(-2, 0, null)])), [0, 0])
 })
 
-test('a state of the future makes the member begin anew', () => {
+test('an unknown member state makes the member start over', () => {
   const group = loaded([current(4, 9, [2, 3])])
   assert.equal(group.members.get('m')?.state, 'UNKNOWN')
 })

@@ -6,7 +6,7 @@ import type { ConsumerMember, MemberState } from './consumer-member.ts'
 import { NO_PARTITION_EPOCHS } from './partitions.ts'
 import type { PartitionEpochs } from './partitions.ts'
 
-/** Applies a record to its group. Tombstones of what is not there change nothing. The group's own tombstone is the caller's to see to. */
+/** Applies a record to its group. Tombstones of missing entries change nothing. The caller handles the group's own tombstone. */
 export function applyConsumerRecord(group: ConsumerGroup, record: ConsumerGroupRecord): void {
   switch (record.type) {
     case 'ConsumerGroupMetadata':
@@ -92,7 +92,7 @@ function stateOf(number: number): MemberState {
   return 'UNKNOWN'
 }
 
-/** Records of before Kafka 4.3 have no epochs: then the member's own counts, which for an absent static member is below zero. */
+/** Records from before Kafka 4.3 have no assignment epochs. The member epoch is used instead; it is negative for an absent static member. */
 function epochsOf(topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'], memberEpoch: number): PartitionEpochs {
   const result = new Map<string, ReadonlyMap<number, number>>()
   for (const { topicId, partitions, assignmentEpochs } of topics) {

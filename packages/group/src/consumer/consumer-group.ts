@@ -9,17 +9,17 @@ import { TargetAssignment } from './target-assignment.ts'
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' | 'Dead'
 
-/** The topics that a regular expression matched, and when it was looked. */
+/** The topics that a regular expression matched, and when it was resolved. */
 export interface ResolvedRegex {
   readonly topics: ReadonlySet<string>
-  /** Of the topics. */
+  /** The version of the topic metadata. */
   readonly version: number
   readonly timestampMs: number
 }
 
 /**
- * A group of KIP-848, as its records tell: whoever decides makes records, and only `apply` calls what changes the group. The one exception
- * is when its metadata is to be looked at again, which every coordinator finds out for itself.
+ * A consumer group of KIP-848. Decisions produce records, and only `apply` changes the group. The one exception is the metadata refresh
+ * deadline, which is not in the log.
  */
 export class ConsumerGroup {
   readonly type = 'consumer'
@@ -37,7 +37,7 @@ export class ConsumerGroup {
   readonly #regexes = new Map<string, number>()
   readonly #resolvedRegexes = new Map<string, ResolvedRegex>()
   readonly #subscriptions = new Subscriptions()
-  /** Members that have all they are to have, by the epoch they are at. */
+  /** The members that have reached their target assignment, by member epoch. */
   readonly #stableByEpoch = new Map<number, number>()
   readonly #classicProtocols = new Map<string, number>()
   #classicCount = 0
@@ -87,10 +87,7 @@ export class ConsumerGroup {
     return this.#subscriptions.topics.has(topic)
   }
 
-  /**
-   * The assignor that most members ask for once a member has been replaced. Of equals the one that is new, then the last by name: so it
-   * follows from the order of Java's tables.
-   */
+  /** The assignor that most members prefer once a member has been replaced. A tie goes to the new one, then to the last by name, as with Java's hash order. */
   preferredAssignor(before?: ConsumerMember, after?: ConsumerMember): string | undefined {
     const counts = new Map(this.#assignors)
     addCount(counts, before?.serverAssignor, -1)
@@ -107,7 +104,7 @@ export class ConsumerGroup {
     return names.some((name) => (this.#classicProtocols.get(name) ?? 0) === this.#classicCount)
   }
 
-  /** Puts a member in, in the place of the one with the same id. */
+  /** Adds a member, or replaces the one with the same id. */
   updateMember(member: ConsumerMember): void {
     const before = this.#members.get(member.memberId)
     this.#count(before, member)
@@ -129,7 +126,7 @@ export class ConsumerGroup {
     this.#releaseInstanceId(member)
   }
 
-  /** Unless somebody else has taken it over. */
+  /** Releases the instance id unless another member has taken it over. */
   #releaseInstanceId({ instanceId, memberId }: ConsumerMember): void {
     if (instanceId !== null && this.#staticMembers.get(instanceId) === memberId) this.#staticMembers.delete(instanceId)
   }
@@ -140,7 +137,7 @@ export class ConsumerGroup {
     else this.#resolvedRegexes.set(regex, resolved)
   }
 
-  /** Whether it must be looked whether the subscribed topics have changed. */
+  /** Whether the subscribed topics must be checked for changes. */
   isMetadataStale(nowMs: number): boolean {
     return nowMs >= this.#refreshDeadlineMs || this.groupEpoch < this.#refreshEpoch
   }
@@ -150,13 +147,13 @@ export class ConsumerGroup {
     this.#refreshEpoch = 0
   }
 
-  /** If the records that led to `groupEpoch` are lost, the metadata counts as not looked at. */
+  /** If the records that led to `groupEpoch` are lost, the metadata counts as stale. */
   metadataRefreshed(nowMs: number, groupEpoch: number): void {
     this.#refreshDeadlineMs = nowMs + METADATA_REFRESH_INTERVAL_MS
     this.#refreshEpoch = groupEpoch
   }
 
-  /** Whether it may commit offsets; a member with an older epoch may for partitions that it has had since. */
+  /** Whether a member may commit offsets. With an older epoch it may commit only partitions that it has owned since that epoch. */
   commitVerdict({ memberId, generationIdOrMemberEpoch: epoch, ...identity }: CommitIdentity): CommitVerdict {
     if (epoch < 0 && this.#members.size === 0) return 0
     const isAnonymous = epoch === -1 && memberId === '' && identity.groupInstanceId === null
@@ -175,7 +172,7 @@ export class ConsumerGroup {
     }
   }
 
-  /** The error of an offset fetch, 0 if it may. Requests without a member id are always allowed. */
+  /** The error of an offset fetch, 0 if it is allowed. Requests without a member id are always allowed. */
   fetchError(memberId: string | null, memberEpoch: number): number {
     if (memberId === null && memberEpoch < 0) return 0
     // Kafka fails on such a request.
@@ -207,13 +204,13 @@ export class ConsumerGroup {
   }
 }
 
-/** Until a topic changes, metadata need not be looked at again. Kafka has it fixed. */
+/** Metadata needs no refresh until a topic changes. The value is a constant in Kafka too. */
 const METADATA_REFRESH_INTERVAL_MS = 2147483647
 
 /** From this version on an offset commit can carry a member epoch. */
 const CONSUMER_COMMIT_VERSION = 9
 
-/** Classic members know it by another name. */
+/** Classic members get a different error code for a stale epoch. */
 function staleEpochOf(member: ConsumerMember): number {
   return member.classic === null ? errors.STALE_MEMBER_EPOCH.code : errors.ILLEGAL_GENERATION.code
 }

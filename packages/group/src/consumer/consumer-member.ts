@@ -2,22 +2,22 @@ import type { ConsumerGroupMemberMetadataValue } from '@samsa/protocol'
 import { NO_PARTITION_EPOCHS, samePartitionEpochs } from './partitions.ts'
 import type { PartitionEpochs } from './partitions.ts'
 
-/** The epoch with which a member leaves for good, and a static member for a while. */
+/** The epochs with which a member leaves permanently, and a static member temporarily. */
 export const LEAVE_EPOCH = -1
 export const LEAVE_STATIC_EPOCH = -2
 
-/** Numbers as records have them. */
+/** The state numbers used in records. */
 export const memberStates = { STABLE: 0, UNREVOKED_PARTITIONS: 1, UNRELEASED_PARTITIONS: 2, UNKNOWN: 127 } as const
 export type MemberState = keyof typeof memberStates
 
-/** What a member that speaks the classic protocol has said of it; null for the others. */
+/** The metadata of a member that uses the classic protocol; null for other members. */
 export type ClassicFacts = NonNullable<ConsumerGroupMemberMetadataValue['classicMemberMetadata']>
 
-/** A member of a consumer group, as its records tell. Never changed: a new one takes its place. */
+/** A member of a consumer group, built from its records. It is immutable: an update replaces it. */
 export interface ConsumerMember {
   readonly memberId: string
   readonly memberEpoch: number
-  /** The epoch that it may still come with, if the answer that told the new one was lost. */
+  /** The member may still send this epoch if the response with the new one was lost. */
   readonly previousMemberEpoch: number
   readonly state: MemberState
   readonly instanceId: string | null
@@ -31,7 +31,7 @@ export interface ConsumerMember {
   readonly subscribedTopicRegex: string | null
   readonly serverAssignor: string | null
   readonly assigned: PartitionEpochs
-  /** What it must give up before it may have what it is to have. */
+  /** The partitions that it must revoke before it gets its target assignment. */
   readonly pendingRevocation: PartitionEpochs
   readonly classic: ClassicFacts | null
 }

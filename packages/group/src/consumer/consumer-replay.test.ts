@@ -7,9 +7,9 @@ import { ScriptedHost } from '../../test/scripted-host.ts'
 import { defaultGroupSettings } from '../group-settings.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 
-// Members of both protocols join, go on, leave, crash and come back; topics come, grow and go; the log refuses and holds back records. Then:
-// a coordinator that loads the log knows what the one that wrote it knows, no two members have a partition, and members that are left
-// alone come to rest with every partition assigned.
+// Members of both protocols join, send heartbeats, leave, crash and come back; topics come, grow and go; the log refuses and holds back
+// records. Then: a coordinator that loads the log knows what the one that wrote it knows, no two members have a partition, and members that
+// are left alone come to rest with every partition assigned.
 
 const GROUP = 'g'
 const NAMES = ['a', 'b', 'c', 'd']
@@ -17,7 +17,7 @@ const TOPICS = ['t', 'u', 'v']
 
 interface Member {
   epoch: number
-  /** What it has told; undefined: nothing yet. */
+  /** The partitions that it has reported, if any. */
   owned: NonNullable<ConsumerGroupHeartbeatRequest['topicPartitions']>
   memberId: string
   generationId: number
@@ -235,7 +235,7 @@ function persistentOf(group: ConsumerGroup): unknown {
   }
 }
 
-/** No partition is somebody's twice, neither now nor in the target. */
+/** No partition has two owners, in the current or the target assignment. */
 function checkOwners(group: ConsumerGroup): void {
   const owned = new Set<string>()
   const wanted = new Set<string>()
@@ -290,7 +290,7 @@ test('members that are left alone come to rest with every partition', () => {
       host.release()
       host.refusal = 0
       host.setTopic('t', 5)
-      // Everybody of before is out, then two come that go on regularly.
+      // All earlier members are removed. Then two join and send regular heartbeats.
       host.advance(60_000)
       for (const each of ['x', 'y']) model.join(each, { subscribedTopicNames: ['t'] })
       for (let round = 0; round < 8; round++) {

@@ -7,18 +7,18 @@ import type { PartitionEpochs, Partitions } from './partitions.ts'
 export interface Reconciliation {
   readonly targetEpoch: number
   readonly target: Partitions
-  /** Partitions of topics that the member no longer wants are taken from it at once. */
+  /** Partitions of topics that the member no longer subscribes to are revoked at once. */
   readonly hasSubscriptionChanged: boolean
-  /** What it says it has; null: it does not say. */
+  /** The partitions that the member reports as owned; null if it reports none in this request. */
   readonly owned: ConsumerGroupHeartbeatRequest['topicPartitions']
   wants(topicId: string): boolean
-  /** Nobody has the partition, nor has yet to give it up. */
+  /** Whether no member owns the partition or has yet to revoke it. */
   isFree(topicId: string, partition: number): boolean
 }
 
 /**
- * The next step of a member towards what it is to have: first it gives up what it is not to have, then it gets what others have given up.
- * The member itself if there is nothing to do.
+ * Moves a member one step towards its target assignment: first it revokes partitions, then it gets those that others have revoked.
+ * Returns the same member if nothing changes.
  */
 export function nextAssignment(member: ConsumerMember, to: Reconciliation): ConsumerMember | Refusal {
   switch (member.state) {
@@ -31,7 +31,7 @@ export function nextAssignment(member: ConsumerMember, to: Reconciliation): Cons
     case 'UNRELEASED_PARTITIONS':
       return step(member, to, member.memberEpoch)
     case 'UNKNOWN':
-      // A newer coordinator was here: whatever this state meant, the member begins anew.
+      // A newer coordinator wrote this unknown state. The member starts over.
       if (to.owned?.length === 0) return step(member, to, to.targetEpoch)
       return new Refusal(
         'FENCED_MEMBER_EPOCH',
@@ -45,7 +45,7 @@ function stillOwns(owned: Reconciliation['owned'], partitions: PartitionEpochs):
   return owned.some((topic) => topic.partitions.some((partition) => partitions.get(topic.topicId)?.has(partition) === true))
 }
 
-/** The subscription has changed and there is no new target yet: what is unwanted is given up all the same. */
+/** Revokes the partitions of unsubscribed topics before a new target assignment exists. */
 function withoutUnwanted(member: ConsumerMember, to: Reconciliation): ConsumerMember {
   const assigned = new Map(member.assigned)
   const revoked = new Map(member.pendingRevocation)
@@ -73,7 +73,7 @@ function step(member: ConsumerMember, to: Reconciliation, memberEpoch: number): 
     const gets = new Map<number, number>()
     for (const partition of target) {
       if (keeps.has(partition)) continue
-      // What it has yet to give up itself is nobody else's.
+      // No other member owns a partition that this one has yet to revoke.
       const isAvailable = to.isFree(topicId, partition) || member.pendingRevocation.get(topicId)?.has(partition) === true
       if (isAvailable) gets.set(partition, to.targetEpoch)
       else isWaiting = true

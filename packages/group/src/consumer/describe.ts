@@ -46,7 +46,7 @@ function membersOf(group: ConsumerGroup, topics: GroupTopics): DescribedMember[]
     clientHost: member.clientHost,
     subscribedTopicNames: inCopiedSetOrder([...member.subscribedTopicNames]),
     subscribedTopicRegex: member.subscribedTopicRegex,
-    // What it has yet to give up is still its own.
+    // A member still owns the partitions that it has yet to revoke.
     assignment: assignmentOf([member.assigned, member.pendingRevocation], topics),
     targetAssignment: assignmentOf([group.target.members.get(member.memberId) ?? NO_PARTITIONS], topics),
     memberType: member.classic === null ? CONSUMER_MEMBER : CLASSIC_MEMBER,

@@ -10,7 +10,7 @@ import { groupEpochRecord, memberTombstones, regexRecord, targetEpochRecord } fr
 import { addCount, Subscriptions } from './subscriptions.ts'
 
 /**
- * Members are out: they left, or were silent for too long. The others get their partitions with the next heartbeat. If only members of the
+ * Removes members that left or timed out. The others get their partitions with the next heartbeat. If only members of the
  * classic protocol are left, it becomes a classic group.
  */
 export function fenceMembers(
@@ -51,14 +51,14 @@ export function fenceMembers(
   }
   const groupEpoch = group.groupEpoch + 1
   records.push(groupEpochRecord(groupId, groupEpoch, hashes.hashOf(topics, subscriptions.topics.keys())))
-  // Nobody is left to be assigned anything. Without a time, as in a new group, the next member need not wait for its assignment.
+  // The group is empty. With timestamp 0, as in a new group, the next member gets its assignment without waiting.
   if (members.length === group.members.size) records.push(targetEpochRecord(groupId, groupEpoch, 0))
   for (const { memberId } of members) {
     for (const on of ['session', 'rejoin', 'resync'] as const) timers.cancel(decision, { on, groupId, memberId })
     timers.cancel(decision, { on: 'revocation', groupId, memberId, memberEpoch: 0 })
   }
   decision.append(records, (later, errorCode) => {
-    // If that could not be written they are members as before, and their sessions must not be endless.
+    // If the write fails they remain members, so their sessions must expire again.
     if (errorCode !== 0) resumeSessions({ ...scope, decision: later }, group, members)
     done(later, errorCode)
   })
@@ -71,12 +71,12 @@ function resumeSessions({ decision, settings, timers }: Scope, { groupId }: Cons
   }
 }
 
-/** What could not be written is tried again after this time, as in Kafka. */
+/** A failed write is retried after this time, as in Kafka. */
 const RETRY_MS = 500
 
 type MemberEvent = Extract<TimerEvent, { readonly on: 'session' | 'rejoin' | 'resync' | 'revocation' }>
 
-/** A timer of a member went off: if it is still there, it is out. */
+/** Removes a member whose timer expired, if it is still in the group. */
 export function fenceMember(scope: Scope, event: MemberEvent): void {
   const group = scope.groups.consumer(event.groupId)
   const member = group?.members.get(event.memberId)

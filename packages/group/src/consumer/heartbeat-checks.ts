@@ -7,7 +7,7 @@ import type { PartitionEpochs } from './partitions.ts'
 /** From this version on members choose their own ids (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
 
-/** What is wrong with a request whatever the group is like. */
+/** The checks of a request that do not depend on the group. */
 export function requestProblem(
   request: ConsumerGroupHeartbeatRequest,
   apiVersion: number,
@@ -22,7 +22,7 @@ export function requestProblem(
   if (epoch === 0) {
     if (request.rebalanceTimeoutMs === -1) return invalid('RebalanceTimeoutMs must be provided in first request.')
     if (request.topicPartitions?.length !== 0) return invalid('TopicPartitions must be empty when (re-)joining.')
-    // An empty list or expression is a member that wants nothing yet.
+    // An empty list or expression means that the member subscribes to nothing yet.
     if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null) {
       return invalid('Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.')
     }
@@ -38,7 +38,7 @@ export function requestProblem(
   )
 }
 
-/** Whether the member is where the coordinator believes it to be; with epoch 0 it begins anew. */
+/** Checks the member's epoch against the coordinator's. Epoch 0 means that it rejoins. */
 export function epochProblem(
   member: ConsumerMember,
   epoch: number,
@@ -46,7 +46,7 @@ export function epochProblem(
 ): Refusal | undefined {
   if (epoch === 0 || epoch === member.memberEpoch) return undefined
   const isAhead = epoch > member.memberEpoch
-  // The answer that told it the present epoch may have been lost.
+  // The response with the current epoch may have been lost.
   if (!isAhead && epoch === member.previousMemberEpoch && isWithin(owned, member.assigned)) return undefined
   return new Refusal(
     'FENCED_MEMBER_EPOCH',

@@ -8,7 +8,7 @@ import type { ConsumerMember } from './consumer-member.ts'
 import { epochProblem } from './heartbeat-checks.ts'
 import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from './records.ts'
 
-/** Who asks to be, or to stay, a member. */
+/** The sender of a request to join or stay in the group. */
 export interface Applicant {
   readonly memberId: string
   readonly instanceId: string | null
@@ -19,7 +19,7 @@ export interface Applicant {
   readonly mayJoin: boolean
 }
 
-/** Members that are in the group, and static ones that come back, need no room. */
+/** Current members and returning static members are admitted to a full group. */
 export function fullGroupProblem(
   { settings }: Scope,
   group: ConsumerGroup,
@@ -70,7 +70,7 @@ function staticMemberOf(
     )
   }
   const successor = { ...current, memberId, memberEpoch: 0, previousMemberEpoch: 0 }
-  // The timers of the predecessor run on: they find nobody, unless this is not written.
+  // The predecessor's timers keep running. They find no member, unless this write fails.
   records.push(
     ...memberTombstones(group.groupId, current.memberId),
     memberRecord(group.groupId, successor),

@@ -1,10 +1,7 @@
 import type { ConsumerMember } from './consumer-member.ts'
 import type { PartitionEpochs } from './partitions.ts'
 
-/**
- * Which partitions of a group somebody has, or has yet to give up, with the epoch of that member. Two members never have the same one: the
- * next gets it only when nobody has it.
- */
+/** The partitions that members own or have yet to revoke, with the owner's epoch. A partition has at most one owner. */
 export class PartitionOwners {
   readonly #epochs = new Map<string, Map<number, number>>()
 
@@ -30,7 +27,7 @@ export class PartitionOwners {
     }
   }
 
-  /** A log that is loaded may tell of the next owner first: then the partition is not the former one's any more. */
+  /** During loading, the next owner's record may come first. The partition then stays with that owner. */
   #remove(partitions: PartitionEpochs, memberEpoch: number): void {
     for (const [topicId, each] of partitions) {
       const epochs = this.#epochs.get(topicId)

@@ -41,7 +41,7 @@ export function updateGroupEpoch(scope: Scope, { group, before, after, records }
   return groupEpoch
 }
 
-/** Once the member has changed; an expression that nobody else has goes with it. */
+/** The subscribed topics after the member's change. An expression that no other member uses is dropped. */
 function subscribedTopicsAfter(group: ConsumerGroup, before: ConsumerMember, after: ConsumerMember): SubscriptionCounts {
   const subscriptions = new Subscriptions(group.subscribedTopics)
   subscriptions.replaceNames(before.subscribedTopicNames, after.subscribedTopicNames)
@@ -80,7 +80,7 @@ export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: num
   })
   for (const memberId of inGrownMapOrder([...members.keys()])) {
     const partitions = made.get(memberId) ?? NO_PARTITIONS
-    // What a static member takes over has just been written under its new id.
+    // The target that a static member takes over was just written under its new id.
     const holder = memberId === after.memberId ? (group.staticMembers.get(after.instanceId ?? '') ?? memberId) : memberId
     const known = target.members.get(holder)
     if (known === undefined || !samePartitions(known, partitions)) records.push(targetRecord(groupId, memberId, partitions))
@@ -97,7 +97,7 @@ function isOldEnough(timestampMs: number, intervalMs: number, nowMs: number): bo
   return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs
 }
 
-/** A static member that comes back takes over what its predecessor was to have; a dynamic one that becomes static goes on with its own. */
+/** A returning static member takes over its predecessor's target. A dynamic member that becomes static keeps its own. */
 export function lastTarget({ target, staticMembers }: ConsumerGroup, { memberId, instanceId }: ConsumerMember): Partitions {
   return target.of(staticMembers.get(instanceId ?? '') ?? memberId)
 }
@@ -127,7 +127,7 @@ function assignorMembers(group: ConsumerGroup, changed: ConsumerMember, topics: 
   return members
 }
 
-/** The member's next step to the target, with its record and the time it has for it. */
+/** Moves the member one step towards its target, with the record and the rebalance timeout for that step. */
 export function reconcile(
   scope: Scope,
   { group, after, records }: Pick<MemberChange, 'group' | 'after' | 'records'>,

@@ -55,12 +55,12 @@ export function regexRecord(groupId: string, regularExpression: string, resolved
   return { type: 'ConsumerGroupRegularExpression', key: { groupId, regularExpression }, value }
 }
 
-/** Removes what Kafka before 4.1 wrote of the subscribed topics. */
+/** Removes the subscription metadata that Kafka wrote before 4.1. */
 export function partitionMetadataTombstone(groupId: string): ConsumerGroupRecord {
   return { type: 'ConsumerGroupPartitionMetadata', key: { groupId }, value: null }
 }
 
-/** Removes a member, in the order that a log is loaded by. */
+/** Removes a member, in the order that loading requires. */
 export function memberTombstones(groupId: string, memberId: string): ConsumerGroupRecord[] {
   const key = { groupId, memberId }
   return [
@@ -85,7 +85,7 @@ export function groupTombstones(group: ConsumerGroup, memberIds: Iterable<string
   ]
 }
 
-/** Everything of a group that has just been made of a classic one. */
+/** All records of a group that was just converted from a classic group. */
 export function groupRecords(group: ConsumerGroup): ConsumerGroupRecord[] {
   const { groupId, members, target } = group
   const all = [...members.values()]

@@ -1,11 +1,11 @@
 import { RE2JS, RE2JSSyntaxException } from 're2js'
 
 /**
- * About a millisecond of work. A step is what the slowest of RE2's ways takes to bring one instruction of the expression by one character:
- * the time of a match is bounded by their product, however the expression is made.
+ * About a millisecond of work. A step advances one instruction of the expression by one character in RE2's slowest engine. Instructions times
+ * characters bounds the time of any match.
  */
 const STEPS_PER_TURN = 500_000
-/** What any match costs beside, and any expression to be compiled, in steps; the latter also for each of its characters. */
+/** The fixed costs of a match and of a compilation, in steps. A compilation also has a cost per character. */
 const STEPS_OF_A_MATCH = 500
 const STEPS_OF_COMPILING = 50_000
 const STEPS_OF_COMPILING_A_CHARACTER = 2000
@@ -21,7 +21,7 @@ interface SearchedTopics {
 
 /** Looks which names expressions match, some at a time. */
 export class RegexSearch {
-  /** Of the topics. */
+  /** The version of the topic metadata. */
   readonly version: number
   readonly startedMs: number
   readonly matches: ReadonlyMap<string, Set<string>>
@@ -40,7 +40,7 @@ export class RegexSearch {
     this.startedMs = startedMs
   }
 
-  /** Goes on for a turn; true when everything has been looked at. */
+  /** Works for one turn. Returns true when all names are checked. */
   advance(): boolean {
     let steps = STEPS_PER_TURN
     for (let first = this.#regexes[0]; first !== undefined; first = this.#regexes[0]) {
@@ -72,7 +72,7 @@ export class RegexSearch {
   }
 }
 
-/** What is wrong with an expression, undefined if nothing is. */
+/** The syntax error of an expression, if any. */
 export function syntaxProblem(regex: string): string | undefined {
   try {
     RE2JS.compile(regex)
@@ -83,7 +83,7 @@ export function syntaxProblem(regex: string): string | undefined {
   }
 }
 
-/** Undefined: it came from a log, and whoever wrote it may know a syntax that is not known here. It matches nothing then. */
+/** Returns undefined for an expression from the log whose syntax is not supported here. It matches nothing. */
 function compiled(regex: string): RE2JS | undefined {
   try {
     return RE2JS.compile(regex)

@@ -9,7 +9,7 @@ import { RegexSearch, syntaxProblem } from './regex-search.ts'
 import type { TopicFilter } from './regex-search.ts'
 import { countRegexes, Subscriptions } from './subscriptions.ts'
 
-/** Expressions of a group are resolved together, and not more often than this. Kafka has it fixed. */
+/** Expressions of a group are resolved together, and not more often than this. The value is a constant in Kafka too. */
 const LEAST_INTERVAL_MS = 10_000
 /** `resolved`: it is known what the new expression matches, so an assignment can follow at once. */
 export type RegexChange = 'none' | 'unresolved' | 'resolved'
@@ -69,7 +69,7 @@ function regexProblem(regex: string): Refusal | undefined {
 /** The searches that are due or under way, by group id. */
 export type RegexSearches = Map<string, { readonly mayDescribe: TopicFilter | undefined; search?: RegexSearch }>
 
-/** Looks which topics the group's expressions match now, some of them at a time. A change calls for a new assignment. */
+/** Matches the group's expressions against the topics, a few per turn. A change requires a new assignment. */
 export function resolveRegexes(scope: Scope, group: ConsumerGroup): void {
   const { decision, searches, timers, topics } = scope
   const { groupId } = group

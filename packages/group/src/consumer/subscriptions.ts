@@ -11,7 +11,7 @@ export type SubscriptionCounts = ReadonlyMap<string, SubscriptionCount>
 
 const NONE: SubscriptionCount = { byName: 0, byRegex: 0 }
 
-/** The topics that some member of a group wants, with counts that follow its members and expressions. */
+/** The topics that members of a group subscribe to, with counts that follow its members and expressions. */
 export class Subscriptions {
   readonly #topics: Map<string, SubscriptionCount>
 
@@ -63,14 +63,14 @@ export function addCount(counts: Map<string, number>, key: string | undefined | 
   else counts.set(key, next)
 }
 
-/** Whether all members want the same topics, so that the assignor has an easier task. */
+/** Whether all members subscribe to the same topics, which allows a simpler assignment. */
 export function isHomogeneous(regexes: ReadonlyMap<string, number>, topics: SubscriptionCounts, memberCount: number): boolean {
   const [first] = regexes
   if (first === undefined) {
     for (const { byName } of topics.values()) if (byName !== memberCount) return false
     return true
   }
-  // Of several expressions one alone cannot have all members.
+  // With several expressions, none is shared by all members.
   if (first[1] !== memberCount) return false
   for (const { byName, byRegex } of topics.values()) if (byRegex !== 1 || byName > 0) return false
   return true

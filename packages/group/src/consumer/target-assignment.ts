@@ -1,7 +1,7 @@
 import { NO_PARTITIONS } from './partitions.ts'
 import type { Partitions } from './partitions.ts'
 
-/** Who is to have what, as an assignor decided at a group epoch. */
+/** The partitions that each member should own, as computed by an assignor for a group epoch. */
 export class TargetAssignment {
   /** The group epoch it was made for; -1 when the group is being deleted. */
   epoch = 1
@@ -37,7 +37,7 @@ export class TargetAssignment {
     this.#members.delete(memberId)
   }
 
-  /** What another member has got meanwhile stays with that one. */
+  /** Partitions that were assigned to another member meanwhile stay with that member. */
   #release(memberId: string): void {
     for (const [topicId, each] of this.of(memberId)) {
       const owners = this.#owners.get(topicId)

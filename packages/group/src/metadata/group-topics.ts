@@ -7,7 +7,7 @@ export interface GroupTopic {
   racksOf(partition: number): readonly string[]
 }
 
-/** The cluster's topics as they are now: what subscriptions and assignments are made of. */
+/** The cluster's current topics, for subscriptions and assignments. */
 export interface GroupTopics {
   /** Offset of the metadata log that they were read at. */
   readonly version: number

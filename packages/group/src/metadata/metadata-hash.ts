@@ -4,7 +4,7 @@ import { xxh3 } from './xxh3.ts'
 const MAGIC = 0
 
 /**
- * The hashes of topics, kept until a topic changes. All coordinators must come to the same numbers, Kafka's among them: a group whose hash
+ * The hashes of topics, kept until a topic changes. All coordinators must compute the same hashes, including Kafka's: a group whose hash
  * differs gets a new epoch (KIP-1101).
  */
 export class TopicHashes {
@@ -14,7 +14,7 @@ export class TopicHashes {
     this.#hashes.delete(topic)
   }
 
-  /** Of the topics that exist; 0 if none does. As a signed number, as records have it. */
+  /** The combined hash of the topics that exist, or 0. It is signed, as in records. */
   hashOf(topics: GroupTopics, subscribed: Iterable<string>): bigint {
     const names: string[] = []
     for (const name of subscribed) if (topics.topic(name) !== undefined) names.push(name)
@@ -36,7 +36,7 @@ export class TopicHashes {
   }
 }
 
-/** Of id, name, partitions and their racks. Numbers are little-endian, texts UTF-16 with their length behind them. */
+/** Hashes id, name, partitions and their racks. Numbers are little-endian, strings are UTF-16 followed by their length. */
 export function topicHash(topic: GroupTopic): bigint {
   const id = Buffer.from(topic.id, 'base64url')
   const chunks: Uint8Array[] = [

@@ -13,7 +13,7 @@ import { writeAssignment } from './embedded-protocol.ts'
 
 const DOWNGRADES: readonly MigrationPolicy[] = ['downgrade', 'bidirectional']
 
-/** Whether without these members only such of the classic protocol are left, and the group may become a classic one. */
+/** Whether only classic members remain without these members, and the group may be downgraded. */
 export function mayDowngradeWithout({ settings }: Scope, group: ConsumerGroup, leaving: readonly ConsumerMember[]): boolean {
   const staying = group.members.size - leaving.length
   const classicLeaving = leaving.filter(({ classic }) => classic !== null).length
@@ -21,7 +21,7 @@ export function mayDowngradeWithout({ settings }: Scope, group: ConsumerGroup, l
   return DOWNGRADES.includes(settings.consumer.migrationPolicy) && staying <= settings.maxSize
 }
 
-/** Whether the member that is replaced by one of the classic protocol is the last that does not speak it. */
+/** Whether a classic member replaces the last member of the consumer protocol. */
 export function mayDowngradeReplacing({ settings }: Scope, group: ConsumerGroup, replaced: ConsumerMember): boolean {
   if (replaced.classic !== null || group.classicMemberCount !== group.members.size - 1) return false
   return DOWNGRADES.includes(settings.consumer.migrationPolicy) && group.members.size <= settings.maxSize
@@ -31,13 +31,13 @@ export interface Downgrade {
   readonly leaving: readonly ConsumerMember[]
   /** A static member in the place of another one with its instance id. */
   readonly joining?: ConsumerMember
-  /** The assignment is not for the members that are left: they are to rebalance. */
+  /** The assignment does not fit the remaining members, so they must rebalance. */
   readonly isStale: boolean
 }
 
 /**
- * Makes a classic group of a consumer group whose members all speak the classic protocol. It takes its place at once; the records are to be
- * persisted, not applied, since the members' requests hang on this very object.
+ * Converts a consumer group with only classic members to a classic group, which replaces it at once. The records are written but not applied,
+ * since waiting requests refer to this object.
  */
 export function downgrade(
   scope: Scope,
@@ -73,7 +73,7 @@ export function downgrade(
   return classic
 }
 
-/** The log refused it: the group is the one it was. Whoever has joined meanwhile is told to look again. */
+/** Restores the consumer group after a failed write. Members that joined meanwhile get an error and retry. */
 export function undoDowngrade({ groups }: Scope, decision: Decision, classic: ClassicGroup, group: ConsumerGroup): void {
   if (groups.get(group.groupId) !== classic) return
   groups.set(group)

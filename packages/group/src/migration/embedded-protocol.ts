@@ -3,21 +3,21 @@ import { listed } from '../consumer/partitions.ts'
 import type { PartitionEpochs, Partitions } from '../consumer/partitions.ts'
 import type { GroupTopics } from '../metadata/group-topics.ts'
 
-// What classic consumers put into the bytes of JoinGroup and SyncGroup: an int16 version, then the message.
+// The payloads of classic consumers in JoinGroup and SyncGroup: an int16 version, then the message.
 
 const NEWEST_VERSION = 3
 
-/** What a classic consumer says of itself; undefined if it cannot be read. */
+/** Decodes a classic consumer's subscription; undefined if it cannot be read. */
 export function readSubscription(bytes: Uint8Array): ConsumerProtocolSubscription | undefined {
   return read(() => decodeMessage(ConsumerProtocolSubscription, versionOf(bytes), bytes, 2))
 }
 
-/** What the leader of a classic group gave a member; undefined if it cannot be read. */
+/** Decodes a classic member's assignment; undefined if it cannot be read. */
 export function readAssignment(bytes: Uint8Array): ConsumerProtocolAssignment | undefined {
   return read(() => decodeMessage(ConsumerProtocolAssignment, versionOf(bytes), bytes, 2))
 }
 
-/** For a member whose subscription is `subscription`: of the same version. Topics that are gone are left out. */
+/** Encodes an assignment in the version of the member's subscription. Deleted topics are left out. */
 export function writeAssignment(partitions: Partitions | PartitionEpochs, topics: GroupTopics, subscription: Uint8Array): Uint8Array {
   const version = versionOf(subscription)
   const assignedPartitions: { topic: string; partitions: number[] }[] = []

@@ -18,7 +18,7 @@ import { readSubscription } from './embedded-protocol.ts'
 /** From this version on a new member must come back with the id it was given (KIP-394). */
 const KNOWN_MEMBER_ID_VERSION = 4
 
-/** JoinGroup of a member of the classic protocol in a consumer group: each one takes its own steps, nobody waits for others. */
+/** JoinGroup of a member of the classic protocol in a consumer group: it is reconciled individually and does not wait for others. */
 export function joinConsumerGroup(scope: Scope, group: ConsumerGroup, join: Join): void {
   const refusal = admit(scope, group, join)
   if (refusal !== undefined) scope.decision.reply(join.to, { errorCode: refusal.errorCode })
@@ -58,7 +58,7 @@ function admit(scope: Scope, group: ConsumerGroup, join: Join): Refusal | undefi
   let { groupEpoch } = group
   if (hasChanged || group.isMetadataStale(decision.nowMs)) groupEpoch = updateGroupEpoch(scope, change, hasChanged)
   const owned = ownedPartitions(subscription, topics)
-  // As the last one of the consumer protocol is replaced, a stale assignment is for the classic leader to renew.
+  // When the last member of the consumer protocol is replaced, the classic leader renews a stale assignment.
   const isStale = isLast && group.target.epoch < groupEpoch
   const target = isLast ? { epoch: group.target.epoch, partitions: lastTarget(group, after) } : updateTarget(scope, change, groupEpoch)
   const next = isStale ? after : reconcile(scope, change, target, hasChanged, owned)

@@ -15,7 +15,7 @@ interface ClassicSpeaker {
   readonly classic: ClassicFacts
 }
 
-/** SyncGroup in a consumer group: what the member has now, with nobody to wait for. */
+/** SyncGroup in a consumer group: returns the member's current assignment without waiting. */
 export function syncConsumerGroup(scope: Scope, group: ConsumerGroup, { request, to }: Sync): void {
   const { decision, timers, topics } = scope
   const speaker = speakerOf(group, request)
@@ -97,7 +97,7 @@ function protocolProblem({ classic }: ClassicSpeaker, { protocolType, protocolNa
   return isOther ? new Refusal('INCONSISTENT_GROUP_PROTOCOL') : undefined
 }
 
-/** There is a newer assignment. Who has yet to give up partitions has joined for it already. */
+/** Reports a newer assignment. A member that has yet to revoke partitions has already rejoined for it. */
 function rebalanceProblem({ decision, timers }: Scope, group: ConsumerGroup, { member }: ClassicSpeaker): Refusal | undefined {
   const { groupId, target } = group
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member
@@ -106,7 +106,7 @@ function rebalanceProblem({ decision, timers }: Scope, group: ConsumerGroup, { m
   return new Refusal('REBALANCE_IN_PROGRESS')
 }
 
-/** Some of what it is to have is not given up by its owner yet. */
+/** Whether other members still own partitions of this member's target. */
 function isWaitingForOthers({ owners, target }: ConsumerGroup, member: ConsumerMember): boolean {
   for (const [topicId, partitions] of target.of(member.memberId)) {
     for (const partition of partitions) {

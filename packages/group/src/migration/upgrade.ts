@@ -14,8 +14,8 @@ import type { Scope } from '../scope.ts'
 import { readAssignment, readSubscription } from './embedded-protocol.ts'
 
 /**
- * The consumer group that a request is about. With `mayCreate`, a new one where there is none, or one made of a classic group: its members
- * stay, and go on with the classic protocol. Records that make it so are added; the group itself is only there once they are applied.
+ * Returns the consumer group of a request. With `mayCreate`, it creates a missing group or converts a classic one, whose members keep using
+ * the classic protocol. The group exists only after the added records are applied.
  */
 export function openGroup(scope: Scope, groupId: string, mayCreate: boolean, records: GroupRecord[]): ConsumerGroup | Refusal {
   const group = scope.groups.get(groupId)

@@ -14,11 +14,11 @@ export interface OffsetCommit {
   readonly to: Answer<CommitBody>
 }
 
-/** From this version on a missing group is told by its own error. */
+/** From this version on a missing group has its own error. */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 const NO_RETENTION = -1
 
-/** `group` undefined: it does not exist. A commit without membership makes it, as one that only stores offsets. */
+/** `group` undefined: it does not exist. A commit without membership creates a group that only stores offsets. */
 export function commitOffsets(scope: Scope, group: Group | undefined, commit: OffsetCommit): void {
   const { decision } = scope
   const { request, to } = commit

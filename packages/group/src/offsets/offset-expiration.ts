@@ -4,9 +4,9 @@ import { offsetTombstone } from './offset-delete.ts'
 import type { CommittedOffset, OffsetStore } from './offset-store.ts'
 
 /**
- * Adds tombstones for the offsets of a group that nobody has needed for `retentionMs` (KIP-211): of an empty group, since it became empty;
- * of topics that a stable consumer group no longer subscribes to, and of groups that only store offsets, since the commit.
- * Returns whether none is left, so that the group may go if it is empty.
+ * Adds tombstones for offsets older than `retentionMs` (KIP-211). For an empty group the time counts from when it became empty. For
+ * unsubscribed topics of a stable consumer group, and for groups that only store offsets, it counts from the commit.
+ * Returns whether no offset is left, so that an empty group can be deleted.
  */
 export function expireOffsets(store: OffsetStore, group: Group, nowMs: number, retentionMs: number, into: GroupRecord[]): boolean {
   const { groupId } = group
@@ -30,7 +30,7 @@ export function expireOffsets(store: OffsetStore, group: Group, nowMs: number, r
   return isNoneLeft && !store.isPendingGroup(groupId)
 }
 
-/** From when on the retention counts; undefined while nothing may expire. */
+/** The start of the retention period; undefined while nothing may expire. */
 function expiresSince(group: Group): ((committed: CommittedOffset) => number) | undefined {
   const sinceCommit = (committed: CommittedOffset): number => committed.commitTimestampMs
   if (group.type === 'consumer' || group.protocolType === null) return sinceCommit

@@ -7,7 +7,7 @@ export type OffsetFetchGroup = OffsetFetchRequest['groups'][number]
 export type FetchedGroup = NonNullable<Input<typeof OffsetFetchResponse>['groups']>[number]
 type FetchedPartition = NonNullable<NonNullable<FetchedGroup['topics']>[number]['partitions']>[number]
 
-/** What a group has committed of the asked partitions, or with `topics` null of all. A group that does not exist has committed nothing. */
+/** A group's committed offsets for the requested partitions, or for all if `topics` is null. An unknown group has none. */
 export function fetchOffsets(
   store: OffsetStore,
   group: Group | undefined,

@@ -18,7 +18,7 @@ export interface CommittedOffset {
 
 export type TopicOffsets = Map<string, Map<number, CommittedOffset>>
 
-/** Committed offsets by group, topic and partition. Nothing is kept for what is empty. */
+/** Committed offsets by group, topic and partition. Empty entries are removed. */
 class OffsetTable {
   readonly #groups = new Map<string, TopicOffsets>()
   #size = 0
@@ -67,7 +67,7 @@ class OffsetTable {
   }
 }
 
-/** The offsets of a shard: those that hold, and those of open transactions, which hold once they commit (KIP-447). */
+/** The offsets of a shard: committed ones, and those of open transactions, which take effect when they commit (KIP-447). */
 export class OffsetStore {
   readonly committed = new OffsetTable()
   readonly #pending = new Map<number, OffsetTable>()

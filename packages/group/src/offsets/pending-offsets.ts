@@ -1,6 +1,6 @@
 import type { OffsetCommitKey } from '@samsa/protocol'
 
-/** Which open transactions have an offset of a partition; nothing is kept for what is empty. */
+/** The open transactions that have an offset for each partition. Empty entries are removed. */
 export class PendingOffsets {
   readonly #groups = new Map<string, Map<string, Map<number, Set<number>>>>()
 
@@ -27,7 +27,7 @@ export class PendingOffsets {
     else producers.add(producerId)
   }
 
-  /** Without a producer, of all of them. */
+  /** Without a producer id, removes the entries of all producers. */
   remove({ group, topic, partition }: OffsetCommitKey, producerId?: number): void {
     const topics = this.#groups.get(group)
     const partitions = topics?.get(topic)

@@ -19,7 +19,7 @@ export interface TransactionalCommit {
   readonly to: Answer<CommitBody>
 }
 
-/** `group` undefined: it does not exist. A commit without membership makes it, as one that only stores offsets. */
+/** `group` undefined: it does not exist. A commit without membership creates a group that only stores offsets. */
 export function commitTransactionalOffsets(scope: Scope, group: Group | undefined, commit: TransactionalCommit): void {
   const { apiVersion, request, verificationGuard, to } = commit
   const { groupId, producerId, producerEpoch, topics } = request
@@ -36,7 +36,7 @@ export function commitTransactionalOffsets(scope: Scope, group: Group | undefine
   storeOffsets(scope, { groupId, topics, expireTimestamp: -1, producer, to })
 }
 
-/** The member's session goes on as before: a producer's commit is no sign of life of a consumer. */
+/** A producer's commit does not renew the consumer's session. */
 function verdictOf(group: Group | undefined, { apiVersion, request }: TransactionalCommit): CommitVerdict {
   if (group === undefined) return request.generationIdOrMemberEpoch < 0 ? 0 : errors.GROUP_ID_NOT_FOUND.code
   const { generationIdOrMemberEpoch, memberId, groupInstanceId } = request

@@ -4,7 +4,7 @@ import { KEYS_TOGETHER } from './offset-map.ts'
 import type { OffsetMap } from './offset-map.ts'
 import type { TransactionFilter } from './transaction-filter.ts'
 
-/** The last batch of a producer whose sequence numbers must live on: its last data offset, or -1 where only a marker is left. */
+/** The last batch of a producer whose sequence numbers must be kept: its last data offset, or -1 where only a marker is left. */
 export interface LastOfProducer {
   readonly lastDataOffset: number
   readonly producerEpoch: number
@@ -22,7 +22,7 @@ export interface BatchFilterOptions {
   readonly maxWholeBytes?: number
 }
 
-/** A larger batch is not held in memory, unless something of it goes: then what stays is built anew. */
+/** A larger batch is held in memory only if it loses records and must be rebuilt. */
 const MAX_WHOLE_BYTES = 16 * 1024 * 1024
 const MAX_REBUILT_BYTES = 2 ** 31 - 1
 
@@ -34,7 +34,7 @@ const ASKED = 2
 
 /**
  * Decides what remains of a batch, by Kafka's rules: the last record of each key, tombstones and markers until their delete horizon (KIP-534), the
- * last batch of each live producer at least as a batchHeader. What changes is built anew with the same codec, base and last offset.
+ * last batch of each live producer at least as a header. A changed batch is rebuilt with the same codec, base and last offset.
  */
 export class BatchFilter {
   messagesRead = 0
@@ -46,7 +46,7 @@ export class BatchFilter {
   #kept = new Int32Array(FIELDS * 1024)
   #keptTimes = new Float64Array(1024)
   #keptCount = 0
-  /** Of the kept ones, those before this place stay. */
+  /** The candidates before this index are known to be retained. */
   #decidedCount = 0
   #hasTombstones = false
   #source: RecordCursor | undefined
@@ -82,7 +82,7 @@ export class BatchFilter {
     return this.#rebuilt(batch, needsHorizon ? nowMs + this.#options.deleteRetentionMs : horizonMs)
   }
 
-  /** None of its records stays, as the map has found when it read them. */
+  /** Whether the map has marked all records of the batch as superseded. */
   #isSuperseded({ baseOffset, nextOffset }: RecordBatch): boolean {
     const { map } = this.#options
     return map.knows(baseOffset) && map.knows(nextOffset - 1) && map.isSuperseded(baseOffset, nextOffset - 1)
@@ -97,7 +97,7 @@ export class BatchFilter {
     return batchHeader.isControl(bytes, at) && batchHeader.producerEpoch(bytes, at) === last.producerEpoch
   }
 
-  /** Whether all of a batch stays that is too large for memory; it is read piece by piece, up to the first record that does not. */
+  /** Whether a batch that is too large for memory retains all its records. It is streamed up to the first record to drop. */
   #staysAsItIs(batch: RecordBatch, horizonMs: number | undefined): boolean {
     const { map, nowMs } = this.#options
     const { baseOffset, recordCount } = batch
@@ -124,7 +124,7 @@ export class BatchFilter {
     return true
   }
 
-  /** Notes where the records are that stay. True if all do. */
+  /** Collects the positions of the retained records. Returns true if all are retained. */
   #select(batch: RecordBatch, cursor: RecordCursor, discards: boolean, isControl: boolean, horizonMs: number | undefined): boolean {
     const { map, nowMs } = this.#options
     const { baseOffset } = batch
@@ -156,7 +156,7 @@ export class BatchFilter {
     return this.#keptCount === read
   }
 
-  /** Of the records that were kept for the time being, those stay that are the last ones of their keys. */
+  /** Retains the candidates that are the latest records of their keys. */
   #decide(baseOffset: number): void {
     const latest = this.#options.map.answers()
     const kept = this.#kept

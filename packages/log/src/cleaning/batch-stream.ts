@@ -1,7 +1,7 @@
 import type { File } from '@samsa/ports'
 import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 
-/** The bytes of a segment make no sense: cleaning leaves the partition alone. */
+/** A segment is corrupt. The cleaner skips its partition. */
 export class CorruptSegmentError extends Error {
   override readonly name = 'CorruptSegmentError'
 }
@@ -9,11 +9,11 @@ export class CorruptSegmentError extends Error {
 export interface BatchRange {
   readonly position: number
   readonly end: number
-  /** About as much is read. */
+  /** The approximate number of bytes to read. */
   readonly budgetBytes: number
-  /** For reading; more while a batch is larger. */
+  /** The size of the read buffer. It grows for a larger batch. */
   readonly bufferBytes: number
-  /** An int32 that becomes 1 when no more is to be done. */
+  /** An int32 that is set to 1 to stop the job. */
   readonly stop: SharedArrayBuffer
 }
 

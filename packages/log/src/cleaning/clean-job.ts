@@ -22,9 +22,9 @@ export interface CleanInput extends BatchRange {
   readonly isLast: boolean
   readonly map: OffsetMapState
   readonly transactions: TransactionFilterState
-  /** Those that touch this segment; with its first slice only. */
+  /** The aborted transactions that overlap this segment; only with its first slice. */
   readonly aborted: readonly AbortedEntry[]
-  /** Shared memory: there may be many, and slices are many too. */
+  /** In shared memory, to avoid copying many producers for each slice. */
   readonly lastOfProducers: SharedArrayBuffer
   readonly nowMs: number
   readonly deleteRetentionMs: number
@@ -38,7 +38,7 @@ export interface CleanOutput {
   readonly counts: CleaningCounts
 }
 
-/** Copies what stays of a piece of a segment into its successor; with the last piece the successor is completed and synced. */
+/** Copies the retained records of a slice of a segment into its successor; with the last slice the successor is completed and synced. */
 export default function cleanRange(input: CleanInput, { disk }: JobContext): CleanOutput | JobFailure {
   return withFailures(() => {
     const transactions = new TransactionFilter(input.transactions)
@@ -125,7 +125,7 @@ class Chunk {
     this.length = needed
   }
 
-  /** What was added, valid until the next call of `add`. */
+  /** The added bytes, valid until the next call of `add`. */
   take(): Uint8Array {
     const { length } = this
     this.length = 0

@@ -16,7 +16,7 @@ export interface CleanableRange {
   readonly cleanBytes: number
   readonly cleanableBytes: number
   readonly delayMs: number
-  /** The checkpoint lies outside the log: it was cut, or its beginning deleted. */
+  /** The checkpoint is outside the log, which was truncated or lost its first segments. */
   readonly invalidCheckpoint: boolean
 }
 

@@ -14,7 +14,7 @@ import { TIME_ENTRIES } from '../segments/time-index.ts'
 import { ABORTED_ENTRY_BYTES, encodeAborted } from '../segments/transaction-index.ts'
 import type { AbortedEntry } from '../segments/transaction-index.ts'
 
-/** How far the files of a segment are that is being written, from slice to slice. */
+/** The progress of a segment that is being written, passed from slice to slice. */
 export interface CleanedSegmentState {
   readonly folder: string
   readonly baseOffset: number
@@ -66,7 +66,7 @@ export class CleanedSegment {
     return this.#state
   }
 
-  /** Appends batches that stand one after another in `bytes`. */
+  /** Appends the consecutive batches in `bytes`. */
   append(bytes: Uint8Array): void {
     const state = { ...this.#state }
     this.#log().write([bytes], state.sizeBytes)
@@ -97,7 +97,7 @@ export class CleanedSegment {
     return largestTimestampMs
   }
 
-  /** Index entries that wait are written, files closed; the next slice goes on. */
+  /** Writes pending index entries and closes the files. The next slice continues. */
   pause(aborted: readonly AbortedEntry[]): void {
     const { offsetEntries, timeEntries, transactionEntries } = this.#state
     this.#writeAt(OFFSET_INDEX_SUFFIX, offsetEntries * OFFSET_ENTRIES.entryBytes, encodeEntries(OFFSET_ENTRIES, this.#offsetEntries))
@@ -115,7 +115,7 @@ export class CleanedSegment {
     this.#file = undefined
   }
 
-  /** The segment is complete: the last time entry, and all of it on the device. */
+  /** Writes the last time index entry and syncs all files. */
   finish(aborted: readonly AbortedEntry[]): void {
     this.#state = { ...this.#state, indexedTimestampMs: this.#noteTime(this.#state) }
     this.#log()
@@ -150,7 +150,7 @@ export class CleanedSegment {
     }
   }
 
-  /** At its beginning, whatever an earlier attempt has left is cut off. */
+  /** At the start of a segment, data left by an earlier attempt is truncated. */
   #open(suffix: string, isBeginning: boolean): File {
     const file = this.#disk.open(this.#path(suffix), { create: isBeginning })
     if (isBeginning && file.size() > 0) file.truncate(0)

@@ -1,6 +1,6 @@
-/** What cleaning has read and kept; summed up over the slices of a round. */
+/** The bytes and records that cleaning has read and kept; summed up over the slices of a round. */
 export interface CleaningCounts {
-  /** Of the dirty section, while the map of keys was made. */
+  /** Bytes of the dirty section that were read to build the offset map. */
   readonly mapBytesRead: number
   readonly mapMessagesRead: number
   readonly bytesRead: number

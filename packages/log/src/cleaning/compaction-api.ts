@@ -1,7 +1,7 @@
 import type { PartitionLog } from '../partition-log-api.ts'
 import type { CleaningCounts } from './cleaning-counts.ts'
 
-/** What compaction would do with a log now (Kafka's LogToClean). */
+/** The cleanable part of a log (Kafka's LogToClean). */
 export interface CleanableLog {
   readonly log: PartitionLog
   /** Below it the log is clean: no key occurs twice. */
@@ -11,7 +11,7 @@ export interface CleanableLog {
   readonly cleanableBytes: number
   /** Clean and cleanable bytes. */
   readonly totalBytes: number
-  /** Cleanable bytes of all, 0 … 1. */
+  /** The share of cleanable bytes, from 0 to 1. */
   readonly cleanableRatio: number
   /** For how long the oldest dirty record has been past `max.compaction.lag.ms`; 0 if it is not. */
   readonly delayMs: number
@@ -24,7 +24,7 @@ export interface CleaningLimits {
   readonly loadFactor: number
   /** For reading, and as much for writing. */
   readonly ioBufferBytes: number
-  /** Bytes per slice of work in a worker; between two the pace is kept. */
+  /** Bytes per slice of work in a worker; the throttle applies between slices. */
   readonly sliceBytes: number
   /** Called with the bytes read and written; returns how many milliseconds to wait before the next. */
   readonly pace: (bytes: number) => number
@@ -34,7 +34,7 @@ export interface CleaningStats extends CleaningCounts {
   readonly durationMs: number
   /** Until the map of keys was complete. */
   readonly indexDurationMs: number
-  /** On the main loop, in one go. */
+  /** The longest uninterrupted work on the main loop. */
   readonly longestTurnMs: number
   /** How full the map of keys became, 0 … 1. */
   readonly bufferUtilization: number
@@ -42,18 +42,18 @@ export interface CleaningStats extends CleaningCounts {
 
 export type CleaningOutcome =
   | { readonly state: 'cleaned'; readonly endOffset: number; readonly stats: CleaningStats }
-  /** The log was cut, deleted or moved meanwhile, or its directory failed: there is nothing to hold against it. */
+  /** The log was truncated, deleted or moved, or its directory failed. This does not make it uncleanable. */
   | { readonly state: 'aborted' }
   /** Something in it cannot be read: cleaning it again would fail again. */
   | { readonly state: 'failed'; readonly reason: string }
 
-/** Compaction of the logs of a store. It decides nothing of when and which: that is its host's. */
+/** Compaction of the logs of a store. The host decides which log to clean, and when. */
 export interface Compaction {
   /** Undefined for a log that is not compacted, not online, being cleaned now, a future one, or without a byte to look at. */
   examine(log: PartitionLog, nowMs: number): CleanableLog | undefined
   /**
-   * One round over the log, with the compute port; the checkpoint is written if it succeeds. What there is to clean is looked up anew, since the log may
-   * have been cut or deleted since it was examined: returned, or undefined if it is nothing. Otherwise `done` comes in a later turn.
+   * Runs one round in workers, and writes the checkpoint on success. The cleanable range is computed again, since the log may have changed.
+   * Returns that range and calls `done` in a later turn, or returns undefined if there is nothing to clean.
    */
   clean(log: PartitionLog, limits: CleaningLimits, nowMs: number, done: (outcome: CleaningOutcome) => void): CleanableLog | undefined
   /** Stops a round under way; its `done` still comes. */

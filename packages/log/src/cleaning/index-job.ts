@@ -29,7 +29,7 @@ export interface IndexInput extends BatchRange {
   /** More entries than this stop the round. */
   readonly maxEntries: number
   readonly transactions: TransactionFilterState
-  /** Of the whole dirty section; with its first slice only. */
+  /** The aborted transactions of the whole dirty section; only with its first slice. */
   readonly aborted: readonly AbortedEntry[]
 }
 
@@ -120,7 +120,7 @@ function indexedPosition(disk: Disk, path: string, relativeOffset: number): numb
       file.read(entry, 0, 8, middle * 8)
       const offset = readInt32(entry, 0)
       const position = readInt32(entry, 4)
-      // Zeros stand behind the entries of an index that was not cut to its size.
+      // An index that was not trimmed ends with zeros.
       if (position > 0 && offset <= relativeOffset) {
         found = position
         low = middle + 1

@@ -2,7 +2,7 @@ import { DiskError } from '@samsa/ports'
 import { CorruptBatchError } from '@samsa/protocol'
 import { CorruptSegmentError } from './batch-stream.ts'
 
-/** Why a slice of work came to nothing. As data, since errors lose their kind on the way between threads. */
+/** Why a slice failed. It is plain data, since errors lose their class between threads. */
 export type JobFailure =
   | { readonly failed: 'disk'; readonly code: string; readonly path: string; readonly message: string }
   | { readonly failed: 'corrupt'; readonly message: string }

@@ -55,10 +55,7 @@ export interface LogCleaningOptions {
 type Step =
   | { readonly wait: 'index'; readonly input: IndexInput }
   | { readonly wait: 'clean'; readonly input: CleanInput }
-  /**
-   * All that will be cleaned is on the device, and the markers behind it that decided its transactions: or a loss of power could take the new value of a
-   * key whose old one was dropped for it.
-   */
+  /** Flushes the records to clean and their transaction markers. Otherwise a power failure could lose a key's new value after its old one was dropped. */
   | { readonly wait: 'flush' }
   /** Files that are to be replaced by a rename: freeing a large one would hold up the main loop. */
   | { readonly wait: 'removal'; readonly files: readonly string[] }
@@ -69,7 +66,7 @@ type Answer = IndexOutput | CleanOutput | undefined
 
 /**
  * One round over one log (Kafka's Cleaner): the keys of the dirty section go into a map, then every segment up to the last key seen is copied
- * without what the map makes needless. The work is done in slices by the compute port; this object decides, in short turns, what comes next.
+ * without its superseded records. The work is done in slices by the compute port; this object decides, in short turns, what comes next.
  */
 export class LogCleaning {
   readonly #options: LogCleaningOptions
@@ -87,7 +84,7 @@ export class LogCleaning {
   #output: number | undefined
   #swap: SegmentSwap | undefined
   #isAborted = false
-  /** A slice is with the compute port. */
+  /** A slice is running in a worker. */
   #isWorking = false
   #isOver = false
 
@@ -103,14 +100,14 @@ export class LogCleaning {
     this.#later(0)
   }
 
-  /** Whatever is under way comes to nothing; `done` follows when the slice at work has ended, or now. A swap that readers have seen is completed. */
+  /** Aborts the round; `done` follows when the running slice has ended, or now. A swap that readers have seen is completed. */
   abort(): void {
     if (this.#isAborted || this.#isOver) return
     this.#isAborted = true
     Atomics.store(new Int32Array(this.#stop), 0, 1)
     this.#guard(() => this.#swap?.finishNow())
     this.#guard(() => this.#removeOutput())
-    // A pause that keeps the pace may be long.
+    // A pause of the throttle may be long.
     if (!this.#isWorking && !this.#isOver) this.#end({ state: 'aborted' })
   }
 

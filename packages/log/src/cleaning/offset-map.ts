@@ -11,13 +11,13 @@ export interface OffsetMapState {
   readonly table: SharedArrayBuffer
   readonly slots: number
   readonly entries: number
-  /** The last offset that was looked at, -1 if none: above it the map says nothing. */
+  /** The last offset that was read, or -1. The map has no information above it. */
   readonly latestOffset: number
-  /** Says for offsets from `firstOffset` on, a bit each, which ones are the last of their keys; undefined where that would be too many. */
+  /** One bit per offset from `firstOffset` on, set for the latest record of a key; undefined if there are too many offsets. */
   readonly marks: { readonly bits: SharedArrayBuffer; readonly firstOffset: number } | undefined
 }
 
-/** Keys that wait to be looked up: their slots then come from memory side by side, where one after the other would take ten times as long. */
+/** Keys are looked up in groups, so their memory loads overlap. One at a time takes ten times as long. */
 export const KEYS_TOGETHER = 256
 
 /**
@@ -48,7 +48,7 @@ export class OffsetMap {
     this.#firstMarked = marks?.firstOffset ?? Infinity
   }
 
-  /** Keys that wait may become some more. */
+  /** Pending keys may add to this count. */
   get entries(): number {
     return this.#entries
   }
@@ -95,7 +95,7 @@ export class OffsetMap {
     this.#waiting = 0
   }
 
-  /** A record that is not in the map is to be looked at all the same. */
+  /** Marks a record that is not in the map but must still be examined. */
   noteOdd(offset: number): void {
     this.#mark(offset, true)
   }
@@ -124,7 +124,7 @@ export class OffsetMap {
     return true
   }
 
-  /** A question that `answers` answers, which must be called after KEYS_TOGETHER of them. Not to be mixed with `put`. */
+  /** Queues a lookup. Call `answers` after at most KEYS_TOGETHER of them. Do not mix it with `put`. */
   ask(bytes: Uint8Array, at: number, length: number): void {
     this.#add(bytes, at, length)
   }

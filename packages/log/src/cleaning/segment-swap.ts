@@ -9,22 +9,22 @@ const SEGMENTS_PER_TURN = 4
 export interface SegmentSwapOptions {
   readonly log: SegmentedLog
   readonly cleaned: CleanedSegmentState
-  /** What it stands for, in order; the first has its base offset. */
+  /** The segments that it replaces, in order. The first has the same base offset. */
   readonly replaced: readonly Segment[]
   /** A base offset that no segment has any more. */
   readonly onGone: (baseOffset: number) => void
 }
 
 /**
- * Puts a cleaned segment into the place of those it was made of, so that a crash at any moment leaves the old ones or the new one:
+ * Replaces segments by their cleaned copy, so that a crash at any moment leaves either the old ones or the new one:
  *
- * 1. `.cleaned` becomes `.swap`, names on the device. Before: recovery removes `.cleaned`, the old ones stay. From here on recovery completes the swap.
- * 2. Readers get the new one, all in one turn.
- * 3. The old ones become `.deleted`, a few per turn.
- * 4. `.swap` is dropped from the names, names on the device.
+ * 1. Rename `.cleaned` to `.swap` and sync the directory. Before this, recovery removes `.cleaned`; after it, recovery completes the swap.
+ * 2. Switch readers to the new segment, in one turn.
+ * 3. Rename the old segments to `.deleted`, a few per turn.
+ * 4. Remove the `.swap` suffix and sync the directory.
  *
- * Recovery takes those old segments for replaced that begin below the new one's last batch. Old ones behind that, of which nothing was kept, may come back as
- * they were: no harm, since what hides their records is newer still, or is a tombstone that is not dropped before the second cleaning.
+ * Recovery treats old segments that begin below the new one's last batch as replaced. Later ones without retained records may reappear. That
+ * is harmless: their records are superseded by newer ones, or by a tombstone that survives until the second cleaning.
  */
 export class SegmentSwap {
   readonly #options: SegmentSwapOptions
@@ -41,7 +41,7 @@ export class SegmentSwap {
     return this.#isOver
   }
 
-  /** Does what one turn may do; then the folder is to be synced, or another turn to be waited for. */
+  /** Does one turn of work. Returns whether the caller must sync the directory or wait for another turn. */
   step(): 'sync' | 'turn' | 'over' {
     if (this.#isOver) return 'over'
     const { value, done } = this.#steps.next()
@@ -50,7 +50,7 @@ export class SegmentSwap {
     return 'over'
   }
 
-  /** All of the rest before returning, or, if readers have not seen the new segment, nothing of it: the log is about to be cut or closed. */
+  /** Completes the swap synchronously, or cancels it if readers have not seen the new segment. Called before a truncation or close. */
   finishNow(): void {
     if (!this.#isCommitted) return this.#withdraw()
     for (let next = this.step(); next !== 'over'; next = this.step()) {

@@ -125,7 +125,7 @@ export class StoreCompaction implements Compaction {
     this.#spare = undefined
   }
 
-  /** The end of the log was cut: what was clean below the active segment still is. */
+  /** The log was truncated. Clean segments below the active one remain clean. */
   wasCut(log: StoredLog): void {
     log.cleaning?.abort()
     if (!log.config.cleanupPolicy.includes('compact') || log.isFuture) return
@@ -140,7 +140,7 @@ export class StoreCompaction implements Compaction {
     this.#checkpoint(log, undefined)
   }
 
-  /** The log goes on in another directory, with the checkpoint of the old one: same offsets, same records. */
+  /** The log moved to another directory, with the checkpoint of the old one: same offsets, same records. */
   moved(from: StoredLog, to: StoredLog): void {
     const offset = this.firstDirtyOffset(from)
     this.forget(from)

@@ -9,7 +9,7 @@ interface OpenAborted {
   seen: boolean
 }
 
-/** As it travels from one slice of work to the next. */
+/** The state that is passed from one slice to the next. */
 export interface TransactionFilterState {
   readonly pending: readonly AbortedEntry[]
   readonly aborted: readonly OpenAborted[]
@@ -37,7 +37,7 @@ export class TransactionFilter {
     return { pending: this.#pending, aborted: [...this.#aborted.values()], committed: [...this.#committed] }
   }
 
-  /** What the transaction indexes know of the segment that comes next. */
+  /** Adds the aborted transactions of the next segment. */
   add(entries: readonly AbortedEntry[]): void {
     if (entries.length === 0) return
     this.#pending = [...this.#pending, ...entries].sort((left, right) => left.firstOffset - right.firstOffset)

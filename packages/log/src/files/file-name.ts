@@ -16,7 +16,7 @@ export const STRAY_FOLDER_SUFFIX = '-stray'
 /** The files of one segment. */
 export const SEGMENT_SUFFIXES = [LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX] as const
 
-/** What the files of a segment have in common. */
+/** The part of the name that all files of a segment share. */
 export interface SegmentName {
   readonly base: string
   /** After the kind of file: `.swap` while compaction puts the segment into its place, otherwise nothing. */
@@ -35,7 +35,7 @@ export function offsetOfName(name: string): number | undefined {
   return /^\d+$/.test(digits) ? Number(digits) : undefined
 }
 
-/** A partition's folder name taken apart; undefined if it is none. */
+/** The parts of a partition directory's name. */
 export interface FolderName {
   readonly topic: string
   readonly partition: number

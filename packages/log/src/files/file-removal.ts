@@ -4,7 +4,7 @@ import { withFailures } from '../cleaning/job-outcome.ts'
 import type { JobFailure } from '../cleaning/job-outcome.ts'
 
 export interface RemovalInput {
-  /** Files; what is gone already is fine. */
+  /** The files to remove. Missing ones are ignored. */
   readonly files: readonly string[]
   /** A folder with all that is in it. */
   readonly tree?: string

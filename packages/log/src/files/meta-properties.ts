@@ -11,7 +11,7 @@ export interface MetaProperties {
 
 const FILE_NAME = 'meta.properties'
 
-/** undefined: not there. A string: why it is not valid. */
+/** Returns undefined if the file is missing, or a string with the reason why it is invalid. */
 export function readMetaProperties(disk: Disk, directory: string): MetaProperties | string | undefined {
   const path = `${directory}/${FILE_NAME}`
   if (disk.stat(path) === undefined) return undefined
@@ -32,7 +32,7 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
   }
 }
 
-/** What to do where a log directory cannot be used. Formatting, the usual advice, would end what the directory holds. */
+/** Advice for a log directory that cannot be used. It never suggests formatting, which would lose the data. */
 export function adviceOn(error: DiskError): string {
   if (error.code === 'EINVAL') {
     return 'Bring the file back from a backup, or write node.id, cluster.id, directory.id and version=1 to meta.properties again. Do not format the directory if it holds data.'

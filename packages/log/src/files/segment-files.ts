@@ -13,7 +13,7 @@ export interface FileHolder {
 
 /**
  * The open `.log` files of a node, at most `limit` of them: with tens of thousands of segments, the ones not read for longest are closed. Use is
- * stamped with a counter; when the limit is passed a tenth is closed at once, so that finding them costs little per open.
+ * stamped with a counter; above the limit, a tenth is closed at once, so that finding them costs little per open.
  */
 export class OpenFiles {
   readonly #disk: Disk
@@ -63,7 +63,7 @@ export class OpenFiles {
     if (next !== undefined) this.whenSyncing(next)
   }
 
-  /** The process has no descriptors left: closes some and asks for fewer from now on. False if none can be closed. */
+  /** The process has no descriptors left: closes some and lowers the limit. False if none can be closed. */
   giveWay(): boolean {
     const before = this.#holders.size
     this.#limit = Math.max(1, Math.min(this.#limit, before - Math.ceil(before / 5)))
@@ -81,7 +81,7 @@ export class OpenFiles {
   }
 }
 
-/** Makes the call again, after closing idle files, for as long as descriptors are all that it lacks. */
+/** Retries a call that fails for lack of descriptors, closing idle files before each attempt. */
 export function whileDescriptorsLast<T>(files: OpenFiles, call: () => T): T {
   for (;;) {
     try {

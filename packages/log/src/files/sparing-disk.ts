@@ -2,7 +2,7 @@ import type { Disk } from '@samsa/ports'
 import { whileDescriptorsLast } from './segment-files.ts'
 import type { OpenFiles } from './segment-files.ts'
 
-/** The disk for everything beside the `.log` files: where descriptors run out, some of theirs are given up instead of the directory. */
+/** The disk for all files other than `.log` files. If descriptors run out, it closes idle `.log` files and retries. */
 export function sparingDisk(disk: Disk, files: OpenFiles): Disk {
   return {
     open: (path, options) => whileDescriptorsLast(files, () => disk.open(path, options)),

@@ -5,14 +5,14 @@ import type { AppendOptions, RefusedBatch } from '../partition-log-api.ts'
 import type { AcceptedRecords } from './records-check.ts'
 
 export interface Assigned {
-  /** What is to be written: the caller's bytes, or new ones where the batch had to be rebuilt. */
+  /** The bytes to write: the caller's bytes, or new ones where the batch had to be rebuilt. */
   readonly bytes: Uint8Array
   readonly lastOffset: number
   readonly maxTimestampMs: number
   readonly logAppendTimeMs: number
 }
 
-/** What the topic asks of a producer's or coordinator's batch. */
+/** The topic's validation settings for a producer's or coordinator's batch. */
 export function validationOptions(
   baseOffset: number,
   config: LogConfig,
@@ -45,7 +45,7 @@ export function assignedBy(outcome: ProduceValidation): Assigned | Omit<RefusedB
   return { bytes: records, lastOffset, maxTimestampMs, logAppendTimeMs }
 }
 
-/** Gives records that were checked elsewhere their place. */
+/** Assigns offsets and leader epoch to records that a worker has validated. */
 export function assignChecked(accepted: AcceptedRecords, baseOffset: number, leaderEpoch: number): Assigned {
   const { bytes, recordCount, maxTimestampMs, logAppendTimeMs } = accepted
   const lastOffset = baseOffset + recordCount - 1

@@ -7,7 +7,7 @@ export interface RecordAt {
   readonly timestampMs: number
 }
 
-/** What is looked for in a batch. */
+/** The criteria of a search in a batch. */
 export interface RecordQuery {
   readonly timestampMs: number
   readonly startOffset: number
@@ -15,21 +15,21 @@ export interface RecordQuery {
   readonly maxRecordBytes?: number | undefined
 }
 
-/** The batch's bytes make no sense. */
+/** The batch is corrupt. */
 export interface SearchFault {
   readonly fault: string
 }
 
-/** What is opened between two requests of others. */
+/** The most bytes that are decompressed on the event loop. */
 const BRIEF_BYTES = 2 * 1024 * 1024
 const scratch = new DecompressionBuffer()
 
-/** The first record of a batch at or after a time, with an offset from `startOffset` on. 'long' if the batch holds so much that others would wait. */
+/** The first record of a batch at or after a time, with an offset from `startOffset` on. 'long' if the batch is too large to search on the event loop. */
 export function findBriefly(bytes: Uint8Array, query: RecordQuery): RecordAt | SearchFault | 'long' | undefined {
   const batch = new RecordBatch(bytes)
   const records = batch.cursorWithin(BRIEF_BYTES, scratch)
   if (records === undefined) return 'long'
-  // No record is larger than what holds it.
+  // A record cannot be larger than its batch.
   const mayExceed = batch.isCompressed && records.buffer.length > (query.maxRecordBytes ?? Infinity)
   return findAmong(batch, mayExceed ? recordsInPieces(batch, query) : records, query)
 }

@@ -17,7 +17,7 @@ test('a flush that began before the log was cut vouches for nothing that was app
   world.disk.settle()
   assert.deepEqual(answers, [[3, false]])
   ask(2)
-  assert.deepEqual(answers, [[3, false]], 'offset 1 was written anew and has not been synced')
+  assert.deepEqual(answers, [[3, false]], 'offset 1 was written again and has not been synced')
   world.disk.settle()
   assert.deepEqual(answers, [
     [3, false],

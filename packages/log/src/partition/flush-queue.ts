@@ -62,7 +62,7 @@ export class FlushQueue {
     if (snapshot !== undefined) this.#otherFiles.push(snapshot.slice(snapshot.lastIndexOf('/') + 1))
   }
 
-  /** After `beFinal` the whole volume was brought to the device: nothing of this log is left to sync, unless a write is still under way. */
+  /** After `beFinal` the whole volume was synced: nothing of this log is left to sync, unless a write is still under way. */
   volumeSynced(): void {
     const { log, epochs, names } = this.#options
     if (this.#dead || !this.#isFinal || this.#running) return
@@ -85,7 +85,7 @@ export class FlushQueue {
     if (!this.#running) this.#start()
   }
 
-  /** The same before returning. */
+  /** Flushes synchronously. */
   flushNow(): boolean {
     if (this.#dead) return false
     const { disk, log, epochs } = this.#options
@@ -108,14 +108,14 @@ export class FlushQueue {
     return true
   }
 
-  /** The log was cut at `offset`: what lay above will never be durable. */
+  /** The log was truncated to `offset`. The records above it will never be durable. */
   truncated(offset: number): void {
     const lost = this.#waiters.filter((waiter) => waiter.offset > offset)
     this.#waiters = this.#waiters.filter((waiter) => waiter.offset <= offset)
     for (const { done } of lost) done(false)
   }
 
-  /** The log was deleted or its directory failed: everyone who waits gets false. */
+  /** The log was deleted or its directory failed: all waiting callbacks get false. */
   stop(): void {
     this.#dead = true
     const waiters = this.#waiters
@@ -127,7 +127,7 @@ export class FlushQueue {
     const { log, epochs, monotonicMs } = this.#options
     const startedMs = monotonicMs()
     const highest = this.#waiters.reduce((most, { offset }) => Math.max(most, offset), 0)
-    // A roll asks for the sealed segments only; everybody else gets all that is written.
+    // A roll flushes only the sealed segments. Other requests flush everything.
     const withActive = highest > log.active.baseOffset || this.#isFinal
     const target = withActive ? log.logEndOffset : log.active.baseOffset
     const truncations = log.truncations
@@ -221,7 +221,7 @@ export class FlushQueue {
       .filter((segment) => segment.hasFiles && segment.isUnsafe(!this.#isSealed(segment)) && (withActive || segment !== active))
   }
 
-  /** The first segment's name is on the device: recovery takes a log that begins late for one that retention cut. */
+  /** Whether the first segment's name is durable. If it were lost, recovery would assume that retention had deleted the segment. */
   get firstNameIsSafe(): boolean {
     return this.#firstNameIsSafe
   }
@@ -262,7 +262,7 @@ export class FlushQueue {
         finish()
       })
     }
-    // One under way may have begun before the last name was made.
+    // A sync in progress may have started before the last file was created.
     if (!log.folderDirty && this.#folderSyncs === 0) return syncParent()
     log.folderDirty = false
     this.#folderSyncs++
@@ -299,7 +299,7 @@ export class FlushQueue {
     this.#options.onFailed(error)
   }
 
-  /** This flush did not come about; the next one covers all of it again. */
+  /** This flush failed. The next one covers its files again. */
   #giveUp(): void {
     const { log } = this.#options
     log.folderDirty = true

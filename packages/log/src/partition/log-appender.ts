@@ -32,7 +32,7 @@ export interface LogAppenderOptions {
 
 type Placed = Pick<AppendSummary, 'firstOffset' | 'lastOffset' | 'maxTimestampMs'>
 
-/** The way of a batch into the log: checked, placed, written with one call, then noted by producers, epochs and transaction index. */
+/** Appends a batch: validates it, assigns offsets, writes it with one call, and updates producer state, epochs and the transaction index. */
 export class LogAppender {
   readonly #options: LogAppenderOptions
 
@@ -85,7 +85,7 @@ export class LogAppender {
     return this.#appendAsIs(joinedBytes(records), { origin: 'replication', leaderEpoch, nowMs })
   }
 
-  /** Batches whose offsets another has assigned: the leader, or KRaft. */
+  /** Batches whose offsets the leader or KRaft has already assigned. */
   #appendAsIs(bytes: Uint8Array, options: AppendOptions): AppendOutcome {
     const { log, name, logStartOffset } = this.#options
     const { maxMessageBytes } = log.config

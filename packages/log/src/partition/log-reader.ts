@@ -18,7 +18,7 @@ const NOTHING: LocatedRecords = { records: EMPTY_SLICE, upperBound: () => 0 }
 
 /**
  * Finds the bytes from the batch that holds `offset` (or the first after it) up to `bound`, at most `maxBytes` of them. A first batch larger
- * than that comes whole if `minOneMessage`, otherwise nothing does. Undefined where the way to the offset leads through bytes that are no batch.
+ * than that comes whole if `minOneMessage`, otherwise nothing does. Returns undefined if the segment is damaged before the offset.
  */
 export function locate(
   log: SegmentedLog,
@@ -68,12 +68,12 @@ export function collectAbortedEntries(log: SegmentedLog, from: number, to: numbe
   return found
 }
 
-/** A batch that holds too much to be searched between two requests: `LongWork` does it in a worker. */
+/** A batch that is too large to search on the event loop: `LongWork` does it in a worker. */
 export interface LongSearch {
   readonly records: Uint8Array
   readonly query: RecordQuery
   readonly leaderEpoch: number
-  /** Where the search goes on if nothing is found. */
+  /** Where the search continues if nothing is found. */
   readonly nextOffset: number
 }
 

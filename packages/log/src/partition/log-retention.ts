@@ -17,7 +17,7 @@ export interface RetentionBounds {
   readonly nowMs: number
 }
 
-/** What retention asks of a log, in Kafka's order: start offset, size, time. Each is asked after the one before was carried out. */
+/** The retention rules in Kafka's order: start offset, size, time. Each runs after the deletions of the previous one. */
 export const RETENTION_RULES: readonly ((log: SegmentedLog, bounds: RetentionBounds) => Deletion)[] = [byStartOffset, bySize, byTime]
 
 function byStartOffset(log: SegmentedLog, bounds: RetentionBounds): Deletion {

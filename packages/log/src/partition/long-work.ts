@@ -12,7 +12,7 @@ const { UNKNOWN_SERVER_ERROR } = errorCodes
 /** Each takes a worker and some megabytes; more of them would not be faster, and requests wait in order. */
 const AT_ONCE = 2
 
-/** What clients' batches ask for that would hold the loop, since a few bytes can hold gigabytes: a few at a time in workers, the others in the order they came. */
+/** Validates and searches batches that would block the event loop. A few run in workers at a time; the others wait in order. */
 export class LongWork {
   readonly #compute: Compute
   readonly #waiting: (() => void)[] = []
@@ -22,7 +22,7 @@ export class LongWork {
     this.#compute = compute
   }
 
-  /** Checks what `appendBriefly` did not, for `appendChecked`; in a later turn. The records are copied. */
+  /** Validates a copy of records that `appendBriefly` declined. The result, for `appendChecked`, comes in a later turn. */
   check(log: PartitionLog, records: Uint8Array, options: AppendOptions, done: (checked: CheckedRecords) => void): void {
     const copy = new SharedArrayBuffer(records.length)
     new Uint8Array(copy).set(records)

@@ -14,7 +14,7 @@ import { SegmentedLog } from '../segments/segmented-log.ts'
 import { StoredLog } from './stored-log.ts'
 import type { LogPlace } from './log-place.ts'
 
-/** What all logs of a node share. */
+/** The dependencies that all logs of a node share. */
 export interface LogSurroundings {
   readonly disk: Disk
   readonly clock: Clock
@@ -37,7 +37,7 @@ export interface OpenLogOptions {
   readonly partition: number
   /** Written to a new log's `partition.metadata`; the one in the file wins otherwise. */
   readonly topicId: string
-  /** What `partition.metadata` says, if the caller has read it. */
+  /** The id in `partition.metadata`, if the caller has read it. */
   readonly topicIdInFolder?: string
   readonly place: LogPlace
   readonly config: LogConfig
@@ -46,11 +46,11 @@ export interface OpenLogOptions {
   readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
   readonly logStartOffset: number
-  /** Of the cleaner's checkpoint. */
+  /** The offset in the cleaner's checkpoint. */
   readonly cleanedTo?: number
 }
 
-/** Loads the log in `place.path`, giving way after each piece of work. */
+/** Loads the log in `place.path`, yielding after each piece of work. */
 export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions): Loading<StoredLog> {
   const { disk, clock, logger } = around
   const { topic, partition, place } = options

@@ -14,12 +14,12 @@ export interface AcceptedRecords {
 export type CheckedRecords = AcceptedRecords | Omit<RefusedBatch, 'logStartOffset'>
 
 export interface CheckInput {
-  /** The batch. The worker writes what becomes of it to the same memory, if it has room there. */
+  /** The batch. The worker writes the result to the same memory, if it has room there. */
   readonly records: SharedArrayBuffer
   readonly options: ProduceValidationOptions
 }
 
-/** Checks in a worker what a client sent. A copy is made there, since codecs do not take shared memory. */
+/** Validates a client's batch in a worker. A copy is made there, since codecs do not take shared memory. */
 export default function checkRecords({ records, options }: CheckInput): CheckedRecords {
   const shared = new Uint8Array(records)
   const outcome = validateProducedBatch(Buffer.from(shared), options)

@@ -8,7 +8,7 @@ export interface SearchInput {
   readonly query: RecordQuery
 }
 
-/** Looks in a worker for a record of a batch that holds much. */
+/** Searches a large batch in a worker. */
 export default function searchRecords({ records, query }: SearchInput): RecordAt | SearchFault | undefined {
   return findInPieces(records, query)
 }

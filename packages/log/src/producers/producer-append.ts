@@ -7,7 +7,7 @@ const { INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, OUT_OF_ORDER_SEQUENCE_NUMBER,
 export interface CompletedTransaction {
   readonly producerId: number
   readonly firstOffset: number
-  /** Of the marker. */
+  /** The offset of the marker. */
   readonly lastOffset: number
   readonly aborted: boolean
 }
@@ -34,7 +34,7 @@ export class ProducerAppend {
   readonly updated: ProducerEntry
   /** Start offsets of the transactions begun in this append. */
   readonly startedTransactions: number[] = []
-  /** What was agreed with the coordinator is used up: the transaction is open now, or over. */
+  /** The coordinator's verification is consumed: the transaction is now open or has ended. */
   usesUpVerification = false
   readonly #current: ProducerEntry
   readonly #origin: AppendOrigin
@@ -91,7 +91,7 @@ export class ProducerAppend {
   ): CompletedTransaction | Refusal | undefined {
     const refusal = this.#checkEpoch(producerEpoch, offset, transactionVersion) ?? this.#checkCoordinatorEpoch(marker, offset)
     if (refusal !== undefined) return refusal
-    // Verified may already be the next transaction, whose epoch is this marker's (KIP-890).
+    // The verification may already belong to the next transaction, which has this marker's epoch (KIP-890).
     const isNextVerified = this.#verification?.supportsEpochBump === true && this.#verification.epoch === producerEpoch
     if (!isNextVerified) this.usesUpVerification = true
     const firstOffset = this.updated.transactionStart
@@ -141,7 +141,7 @@ export class ProducerAppend {
         ? this.#current.lastSequence
         : -1
       : this.updated.lastSequence
-    // A producer whose records are all gone (retention, delete-records) may go on at any number.
+    // A producer whose records are all gone (retention, delete-records) may continue at any sequence number.
     if (this.#current.producerEpoch === -1 || first === last + 1 || (first === 0 && last === 2147483647)) return undefined
     return outOfOrder(
       `Out of order sequence number for producer ${this.producerId} ${where}: ${first} (incoming seq. number), ${last} (current end sequence number)`,

@@ -8,7 +8,7 @@ export interface BatchMetadata {
   readonly timestampMs: number
 }
 
-/** What a partition knows of one producer id. -1 stands for "none" in every number. */
+/** A partition's state for one producer id (Kafka's ProducerStateEntry). -1 means "none" in every number. */
 export class ProducerEntry {
   readonly producerId: number
   producerEpoch = -1

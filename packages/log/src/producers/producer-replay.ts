@@ -5,7 +5,7 @@ import type { ProducerState } from './producer-state.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
-/** Takes one batch of the log into the state, as recovery, replay and followers do: whatever the log holds is true. */
+/** Applies a batch to the state without validation, for recovery, replay and followers. */
 export function replayBatch(state: ProducerState, bytes: Uint8Array, at: number, sizeBytes: number, segment: Segment | undefined): void {
   const producerId = batchHeader.producerId(bytes, at)
   if (producerId >= 0) {

@@ -35,7 +35,7 @@ export interface ProducerStateOptions {
 
 /**
  * Producers of a partition and their transactions, as of `mapEndOffset`: a function of the log below that offset. Snapshots shorten the
- * replay of the log after a restart.
+ * replay of the log after a restart. Kafka calls it ProducerStateManager.
  */
 export class ProducerState {
   readonly #options: ProducerStateOptions
@@ -106,7 +106,7 @@ export class ProducerState {
     return new ProducerAppend(current, origin, this.#verifications.get(producerId), this.#options.topicPartition)
   }
 
-  /** The append is in the log: take it over. */
+  /** Applies an append that has been written. */
   apply(append: ProducerAppend): void {
     const current = this.#producers.get(append.producerId)
     if (current === undefined) this.#producers.set(append.producerId, append.updated)
@@ -171,7 +171,7 @@ export class ProducerState {
       this.#verifications.set(producerId, state)
     }
     if (epoch === state.epoch && sequence < state.lowestSequence) state.lowestSequence = sequence
-    // A newer epoch counts its sequences anew.
+    // Sequence numbers restart with a new epoch.
     if (epoch > state.epoch) {
       state.epoch = epoch
       state.lowestSequence = sequence
@@ -202,7 +202,7 @@ export class ProducerState {
       .sort((left, right) => left - right)
   }
 
-  /** Drops the snapshots that belong to no segment, but for the newest if it is past the last segment. */
+  /** Drops the snapshots that belong to no segment, except the newest if it is past the last segment. */
   removeStraySnapshots(baseOffsets: readonly number[]): void {
     const bases = new Set(baseOffsets)
     const strays = this.#snapshots.filter((offset) => !bases.has(offset))

@@ -1,4 +1,4 @@
-/** A map that most owners never put anything into: it takes memory from its first entry on. */
+/** A map that allocates nothing until its first entry, since most stay empty. */
 export class SparseMap<Value> {
   #entries: Map<number, Value> | undefined
 

@@ -7,7 +7,7 @@ const CHUNK_BYTES = 1024 * 1024
 export type BatchVisitor = (bytes: Uint8Array, at: number, position: number, sizeBytes: number) => boolean
 
 /**
- * Reads whole batches from `position` to `end`, a megabyte per step, so that the caller can give way between. Returns the position after the
+ * Reads whole batches from `position` to `end`, a megabyte per step, so that the caller can yield between steps. Returns the position after the
  * last batch that was whole and that the visitor took.
  */
 export function* scanBatches(segment: Segment, position: number, end: number, visit: BatchVisitor): Generator<undefined, number, unknown> {

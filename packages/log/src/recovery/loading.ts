@@ -4,10 +4,10 @@ import type { JobFailure } from '../cleaning/job-outcome.ts'
 import scanForRecovery, { SCAN_JOB } from './recovery-scan.ts'
 import type { ScanInput, ScanOutput } from './recovery-scan.ts'
 
-/** Longer than this at a time, and clients would notice. */
+/** The longest uninterrupted work on the event loop. */
 const TURN_MS = 4
 
-/** Loading gives way with `undefined`, and asks for a scan by yielding what is to be scanned; the answer comes back. */
+/** Loading yields `undefined` to pause, or a scan request to receive its result. */
 export type Loading<T> = Generator<ScanInput | undefined, T, ScanOutput | undefined>
 
 /** Runs the loading in turns of a few milliseconds, its scans in workers, then calls `done`, never in the present turn. The returned function stops it. */
@@ -38,7 +38,7 @@ function answered(
   return 'failed' in output ? loading.throw(errorOf(output)) : loading.next(output)
 }
 
-/** The same before returning, for a log outside of a store. */
+/** Loads synchronously, for a log outside of a store. */
 export function loadNow<T>(disk: Disk, loading: Loading<T>): T {
   let step = loading.next(undefined)
   while (step.done !== true) {

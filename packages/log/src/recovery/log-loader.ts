@@ -24,7 +24,7 @@ import type { SegmentedLog } from '../segments/segmented-log.ts'
 
 /** Read and checked by a worker at a time. */
 const SCAN_BYTES = 8 * 1024 * 1024
-/** Of what a worker found, this much is taken over before giving way. */
+/** The number of scanned batches that are applied per step. */
 const BATCHES_PER_TURN = 1000
 
 export interface LoaderOptions {
@@ -36,7 +36,7 @@ export interface LoaderOptions {
   readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
   readonly logStartOffset: number
-  /** Compaction has been here, even if the topic is not compacted any more. */
+  /** Compaction has reached this offset, even if the topic is no longer compacted. */
   readonly cleanedTo: number
   readonly nowMs: () => number
 }
@@ -128,7 +128,7 @@ function tidyFolder({ log, logger, topicPartition }: LoaderOptions): string[] {
   return disk.list(folder.path)
 }
 
-/** The offsets that complete swap files stand for. */
+/** The offsets that complete swap files cover. */
 function swappedRange(log: SegmentedLog, swaps: readonly string[]): { from: number; to: number } {
   const { disk, folder } = log.home
   let from = Infinity
@@ -199,7 +199,7 @@ function hasIndexes(options: LoaderOptions, segment: Segment): boolean {
   return segment.sizeBytes === 0 || times.sizeBytes > 0 || !options.wasCleanShutdown || segment.firstTimestampMs < 0
 }
 
-/** Transaction indexes are looked into at each load, as in Kafka. */
+/** Transaction indexes are checked at each load, as in Kafka. */
 function* repairTransactionIndexes(options: LoaderOptions): Loading<void> {
   const { log, producerState, logger, topicPartition } = options
   for (const segment of log.segments.all()) {
@@ -230,7 +230,7 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
       yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset, options.nowMs())
     } else producerState.takeSnapshot(false)
     const truncatedBytes = yield* recoverSegment(options, segment)
-    // After loss of power a segment may have kept nothing while a later one has: what comes after the hole is no log. Compaction makes holes too.
+    // After a power failure a segment may be empty while a later one has data. Data after such a gap is invalid, unless compaction made the gap.
     const next = unflushed[index + 1]
     const mayHaveHoles = log.config.cleanupPolicy.includes('compact') || (next?.baseOffset ?? 0) <= options.cleanedTo
     const hasHole = next !== undefined && next.baseOffset !== producerState.mapEndOffset && !mayHaveHoles

@@ -14,7 +14,7 @@ export interface ScanInput {
   readonly baseOffset: number
   /** No batch may begin below. */
   readonly nextOffset: number
-  /** About as much is read before the slice ends. */
+  /** The approximate number of bytes to read in a slice. */
   readonly budgetBytes: number
 }
 
@@ -30,7 +30,7 @@ export interface ScanOutput {
 
 const MAX_RELATIVE_OFFSET = 2147483647
 
-/** Reads batches as recovery must: every byte, every CRC, offsets that only grow. What follows from them needs the headers only. */
+/** Checks every batch's CRC and that offsets increase. The rest of recovery needs only the headers. */
 export default function scanForRecovery(input: ScanInput, { disk }: JobContext): ScanOutput | JobFailure {
   return withFailures(() => {
     const file = disk.open(input.path, { readOnly: true })

@@ -1,7 +1,7 @@
 import { GrowableEntries } from './growable-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
-/** How a pair of numbers stands in the file. */
+/** The layout of an entry in the file. */
 export interface EntryLayout {
   readonly entryBytes: number
   write(bytes: Uint8Array, at: number, key: number, value: number): void

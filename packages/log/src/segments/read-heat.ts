@@ -1,9 +1,9 @@
-/** Bytes that all logs of a node have written: how long ago a segment was written, in bytes. */
+/** The bytes that all logs of a node have written. It measures the age of a segment's data. */
 export interface WrittenBytes {
   total: number
 }
 
-/** What was written within this many bytes is taken to be in the page cache. */
+/** Data written within this many bytes is assumed to be in the page cache. */
 const RECENT_BYTES = 1024 * 1024 * 1024
 /** A read from the page cache is never slower, one from a device hardly faster. */
 const CACHED_READ_MS = 1

@@ -3,7 +3,7 @@ import type { FileRange } from '@samsa/ports'
 import type { RecordsSlice } from '../partition-log-api.ts'
 import type { Segment } from './segment.ts'
 
-/** From this size on the system is asked whether the bytes are cached; below, the question costs as much as the read. */
+/** From this size on the system is asked whether the bytes are cached; below, the system call costs as much as the read. */
 const ASKED_BYTES = 64 * 1024
 
 /** A range of a segment's file. */

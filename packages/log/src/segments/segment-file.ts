@@ -5,7 +5,7 @@ import { LOG_SUFFIX } from '../files/file-name.ts'
 import type { SegmentName } from '../files/file-name.ts'
 import type { FileHolder, OpenFiles } from '../files/segment-files.ts'
 
-/** Headers are looked at through this window; everything here is synchronous, so one serves all. */
+/** The buffer for reading headers. All reads here are synchronous, so they share it. */
 const window = new Uint8Array(8 * 1024)
 
 /** Sees the header of a batch at `bytes[at]`; false stops the scan. */
@@ -57,7 +57,7 @@ export class SegmentFile implements FileHolder {
     }
   }
 
-  /** Waits its turn, since each holds its descriptor. */
+  /** Syncs are queued, since each holds a descriptor. */
   sync(done: (error: DiskError | undefined) => void): void {
     this.#openFiles.whenSyncing((over) => {
       // Deleted, or no longer ours: no reader waits for its bytes.
@@ -89,7 +89,7 @@ export class SegmentFile implements FileHolder {
     return true
   }
 
-  /** Closes now or when the last user lets go. */
+  /** Closes now or when the last user releases it. */
   close(): void {
     this.#isClosed = true
     this.#closeWhenUnused = !this.release()

@@ -165,7 +165,7 @@ test('the index files of a sealed segment hold every entry', () => {
   assert.deepEqual(indexed(), before)
 })
 
-test('the indexes of a sealed segment that are made anew are in its files', () => {
+test('the indexes of a sealed segment that are rebuilt are in its files', () => {
   const model = new Model()
   // Equal timestamps: only the offset index has more than one entry.
   for (let count = 0; count < 95; count++) model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 0 })

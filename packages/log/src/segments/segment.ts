@@ -37,7 +37,7 @@ export interface BatchPosition {
   readonly sizeBytes: number
 }
 
-/** A `.log` file with its indexes: all batches from `baseOffset` to the next segment's. */
+/** A `.log` file with its indexes: all batches from `baseOffset` to the next segment's (Kafka's LogSegment). */
 export class Segment {
   readonly baseOffset: number
   readonly file: SegmentFile
@@ -135,7 +135,7 @@ export class Segment {
 
   /**
    * Writes whole batches at the end in one gathered write, then notes them in the indexes. `bytes` are the same bytes as one array, for the headers.
-   * On a disk error nothing is counted: what was written lies behind the end and is cut by recovery.
+   * On a disk error nothing is counted: recovery truncates the partial write.
    */
   append(bytes: Uint8Array, indexIntervalBytes: number): void {
     if (this.#isNew) this.#makeFiles()
@@ -146,7 +146,7 @@ export class Segment {
     this.noteBatches(bytes, indexIntervalBytes)
   }
 
-  /** What an append notes about batches that begin at the present end. Also used by recovery. */
+  /** Indexes the batches that begin at the current end. Also used by recovery. */
   noteBatches(bytes: Uint8Array, indexIntervalBytes: number): void {
     for (let at = 0; at < bytes.length;) {
       const sizeBytes = batchHeader.sizeBytes(bytes, at)
@@ -232,7 +232,7 @@ export class Segment {
     return found
   }
 
-  /** Where the last indexed batch that ends at or below `offset` begins; 0 if there is none. An index that points elsewhere is made anew. */
+  /** Where the last indexed batch that ends at or below `offset` begins; 0 if there is none. An index that points elsewhere is rebuilt. */
   indexedPosition(offset: number): number {
     const entry = this.offsetIndex.floor(offset)
     if (entry === undefined) return 0
@@ -246,7 +246,7 @@ export class Segment {
     return this.offsetIndex.floor(offset)?.position ?? 0
   }
 
-  /** The index points where no batch begins: it is made anew from the batch headers. The transaction index stays. */
+  /** Rebuilds the offset and time indexes from the batch headers. The transaction index is kept. */
   rebuildIndexes(): void {
     const end = this.sizeBytes
     this.offsetIndex.reset()
@@ -271,7 +271,7 @@ export class Segment {
     return known >= 0 ? known : (this.find(offset)?.position ?? this.sizeBytes)
   }
 
-  /** Whether batch follows batch from where `offset` would be to the end. */
+  /** Whether the batches are contiguous from the position of `offset` to the end. */
   isWholeFrom(offset: number): boolean {
     return this.file.scanHeaders(this.indexedPosition(offset), this.sizeBytes, () => true) >= this.sizeBytes
   }
@@ -286,7 +286,7 @@ export class Segment {
     return next
   }
 
-  /** Keeps what lies below `offset`. Returns the bytes cut. */
+  /** Keeps the batches below `offset`. Returns the number of bytes removed. */
   truncateTo(offset: number, nowMs: number): number {
     if (this.#isNew) return 0
     const position = this.positionOf(offset)
@@ -318,7 +318,7 @@ export class Segment {
     this.#indexesHaveRoom = false
   }
 
-  /** Starts the indexes anew, before recovery reads the segment again. */
+  /** Empties the indexes before recovery reads the segment again. */
   resetForRecovery(): void {
     this.offsetIndex.reset()
     this.timeIndex.reset()
@@ -367,7 +367,7 @@ export class Segment {
     }
   }
 
-  /** After a cut the batches past the last time entry are asked for their timestamps. */
+  /** After a truncation, reads the timestamps of the batches past the last time index entry. */
   #largestAfterCut(): TimestampOffset {
     let largest = this.timeIndex.lastEntry
     this.file.scanHeaders(this.indexedPosition(largest.offset), this.sizeBytes, (bytes, at) => {

@@ -12,21 +12,21 @@ export interface SegmentedLogOptions {
   readonly randomBelow: (bound: number) => number
   /** Runs the function after a delay, unless the process ends first. */
   readonly later: (delayMs: number, run: () => void) => void
-  /** Those that are there, in the background. */
+  /** Removes the files that exist, in the background. */
   readonly removeFiles: (paths: readonly string[]) => void
 }
 
-/** Segments one after another and where they end. Knows offsets, files and indexes; nothing of producers, epochs or readers. */
+/** A sequence of segments and its end offset (Kafka's LocalLog). It handles files and indexes, but not producers, epochs or readers. */
 export class SegmentedLog {
   readonly home: SegmentHome
   readonly segments = new SegmentList()
   config: LogConfig
   logEndOffset = 0
-  /** All below is on the device. */
+  /** All offsets below it are durable. */
   recoveryPoint = 0
   /** Files were created or renamed since the folder was synced. */
   folderDirty = false
-  /** Counts the cuts, so that a flush under way does not raise the recovery point past one. */
+  /** Counts truncations, so that a flush under way does not raise the recovery point past one. */
   truncations = 0
   readonly #options: SegmentedLogOptions
 
@@ -97,7 +97,7 @@ export class SegmentedLog {
     return this.active.sizeBytes > 0 && safe >= this.logEndOffset ? Math.max(this.active.baseOffset, this.logEndOffset - 1) : safe
   }
 
-  /** Cuts everything from `offset` on, which lies within the log. Returns the segments removed. */
+  /** Truncates to `offset`, which must be within the log. Returns the removed segments. */
   truncateTo(offset: number, nowMs: number): Segment[] {
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
     for (const segment of removed.toReversed()) this.#dropNow(segment)
@@ -143,7 +143,7 @@ export class SegmentedLog {
     return this.segments.at(index + 1)?.baseOffset ?? this.logEndOffset
   }
 
-  /** The position in `segment` of the first batch that is not below `bound`; its size if the bound lies beyond it. */
+  /** The position in `segment` of the first batch that is not below `bound`; its size if the bound is beyond it. */
   boundPosition(segment: Segment, index: number, bound: number): number {
     if (bound >= this.logEndOffset || bound >= this.endOf(index)) return segment.sizeBytes
     return segment.positionOf(bound)

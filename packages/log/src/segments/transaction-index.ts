@@ -2,13 +2,13 @@ import { readInt16, readInt64, writeInt16, writeInt64 } from '@samsa/protocol'
 import type { IndexFile } from './index-file.ts'
 
 export const ABORTED_ENTRY_BYTES = 34
-/** Of Kafka's AbortedTxn; there is no other yet. */
+/** The only version of Kafka's AbortedTxn. */
 const VERSION = 0
 
 export interface AbortedEntry {
   readonly producerId: number
   readonly firstOffset: number
-  /** Of the abort marker. */
+  /** The offset of the abort marker. */
   readonly lastOffset: number
   readonly lastStableOffset: number
 }
@@ -45,7 +45,7 @@ export class TransactionIndex {
     return this.#loaded()
   }
 
-  /** An entry of another version, or one that ends before the segment begins: only the log can make it anew. */
+  /** Whether an entry has an unknown version or ends before the segment begins. The index must then be rebuilt from the log. */
   isDamaged(baseOffset: number): boolean {
     return this.#loaded().some(({ lastOffset }) => lastOffset < baseOffset) || !this.#isReadable
   }

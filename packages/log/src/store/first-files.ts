@@ -4,15 +4,15 @@ import { LOG_SUFFIX, OFFSET_INDEX_SUFFIX, offsetName, TIME_INDEX_SUFFIX } from '
 import type { StoredLog } from '../partition/stored-log.ts'
 import { runSliced } from './sliced-work.ts'
 
-/** What an empty partition has in Apache Kafka, beside `partition.metadata`. */
+/** The files that an empty partition has in Apache Kafka, beside `partition.metadata`. */
 const FIRST_FILES = [
   ...[LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => offsetName(0) + suffix),
   'leader-epoch-checkpoint',
 ]
 
 /**
- * Files of new partitions, made some in each turn after the creation was answered: making them costs more than all else that a creation does. The log
- * itself does not count on them: its first append opens or makes its own, and nothing is left to do here. (Worker threads did this once; each took 30 MiB.)
+ * Creates the files of new partitions, a few per turn, after the response has been sent: they cost more than the rest of a creation. The log
+ * does not depend on them, since its first append creates missing files.
  */
 export class FirstFiles {
   readonly #clock: Clock
@@ -29,7 +29,7 @@ export class FirstFiles {
     this.#waiting.push(log)
     if (this.#isScheduled) return
     this.#isScheduled = true
-    // Behind the answers of the partitions that are made together.
+    // Start after the responses for the partitions that are created together.
     this.#clock.after(10, () => runSliced(this.#clock, this.#makeAll(), () => {}))
   }
 
@@ -43,7 +43,7 @@ export class FirstFiles {
     }
   }
 
-  /** A log that began anew elsewhere gets none: an empty segment at 0 would say to a later start that it begins there. */
+  /** A log that restarted at another offset gets none: an empty segment at 0 would move its start at the next load. */
   #make(log: StoredLog): void {
     const { first } = log.log.segments
     if (log.isOffline || first.hasFiles || first.baseOffset > 0) return
@@ -51,7 +51,7 @@ export class FirstFiles {
       for (const name of FIRST_FILES) this.#disk.open(`${log.place.path}/${name}`, { create: true }).close()
       log.log.folderDirty = true
     } catch (error) {
-      // The first append will meet it again, and say so.
+      // The first append hits the same error and reports it.
       if (!(error instanceof DiskError)) throw error
     }
   }

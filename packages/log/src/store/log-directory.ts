@@ -118,7 +118,7 @@ export class LogDirectory implements LogDirectoryState {
     recovery.writeNow(recoveryLines(logs))
     logStart.writeNow(logStartLines(logs))
     highWatermark.writeNow(highWatermarkLines(logs))
-    // A write in the background may not have come to its end.
+    // A write in the background may not have finished.
     if (this.#cleanerChanged) cleaner.writeNow(cleanerLines(this.cleanerOffsets))
     writeCleanShutdown(this.#disk, this.path, brokerEpoch)
   }

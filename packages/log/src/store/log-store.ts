@@ -24,9 +24,9 @@ import { StoreTasks } from './store-tasks.ts'
 const { KAFKA_STORAGE_ERROR, INCONSISTENT_TOPIC_ID, LOG_DIR_NOT_FOUND } = errorCodes
 
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
-/** From so many logs in a directory on, a stop syncs its volume instead of their files. */
+/** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
 const MANY_LOGS = 64
-/** Where a worker lacked descriptors. */
+/** The retry delay if a worker had no free descriptors. */
 const REMOVED_AGAIN_MS = 1000
 
 /**
@@ -261,7 +261,7 @@ class DirectoryLogStore implements LogStore {
       const old = this.#current.get(name)
       if (old !== undefined) this.compaction.moved(old, future)
       this.deleteLog(topic, partition)
-      // The old name must be gone for good before the new one is there: two current logs would be a riddle.
+      // The old name's removal must be durable before the new name appears, or recovery could find two current logs.
       if (old !== undefined) this.#options.world.disk.syncDirectory(old.directory)
       const path = `${future.directory}/${name}`
       this.#options.world.disk.rename(future.place.path, path)
@@ -461,7 +461,7 @@ class DirectoryLogStore implements LogStore {
     })
   }
 
-  /** A timer that close cancels. What fails in it takes the directory of the failing path offline. */
+  /** A timer that close cancels. A disk error in it takes the directory of the failing path offline. */
   #later(delayMs: number, run: () => void): void {
     if (this.#closing) return
     const timer = this.#options.world.clock.after(delayMs, () => {

@@ -29,7 +29,7 @@ interface Found {
   readonly name: FolderName
 }
 
-/** Reads all partitions of the directories, some of each at a time, telling how far it is. */
+/** Reads all partitions of the directories, some of each at a time, and reports progress. */
 export class StoreLoader {
   readonly #around: LogSurroundings
   readonly #logger: Logger

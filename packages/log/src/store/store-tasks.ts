@@ -9,7 +9,7 @@ export interface TaskHost {
   readonly later: (delayMs: number, run: () => void) => void
 }
 
-/** What a store does by itself: retention, flush by time, checkpoints, expiry of producers, giving back index memory. */
+/** The periodic tasks of a store: retention, flush by time, checkpoints, producer expiry and releasing index memory. */
 export class StoreTasks {
   readonly #options: LogStoreOptions
   readonly #host: TaskHost
@@ -89,7 +89,7 @@ export class StoreTasks {
 
   #every(firstMs: number, intervalMs: number, run: () => void): void {
     this.#host.later(firstMs, () => {
-      // Next first: a failing disk must not end the task for the other directories.
+      // Schedule the next run first: a failing disk must not end the task for the other directories.
       this.#every(intervalMs, intervalMs, run)
       run()
     })

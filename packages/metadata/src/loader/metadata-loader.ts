@@ -38,7 +38,7 @@ export class MetadataLoader {
     return this.#transaction !== undefined
   }
 
-  /** Another loader that goes on from here, without publishers: for records that may not be committed. */
+  /** Another loader that continues from here, without publishers: for records that may not be committed. */
   fork(): MetadataLoader {
     const fork = new MetadataLoader()
     fork.#image = this.#image

@@ -149,7 +149,7 @@ public class WriteRecords {
 
     private static String hex(byte[] all) {
         if (all == null) return "null";
-        // A value of many kilobytes is told by its length and hash.
+        // A value of many kilobytes is represented by its length and hash.
         if (all.length > 1000) return "\"#" + all.length + ":" + Arrays.hashCode(all) + "\"";
         return "\"" + HexFormat.of().formatHex(all) + "\"";
     }

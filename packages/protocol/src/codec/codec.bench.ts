@@ -1,5 +1,5 @@
 /**
- * What encoding and decoding cost, in ns a message: `node packages/protocol/src/codec/codec.bench.ts`. The table to compare with is in
+ * Measures encoding and decoding in ns per message: `node packages/protocol/src/codec/codec.bench.ts`. The table to compare with is in
  * the README. As a test it only shows that the benchmark still runs.
  */
 import { FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse } from '../index.ts'

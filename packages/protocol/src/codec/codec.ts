@@ -12,29 +12,29 @@ import { ProtocolError } from './protocol-error.ts'
 import { writer } from './writer.ts'
 import type { Writer } from './writer.ts'
 
-/** A decoded message and the position behind its last byte. */
+/** A decoded message and the position after its last byte. */
 export interface Decoded<T> {
   readonly message: T
   readonly end: number
 }
 
 /**
- * Decodes the message that starts at `offset`; bytes behind it are left alone, as Kafka leaves them.
- * Bytes and records are views of `bytes`. Throws a ProtocolError where the bytes are not that message, or the version is none of it.
+ * Decodes the message that starts at `offset`. Trailing bytes are ignored, as in Kafka. Bytes and records are views of `bytes`.
+ * Throws a ProtocolError if the bytes are malformed or the message has no such version.
  */
 export function decodeMessage<S extends MessageSchema>(schema: S, version: number, bytes: Uint8Array, offset = 0): Message<S> {
   return decode(schema, version, bytes, offset)
 }
 
-/** As `decodeMessage`, and says where the message ended. */
+/** Like `decodeMessage`, but also returns the end position. */
 export function decodeMessageAt<S extends MessageSchema>(schema: S, version: number, bytes: Uint8Array, offset = 0): Decoded<Message<S>> {
   const message = decode(schema, version, bytes, offset)
   return { message, end: cursor.position - bytes.byteOffset }
 }
 
 /**
- * As `decodeMessage`, for messages with lists of any length: each step takes well under a millisecond, and a message with few elements is done in
- * the first. `bytes` must stay as they are until the last. More elements in all lists together than any real message has are an error.
+ * Like `decodeMessage`, for messages with long lists. Each step takes well under a millisecond; a short message needs one step. `bytes` must
+ * not change until the last step. More than `MAX_ELEMENTS_IN_STEPS` elements are an error.
  */
 export function* decodeInSteps<S extends MessageSchema>(
   schema: S,
@@ -71,10 +71,10 @@ function decode<S extends MessageSchema>(schema: S, version: number, bytes: Uint
   if (buffer !== memory.buffer) openMemory(buffer)
   try {
     const message: unknown = decoder(memory.whole, memory.view, byteOffset + offset, byteOffset + bytes.length)
-    // A decoder builds what the schema says, and Message<S> is what the schema says.
+    // The decoder and Message<S> are derived from the same schema.
     return message as Message<S>
   } catch (error) {
-    // The compiled code knows no path. The interpreter does, and it is the oracle: it fails too, unless one of them is wrong.
+    // The compiled code does not track the field's path. The interpreter fails on the same input and reports it.
     interpretDecode(schema, version, bytes, offset)
     throw error
   }
@@ -105,14 +105,14 @@ export function encodeMessage<S extends MessageSchema>(schema: S, version: numbe
   return writer.finish()
 }
 
-/** Encodes behind what the writer holds already. After an error the writer holds part of the message: abandon it. */
+/** Appends a message to the writer. After an error the writer holds a partial message, which the caller must abandon. */
 export function encodeInto<S extends MessageSchema>(schema: S, version: number, input: Input<S>): void {
   const encoder = encoders.get(schema)?.[version] ?? addEncoder(schema, version)
   const { chunkCount, unfinished } = writer
   try {
     encoder(writer, input)
   } catch {
-    // A value that does not fit, for which the interpreter finds the path; or unknown tagged fields, which it writes.
+    // The interpreter reports the path of an invalid value, and writes unknown tagged fields.
     writer.rollback(chunkCount, unfinished)
     interpretEncode(schema, version, input)
   }
@@ -125,8 +125,8 @@ export function* encodeInSteps<S extends MessageSchema>(own: Writer, schema: S, 
 }
 
 /**
- * Gives the chunks of an encoded message or frame back, so that their memory is written again; the list is empty afterwards. For a caller
- * that knows when they have been read, a socket after its write: fresh pages cost more than encoding. Without it they are garbage as usual.
+ * Releases the chunks of an encoded message or frame for reuse, and empties the list. Call it when the chunks have been sent: new memory pages
+ * cost more than encoding. Chunks that are not released are garbage collected.
  */
 export function releaseChunks(chunks: Uint8Array[]): void {
   writer.release(chunks)

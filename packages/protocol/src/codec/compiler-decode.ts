@@ -6,7 +6,7 @@ import { PAUSE, PAUSE_COUNT, Source, defaultExpression, identifier } from './sou
 import { readString, readUuid } from './text.ts'
 
 /**
- * A decoder compiled for one message and version. `whole` and `view` are the entire ArrayBuffer, positions are theirs. It throws some
+ * A decoder compiled for one message and version. `whole` and `view` are the entire ArrayBuffer, and positions refer to it. It throws an
  * error where the bytes are malformed, without a path: the interpreter then finds the reason.
  */
 export type CompiledDecoder = (whole: Buffer, view: DataView, start: number, end: number) => unknown
@@ -194,7 +194,7 @@ function readUvarint(source: Source): void {
   source.line('n = v.getUint8(p++); if (n > 127) { n = uvarint(v, p, n); p = cursor.position; }')
 }
 
-/** The rest of an unsigned varint whose first byte is `first`; leaves the position behind it in the cursor. */
+/** Reads the rest of an unsigned varint whose first byte is `first`, and stores its end position in the cursor. */
 function uvarint(view: DataView, start: number, first: number): number {
   let value = first & 0x7f
   let position = start

@@ -19,7 +19,7 @@ const UNFIT = new Error('unfit')
 const NULL_LENGTH = '-1'
 const MAX_VARINT_BYTES = 5
 
-/** A value that is checked and waits to be written with its neighbours of fixed size, after one look at the room that is left. */
+/** A validated value. It is written together with adjacent fixed-size values, after one capacity check. */
 interface Pending {
   readonly size: number
   readonly write: (at: string) => string
@@ -151,7 +151,7 @@ class EncoderEmitter {
       this.length(field.compact, 4, count)
       this.flush()
       const size = typeof element === 'object' ? undefined : FIXED_SIZES[element]
-      // Elements of one size need one look at the room for all of them; others look for themselves.
+      // Fixed-size elements share one capacity check; other elements need one each.
       if (size !== undefined) this.room(`${count} * ${size} + ${SLACK_BYTES}`)
       this.budget = size ?? 0
       source.block(`for (let ${index} = 0; ${index} < ${count}; ${index}++)`, () => {
@@ -246,7 +246,7 @@ class EncoderEmitter {
     this.budget = Math.min(budget, SLACK_BYTES)
   }
 
-  /** Hands over to the writer, which may move to another slab and leaves room behind what it writes. */
+  /** Calls the writer, which may switch to another slab and always leaves spare capacity. */
   private call(statement: string): void {
     this.flush()
     this.source.line(`W.position = p; ${statement}; v = W.view; p = W.position; L = W.limit;`)
@@ -257,7 +257,7 @@ class EncoderEmitter {
     this.source.line(`if (p + ${size} > L) { W.position = p; W.grow(${size}); v = W.view; p = W.position; L = W.limit; }`)
   }
 
-  /** Makes sure of room for `size` bytes, and of more while at it. */
+  /** Reserves at least `size` bytes. */
   private take(size: number): void {
     if (this.budget < size) {
       this.budget = Math.max(size, SLACK_BYTES)
@@ -282,7 +282,7 @@ class EncoderEmitter {
   }
 }
 
-/** An expression for whether the value is anything but the field's default; what has the wrong type is. */
+/** An expression that is true if the value differs from the field's default or has the wrong type. */
 function differs(field: FieldPlan, value: string): string {
   const { defaultValue, element } = field
   if (defaultValue !== undefined) return `(${value} !== undefined && ${value} !== ${literal(defaultValue)})`
@@ -311,7 +311,7 @@ function literal(value: null | boolean | number | bigint | string): string {
   return typeof value === 'bigint' ? `${value}n` : JSON.stringify(value)
 }
 
-/** A number, or what stands for the int64s beyond 2^53: that becomes Java's extreme. */
+/** Writes an int64. Saturated values become Java's `Long.MAX_VALUE` or `Long.MIN_VALUE`. */
 function writeInt64(view: DataView, position: number, value: number): void {
   if (!Number.isSafeInteger(value)) {
     if (value !== INT64_MAX && value !== INT64_MIN) throw UNFIT

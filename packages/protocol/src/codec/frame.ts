@@ -33,8 +33,8 @@ export function responseHeaderVersion(schema: MessageSchema, version: number): 0
 }
 
 /**
- * Reads the header of the request that starts at `offset`, without the four bytes of its size. The version is not checked: ask
- * `hasVersion`, since ApiVersions is answered also then. A key that does not exist is a ProtocolError.
+ * Reads the header of the request that starts at `offset`, without the four bytes of its size. The version is not checked: use
+ * `hasVersion`, since ApiVersions is answered at any version. A key that does not exist is a ProtocolError.
  */
 export function decodeRequestHeader(bytes: Uint8Array, offset = 0): RequestHead {
   if (bytes.length - offset < 8) throw new ProtocolError('RequestHeader', 1, '', `needs 8 bytes, ${bytes.length - offset} are left`)
@@ -104,7 +104,7 @@ export function* encodeResponseInSteps<S extends MessageSchema>(
 
 function openResponse(to: Writer, schema: MessageSchema, version: number, correlationId: number): void {
   openFrame(to)
-  // ResponseHeader by hand, it is so little: the id, and from version 1 on no tagged fields.
+  // Writes ResponseHeader directly: the correlation id and, from version 1, an empty list of tagged fields.
   to.view.setInt32(to.position, correlationId)
   to.position += 4
   if (responseHeaderVersion(schema, version) > 0) to.view.setUint8(to.position++, 0)
@@ -112,7 +112,7 @@ function openResponse(to: Writer, schema: MessageSchema, version: number, correl
 
 const SIZE_BYTES = 4
 
-/** Leaves room for the size, and behind it for a short header. */
+/** Reserves space for the size and a short header. */
 function openFrame(to: Writer): void {
   to.need(SIZE_BYTES)
   to.position += SIZE_BYTES

@@ -8,7 +8,7 @@ import type { RawTaggedField } from '../schema/unknown-tagged-fields.ts'
 import { ProtocolError } from './protocol-error.ts'
 import { writer } from './writer.ts'
 
-/** Encodes into the writer by walking the schema: the oracle of the compiled encoder, and what finds the path for its errors. */
+/** Encodes by walking the schema. This is the oracle of the compiled encoder, and finds the field paths for its errors. */
 export function interpretEncode(schema: MessageSchema, version: number, input: unknown): void {
   new Encoder(schema, version).struct(planOf(schema, version), input)
 }

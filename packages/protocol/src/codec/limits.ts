@@ -1,6 +1,6 @@
-/** What Apache Kafka decodes, from 4.4.0 and 4.3.2 on: announced numbers beyond these make a message malformed, however long it is. */
+/** The limits of Apache Kafka 4.4.0 and 4.3.2. A message that declares a larger count is malformed. */
 export const MAX_ELEMENTS = 1_000_000
-/** In one place: each struct of a flexible version has its own. */
+/** The limit applies to each struct separately. */
 export const MAX_TAGGED_FIELDS = 10_000
 
 /** The number of list elements and tagged fields in one step of a long message: well under a millisecond. */

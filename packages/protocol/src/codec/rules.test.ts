@@ -71,7 +71,7 @@ test('errors name the field', () => {
   )
 })
 
-test('null stands where it may, and nowhere else', () => {
+test('null is accepted only in nullable fields', () => {
   assert.equal(decodeMessage(MetadataRequest, 12, bytesOf(MetadataRequest, 12, { topics: null })).topics, null)
   assert.equal(
     errorOf(() => encodeMessage(MetadataRequest, 0, { topics: null })),

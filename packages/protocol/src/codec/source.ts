@@ -9,7 +9,7 @@ export const PAUSE_COUNT = `let left = ${ELEMENTS_A_STEP};`
 
 const IDENTIFIER = /^[A-Za-z][A-Za-z0-9]*$/
 
-/** The name, if it can stand in source text as it is. Nothing else of a schema ever enters the source but numbers and quoted defaults. */
+/** Returns the name if it is a safe identifier. Only such names, numbers and quoted defaults enter the generated source. */
 export function identifier(name: string): string {
   if (!IDENTIFIER.test(name)) throw new Error(`not an identifier: ${name}`)
   return name
@@ -17,7 +17,7 @@ export function identifier(name: string): string {
 
 /** Source text under construction. */
 export class Source {
-  /** What runs before each element of a list. */
+  /** The code that runs before each element of a list. */
   readonly perElement: string
   private readonly lines: string[] = []
   private locals = 0
@@ -43,7 +43,7 @@ export class Source {
 
   decoder(scope: Readonly<Record<string, unknown>>): CompiledDecoder {
     const made: unknown = this.compile('w, v, p, e', scope)
-    // The text is ours and is a function of these parameters; the property tests hold it to the interpreter.
+    // The generated text defines a function of these parameters. Property tests compare it with the interpreter.
     return made as CompiledDecoder
   }
 
@@ -69,7 +69,7 @@ export class Source {
   }
 }
 
-/** An expression for what an absent field means, fresh where it is an object. `EMPTY` stands for no bytes. */
+/** An expression for the default of a field; objects are created each time. `EMPTY` means no bytes. */
 export function defaultExpression(field: FieldPlan): string {
   const { defaultValue, element } = field
   if (typeof defaultValue === 'bigint') return `${defaultValue}n`

@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '../schema/plan.ts'
 
 declare global {
-  /** Methods of Node's (and Bun's) Buffer that skip the checks of their public twins; 50 to 100 ns less a call. */
+  /** Methods of Node's (and Bun's) Buffer that skip the checks of their public equivalents; they save 50 to 100 ns per call. */
   interface Buffer<TArrayBuffer extends ArrayBufferLike = ArrayBufferLike> extends Uint8Array<TArrayBuffer> {
     latin1Slice(start: number, end: number): string
     utf8Slice(start: number, end: number): string
@@ -77,7 +77,7 @@ export function readUuid(bytes: Buffer, view: DataView, start: number): string {
 const written: string[] = Array.from({ length: UUIDS }, () => ZERO_UUID)
 const writtenWords = new Int32Array(UUIDS * 4)
 
-/** Writes the 16 bytes of a uuid, which `buffer` and `view` both have room for; false if the text is none. */
+/** Writes the 16 bytes of a uuid; the caller reserves the space. Returns false if the text is not a uuid. */
 export function writeUuid(buffer: Buffer, view: DataView, position: number, text: string): boolean {
   if (text.length !== 22) return false
   const hash =

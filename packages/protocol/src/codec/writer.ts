@@ -2,33 +2,32 @@ import { assert, isBytes } from '@samsa/stdx'
 import { byteLength } from '../schema/defaults.ts'
 import { writeUuid } from './text.ts'
 
-/** From this size on bytes and records are not copied into the scratch slab but handed on as chunks of their own. */
+/** Bytes and records of at least this size become separate chunks instead of being copied into the slab. */
 const REFERENCE_BYTES = 1024
 
 const SLAB_BYTES = 64 * 1024
 
-/** What is free behind anything that the writer wrote, so that compiled code need not ask before every small value. */
+/** The spare capacity after every write, so that compiled code needs no check before each small value. */
 export const SLACK_BYTES = 256
 
 /** Up to this many characters, at three bytes each, the length of a compact string fits one byte, and a loop beats a call. */
 const SHORT_STRING = 41
 
-/** How many slabs that came back are kept. */
+/** The number of released slabs kept for reuse. */
 const SPARE_SLABS = 16
 
 /** A piece of memory that messages are written to. It may be written again once nothing refers to it any more. */
 interface Slab {
   readonly buffer: Buffer
   readonly view: DataView
-  /** Chunks of it that are out. */
+  /** The number of its chunks that are not yet released. */
   chunks: number
 }
 
 /**
- * Where encoders write. Messages follow each other in one slab, each leaves as views of it, and a new slab starts when one is full: so
- * a small message costs no allocation of its own. What has left is never written again, unless its reader says by `release` that it is
- * done with it: then the slab is, which spares the system fresh pages.
- * Encoding is synchronous and never nests, so one writer serves all.
+ * The output of encoders. Messages are written one after another into a slab and returned as views, so a small message needs no allocation. A
+ * full slab is reused only after all its chunks are released.
+ * Encoding is synchronous and never nests, so all encoders can share one writer.
  */
 export class Writer {
   buffer: Buffer
@@ -36,14 +35,14 @@ export class Writer {
   position = 0
   /** The end of the slab. */
   limit = SLAB_BYTES
-  /** Above zero while the bytes must stay in one piece: a tagged field's size is known only behind it. */
+  /** Positive while the bytes must stay contiguous: a tagged field's size is known only after it is written. */
   private contiguous = 0
   private start = 0
   private chunks: Uint8Array[] = []
   private slab: Slab
   private readonly slabs = new WeakMap<ArrayBufferLike, Slab>()
   private readonly spare: Slab[] = []
-  /** The memory of the current slab, and the last that was seen to belong to none. */
+  /** The memory of the current slab, and the last memory found not to be a slab. */
   private memory: ArrayBufferLike
   private foreign: ArrayBufferLike | undefined
 
@@ -54,7 +53,7 @@ export class Writer {
     this.memory = this.buffer.buffer
   }
 
-  /** How many chunks are finished, and how many bytes came since: together what `rollback` goes back to. */
+  /** The number of finished chunks and of bytes written since. `rollback` takes both. */
   get chunkCount(): number {
     return this.chunks.length
   }
@@ -63,7 +62,7 @@ export class Writer {
     return this.position - this.start
   }
 
-  /** Makes room for `size` bytes at `position`, and some. */
+  /** Reserves `size` bytes at `position`, plus the spare capacity. */
   need(size: number): void {
     if (this.position + size + SLACK_BYTES > this.limit) this.grow(size + SLACK_BYTES)
   }
@@ -109,7 +108,7 @@ export class Writer {
     this.position += data.length
   }
 
-  /** Bytes with their length in front, where `chunked` also a list of chunks; false if the value is neither. */
+  /** Writes length-prefixed bytes or, with `chunked`, a list of chunks. Returns false for other values. */
   data(value: unknown, compact: boolean, chunked: boolean): boolean {
     if (value === undefined) {
       this.length(0, compact)
@@ -137,7 +136,7 @@ export class Writer {
     this.position += 4
   }
 
-  /** A string with its length in front, false if it is too long for any. */
+  /** Writes a length-prefixed string. Returns false if it is too long. */
   string(text: string, compact: boolean): boolean {
     const { length } = text
     const prefix = compact ? (length <= SHORT_STRING ? 1 : 3) : 2
@@ -163,7 +162,7 @@ export class Writer {
     this.position += size
   }
 
-  /** The 16 bytes of a uuid in base64url, false if it is none. */
+  /** Writes a base64url uuid as 16 bytes. Returns false if the text is not a uuid. */
   uuid(text: unknown): boolean {
     this.need(16)
     if (typeof text !== 'string' || !writeUuid(this.buffer, this.view, this.position, text)) return false
@@ -180,11 +179,11 @@ export class Writer {
     return this.position - this.start
   }
 
-  /** Writes the size in front of what follows the mark; one byte was kept for it, more are made by moving the field up. */
+  /** Writes the field's size at the mark. One byte was reserved; the field is moved if the size needs more. */
   closeTagged(mark: number): void {
     const size = this.position - this.start - mark
     const extra = size < 0x80 ? 0 : size < 0x4000 ? 1 : size < 0x200000 ? 2 : size < 0x10000000 ? 3 : 4
-    // Room for the longest size: its writing below, from an earlier position, must not move to a new slab, which would leave the field behind.
+    // Reserve the longest size first. Writing it below must not switch to a new slab without the field.
     this.need(5)
     const at = this.start + mark
     if (extra > 0) this.buffer.copyWithin(at + extra, at, this.position)
@@ -224,7 +223,7 @@ export class Writer {
     this.contiguous--
   }
 
-  /** Takes back the chunks of an encoded message that nobody reads any more, and empties the list, so that it cannot come back twice. */
+  /** Releases the chunks of an encoded message, and empties the list so that they cannot be released twice. */
   release(chunks: Uint8Array[]): void {
     for (const chunk of chunks) {
       const slab = this.slabOf(chunk)
@@ -243,13 +242,13 @@ export class Writer {
     this.start = this.position
   }
 
-  /** Keeps a slab to be written again, if it is full and all of it has come back. */
+  /** Keeps a slab for reuse if it is full and all its chunks are released. */
   private retire(slab: Slab): void {
     if (slab.chunks > 0 || slab === this.slab || slab.buffer.length !== SLAB_BYTES || this.spare.length >= SPARE_SLABS) return
     if (!this.spare.includes(slab)) this.spare.push(slab)
   }
 
-  /** The slab that a chunk lies in, if any. Most lie in the current one, and most others in one piece of memory of somebody else. */
+  /** The slab that contains a chunk, if any. Most chunks are in the current slab or in one buffer of the caller. */
   private slabOf(chunk: Uint8Array): Slab | undefined {
     const { buffer } = chunk
     if (buffer === this.memory) return this.slab

@@ -7,7 +7,7 @@ import { compressSnappy, decompressSnappy, snappyBound } from './snappy.ts'
 import { compressGzip, compressZstd, decompressGzip, decompressZstd, gzipBound, zstdBound } from './zlib.ts'
 
 export interface DecompressOptions {
-  /** More than this is a CompressionError, found before the memory is taken. */
+  /** A larger output is a CompressionError, thrown before the memory is allocated. */
   readonly maxBytes: number
   /** Reused memory; the result is then valid until its next use. */
   readonly into?: DecompressionBuffer
@@ -16,11 +16,11 @@ export interface DecompressOptions {
 export interface CompressOptions {
   /** `compression.<codec>.level`; the codec's default if absent. */
   readonly level?: number | undefined
-  /** How long a record typically is: how far back gzip at its default level looks for what it has seen. As far as it can if absent. */
+  /** The typical record size, which selects gzip's window at the default level. If absent, the largest window is used. */
   readonly recordBytes?: number
 }
 
-/** The most bytes that `compressInto` writes for so many. */
+/** The most bytes that `compressInto` writes for an input of this size. */
 export function compressBound(type: CompressionType, bytes: number): number {
   switch (type) {
     case 'none':
@@ -36,7 +36,7 @@ export function compressBound(type: CompressionType, bytes: number): number {
   }
 }
 
-/** Compresses as Kafka's producers do into `target` from `at` on, where `compressBound` must fit; returns where it ended. */
+/** Compresses into `target` at `at`, which needs `compressBound` bytes of space. Returns the end position. */
 export function compressInto(type: CompressionType, bytes: Uint8Array, target: Buffer, at: number, options: CompressOptions = {}): number {
   switch (type) {
     case 'none':
@@ -61,7 +61,7 @@ export function compress(type: CompressionType, data: Uint8Array | readonly Uint
   return target.subarray(0, compressInto(type, bytes, target, 0, { level }))
 }
 
-/** The reverse. Malformed or oversized input is a CompressionError, whatever the codec. */
+/** Decompresses a payload. Malformed or oversized input is a CompressionError, whatever the codec. */
 export function decompress(type: CompressionType, bytes: Uint8Array, options: DecompressOptions): Buffer {
   const { maxBytes } = options
   switch (type) {

@@ -7,8 +7,8 @@ import { zlibChunks } from './zlib-chunks.ts'
 const CHUNK_BYTES = 256 * 1024
 
 /**
- * What `bytes` hold, piece by piece in memory of a few megabytes, whatever they grow to. Each piece is valid until the next one is asked for.
- * Malformed input is a CompressionError once it is reached.
+ * Decompresses incrementally, in a few megabytes of memory. Each chunk is valid until the next one is requested.
+ * Throws a CompressionError when it reaches malformed input.
  */
 export function decompressedChunks(type: CompressionType, bytes: Uint8Array): Iterator<Uint8Array, void, undefined> {
   switch (type) {

@@ -1,6 +1,6 @@
 import { CompressionError } from './compression-error.ts'
 
-/** Memory that decompression writes into again and again; a result in it is valid until the next use. */
+/** A reusable buffer for decompression. A result is valid until the next use. */
 export class DecompressionBuffer {
   bytes: Buffer
 
@@ -18,7 +18,7 @@ export class DecompressionBuffer {
     return grown
   }
 
-  /** Gives memory beyond `maxBytes` back, so that one giant batch does not pin its size for ever. */
+  /** Releases memory beyond `maxBytes`, so that one large batch does not keep it allocated. */
   shrink(maxBytes: number): void {
     if (this.bytes.length > maxBytes) this.bytes = Buffer.allocUnsafeSlow(maxBytes)
   }

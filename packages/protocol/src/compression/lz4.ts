@@ -40,7 +40,7 @@ export function compressLz4(bytes: Uint8Array, target: Buffer, start: number, le
   let out = start + HEADER.copy(target, start)
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
     const block = at === 0 && bytes.length <= BLOCK_BYTES ? bytes : bytes.subarray(at, Math.min(at + BLOCK_BYTES, bytes.length))
-    // Room for what is smaller only: whatever does not fit is stored.
+    // Leave space only for a smaller result. A block that does not shrink is stored uncompressed.
     const packed = compressBlock(block, target.subarray(out + 4, out + 4 + block.length - 1), level)
     if (packed > 0) {
       target.writeUInt32LE(packed, out)
@@ -56,7 +56,7 @@ export function compressLz4(bytes: Uint8Array, target: Buffer, start: number, le
 
 /** Returns the length of the block, 0 if it does not fit into `target`. */
 function compressBlock(block: Uint8Array, target: Uint8Array, level: number): number {
-  // Levels of LZ4 HC are worth waiting for.
+  // Only the system library has the LZ4 HC levels, so load it now.
   const codec = systemCodec('lz4Block', level === DEFAULT_LEVEL ? block.length : Infinity)
   if (codec !== undefined) return codec.compress(block, target, level)
   const packed = lz4Module()?.compressSync(Buffer.from(block.buffer, block.byteOffset, block.length))
@@ -77,7 +77,7 @@ export function decompressLz4(bytes: Uint8Array, into: DecompressionBuffer, maxB
   }
 }
 
-/** The same block by block, each in the place of the one before. */
+/** Decompresses block by block. Each block overwrites the previous one. */
 export function* lz4Chunks(bytes: Uint8Array, into: DecompressionBuffer): Generator<Buffer, void, undefined> {
   const frame = openFrame(bytes)
   for (let end = nextBlock(frame, into, 0, Infinity); end >= 0; end = nextBlock(frame, into, 0, Infinity)) yield into.bytes.subarray(0, end)
@@ -155,7 +155,7 @@ function nextBlock(frame: Frame, into: DecompressionBuffer, out: number, maxByte
 
 /** A block at least this large that must fit its 64 KiB is worth the call into native code; smaller ones are mostly repetition, which JavaScript copies faster. */
 const NATIVE_FROM_BYTES = 3 * 1024
-/** The module takes the memory that it is told; so it is told no more than this. */
+/** The module allocates the size that it is given, so that size is limited. */
 const NATIVE_TO_BYTES = 256 * 1024
 
 function decodeBlock(input: Buffer, start: number, end: number, output: Buffer, out: number, outputEnd: number, isCut: boolean): number {

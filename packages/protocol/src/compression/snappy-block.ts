@@ -4,7 +4,7 @@ import { copyMatch } from './lz4-block.ts'
 
 const LOOP_BELOW = 24
 
-/** The length that a raw block's preamble promises, if the block can hold it. */
+/** The length that a raw block's preamble declares, if the block can hold it. */
 export function snappyBlockSize(input: Uint8Array, start: number, end: number): number {
   let at = start
   let size = 0
@@ -14,7 +14,7 @@ export function snappyBlockSize(input: Uint8Array, start: number, end: number): 
     size += (byte & 0x7f) * 2 ** shift
     if (byte < 0x80) break
   }
-  // No tag makes more than 64 bytes out of three, so a greater promise is a lie that must not cost memory.
+  // Three input bytes produce at most 64. A larger declared size is invalid and must not be allocated.
   if (size > (end - at) * 32 + 64) throw new CompressionError('corrupt', 'Snappy block promises more than it holds')
   return size
 }

@@ -40,7 +40,7 @@ export function decompressSnappy(bytes: Uint8Array, into: DecompressionBuffer, m
   return into.bytes.subarray(0, out)
 }
 
-/** The same block by block, each in the place of the one before. Raw data is one block. */
+/** Decompresses block by block. Each block overwrites the previous one. Raw data is one block. */
 export function* snappyChunks(bytes: Uint8Array, into: DecompressionBuffer): Generator<Buffer, void, undefined> {
   if (!isXerial(bytes)) {
     yield into.bytes.subarray(0, decodeBlock(bytes, 0, bytes.length, into, 0, Infinity))
@@ -53,7 +53,10 @@ export function* snappyChunks(bytes: Uint8Array, into: DecompressionBuffer): Gen
   }
 }
 
-/** Where the data of the next block begins, behind its length, which `blockBytes` reads; -1 at the end. A second stream may follow: snappy-java accepts its header in the place of a block. */
+/**
+ * Where the data of the next block begins, after its length, which `blockBytes` reads; -1 at the end. A second stream may follow: snappy-java
+ * accepts its header in the place of a block.
+ */
 function nextBlock(bytes: Uint8Array, at: number): number {
   while (bytes[at] === XERIAL_HEADER[0] && isXerial(bytes.subarray(at))) at += XERIAL_HEADER.length
   if (at === bytes.length) return -1
@@ -80,7 +83,7 @@ function decodeBlock(bytes: Uint8Array, start: number, end: number, into: Decomp
   if (size > packed * NATIVE_TO_RATIO) return decodeSnappyBlock(bytes, start, end, into, out, maxBytes)
   const output = into.reserve(out + size, out, maxBytes)
   const codec = systemCodec('snappyBlock', size)
-  // Where it sees nothing but harm, the code here says what the harm is.
+  // The native codec reports only that it failed. The decoder here finds the reason.
   if (codec?.decompress(bytes.subarray(start, end), output.subarray(out, out + size)) === size) return out + size
   const native = codec === undefined ? snappyModule() : undefined
   if (native === undefined) return decodeSnappyBlock(bytes, start, end, into, out, maxBytes)

@@ -3,18 +3,18 @@ import { DecompressionBuffer } from './decompression-buffer.ts'
 import { decodeLz4Block } from './lz4-block.ts'
 import { decodeSnappyBlock } from './snappy-block.ts'
 
-/** A codec of the machine, called without memory of its own: quicker than `node:zlib` and the packages, and nothing for the collector to do. */
+/** A system library that writes into the caller's memory. It is faster than `node:zlib` and the npm packages, and creates no garbage. */
 export interface SystemCodec {
   /** Writes `source` compressed to the beginning of `target` and returns its length; 0 where it does not fit or the level is not known. */
   compress(source: Uint8Array, target: Uint8Array, level: number): number
-  /** The reverse; negative where `source` is malformed, goes on behind its end or does not fit. */
+  /** Decompresses. Returns a negative number if `source` is malformed, has trailing bytes or does not fit. */
   decompress(source: Uint8Array, target: Uint8Array): number
 }
 
 /** One gzip member; one zstd frame (several, in reading); one raw LZ4 block with `compression.lz4.level`, 9 being LZ4's plain compressor, as in Kafka; one raw Snappy block, which has no levels. */
 export type SystemCodecName = 'gzip' | 'zstd' | 'lz4Block' | 'snappyBlock'
 
-/** Loading one takes some 10 ms: that much goes through the others first. */
+/** Loading a library takes about 10 ms, so the built-in codec handles this many bytes first. */
 const WORTHWHILE_BYTES = 512 * 1024
 
 type Load = (name: SystemCodecName) => SystemCodec | undefined
@@ -27,14 +27,14 @@ interface Held {
 let load: Load | undefined
 const held = { gzip: untried(), zstd: untried(), lz4Block: untried(), snappyBlock: untried() }
 
-/** Where codecs of the machine come from. `load` is called when a codec has got something to do; what it gives is used if it agrees with the decoders here. */
+/** Registers a loader for system codecs. `load` is called on demand; its codec is used if it agrees with the built-in decoder. */
 export function offerSystemCodecs(offered: Load | undefined): void {
   if (offered === load) return
   load = offered
   for (const name of ['gzip', 'zstd', 'lz4Block', 'snappyBlock'] as const) held[name] = untried()
 }
 
-/** The codec for so many bytes of work, if there is one by now. */
+/** Counts the bytes to process, and returns the system codec if it is loaded. */
 export function systemCodec(name: SystemCodecName, bytes: number): SystemCodec | undefined {
   const found = held[name]
   if (load === undefined || found.bytesBefore <= 0) return found.codec

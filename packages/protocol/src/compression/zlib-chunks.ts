@@ -3,8 +3,8 @@ import { CompressionError } from './compression-error.ts'
 import { fault } from './zlib.ts'
 
 /**
- * What Node's zlib streams are made of: the handle that its own synchronous functions call, with how much room and input is left after a call. Those functions
- * only return everything at once; a batch of 64 KiB can hold gigabytes.
+ * The handle inside Node's zlib streams, with the output space and input that remain after a call. Node's synchronous functions use it too,
+ * but return all output at once, and a batch of 64 KiB can expand to gigabytes.
  */
 interface Engine {
   readonly _handle: {
@@ -18,7 +18,7 @@ interface Engine {
 export function* zlibChunks(codec: 'gzip' | 'zstd', bytes: Uint8Array, chunkBytes: number): Generator<Buffer, void, undefined> {
   const stream = codec === 'gzip' ? createGunzip() : createZstdDecompress()
   const last = codec === 'gzip' ? constants.Z_FINISH : constants.ZSTD_e_end
-  // What is wrong is thrown here; the event would come later and end the process.
+  // Errors are thrown here. The error event would come later and end the process.
   stream.on('error', () => {})
   const output = Buffer.allocUnsafeSlow(chunkBytes)
   try {

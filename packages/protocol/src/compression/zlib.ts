@@ -7,7 +7,7 @@ import { systemCodec } from './system-codecs.ts'
 const MIN_CHUNK = 16 * 1024
 const MAX_CHUNK = 1024 * 1024
 
-/** One output chunk where the guess of the ratio holds, since every further one costs a call and a copy. */
+/** Sized to hold the estimated output, since each further chunk costs a call and a copy. */
 function chunkSize(bytes: number): number {
   return Math.max(MIN_CHUNK, Math.min(MAX_CHUNK, bytes))
 }
@@ -15,11 +15,11 @@ function chunkSize(bytes: number): number {
 /** Level 6, as zlib's and Java's default. */
 const GZIP_DEFAULT_LEVEL = 6
 const LARGEST_WINDOW_BITS = 15
-/** The smallest window that is looked through at the default level, and how many records it is to hold. */
+/** The smallest window at the default level, and the number of records that it should hold. */
 const SMALLEST_WINDOW_BITS = 13
 const WINDOW_RECORDS = 6
 
-/** What zlib's own bound comes to for windows below the largest, and the header and trailer. */
+/** zlib's bound for windows below the largest, plus the header and trailer. */
 export function gzipBound(bytes: number): number {
   return bytes + (bytes >>> 3) + (bytes >>> 7) + 64
 }
@@ -29,8 +29,8 @@ export function zstdBound(bytes: number): number {
 }
 
 /**
- * At the default level a window of a few records is enough: zlib follows chains of equal beginnings through all of its window, which for short
- * records takes twice the time and finds hardly more.
+ * At the default level a window of a few records is enough: zlib follows hash chains through all of its window, which for short
+ * records takes twice the time and finds few more matches.
  */
 export function compressGzip(bytes: Uint8Array, target: Buffer, at: number, level = -1, recordBytes = Infinity): number {
   const length = systemCodec('gzip', bytes.length)?.compress(bytes, target.subarray(at), level === -1 ? GZIP_DEFAULT_LEVEL : level) ?? 0
@@ -53,7 +53,7 @@ export function compressZstd(bytes: Uint8Array, target: Buffer, at: number, leve
   return at + packed.length
 }
 
-/** By the codec of the machine into memory that is used again; undefined where there is none, or the other way has to tell what is wrong. */
+/** Decompresses with the system codec into reused memory. Returns undefined if there is no such codec or it refuses the input. */
 function decompressNatively(
   name: 'gzip' | 'zstd',
   bytes: Uint8Array,
@@ -61,9 +61,9 @@ function decompressNatively(
   into: DecompressionBuffer,
   maxBytes: number,
 ): Buffer | undefined {
-  // What the input claims is not to be believed without end.
+  // The size that the input declares is trusted only up to a limit.
   if (expectedBytes <= 0 || expectedBytes > Math.max(BELIEVED_BYTES, MOST_CLAIMED * bytes.length)) return undefined
-  // Memory that is there anyway makes up for a guess that is too small.
+  // Use all memory that is already allocated, in case the estimate is too small.
   const room = Math.min(Math.max(expectedBytes, into.bytes.length), maxBytes)
   const codec = systemCodec(name, room)
   if (codec === undefined) return undefined
@@ -74,13 +74,13 @@ function decompressNatively(
 
 const GZIP_MAX_RATIO = 1032
 
-/** How much larger than the input is believed without seeing it, and what is believed of any input: it is kept between two uses. */
+/** The largest declared ratio that is trusted, and the size that is trusted for any input because that much memory is kept anyway. */
 const MOST_CLAIMED = 64
 const BELIEVED_BYTES = 4 * 1024 * 1024
 
 export function decompressGzip(bytes: Uint8Array, into: DecompressionBuffer, maxBytes: number): Buffer {
   const contentBytes = gzipContentBytes(bytes)
-  // No gzip grows further: then the input is cut off, and these bytes are no size.
+  // gzip cannot exceed this ratio. The input is truncated, and these bytes are not a size.
   if (contentBytes - 1 > maxBytes && contentBytes <= GZIP_MAX_RATIO * bytes.length) throw tooLarge(maxBytes)
   const output = decompressNatively('gzip', bytes, contentBytes - 1, into, maxBytes)
   if (output !== undefined) return output
@@ -118,7 +118,7 @@ function decompressZstdFrame(bytes: Uint8Array, maxBytes: number): { readonly ou
       chunkSize: chunkSize(zstdContentBytes(bytes)),
       info: true,
     })
-    // The declared type of the result does not know of `info`.
+    // The declared type of the result does not include `info`.
     const { buffer, engine } = result as { buffer: Buffer; engine: { bytesWritten: number } }
     if (engine.bytesWritten === 0) throw new CompressionError('corrupt', 'Malformed zstd data: no frame')
     zstdRatio = buffer.length / engine.bytesWritten
@@ -128,16 +128,16 @@ function decompressZstdFrame(bytes: Uint8Array, maxBytes: number): { readonly ou
   }
 }
 
-/** How much the last zstd frame grew: the guess for one that does not tell. A wrong guess costs time, never more memory than a chunk. */
+/** The ratio of the last zstd frame: the estimate for frames without a declared size. A wrong estimate costs time and at most one chunk of memory. */
 let zstdRatio = 4
 
-/** The size that the last member's trailer claims, and a byte so that the end is seen in the same chunk: a hint only, whoever wrote it. */
+/** The size in the last member's trailer, plus one byte to detect the end in the same chunk. It is an untrusted hint. */
 function gzipContentBytes(bytes: Uint8Array): number {
   const end = bytes.length
   return end < 18 ? 0 : littleEndian(bytes, end - 4, 4) + 1
 }
 
-/** What the first frame's header declares, or a guess; with the same byte more. */
+/** The size in the first frame's header or an estimate, plus one byte. */
 function zstdContentBytes(bytes: Uint8Array): number {
   const declared = zstdDeclaredBytes(bytes)
   return declared === undefined ? Math.ceil(bytes.length * zstdRatio * 1.3) : declared + 1

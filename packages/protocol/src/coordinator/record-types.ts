@@ -48,7 +48,7 @@ import { TransactionLogKey, TransactionLogValue } from './transaction-log.ts'
 import { ShareSnapshotKey, ShareSnapshotValue, ShareUpdateKey, ShareUpdateValue } from './share-state.ts'
 import type { MessageSchema } from '../schema/message.ts'
 
-/** What a coordinator's record holds, by the int16 that starts its key. The value starts with an int16 too: its version. */
+/** The schemas of a coordinator's record, by the int16 that starts its key. The value starts with an int16 too: its version. */
 export interface CoordinatorRecordType {
   readonly name: string
   readonly key: MessageSchema

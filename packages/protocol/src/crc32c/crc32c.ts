@@ -5,7 +5,7 @@ export type Crc32cFunction = (bytes: Uint8Array, start: number, end: number, see
 
 /** Below this a call into native code costs more than it saves (measured: break-even at 130-200 bytes). */
 const NATIVE_FROM_BYTES = 128
-/** What first loads the native module: a node that nobody writes to does without its memory. */
+/** The first input of this size loads the native module, so an idle node saves its memory. */
 const LOAD_FROM_BYTES = 2048
 
 interface NativeModule {
@@ -27,7 +27,7 @@ let accelerated: Crc32cFunction = (bytes, start, end, seed) => {
 }
 let acceleratedFromBytes = LOAD_FROM_BYTES
 
-/** Optional by design: where no prebuilt binary exists, the JavaScript version serves alone. */
+/** The module is optional. Without a prebuilt binary, the JavaScript version is used. */
 function loadNative(): NativeModule | undefined {
   try {
     return process.getBuiltinModule('node:module').createRequire(import.meta.url)('@node-rs/crc32') as NativeModule

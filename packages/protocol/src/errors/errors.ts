@@ -7,7 +7,7 @@ import { recordErrors } from './record-errors.ts'
 import { securityErrors } from './security-errors.ts'
 import { topicErrors } from './topic-errors.ts'
 
-/** All errors of the protocol by name; the tables are by what the errors are about. */
+/** All errors of the protocol by name; the tables are grouped by subject. */
 export const errors = {
   ...generalErrors,
   ...recordErrors,

@@ -1,6 +1,6 @@
 import type { KafkaError } from './kafka-error.ts'
 
-/** Errors of any request: the network, versions, quotas, what is not further explained. */
+/** Errors of any request: the network, versions, quotas, unknown causes. */
 export const generalErrors = {
   UNKNOWN_SERVER_ERROR: {
     code: -1,

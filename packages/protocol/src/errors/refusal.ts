@@ -4,7 +4,7 @@ import { errors } from './errors.ts'
 /** An expected failure: the error that a request, or a part of it, is answered with. The fields are those of responses. */
 export class Refusal {
   readonly errorCode: number
-  /** null: the error's own text, which clients know. */
+  /** null means the error's default text. */
   readonly errorMessage: string | null
 
   constructor(error: ErrorName, errorMessage: string | null = null) {

@@ -1,4 +1,4 @@
-// Kafka places groups, and orders much of what it answers and prints, by the hash tables of Java. These are their rules.
+// Java's hash codes and HashMap order. They determine where Kafka places groups, and the order of many responses and tool outputs.
 
 /** `String.hashCode`. */
 export function javaHashCode(text: string): number {
@@ -21,7 +21,7 @@ export function javaBucketCount(size: number, capacity = 16): number {
 }
 
 /**
- * The order in which a HashMap with so many buckets hands out these keys, put into it one by one. Within a bucket, `put` appends and
+ * The order in which a HashMap with this many buckets iterates over these keys, inserted one by one. Within a bucket, `put` appends and
  * `computeIfAbsent` puts in front.
  */
 export function inJavaOrder<Key>(

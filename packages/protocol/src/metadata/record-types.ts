@@ -25,7 +25,7 @@ import {
 import { BeginTransactionRecord, EndTransactionRecord, AbortTransactionRecord } from './transactions.ts'
 import type { MessageSchema } from '../schema/message.ts'
 
-/** The records of `__cluster_metadata` by their type, the varint behind the frame version that starts a record's value. */
+/** The records of `__cluster_metadata` by their type, the varint after the frame version that starts a record's value. */
 export const metadataRecordTypes = {
   0: RegisterBrokerRecord,
   1: UnregisterBrokerRecord,

@@ -31,13 +31,13 @@ import {
 import { writeInt64 } from '../codec/big-endian.ts'
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
-/** A header as writers give it. A string value is written as UTF-8. */
+/** A header to write. A string value is written as UTF-8. */
 export interface HeaderInput {
   readonly key: string
   readonly value: Uint8Array | string | null
 }
 
-/** A record as writers give it; absent = null, no headers. */
+/** A record to write. An absent key or value is null. */
 export interface RecordInput {
   /** Milliseconds since 1970, or -1. */
   readonly timestamp: number
@@ -73,7 +73,7 @@ const MAX_RECORD_OVERHEAD = 21
 export class BatchBuilder {
   #options: BatchOptions
   #buffer: Buffer
-  /** What `build` compresses into, kept for the next batch. */
+  /** The buffer that `build` compresses into, kept for the next batch. */
   #packed: Buffer | undefined
   #at = RECORD_BATCH_OVERHEAD
   #count = 0
@@ -92,7 +92,7 @@ export class BatchBuilder {
   get isEmpty(): boolean {
     return this.#count === 0
   }
-  /** What the batch has now, header included, before compression. */
+  /** The current size, including the header, before compression. */
   get sizeInBytes(): number {
     return this.#at
   }
@@ -144,7 +144,7 @@ export class BatchBuilder {
     return offsetDelta
   }
 
-  /** Writes what precedes a record's content, which takes `content` bytes, and counts the record. */
+  /** Writes the prefix of a record whose content takes `content` bytes, and counts the record. */
   #start(offsetDelta: number, timestampMs: number, content: number): Buffer {
     if (offsetDelta <= this.#lastOffsetDelta) throw new RangeError(`Offset delta ${offsetDelta} does not follow ${this.#lastOffsetDelta}`)
     if (this.#count === 0) this.#baseTimestamp = this.#options.deleteHorizonMs ?? timestampMs
@@ -194,7 +194,7 @@ export class BatchBuilder {
     this.#maxTimestamp = Math.max(maxTimestampMs, NO_TIMESTAMP)
   }
 
-  /** What is known only when the batch is about to be sent. */
+  /** Sets the fields that are known only when the batch is about to be sent. */
   setProducerState(producerId: number, producerEpoch: number, baseSequence: number, isTransactional: boolean): void {
     this.#options = { ...this.#options, producerId, producerEpoch, baseSequence, isTransactional }
   }
@@ -271,7 +271,7 @@ export class BatchBuilder {
   }
 }
 
-/** One batch of these records, in memory of its own. */
+/** Builds one batch of these records in new memory. */
 export function buildBatch(options: BatchOptions, records: Iterable<RecordInput>): Buffer {
   const builder = new BatchBuilder(options)
   for (const record of records) builder.appendRecord(record)

@@ -32,7 +32,7 @@ export const batchHeader = {
   magic: (bytes: Uint8Array, at: number): number => bytes[at + MAGIC_AT] as number,
   /** The stored CRC-32C, unsigned. */
   crc: (bytes: Uint8Array, at: number): number => readUint32(bytes, at + CRC_AT),
-  /** Over everything behind it, records included. */
+  /** Covers everything after the CRC field, including the records. */
   computeCrc: (bytes: Uint8Array, at: number): number => crc32c(bytes, at + ATTRIBUTES_AT, at + batchHeader.sizeBytes(bytes, at)),
   compressionId: (bytes: Uint8Array, at: number): number => flags(bytes, at) & COMPRESSION_MASK,
   usesLogAppendTime: (bytes: Uint8Array, at: number): boolean => (flags(bytes, at) & LOG_APPEND_TIME_FLAG) !== 0,

@@ -15,11 +15,11 @@ export const RECORD_COUNT_AT = 57
 
 /** Bytes of a magic 2 batch before its first record. */
 export const RECORD_BATCH_OVERHEAD = 61
-/** Base offset and length: what precedes the bytes that the length field counts, in every magic. */
+/** The size of the base offset and length fields, which the length does not include. It is the same for every magic. */
 export const LOG_OVERHEAD = 12
-/** The least that tells a batch's size and magic. */
+/** The bytes needed to read a batch's size and magic. */
 export const HEADER_UP_TO_MAGIC = 17
-/** The smallest value of the length field that can be true: an empty message of magic 0. */
+/** The smallest valid length: an empty message of magic 0. */
 export const MIN_LENGTH = 14
 
 export const COMPRESSION_MASK = 0x07

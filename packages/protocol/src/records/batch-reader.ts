@@ -2,9 +2,9 @@ import { HEADER_UP_TO_MAGIC, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, MIN_LENGTH, RECO
 import { asBuffer, RecordBatch } from './record-batch.ts'
 
 /**
- * Goes through the batches in `bytes[start, end)`, as a fetch response or a log segment has them. `next()` returns one view, moved on each call
- * (or undefined at the end). Afterwards `error` tells of a malformed header, `truncatedBytes` of an incomplete batch at the end,
- * which is normal in a fetch response, and `position` where reading stopped. CRCs are the caller's to check.
+ * Iterates over the batches in `bytes[start, end)`, as a fetch response or a log segment has them. `next()` returns one view, moved on each call
+ * (or undefined at the end). Afterwards `error` reports a malformed header, `truncatedBytes` an incomplete batch at the end,
+ * which is normal in a fetch response, and `position` where reading stopped. The caller checks CRCs.
  */
 export class BatchReader {
   position: number

@@ -31,7 +31,7 @@ const names = new Map<number, ControlRecordType>(
 /** Kafka's versions of the values; each is written at this one. */
 const VALUE_VERSION = 0
 
-/** A control record as writers give it. */
+/** A control record to write. */
 export type ControlRecordInput =
   | { readonly type: 'ABORT' | 'COMMIT'; readonly coordinatorEpoch: number }
   | { readonly type: 'LEADER_CHANGE'; readonly value: Input<typeof LeaderChangeMessage>; readonly valueVersion?: 0 | 1 }
@@ -97,7 +97,7 @@ export function decodeControlRecord(key: Uint8Array | null, value: Uint8Array | 
       if (value.length < 6) return undefined
       return { type, coordinatorEpoch: decodeMessage(EndTxnMarker, VALUE_VERSION, value, 2).coordinatorEpoch }
     case 'LEADER_CHANGE': {
-      // Kafka reads version 0 always; version 1 adds directory ids, told by the version inside.
+      // Kafka always reads version 0. The version field inside indicates version 1, which adds directory ids.
       return { type, value: decodeMessage(LeaderChangeMessage, value[1] === 1 ? 1 : VALUE_VERSION, value) }
     }
     case 'SNAPSHOT_HEADER':

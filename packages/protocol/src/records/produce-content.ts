@@ -12,9 +12,9 @@ import { RecordStream, recordsInPieces } from './record-stream.ts'
 import { walkRecords } from './record-walk.ts'
 import type { RecordWalk } from './record-walk.ts'
 
-/** Where compressed batches are walked, if the caller has no memory of its own for it. */
+/** The decompression buffer for callers that supply none. */
 const sharedScratch = new DecompressionBuffer()
-/** What a giant batch needed beyond this is given back. */
+/** Memory above this size is released after a large batch. */
 const KEPT_SCRATCH_BYTES = 4 * 1024 * 1024
 
 /** A batch's records in memory: in the batch itself, or decompressed. */
@@ -47,7 +47,7 @@ export function cursorOver({ payload, start, limit }: Content, count: number): R
   return new RecordCursor(payload, start, limit, count)
 }
 
-/** Checks the structure of all records and notes in `walk` what they have in common. */
+/** Checks the structure of all records and stores their summary in `walk`. */
 export function walkContent(
   content: Content,
   count: number,
@@ -56,12 +56,12 @@ export function walkContent(
   { maxRecordBytes = Infinity }: ProduceValidationOptions,
 ): InvalidProduce | undefined {
   const { payload, start, limit } = content
-  // Only then can a record be larger than it may be. What is not compressed is bounded by `max.message.bytes`.
+  // Only then can a record exceed the limit. `max.message.bytes` bounds uncompressed batches.
   if (source !== 'none' && limit - start > maxRecordBytes)
     return measured(new RecordStream([payload].values(), count, { maxRecordBytes }), walk)
   walkRecords(payload, start, limit, count, walk)
   if (walk.fault !== 'none') return malformed(cursorOver(content, count), walk, source)
-  // Timestamps beyond what the walk keeps are rare: the cursor, which knows 64 bits, goes once more.
+  // The walk cannot represent these rare timestamps. Read the records again with the cursor, which handles 64 bits.
   if (walk.hasWideTimestamps) measureRecords(cursorOver(content, count), walk)
   return undefined
 }
@@ -77,11 +77,11 @@ function measured(records: RecordStream, walk: RecordWalk): InvalidProduce | und
   return records.isUndecompressable ? undecompressable(records.error) : invalid(errors.INVALID_RECORD.code, records.error)
 }
 
-/** The text is found by going again, slowly. */
+/** Reads the records again on the slow path to find the error message. */
 function malformed(cursor: RecordCursor, walk: RecordWalk, source: CompressionType): InvalidProduce {
   while (cursor.next());
   const reason = cursor.error ?? 'Found invalid record structure'
-  // Kafka lets this one exception through to the top where it reads from memory, not from a decompressing stream.
+  // Kafka does not catch this exception when it reads from memory instead of a decompressing stream.
   const code = walk.fault === 'length' && source === 'none' ? errors.UNKNOWN_SERVER_ERROR.code : errors.INVALID_RECORD.code
   return invalid(code, reason)
 }

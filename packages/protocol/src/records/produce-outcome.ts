@@ -4,13 +4,13 @@ import type { DecompressionBuffer } from '../compression/decompression-buffer.ts
 import type { TimestampType } from './batch-layout.ts'
 import type { RecordBatch } from './record-batch.ts'
 
-/** Who appends. `client` asks for all checks; `coordinator` may write control batches and any offset range (Kafka's AppendOrigin). */
+/** The source of an append. `client` requires all checks; `coordinator` may write control batches and any offset range (Kafka's AppendOrigin). */
 export type ProduceOrigin = 'client' | 'coordinator'
 
 export interface ProduceValidationOptions {
   /** As Kafka prints a partition, `topic-0`: it is part of the error texts. */
   readonly topicPartition: string
-  /** The log end offset: what the first record gets. */
+  /** The log end offset, which the first record gets. */
   readonly baseOffset: number
   readonly partitionLeaderEpoch: number
   readonly origin: ProduceOrigin
@@ -61,7 +61,7 @@ export interface ProduceRecordError {
   readonly message: string
 }
 
-/** Any of Kafka's error codes but 0, so that `errorCode === 0` tells the two outcomes apart in types too. */
+/** Any of Kafka's error codes but 0, so that `errorCode === 0` narrows the outcome's type. */
 export type RefusalCode = Exclude<ErrorCode, 0>
 
 export interface InvalidProduce {
@@ -69,7 +69,7 @@ export interface InvalidProduce {
   readonly errorCode: RefusalCode
   /** Kafka's exception text, for our log. */
   readonly reason: string
-  /** What the response's `errorMessage` is: Kafka sends a text only together with record errors. */
+  /** The response's `errorMessage`. Kafka sends a text only together with record errors. */
   readonly errorMessage: string | null
   readonly recordErrors: readonly ProduceRecordError[]
 }

@@ -7,7 +7,7 @@ import { RecordBatch } from './record-batch.ts'
 import { RecordCursor } from './record-cursor.ts'
 import type { RecordWalk } from './record-walk.ts'
 
-/** The batch anew, with the topic's codec or with offsets 0 … n-1 (older clients wrote others; Kafka rewrites rather than refuses). */
+/** Rebuilds the batch with the topic's codec or with offsets 0 … n-1 (older clients wrote others; Kafka rewrites rather than refuses). */
 export function rebuildBatch(
   batch: RecordBatch,
   payload: Buffer,

@@ -7,14 +7,11 @@ import type { RecordBatch } from './record-batch.ts'
 import type { RecordFacts } from './record-facts.ts'
 import type { RecordWalk } from './record-walk.ts'
 
-/**
- * A batch of a million wrong records must not become a million texts, which a node would write into one answer while everybody waits. Kafka does; here the first ones have
- * a reason of their own, and the count in the message stays true.
- */
+/** Limits the record errors in a response: encoding a million of them would delay other clients. Kafka has no limit. The message states the full count. */
 const MAX_RECORD_ERRORS = 10_000
 const SHOWN_RECORD_ERRORS = 3
 
-/** Whether the extremes of the timestamps ask for a look at each record. */
+/** Whether the smallest or largest timestamp requires a check of each record. */
 export function timestampsMayBeOut(batch: RecordBatch, walk: RecordWalk, options: ProduceValidationOptions): boolean {
   const isLogAppendTime = batch.timestampType === 'LogAppendTime'
   if (options.timestampType === 'LogAppendTime') return isLogAppendTime
@@ -27,14 +24,14 @@ export function timestampsMayBeOut(batch: RecordBatch, walk: RecordWalk, options
   )
 }
 
-/** A bound of INT64_MAX is none: an age that needs all 64 bits is known only as more than 2^53. */
+/** A bound of INT64_MAX means no bound: an age that needs all 64 bits is known only as more than 2^53. */
 function isOutOfBounds(ageMs: number, options: ProduceValidationOptions): boolean {
   const { timestampBeforeMaxMs: before, timestampAfterMaxMs: after } = options
   return (ageMs > before && before < INT64_MAX) || (-ageMs > after && after < INT64_MAX)
 }
 
 /**
- * Goes record by record for what is wrong with single ones: keys on compacted topics, timestamps. One wrong record refuses the batch.
+ * Checks each record's timestamp and, on compacted topics, its key. One invalid record fails the batch.
  * `isPartial`: Kafka prints such a record by its sizes, null as -1.
  */
 export function findRecordErrors(

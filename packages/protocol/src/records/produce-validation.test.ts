@@ -43,7 +43,7 @@ function batch(options: BatchOptions = {}, count = 3): Buffer {
 }
 
 describe('the log validator', () => {
-  test('assigns offsets and epoch in place and tells what it found', () => {
+  test('assigns offsets and epoch in place and reports what it found', () => {
     const bytes = batch()
     const { crc } = new RecordBatch(bytes)
     const outcome = validateProducedBatch(bytes, defaults)

@@ -39,16 +39,16 @@ export function validateProduceRequestRecords(records: Uint8Array | null, reques
 
 /** The walk's result, reused: validation is synchronous. */
 const sharedWalk = new RecordWalk()
-/** Larger batches are not held in memory, unless they must be written anew. */
+/** Larger batches are not held in memory, unless they must be rebuilt. */
 const MAX_WHOLE_BYTES = 16 * 1024 * 1024
 
-/** What may be done between two other requests, a millisecond or two of work: so much is decompressed, compressed, and looked at record by record. */
+/** The limits for work on the event loop, one or two milliseconds: bytes decompressed, bytes compressed and records checked individually. */
 const BRIEF = { bytes: 8 * 1024 * 1024, decompressedBytes: 2 * 1024 * 1024, compressedBytes: 64 * 1024, records: 10_000 }
 
 /**
- * The broker's check of what a producer sent for one partition, and the assignment of offsets, leader epoch and time: in place where Kafka does it in
- * place (`UnifiedLog.analyzeAndValidateRecords`, then `LogValidator`). Bytes after the batch that are no whole batch are dropped, as there.
- * Never throws on input. A small batch can hold gigabytes, which take seconds: see `validateBriefly`.
+ * Validates a producer's batch for one partition, and assigns offsets, leader epoch and time, in place where Kafka does
+ * (`UnifiedLog.analyzeAndValidateRecords`, then `LogValidator`). An incomplete trailing batch is dropped, as in Kafka.
+ * Never throws on input. A small batch can expand to gigabytes, which takes seconds: see `validateBriefly`.
  */
 export function validateProducedBatch(records: Uint8Array, options: ProduceValidationOptions): ProduceValidation {
   const outcome = validate(records, options, options.maxWholeBytes ?? MAX_WHOLE_BYTES, false)
@@ -56,7 +56,7 @@ export function validateProducedBatch(records: Uint8Array, options: ProduceValid
   return outcome
 }
 
-/** The same as long as it takes no more than a few milliseconds. Undefined if it would: then `records` are as they were, for `validateProducedBatch` in a worker. */
+/** Like `validateProducedBatch`, within a few milliseconds. If that is not enough, returns undefined and leaves `records` unchanged for a worker. */
 export function validateBriefly(records: Uint8Array, options: ProduceValidationOptions): ProduceValidation | undefined {
   return validate(records, options, BRIEF.decompressedBytes, true)
 }
@@ -90,7 +90,7 @@ function validate(
     const faults = findRecordErrors(batch, each, keepsCodec && source !== 'none', options)
     if (faults !== undefined) return faults
   }
-  // Kafka means to rewrite such a batch but has skipped its keys by then, and fails. (Uncompressed, it stores the wrong offsets; we set them right.)
+  // Kafka tries to rewrite such a batch but has skipped its keys by then, and fails. (Uncompressed, it stores the wrong offsets; we correct them.)
   if (!walk.isInOrder && keepsCodec && source !== 'none') {
     return invalid(errors.UNKNOWN_SERVER_ERROR.code, 'Offset deltas of a compressed batch are not 0, 1, 2 …')
   }
@@ -109,7 +109,7 @@ function validate(
   return assign(batch, rebuilt, walk, count, options)
 }
 
-/** Size, base offset and CRC: what the log checks of any batch that is to be appended. */
+/** Checks size, base offset and CRC, as for every appended batch. */
 function checkBytes(buffer: Buffer, batch: RecordBatch, options: ProduceValidationOptions): InvalidProduce | undefined {
   const size = batchSizeAt(buffer, 0, buffer.length)
   if (typeof size === 'string') return invalid(errors.CORRUPT_MESSAGE.code, size)
@@ -145,7 +145,7 @@ function checkBytes(buffer: Buffer, batch: RecordBatch, options: ProduceValidati
   return undefined
 }
 
-/** What only a client's batch must satisfy. */
+/** The checks that apply only to batches of clients. */
 function checkHeader(batch: RecordBatch, options: ProduceValidationOptions): InvalidProduce | undefined {
   const count = batch.recordCount
   if (options.origin !== 'client') {
@@ -202,11 +202,11 @@ function targetOf(wanted: ProduceValidationOptions['compressionType'], source: C
   return wanted === 'producer' ? source : wanted === 'uncompressed' ? 'none' : wanted
 }
 
-/** Kafka takes it, since it holds such a batch in memory; we do not. */
+/** Kafka accepts such a batch and holds it in memory. Samsa refuses it. */
 function beyondMemory({ topicPartition }: ProduceValidationOptions): InvalidProduce {
   return invalid(
     errors.MESSAGE_TOO_LARGE.code,
-    `The records for ${topicPartition} must be written anew and are larger than ${DEFAULT_MAX_DECOMPRESSED_BYTES} bytes without compression`,
+    `The records for ${topicPartition} must be rebuilt and are larger than ${DEFAULT_MAX_DECOMPRESSED_BYTES} bytes without compression`,
   )
 }
 

@@ -26,7 +26,7 @@ import { RecordCursor } from './record-cursor.ts'
 import { Record } from './record.ts'
 import { incrementSequence } from './sequence.ts'
 
-/** Compressed data may grow without bound; this is where reading stops unless the caller says otherwise. */
+/** The default limit for the decompressed size of a batch. */
 export const DEFAULT_MAX_DECOMPRESSED_BYTES = 256 * 1024 * 1024
 
 export interface ReadRecordsOptions {
@@ -38,7 +38,7 @@ export interface ReadRecordsOptions {
 
 /**
  * A view of one magic 2 batch at `start` in `buffer`; nothing is copied, setters write through. The header (61 bytes) must be there;
- * `BatchReader` sees to that, and to the length.
+ * `BatchReader` checks that and the length.
  */
 export class RecordBatch {
   buffer: Buffer
@@ -166,7 +166,7 @@ export class RecordBatch {
   setPartitionLeaderEpoch(epoch: number): void {
     batchHeader.setLeaderEpoch(this.buffer, this.start, epoch)
   }
-  /** Changes header and CRC, unless they say so already. */
+  /** Updates the header and CRC if the values differ. */
   setMaxTimestamp(type: TimestampType, timestampMs: number): void {
     if (this.timestampType === type && this.maxTimestamp === timestampMs) return
     // Only the first byte of the attributes has a meaning; Kafka clears the rest when it writes them.
@@ -208,7 +208,7 @@ export class RecordBatch {
     }
   }
 
-  /** The same where the records take no more than `maxBytes` without compression; undefined where they do: see `recordsInPieces`. */
+  /** Like `cursor`, but returns undefined if the decompressed records exceed `maxBytes`: see `recordsInPieces`. */
   cursorWithin(maxBytes: number, into?: DecompressionBuffer): RecordCursor | undefined {
     const type = this.compressionType
     const count = this.recordCount
@@ -222,7 +222,7 @@ export class RecordBatch {
     }
   }
 
-  /** Makes the record at which the cursor stands into an object. */
+  /** Creates an object for the cursor's current record. */
   recordAt(cursor: RecordCursor): Record {
     const timestamp = this.timestampType === 'LogAppendTime' ? this.maxTimestamp : this.baseTimestamp + cursor.timestampDelta
     const baseSequence = this.baseSequence

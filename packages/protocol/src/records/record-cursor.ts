@@ -1,12 +1,12 @@
 import { INT64_MAX, INT64_MIN } from '../schema/plan.ts'
 
 /**
- * Walks the records in a range of bytes (a batch's, decompressed) without making objects: after `next()` returned true, the fields tell of one record.
+ * Walks the records in a range of bytes (a batch's, decompressed) without making objects: after `next()` returned true, the fields describe one record.
  * `next()` returns false at the end and on malformed bytes; then `error` says which. Positions are into `buffer`; a length of -1 is null.
  */
 export class RecordCursor {
   readonly buffer: Buffer
-  /** Text of what is wrong, undefined while all is well. */
+  /** Describes the malformed bytes, if any. */
   error: string | undefined = undefined
   /** Where the current record starts (its length prefix), and where it ends. */
   start = 0
@@ -134,7 +134,7 @@ export class RecordCursor {
     return this.#fail('Incorrect declared batch size, records still remaining in file')
   }
 
-  /** Where the headers from `at` on end, if nothing is wrong with them. */
+  /** Returns the end of the headers that start at `at`, if they are valid. */
   #afterHeaders(at: number, end: number): number {
     this.#at = at
     this.#skipHeaders(end)

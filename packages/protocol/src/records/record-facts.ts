@@ -1,8 +1,8 @@
 import type { RecordWalk } from './record-walk.ts'
 
-/** What is known of the records of a batch, one after another, wherever their bytes are. */
+/** An iterator over the records of a batch, in memory or in a stream. */
 export interface RecordFacts {
-  /** Moves to the next record; false at the end, and where `error` tells of malformed bytes. */
+  /** Moves to the next record. Returns false at the end or on malformed bytes, which set `error`. */
   next(): boolean
   readonly error: string | undefined
   /** Records read so far. */
@@ -14,7 +14,7 @@ export interface RecordFacts {
   readonly valueLength: number
 }
 
-/** Goes through the records as `walkRecords` does, but slowly and with all 64 bits of the timestamps. `walk.fault` is for the caller, who has the error. */
+/** Like `walkRecords`, but slower and with 64-bit timestamps. The caller sets `walk.fault` from the iterator's error. */
 export function measureRecords(records: RecordFacts, walk: RecordWalk): void {
   walk.minTimestampDelta = Infinity
   walk.maxTimestampDelta = -Infinity

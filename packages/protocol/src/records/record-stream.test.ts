@@ -119,7 +119,7 @@ describe('a batch that grows beyond memory', () => {
     assert.equal(validateProducedBatch(bomb('none', 2, 60_000), { ...defaults, maxRecordBytes: 50_000 }).errorCode, 0)
   })
 
-  test('has the errors of its records told like any other', () => {
+  test('has the errors of its records reported like any other', () => {
     const options = { ...defaults, isCompacted: true }
     const small = validateProducedBatch(bomb('gzip', 3, 10), options)
     const large = validateProducedBatch(bomb('gzip', 3, 10), { ...options, maxWholeBytes: 10 })
@@ -128,7 +128,7 @@ describe('a batch that grows beyond memory', () => {
     assert.deepEqual(large, small)
   })
 
-  test('tells the first ten thousand of its errors, and how many there are', () => {
+  test('reports the first ten thousand of its errors, and how many there are', () => {
     const bytes = bomb('gzip', 30_000, 1)
     assert.equal(validateBriefly(bytes, { ...defaults, isCompacted: true }), undefined)
     const refused = validateProducedBatch(bytes, { ...defaults, isCompacted: true })

@@ -10,13 +10,13 @@ const NOTHING = new Uint8Array(0)
 export interface RecordStreamOptions {
   /** `max.decompressed.message.bytes`. */
   readonly maxRecordBytes?: number | undefined
-  /** Keys are wanted. */
+  /** Whether to read the keys. */
   readonly withKeys?: boolean
 }
 
 /**
- * Walks records while they are being decompressed: only the present piece is in memory, however large the batch or a record is. For those that are too large
- * for a `RecordCursor`, whose fields it shares; values are passed over.
+ * Walks records while they are being decompressed, with only the current chunk in memory. It serves batches that are too large for a
+ * `RecordCursor`, and has the same fields. Values are skipped.
  */
 export class RecordStream implements RecordFacts {
   error: string | undefined = undefined
@@ -62,7 +62,7 @@ export class RecordStream implements RecordFacts {
     }
   }
 
-  /** Lets go of the decompressor; for those who stop before the end. */
+  /** Releases the decompressor. Call it when stopping before the end. */
   close(): void {
     this.#chunks.return?.()
     this.#chunk = NOTHING
@@ -110,7 +110,7 @@ export class RecordStream implements RecordFacts {
     while (copied < length) {
       if (this.#at === this.#chunk.length) this.#more()
       const part = Math.min(length - copied, this.#chunk.length - this.#at)
-      // Memory for what has come, not for what was announced.
+      // Allocate for the bytes received, not for the declared length.
       if (copied + part > this.buffer.length) this.buffer = grown(this.buffer, copied, copied + part)
       this.buffer.set(this.#chunk.subarray(this.#at, this.#at + part), copied)
       copied += part
@@ -184,7 +184,7 @@ export class RecordStream implements RecordFacts {
 /** The records of a batch of known codec, never more than a piece of them in memory. */
 export function recordsInPieces(batch: RecordBatch, options: RecordStreamOptions = {}): RecordStream {
   const type = batch.compressionType ?? 'none'
-  // What is not compressed is bounded by `max.message.bytes`.
+  // `max.message.bytes` bounds uncompressed batches.
   return new RecordStream(
     decompressedChunks(type, batch.recordBytes),
     batch.recordCount,

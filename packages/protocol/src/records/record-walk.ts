@@ -1,18 +1,18 @@
-/** What a walk over a batch's records found. One object is reused, so that the hot path allocates nothing. */
+/** The result of a walk over a batch's records. One object is reused, so that the hot path allocates nothing. */
 export class RecordWalk {
   /** 'structure' = malformed, 'length' = a record's own length is not a varint (Kafka treats that differently), 'remaining' = bytes after the last record. */
   fault: 'none' | 'structure' | 'length' | 'remaining' = 'none'
   minTimestampDelta = 0
   maxTimestampDelta = 0
   firstTimestampDelta = 0
-  /** Of the first record with the largest timestamp. */
+  /** The index of the first record with the largest timestamp. */
   indexOfMax = 0
   keylessCount = 0
   /** Offset deltas are 0, 1, 2 … */
   isInOrder = true
   /** Some timestamp delta needs more than 28 bits, so that the deltas above are not known: ask the cursor. */
   hasWideTimestamps = false
-  /** Of the walk itself: where a varint of several bytes ended, and whether one was longer than it may be. */
+  /** Internal state: the end of the last multi-byte varint, and whether any varint was too long. */
   at = 0
   isOverlong = false
 }
@@ -117,7 +117,7 @@ function readWide(bytes: Uint8Array, at: number, raw: number, walk: RecordWalk):
   return raw
 }
 
-/** The same for an int64: what is beyond 28 bits is left to a second look. */
+/** The same for an int64. Values beyond 28 bits need a second pass. */
 function readWideLong(bytes: Uint8Array, at: number, raw: number, walk: RecordWalk): number {
   raw &= 0x7f
   let byte = 0x80

@@ -7,7 +7,7 @@ export interface RecordHeader {
 
 /**
  * One record of a batch. Key, value and headers are views made when first asked for; copy what outlives the batch's memory.
- * A consumer makes millions of these a second, so an instance holds positions, and as few as will do.
+ * A consumer makes millions of these a second, so an instance holds only a few positions.
  */
 export class Record {
   readonly offset: number
@@ -62,7 +62,7 @@ export class Record {
 
 const NO_HEADERS: readonly RecordHeader[] = []
 
-/** Headers that a cursor has passed, and so found well-formed. */
+/** Reads headers that a cursor has already validated. */
 function readRecordHeaders(buffer: Buffer, at: number, count: number): readonly RecordHeader[] {
   if (count === 0) return NO_HEADERS
   const headers: RecordHeader[] = []

@@ -176,7 +176,7 @@ describe('a batch', () => {
 })
 
 describe('the builder', () => {
-  test('tells sizes in advance', () => {
+  test('reports sizes in advance', () => {
     fc.assert(
       fc.property(records, (written) => {
         const builder = new BatchBuilder({}, 1)
@@ -211,7 +211,7 @@ describe('the reader', () => {
   const one = buildBatch({ baseOffset: 4 }, [{ timestamp: 1 }, { timestamp: 2 }])
   const two = buildBatch({ baseOffset: 6, compression: 'zstd' }, [{ timestamp: 3 }])
 
-  test('goes through batches and tells of a truncated tail, wherever it is cut', () => {
+  test('goes through batches and reports a truncated tail, wherever it is cut', () => {
     const both = Buffer.concat([one, two])
     assert.deepEqual(
       [...readBatches(both)].map(({ baseOffset, nextOffset }) => [baseOffset, nextOffset]),
@@ -288,7 +288,7 @@ test('int64', () => {
   assert.equal(buffer.readBigInt64BE(), 2n ** 63n - 1n)
 })
 
-test('sequences go on at 0 after 2^31 - 1', () => {
+test('sequences continue at 0 after 2^31 - 1', () => {
   assert.equal(incrementSequence(2 ** 31 - 1, 1), 0)
   assert.equal(incrementSequence(2 ** 31 - 3, 5), 2)
   assert.equal(decrementSequence(2, 5), 2 ** 31 - 3)

@@ -1,7 +1,7 @@
 import { isBytes } from '@samsa/stdx'
 import type { FieldPlan, StructPlan } from './plan.ts'
 
-/** The value that an absent field means, fresh where it is an object. */
+/** The default of a field. Objects are created on each call. */
 export function defaultOf(field: FieldPlan): unknown {
   if (field.defaultValue !== undefined) return field.defaultValue
   if (field.array) return []
@@ -13,7 +13,7 @@ function defaultStruct(plan: StructPlan): Record<string, unknown> {
   return Object.fromEntries(plan.fields.map((field) => [field.name, defaultOf(field)]))
 }
 
-/** Whether a field's value, `undefined` included, is what an absent field means. */
+/** Whether a value is `undefined` or the field's default. */
 export function isDefault(field: FieldPlan, value: unknown): boolean {
   if (value === undefined) return true
   if (field.defaultValue !== undefined) return value === field.defaultValue

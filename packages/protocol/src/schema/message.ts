@@ -6,14 +6,14 @@
  */
 
 export interface FieldSchema {
-  /** A scalar, the name of a struct, or either behind `[]`. */
+  /** A scalar, the name of a struct, or either prefixed with `[]`. */
   readonly type: string
   readonly versions: string
   readonly nullableVersions?: string
   /** The tag, where the field is a tagged one: in `taggedVersions`. */
   readonly tag?: number
   readonly taggedVersions?: string
-  /** What an absent field means; without it the type's zero. An int64 beyond 2^53 is written as a decimal string. */
+  /** The value of an absent field; by default the type's zero. An int64 beyond 2^53 is written as a decimal string. */
   readonly default?: null | boolean | number | string
   /** May be dropped on a version that lacks the field; otherwise a value other than the default is an error there. */
   readonly ignorable?: true
@@ -116,7 +116,7 @@ type InputValue<F, C> = F extends { readonly fullRange: true }
 
 type InputStruct<X, C> = { readonly [K in keyof X]?: InputValue<X[K], C> | Nullable<X[K]> | undefined }
 
-/** What is known of the messages of a schema that is not known itself. */
+/** A message of an unknown schema. */
 interface AnyMessage {
   [name: string]: unknown
 }
@@ -128,7 +128,7 @@ export type Message<S extends MessageSchema> = S extends { readonly fields: infe
     : Struct<X, StructsOf<S>>
   : never
 
-/** What `encodeMessage` takes: every field optional, absent means default; `records` also as a list of chunks. A `Message<S>` fits. */
+/** The input of `encodeMessage`: every field optional, absent means default; `records` also as a list of chunks. A `Message<S>` fits. */
 export type Input<S extends MessageSchema> = S extends { readonly fields: infer X }
   ? string extends keyof X
     ? Readonly<AnyMessage>

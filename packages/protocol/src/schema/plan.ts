@@ -4,7 +4,7 @@ import { inVersions } from './versions.ts'
 const SCALARS = ['bool', 'int8', 'int16', 'uint16', 'int32', 'uint32', 'int64', 'float64', 'string', 'bytes', 'records', 'uuid'] as const
 export type Scalar = (typeof SCALARS)[number] | 'bigint64'
 
-/** What a schema says about one field at one version. */
+/** The definition of one field at one version. */
 export interface FieldPlan {
   readonly name: string
   readonly array: boolean
@@ -15,7 +15,7 @@ export interface FieldPlan {
   /** Lengths are unsigned varints plus one, strings and arrays alike. */
   readonly compact: boolean
   readonly ignorable: boolean
-  /** A scalar's default, or `null`; `undefined` stands for empty bytes, an empty array or a struct of defaults, made by `defaultOf`. */
+  /** A scalar's default, or `null`; `undefined` means empty bytes, an empty array or a struct of defaults, made by `defaultOf`. */
   readonly defaultValue: DefaultValue
 }
 
@@ -117,9 +117,9 @@ function defaultValue(field: FieldSchema, array: boolean, element: Scalar | Stru
 
 export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'
 
-/** What an int64 above 2^53 - 1 decodes to; it encodes as Java's `Long.MAX_VALUE`. Not a safe integer, so handlers can refuse it. */
+/** The value that an int64 above 2^53 - 1 decodes to; it encodes as Java's `Long.MAX_VALUE`. Not a safe integer, so handlers can refuse it. */
 export const INT64_MAX = 2 ** 53
-/** What an int64 of -2^53 or less decodes to; it encodes as Java's `Long.MIN_VALUE`. */
+/** The value that an int64 of -2^53 or less decodes to; it encodes as Java's `Long.MIN_VALUE`. */
 export const INT64_MIN = -(2 ** 53)
 
 export function saturate(value: bigint): number {

@@ -13,7 +13,7 @@ export function voterCorrection(replica: Replica, isDescribed: boolean): Outgoin
   const { control, voters, key, localVoter } = replica
   const listed = voters.voters.get(key.id)
   if (replica.isVoter) {
-    // With kraft.version 0 nothing of this is in the log: every leader collects it anew, for the upgrade.
+    // With kraft.version 0 nothing of this is in the log: every leader collects it again, for the upgrade.
     const isRight = control.kraftVersion === 0 ? isDescribed : sameVoter(listed, localVoter)
     return isRight ? undefined : updateRaftVoterRequest(replica)
   }

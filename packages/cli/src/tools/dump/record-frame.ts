@@ -1,6 +1,6 @@
 import { unsignedVarint } from './varint.ts'
 
-/** What stands before the message in a record of the metadata log and of `__remote_log_metadata`: a frame version, the type and the version, as varints. */
+/** The prefix of the message in a record of the metadata log and of `__remote_log_metadata`: a frame version, the type and the version, as varints. */
 export function recordFrame(value: Buffer): { readonly type: number; readonly version: number; readonly at: number } {
   const [frame, afterFrame] = unsignedVarint(value, 0)
   if (frame !== 1)

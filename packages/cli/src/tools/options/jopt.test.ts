@@ -23,7 +23,7 @@ const message = (args: readonly string[], name?: string): string => {
   }
 }
 
-test('values stand behind the option or an equals sign', () => {
+test('values follow the option or an equals sign', () => {
   assert.equal(message(['--topic', 'a'], 'topic'), 'a')
   assert.equal(message(['--topic=a=b'], 'topic'), 'a=b')
   assert.equal(message(['-topic', 'a'], 'topic'), 'a')

@@ -1,6 +1,6 @@
 import type { JoptSpec } from './jopt-option.ts'
 
-/** Options that several of Kafka's tools tell of in the same words. */
+/** Options that several of Kafka's tools describe in the same words. */
 export const helpAndVersion: readonly JoptSpec[] = [
   { names: ['help'], description: 'Print usage information.' },
   { names: ['version'], description: 'Display Kafka version.' },

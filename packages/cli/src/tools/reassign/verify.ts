@@ -24,7 +24,7 @@ export async function verify(io: ToolIo, admin: Admin, json: string, preserveThr
   if (!ongoing && !moving && !preserveThrottles) await clearThrottles(io, admin, partitions)
 }
 
-/** Tells about each partition; whether any reassignment of the cluster is under way. */
+/** Prints the status of each partition. Returns whether any reassignment of the cluster is in progress. */
 async function tellPartitions(io: ToolIo, admin: Admin, targets: readonly PartitionTarget[]): Promise<boolean> {
   const moving = await javaFuture(admin.listPartitionReassignments())
   const movingNames = new Set(moving.map(nameOf))

@@ -10,7 +10,7 @@ export interface Resource {
   readonly patternType: AclPatternType
 }
 
-/** Who may do what, or may not, from where. */
+/** An access control entry. */
 export interface Entry {
   readonly principal: string
   readonly host: string

@@ -36,7 +36,7 @@ export function withoutDots(names: readonly string[]): string[] {
   return result
 }
 
-/** undefined for a name that stands for itself, as one does that is no proper glob. */
+/** Returns undefined for a literal name or an invalid glob. */
 function globPattern(glob: string): RegExp | undefined {
   let [text, isLiteral, inGroup] = ['', true, false]
   for (let at = 0; at < glob.length; at++) {

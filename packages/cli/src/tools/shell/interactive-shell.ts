@@ -55,7 +55,7 @@ function wordsOf(line: string): string[] {
   )
 }
 
-/** What may stand where the line ends, and the text that it replaces. */
+/** The completions at the end of the line, and the text that they replace. */
 function completions(state: ShellState, line: string): [string[], string] {
   const words = line.trimStart().split(/\s+/)
   const last = words.at(-1) ?? ''
@@ -64,7 +64,7 @@ function completions(state: ShellState, line: string): [string[], string] {
   return [pathsFrom(state, last), last]
 }
 
-/** The paths that go on from a beginning; directories end with a slash. */
+/** The paths that start with a prefix; directories end with a slash. */
 export function pathsFrom(state: Pick<ShellState, 'root' | 'workingDirectory'>, prefix: string): string[] {
   const slash = prefix.lastIndexOf('/')
   const [folder, beginning] = [prefix.slice(0, slash + 1), prefix.slice(slash + 1)]

@@ -66,7 +66,7 @@ export const shellCommands: readonly ShellCommand[] = [
   },
 ]
 
-/** The parser of a line: with all commands where somebody types. */
+/** The parser of a command line. An interactive shell has all commands. */
 export function lineParser(isInteractive: boolean): ParserSpec {
   return {
     prog: '',

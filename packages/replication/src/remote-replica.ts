@@ -1,4 +1,4 @@
-/** What a follower's fetch says of its replica. */
+/** The replica's state as its fetch reports it. */
 export interface FollowerFetch {
   /** The follower has everything below. */
   readonly fetchOffset: number

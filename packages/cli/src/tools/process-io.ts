@@ -5,7 +5,7 @@ import type { ToolIo } from './tool-io.ts'
 /** The process's own streams. */
 export function processIo(): ToolIo {
   const interruption = processInterruption()
-  // What Java's clients warn about goes to their log; ours would come as warnings of Node's.
+  // Java's clients write warnings to their log. Ours would appear as Node's warnings.
   process.removeAllListeners('warning')
   const { stdin, stdout, stderr } = process
   // A reader that has gone ends a tool, as a broken pipe ends any program.

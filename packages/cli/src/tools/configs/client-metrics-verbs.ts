@@ -6,7 +6,7 @@ import { hashOrder, stringHash } from '../java/hash-order.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
 
-/** What `kafka-client-metrics` does. */
+/** The commands of `kafka-client-metrics`. */
 export const clientMetricsVerbs = { alter, delete: remove, describe, list } as const
 
 async function alter(io: ToolIo, access: Access, options: JoptOptions): Promise<void> {

@@ -4,7 +4,7 @@ import type { FormatterFactory } from './formatter.ts'
 
 const PACKAGE = 'org.apache.kafka.tools.consumer.'
 
-/** The formatters that come with Kafka, by class; those of internal topics are loaded when one is asked for. What the logging one logs is below what the tools show. */
+/** The formatters that come with Kafka, by class; those of internal topics are loaded when one is asked for. The logging formatter logs below the tools' log level. */
 const formatters: { readonly [className: string]: () => Promise<FormatterFactory> | FormatterFactory } = {
   [`${PACKAGE}DefaultMessageFormatter`]: () => defaultFormatter,
   [`${PACKAGE}LoggingMessageFormatter`]: () => defaultFormatter,

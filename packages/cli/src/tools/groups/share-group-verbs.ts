@@ -13,7 +13,7 @@ import { exportCsv, readPlan } from './reset.ts'
 import { deletable, groupsOfType, listOfType } from './typed-listing.ts'
 import { printShareMembers, printShareOffsets, printShareState } from './share-group-tables.ts'
 
-/** What `kafka-share-groups` does. */
+/** The commands of `kafka-share-groups`. */
 export const shareGroupVerbs = {
   list,
   describe,

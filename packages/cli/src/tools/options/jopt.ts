@@ -192,7 +192,7 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], {
   }
 }
 
-/** Of an option whose value is optional: what is of another type is none, nor a word that looks like an option, unless it is a number that the option wants. */
+/** Whether a word is the value of an option whose value is optional. It must have the option's type and, unless it is a number, not look like an option. */
 function isArgument(text: string, spec: JoptSpec): boolean {
   const looksLikeOption = text.startsWith('-') && text !== '-'
   if (!looksLikeOption) return convertible(text, spec.type)

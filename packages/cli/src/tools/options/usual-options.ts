@@ -21,7 +21,7 @@ export const requiredServer = (description = 'REQUIRED: The server(s) to connect
   placeholder: 'server to connect to',
 })
 
-/** Of the tools for groups. */
+/** The `--timeout` option of the group tools. */
 export const groupTimeout = (until = 'the group stabilizes.'): JoptSpec => ({
   names: ['timeout'],
   description: `The timeout that can be set for some use cases. For example, it can be used when describing the group to specify the maximum amount of time in milliseconds to wait before ${until}`,
@@ -31,7 +31,7 @@ export const groupTimeout = (until = 'the group stabilizes.'): JoptSpec => ({
   defaults: ['30000'],
 })
 
-/** Where `--reset-offsets` may put any group. */
+/** The targets of `--reset-offsets` for all group types. */
 export const usualScenarios: readonly JoptSpec[] = [
   { names: ['to-offset'], description: 'Reset offsets to a specific offset.', argument: 'required', type: 'Long', placeholder: 'offset' },
   {
@@ -51,7 +51,7 @@ export const usualScenarios: readonly JoptSpec[] = [
   { names: ['to-current'], description: 'Reset offsets to current offset.' },
 ]
 
-/** The same, and what share groups do not know. */
+/** The same, plus the targets that share groups do not support. */
 export const resetScenarios: readonly JoptSpec[] = [
   ...usualScenarios,
   {

@@ -89,7 +89,7 @@ function headersOf(options: JoptOptions, letters: (length: number) => Buffer): H
   }))
 }
 
-/** What is wrong with what came back; undefined if it is what was sent. */
+/** How the received record differs from the sent one; undefined if they are equal. */
 function faultOf(records: readonly ConsumerRecord[], key: Buffer, value: Buffer, headers: Headers): string | undefined {
   const [record] = records
   if (record === undefined) return `poll() timed out before finding a result (timeout:[${POLL_TIMEOUT_MS}ms])`
@@ -132,7 +132,7 @@ async function createTopic(io: ToolIo, properties: ReadonlyMap<string, string>, 
   })
 }
 
-/** Five or six words in place are the old way to call the tool. */
+/** Five or six positional arguments are the old way to call the tool. */
 function named(io: ToolIo, args: readonly string[]): readonly string[] {
   if (args.length === 0 || args.some((arg) => NAMED.includes(arg))) return args
   if (args.length !== 5 && args.length !== 6) {

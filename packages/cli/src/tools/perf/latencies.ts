@@ -1,11 +1,11 @@
 import { fixed } from '../java/number-text.ts'
 import type { ToolIo } from '../tool-io.ts'
 
-/** So many latencies are kept of a long run. */
+/** The number of latencies that are sampled in a long run. */
 const SAMPLES = 500_000
 const MB = 1024 * 1024
 
-/** What a producer's performance test counts and prints. Latencies are whole milliseconds. */
+/** The statistics of a producer performance test. Latencies are whole milliseconds. */
 export class SendStatistics {
   readonly #io: ToolIo
   readonly #startMs: number

@@ -20,7 +20,7 @@ import { Throttle } from './throttle.ts'
 
 const DEFAULT_TRANSACTION_MS = 3000
 
-/** What a command line asks for, checked. */
+/** The validated options of a command line. */
 interface Plan {
   readonly topic: string
   readonly records: number
@@ -70,7 +70,7 @@ async function run(io: ToolIo, producer: Producer, plan: Plan): Promise<void> {
   await producer.close(closingOf(io.interrupted))
 }
 
-/** Sends the records and gives the statistics of those behind the warm-up, if there is one. */
+/** Sends the records and returns the statistics of those after the warm-up, if there is one. */
 async function sendAll(io: ToolIo, producer: Producer, plan: Plan, statistics: SendStatistics): Promise<SendStatistics | undefined> {
   const throttle = new Throttle(io.clock, plan.perSecond)
   let steady: SendStatistics | undefined

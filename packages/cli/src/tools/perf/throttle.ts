@@ -1,6 +1,6 @@
 import type { Clock } from '@samsa/ports'
 
-/** Holds a loop to a rate; below zero it runs free. Waits are made in steps of at least two milliseconds. */
+/** Limits a loop to a rate; a negative rate means no limit. Each wait takes at least two milliseconds. */
 export class Throttle {
   readonly #clock: Clock
   readonly #perSecond: number
@@ -13,7 +13,7 @@ export class Throttle {
     this.#startMs = clock.nowMs()
   }
 
-  /** Whether so many are ahead of the rate. */
+  /** Whether `count` is ahead of the rate. */
   isAhead(count: number, nowMs: number): boolean {
     if (this.#perSecond < 0) return false
     const elapsedSeconds = (nowMs - this.#startMs) / 1000

@@ -64,7 +64,7 @@ export async function execute(io: ToolIo, admin: Admin, options: ExecuteOptions)
   if (moves.length > 0) await move(io, admin, moves, options.timeoutMs)
 }
 
-/** `--cancel`: stops what moves of the plan. */
+/** `--cancel`: stops the reassignments of the plan. */
 export async function cancel(io: ToolIo, admin: Admin, options: CancelOptions): Promise<void> {
   const { partitions: targets, moves } = parsePlan(options.json)
   const moving = (await javaFuture(admin.listPartitionReassignments(targets)))
@@ -105,7 +105,7 @@ async function change(admin: Admin, changes: readonly NewReassignment[], allowRe
   return [...errors].toSorted((a, b) => byPartition(place(a), place(b))).map(([name, error]) => `${name}: ${asJavaError(error).message}`)
 }
 
-/** Asks again and again: a replica takes a log directory of its broker only when it has come to that broker. */
+/** Retries, since a broker accepts a log directory only for a replica that it already has. */
 async function move(io: ToolIo, admin: Admin, moves: readonly ReplicaMove[], timeoutMs: number): Promise<void> {
   const startMs = performance.now()
   let pending = moves.toSorted(byReplica)

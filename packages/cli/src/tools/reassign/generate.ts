@@ -14,7 +14,7 @@ export interface GenerateOptions {
   readonly rackAware: boolean
 }
 
-/** `--generate`: where the topics are, and where they could be. */
+/** `--generate`: prints the current assignment and a proposed one. */
 export async function generate(io: ToolIo, admin: Admin, options: GenerateOptions, random: Random): Promise<void> {
   const ids = options.brokerList.split(',').map((text) => {
     if (!/^[+-]?\d+$/.test(text)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${text}"`)

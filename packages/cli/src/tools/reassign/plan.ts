@@ -13,7 +13,7 @@ export interface ReplicaMove extends PartitionReplica {
   readonly path: string
 }
 
-/** What a file of `--reassignment-json-file` asks for. */
+/** The contents of `--reassignment-json-file`. */
 export interface Plan {
   readonly partitions: readonly PartitionTarget[]
   readonly moves: readonly ReplicaMove[]
@@ -68,7 +68,7 @@ export function parsePlan(text: string): Plan {
   return { partitions, moves }
 }
 
-/** A plan that may be carried out: nothing empty, nothing twice. */
+/** Parses a plan, and refuses empty lists and duplicates. */
 export function parseExecutablePlan(text: string): Plan {
   const plan = parsePlan(text)
   const { partitions } = plan

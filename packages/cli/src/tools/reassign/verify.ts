@@ -13,7 +13,7 @@ export type MoveState =
   | { readonly kind: 'cancelled'; readonly current: string }
   | { readonly kind: 'active'; readonly current: string; readonly future: string }
 
-/** `--verify`: how far the plan is; the throttles go when nothing moves any more. */
+/** `--verify`: prints the plan's progress, and removes the throttles when all reassignments are complete. */
 export async function verify(io: ToolIo, admin: Admin, json: string, preserveThrottles: boolean): Promise<void> {
   const { partitions, moves } = parsePlan(json)
   const ongoing = await tellPartitions(io, admin, partitions)

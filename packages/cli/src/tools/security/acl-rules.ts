@@ -43,7 +43,7 @@ export const OPERATIONS: readonly AclOperation[] = [
   'TWO_PHASE_COMMIT',
 ]
 
-/** What an entry of a resource may be about, besides ALL. */
+/** The operations that each resource type supports, besides ALL. */
 const SUPPORTED: { readonly [type in AclResourceType]?: readonly AclOperation[] } = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DESCRIBE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
   GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],

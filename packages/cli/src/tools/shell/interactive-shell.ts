@@ -8,7 +8,7 @@ import { shellCommands } from './options.ts'
 import { runLine } from './shell-commands.ts'
 import type { ShellState } from './shell-state.ts'
 
-/** Lines until the end of the input or `exit`; where a person types, with a prompt, history and completion. */
+/** Reads lines until the end of the input or `exit`. In a terminal it has a prompt, history and completion. */
 export async function interactiveShell(io: ToolIo, root: MetadataNode): Promise<void> {
   const lines: string[] = []
   const state: ShellState = {

@@ -39,7 +39,7 @@ function imageNode(image: MetadataImage): MetadataNode {
 
 function provenanceText({ provenance }: MetadataImage): string {
   const time = new Date(provenance.lastContainedLogTimeMs).toISOString()
-  // Java leaves out a fraction of nothing.
+  // Java omits a fraction of zero.
   const shown = time.replace('.000Z', 'Z')
   return `offset ${provenance.lastContainedOffset}, epoch ${provenance.lastContainedEpoch}, time ${shown}[UTC]`
 }
@@ -76,7 +76,7 @@ const QUOTA_TYPES = [
   ['user', 'user'],
 ] as const
 
-/** As in Kafka, which knows no name for a default entity: what it shows of one is the rest. */
+/** As in Kafka, a default entity has no name, so only the other components are shown. */
 function quotaName(entity: QuotaEntity): string {
   const escaped = (text: string): string => text.replaceAll(/[\\()]/g, '\\$&')
   return QUOTA_TYPES.flatMap(([type, shown]) => {

@@ -10,7 +10,7 @@ import type {
 } from '@samsa/metadata'
 import { OPERATIONS } from '../security/acl-rules.ts'
 
-// How Java's classes of the metadata write themselves.
+// The `toString` formats of Java's metadata classes.
 
 const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 const MAX_SHORT = 2 ** 15 - 1

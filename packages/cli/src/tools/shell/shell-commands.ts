@@ -65,7 +65,7 @@ function runCommand(state: ShellState, command: string, given: Arguments): void 
   }
 }
 
-/** Where the shell is, if nothing is named. */
+/** The given paths, or the working directory. */
 function effectivePaths(given: readonly string[] = []): readonly string[] {
   const named = given.filter((path) => path !== '')
   return named.length === 0 ? ['.'] : named

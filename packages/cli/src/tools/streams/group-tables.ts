@@ -107,7 +107,7 @@ export async function printStreamsOffsets(tool: GroupTool, group: StreamsGroupDe
   }
 }
 
-/** What the members' active tasks read. */
+/** The input partitions of the members' active tasks. */
 function activePartitions({ members, topology }: StreamsGroupDescription): TopicPartition[] {
   const sources = new Map(
     (topology?.subtopologies ?? []).map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [

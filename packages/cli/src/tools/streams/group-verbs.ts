@@ -16,7 +16,7 @@ import { ToolExit } from '../tool-failure.ts'
 import { internalTopics } from './internal-topics.ts'
 import { topologyText } from './topology-text.ts'
 
-/** What `kafka-streams-groups` does. */
+/** The commands of `kafka-streams-groups`. */
 export const streamsGroupVerbs = {
   list,
   describe,
@@ -168,7 +168,7 @@ async function partitionsToReset(tool: GroupTool, groupId: string): Promise<read
   return []
 }
 
-/** Those of the topics that the application reads. */
+/** The partitions of the application's input topics. */
 async function inputPartitions(tool: GroupTool, groupId: string): Promise<TopicPartition[]> {
   const group = await described(tool, groupId).catch((error: unknown) => {
     throw runtimeException(asJavaError(error))

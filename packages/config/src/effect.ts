@@ -13,6 +13,7 @@ const reasons: Readonly<Record<Pending, string>> = {
   'client telemetry': 'client telemetry is not supported',
   'Java plugins': 'Samsa runs no Java classes',
   'Java threads': 'Samsa runs on one event loop',
+  'Kerberos library': 'the Kerberos library renews tickets',
   'not built': 'it is not supported',
 }
 

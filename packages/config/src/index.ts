@@ -7,6 +7,7 @@ export { parseMatchPatterns, validateClientMetricsConfigs } from './client-metri
 export { AlterOperation, ConfigResourceType, ConfigSource } from './config-entry.ts'
 export type { ConfigEntry, ConfigFailure, ConfigOperation, ConfigSynonym, DescribeOptions, Properties } from './config-entry.ts'
 export { ConfigException, ConfigProblems } from './config-exception.ts'
+export { resolveVariables } from './config-providers.ts'
 export type { ConfigKey } from './definition.ts'
 export { definitionOf } from './definitions.ts'
 export type { BrokerKeyName, BrokerValue, TopicKeyName } from './definitions.ts'

@@ -18,6 +18,7 @@ export type Pending =
   | 'client telemetry'
   | 'Java plugins'
   | 'Java threads'
+  | 'Kerberos library'
   | 'not built'
 
 type Default = boolean | number | string | readonly string[] | null | undefined

@@ -13,6 +13,10 @@ export interface Library {
 export interface Koffi {
   /** null loads the functions of the process itself. */
   load(path: string | null): Library
+  /** Declares a C structure for signatures. */
+  struct(name: string, members: Readonly<Record<string, string>>): unknown
+  /** Copies bytes from native memory. */
+  decode(pointer: unknown, type: 'uint8_t', length: number): Uint8Array
 }
 
 /** Loads the optional package `koffi`, which calls native libraries. It is loaded when it is needed, and only in Node. */

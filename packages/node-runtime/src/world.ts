@@ -3,10 +3,12 @@ import type { World } from '@samsa/ports'
 import { nodeClock } from './clock.ts'
 import { NodeCompute } from './compute.ts'
 import { nodeDisk } from './disk.ts'
+import { systemKerberos } from './kerberos/kerberos.ts'
 import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'
 import type { ReadMode } from './network.ts'
 import { nodeRandom } from './random.ts'
+import { nodeWeb } from './web.ts'
 
 export interface NodeWorldOptions {
   /** The maximum number of worker threads; 16 by default. They are started when they are needed, so the callers determine how many run. */
@@ -29,6 +31,8 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     compute,
     random: nodeRandom,
     memory: nodeMemory,
+    web: nodeWeb,
+    kerberos: systemKerberos,
     close: () => compute.close(),
   }
 }

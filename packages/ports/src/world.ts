@@ -1,9 +1,11 @@
 import type { Clock } from './clock.ts'
 import type { Compute } from './compute.ts'
 import type { Disk } from './disk.ts'
+import type { Kerberos } from './kerberos.ts'
 import type { Memory } from './memory.ts'
 import type { Network } from './network.ts'
 import type { Random } from './random.ts'
+import type { Web } from './web.ts'
 
 /** All ports. `node-runtime` implements them with sockets and files; `sim` simulates them from a seed. */
 export interface World {
@@ -14,4 +16,8 @@ export interface World {
   readonly random: Random
   /** Absent in the simulator. */
   readonly memory?: Memory
+  /** Absent in a simulation. */
+  readonly web?: Web
+  /** Absent in a simulation. Throws a KerberosError if the machine has no GSS-API library. */
+  readonly kerberos?: () => Kerberos
 }

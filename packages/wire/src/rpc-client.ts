@@ -85,7 +85,7 @@ export class RpcClient {
   /** The login that must be repeated before the first request after `dueMs`. */
   #nextLogin: { readonly login: RpcLogin; readonly dueMs: number } | undefined
   /** During a login: the other requests, which are sent after it. */
-  #held: { readonly chunks: Uint8Array[]; readonly pending: Pending[] } | undefined
+  #held: { readonly chunks: Uint8Array[]; readonly pending: Pending[]; readonly abandon: (error: RpcError) => void } | undefined
 
   constructor(options: RpcClientOptions) {
     this.#options = options
@@ -177,15 +177,20 @@ export class RpcClient {
    * the login fails, the connection is closed, and the promise rejects with the error of the login.
    */
   async logIn(login: RpcLogin): Promise<void> {
-    const { host, port, clock } = this.#options
-    const held = (this.#held = { chunks: [], pending: [] })
+    const { host, port, clock, requestTimeoutMs } = this.#options
+    // The login may wait for a callback of the program, which has no timeout of its own.
+    const ended = Promise.withResolvers<never>()
+    const limit = clock.after(requestTimeoutMs, () => this.#end(new RpcError('timeout', `no login at ${host}:${port} in time`)))
+    const held = (this.#held = { chunks: [], pending: [], abandon: ended.reject })
     this.#nextLogin = undefined
     try {
-      const afterMs = await login({ host, port, request: this.request.bind(this) })
+      const afterMs = await Promise.race([login({ host, port, request: this.request.bind(this) }), ended.promise])
       if (afterMs !== Infinity) this.#nextLogin = { login, dueMs: clock.monotonicMs() + afterMs }
     } catch (error) {
       this.#end(new RpcError('closed', `the login failed: ${error instanceof Error ? error.message : String(error)}`))
       throw error
+    } finally {
+      limit.cancel()
     }
     if (this.#state === 'closed') return
     this.#pending = this.#unanswered
@@ -289,9 +294,11 @@ export class RpcClient {
     this.#frames.stop()
     this.#out = []
     const pending = this.#unanswered
+    const failure = error ?? new RpcError('closed', 'the connection was closed')
+    this.#held?.abandon(failure)
     this.#held = undefined
     this.#pending = []
-    for (const each of pending) each.settle(error ?? new RpcError('closed', 'the connection was closed'), undefined)
+    for (const each of pending) each.settle(failure, undefined)
     this.#options.closed?.(error)
   }
 

@@ -14,6 +14,8 @@ export interface Login {
 export interface SaslStep {
   readonly challenge: Uint8Array
   readonly login?: Login
+  /** The challenge reports an error. The client's next message gets this refusal. */
+  readonly refusal?: LoginRefusal
 }
 
 /** The server's side of one authentication (RFC 4422). */

@@ -1,4 +1,5 @@
 import { TlsSettingsError } from '@samsa/ports'
+import { javaPattern, javaReplacement } from '../java-regex.ts'
 
 /** Returns the user name for the subject of a certificate; undefined if no rule applies. */
 export type PrincipalMapping = (subject: string) => string | undefined
@@ -31,11 +32,7 @@ export function parsePrincipalMapping(text: string): PrincipalMapping {
 function ruleOf(pattern: string, replacement: string, letters: string | undefined): PrincipalMapping {
   const anywhere = compiled(pattern)
   const whole = new RegExp(`^(?:${anywhere.source})$`, anywhere.flags.replace('g', ''))
-  // Java writes `\$`, `$0` and `${name}` where JavaScript writes `$$`, `$&` and `$<name>`.
-  const template = replacement.replace(/\\(.)|\$\{(\w+)\}|\$0(?!\d)/g, (_all, literal?: string, group?: string) => {
-    if (literal !== undefined) return literal === '$' ? '$$' : literal
-    return group === undefined ? '$&' : `$<${group}>`
-  })
+  const template = javaReplacement(replacement)
   return (subject) => {
     if (!whole.test(subject)) return undefined
     const name = subject.replace(anywhere, template)
@@ -44,13 +41,9 @@ function ruleOf(pattern: string, replacement: string, letters: string | undefine
   }
 }
 
-/** In its strict mode JavaScript refuses syntax that only Java has, instead of giving it another meaning. That mode allows fewer escapes. */
 function compiled(pattern: string): RegExp {
-  const [, flags = '', body = ''] = /^(?:\(\?([is]+)\))?(.*)$/s.exec(pattern) ?? []
-  const source = body.replace(/\\(\W|_)/g, (_all, literal: string) => `\\u{${literal.charCodeAt(0).toString(16)}}`)
-  if (/\[[^\]]*&&/.test(source)) throw invalid(pattern, 'intersections of character classes are not supported')
   try {
-    return new RegExp(source, `gu${flags}`)
+    return javaPattern(pattern)
   } catch (error) {
     throw invalid(pattern, String(error))
   }

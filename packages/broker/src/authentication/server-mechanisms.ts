@@ -1,11 +1,12 @@
-import { plainServer, SaslConfigError, scramMechanisms, ScramServer } from '@samsa/auth'
+import { OAuthBearerServer, plainServer, SaslConfigError, scramMechanisms, ScramServer } from '@samsa/auth'
 import type { SaslServer, SaslSettings, ScramMechanism } from '@samsa/auth'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
 import type { Logger, World } from '@samsa/ports'
-import { digests, scramNonce, unknownMechanism } from '@samsa/wire'
+import { digests, gssapiServers, scramNonce, unknownMechanism } from '@samsa/wire'
 import type { ServerMechanism } from '@samsa/wire'
 import { ScramAccounts } from './scram-accounts.ts'
+import { tokenValidator } from './token-validation.ts'
 
 export interface MechanismParts {
   readonly world: World
@@ -24,8 +25,14 @@ export function serverMechanism(parts: MechanismParts): ServerMechanism {
 }
 
 function serversOf(parts: MechanismParts): () => SaslServer {
-  const { mechanism } = parts.settings
+  const { world, settings, log } = parts
+  const { mechanism } = settings
   if (mechanism === 'PLAIN') return plainServers(parts)
+  if (mechanism === 'GSSAPI') return gssapiServers(world, settings)
+  if (mechanism === 'OAUTHBEARER') {
+    const server = new OAuthBearerServer(tokenValidator(world, settings, log))
+    return () => server
+  }
   const scram = scramMechanisms.find(({ name }) => name === mechanism)
   if (scram !== undefined) return scramServers(parts, scram)
   throw unknownMechanism('sasl.enabled.mechanisms', mechanism)

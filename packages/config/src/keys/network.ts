@@ -73,7 +73,7 @@ export const networkKeys = {
     100,
     'LOW',
     'Pause in milliseconds before a connection whose authentication failed is closed, to slow down guessing.',
-    { valid: atLeast(0), pending: 'security' },
+    { valid: atLeast(0) },
   ),
   'queued.max.requests': int(500, 'HIGH', 'Requests that may wait for a handler before no more are read from the sockets.', {
     valid: atLeast(1),

@@ -10,16 +10,12 @@ export const securityKeys = {
     { update: 'per-broker', pending: 'Java plugins' },
   ),
   'security.providers': string(null, 'LOW', 'Security provider classes of the Java virtual machine.', { pending: 'Java plugins' }),
-  'delegation.token.secret.key': password(null, 'MEDIUM', 'Secret by which delegation tokens are signed; the same on every node.', {
-    pending: 'security',
-  }),
+  'delegation.token.secret.key': password(null, 'MEDIUM', 'Secret by which delegation tokens are signed; the same on every node.'),
   'delegation.token.max.lifetime.ms': long(604800000, 'MEDIUM', 'Longest life of a delegation token in milliseconds, renewals included.', {
     valid: atLeast(1),
-    pending: 'security',
   }),
   'delegation.token.expiry.time.ms': long(86400000, 'MEDIUM', 'Milliseconds a delegation token lives until it has to be renewed.', {
     valid: atLeast(1),
-    pending: 'security',
   }),
   'delegation.token.expiry.check.interval.ms': long(
     3600000,
@@ -27,12 +23,9 @@ export const securityKeys = {
     'Interval in milliseconds at which expired delegation tokens are removed.',
     {
       valid: atLeast(1),
-      pending: 'security',
     },
   ),
-  'connections.max.reauth.ms': long(0, 'MEDIUM', 'Milliseconds after which a SASL connection has to authenticate again; 0 disables this.', {
-    pending: 'security',
-  }),
+  'connections.max.reauth.ms': long(0, 'MEDIUM', 'Milliseconds after which a SASL connection has to authenticate again; 0 disables this.'),
   'ssl.allow.dn.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry another distinguished name.'),
   'ssl.allow.san.changes': boolean(false, 'LOW', 'Whether a keystore that is changed while running may carry other alternative names.'),
   'ssl.cipher.suites': list([], 'MEDIUM', "Cipher suites that TLS may use; empty allows all of the library's defaults.", {
@@ -110,179 +103,127 @@ export const securityKeys = {
   'sasl.enabled.mechanisms': list(['GSSAPI'], 'MEDIUM', 'SASL mechanisms that clients may use.', {
     valid: listOf({ empty: true }),
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.mechanism.inter.broker.protocol': string('GSSAPI', 'MEDIUM', 'SASL mechanism between brokers.', {
     update: 'per-broker',
-    pending: 'security',
   }),
-  'sasl.mechanism.controller.protocol': string('GSSAPI', 'HIGH', 'SASL mechanism between brokers and controllers.', {
-    pending: 'security',
-  }),
+  'sasl.mechanism.controller.protocol': string('GSSAPI', 'HIGH', 'SASL mechanism between brokers and controllers.'),
   'sasl.jaas.config': password(
     null,
     'MEDIUM',
     "Login settings of a SASL mechanism in JAAS form; as a listener's own key with the prefix `listener.name.NAME.MECHANISM.`.",
-    { update: 'per-broker', pending: 'security' },
+    { update: 'per-broker' },
   ),
   'sasl.client.callback.handler.class': className(null, 'MEDIUM', 'Callback handler class for a SASL client.', {
-    pending: 'security',
+    pending: 'Java plugins',
   }),
   'sasl.server.callback.handler.class': className(
     null,
     'MEDIUM',
     "Callback handler class for a SASL server; as a listener's own key with its mechanism in front.",
-    { pending: 'security' },
   ),
-  'sasl.server.max.receive.size': int(524288, 'MEDIUM', 'Largest SASL message in bytes before a client is authenticated.', {
-    pending: 'security',
-  }),
-  'sasl.login.callback.handler.class': className(null, 'MEDIUM', 'Callback handler class for a SASL login.', {
-    pending: 'security',
-  }),
-  'sasl.login.class': className(null, 'MEDIUM', 'Class that performs a SASL login.', { pending: 'security' }),
-  'sasl.login.connect.timeout.ms': int(null, 'LOW', 'Longest time in milliseconds to connect to the token provider.', {
-    pending: 'security',
-  }),
-  'sasl.login.read.timeout.ms': int(null, 'LOW', "Longest time in milliseconds to wait for the token provider's answer.", {
-    pending: 'security',
-  }),
+  'sasl.server.max.receive.size': int(524288, 'MEDIUM', 'Largest SASL message in bytes before a client is authenticated.'),
+  'sasl.login.callback.handler.class': className(null, 'MEDIUM', 'Callback handler class for a SASL login.'),
+  'sasl.login.class': className(null, 'MEDIUM', 'Class that performs a SASL login.', { pending: 'Java plugins' }),
+  'sasl.login.connect.timeout.ms': int(null, 'LOW', 'Longest time in milliseconds to connect to the token provider.'),
+  'sasl.login.read.timeout.ms': int(null, 'LOW', "Longest time in milliseconds to wait for the token provider's answer."),
   'sasl.login.refresh.buffer.seconds': short(300, 'MEDIUM', 'Time in seconds before the expiry of a token in which it is not refreshed.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.login.refresh.min.period.seconds': short(60, 'MEDIUM', 'Shortest time in seconds before a token is refreshed.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.login.refresh.window.factor': double('0.8', 'MEDIUM', "Share of a token's life after which it is refreshed.", {
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.login.refresh.window.jitter': double('0.05', 'MEDIUM', "Random share of a token's life added to the moment of refresh.", {
     update: 'per-broker',
-    pending: 'security',
   }),
-  'sasl.login.retry.backoff.ms': long(100, 'LOW', 'First pause in milliseconds between attempts to log in at the token provider.', {
-    pending: 'security',
-  }),
-  'sasl.login.retry.backoff.max.ms': long(10000, 'LOW', 'Longest pause in milliseconds between attempts to log in at the token provider.', {
-    pending: 'security',
-  }),
+  'sasl.login.retry.backoff.ms': long(100, 'LOW', 'First pause in milliseconds between attempts to log in at the token provider.'),
+  'sasl.login.retry.backoff.max.ms': long(10000, 'LOW', 'Longest pause in milliseconds between attempts to log in at the token provider.'),
   'sasl.kerberos.kinit.cmd': string('/usr/bin/kinit', 'MEDIUM', 'Path of the `kinit` command.', {
     update: 'per-broker',
-    pending: 'security',
+    pending: 'Kerberos library',
   }),
   'sasl.kerberos.min.time.before.relogin': long(60000, 'MEDIUM', 'Milliseconds between two attempts to renew a Kerberos ticket.', {
     update: 'per-broker',
-    pending: 'security',
+    pending: 'Kerberos library',
   }),
   'sasl.kerberos.principal.to.local.rules': list(
     ['DEFAULT'],
     'MEDIUM',
     'Rules that turn a Kerberos principal into a short name; the first that matches counts.',
-    { valid: listOf({ empty: true }), update: 'per-broker', pending: 'security' },
+    { valid: listOf({ empty: true }), update: 'per-broker' },
   ),
   'sasl.kerberos.service.name': string(null, 'MEDIUM', 'Name of the Kerberos service the brokers run as.', {
     update: 'per-broker',
-    pending: 'security',
   }),
   'sasl.kerberos.ticket.renew.jitter': double('0.05', 'MEDIUM', 'Random share added to the moment at which a ticket is renewed.', {
     update: 'per-broker',
-    pending: 'security',
+    pending: 'Kerberos library',
   }),
   'sasl.kerberos.ticket.renew.window.factor': double('0.8', 'MEDIUM', "Share of a ticket's life after which it is renewed.", {
     update: 'per-broker',
-    pending: 'security',
+    pending: 'Kerberos library',
   }),
   'sasl.oauthbearer.allow.unverified.audience': boolean(
     false,
     'MEDIUM',
     'Whether tokens for any audience are accepted if no expected audience is set.',
-    { pending: 'security' },
   ),
   'sasl.oauthbearer.allow.unverified.issuer': boolean(
     false,
     'MEDIUM',
     'Whether tokens of any issuer are accepted if no expected issuer is set.',
-    { pending: 'security' },
   ),
   'sasl.oauthbearer.assertion.algorithm': string('RS256', 'MEDIUM', "Algorithm that signs the client's assertion: ES256 or RS256.", {
     valid: oneOfIgnoringCase('ES256', 'RS256'),
-    pending: 'security',
   }),
-  'sasl.oauthbearer.assertion.claim.aud': string(null, 'MEDIUM', "Audience claim of the client's assertion.", { pending: 'security' }),
+  'sasl.oauthbearer.assertion.claim.aud': string(null, 'MEDIUM', "Audience claim of the client's assertion."),
   'sasl.oauthbearer.assertion.claim.exp.seconds': int(300, 'LOW', "Seconds after which the client's assertion expires.", {
     valid: between(0, 86400),
-    pending: 'security',
   }),
-  'sasl.oauthbearer.assertion.claim.iss': string(null, 'MEDIUM', "Issuer claim of the client's assertion.", { pending: 'security' }),
-  'sasl.oauthbearer.assertion.claim.jti.include': boolean(false, 'MEDIUM', "Whether the client's assertion carries a unique id.", {
-    pending: 'security',
-  }),
+  'sasl.oauthbearer.assertion.claim.iss': string(null, 'MEDIUM', "Issuer claim of the client's assertion."),
+  'sasl.oauthbearer.assertion.claim.jti.include': boolean(false, 'MEDIUM', "Whether the client's assertion carries a unique id."),
   'sasl.oauthbearer.assertion.claim.nbf.seconds': int(60, 'LOW', "Seconds before now from which the client's assertion is valid.", {
     valid: between(0, 3600),
-    pending: 'security',
   }),
-  'sasl.oauthbearer.assertion.claim.sub': string(null, 'MEDIUM', "Subject claim of the client's assertion.", { pending: 'security' }),
-  'sasl.oauthbearer.assertion.file': string(null, 'MEDIUM', 'File with a ready-made assertion.', { pending: 'security' }),
-  'sasl.oauthbearer.assertion.private.key.file': string(null, 'MEDIUM', 'File with the private key that signs assertions, in PEM form.', {
-    pending: 'security',
-  }),
-  'sasl.oauthbearer.assertion.private.key.passphrase': password(null, 'MEDIUM', 'Passphrase of the private key that signs assertions.', {
-    pending: 'security',
-  }),
-  'sasl.oauthbearer.assertion.template.file': string(null, 'MEDIUM', 'File with header and claims that assertions start from.', {
-    pending: 'security',
-  }),
-  'sasl.oauthbearer.client.credentials.client.id': string(null, 'MEDIUM', 'Client id for the client credentials grant.', {
-    pending: 'security',
-  }),
-  'sasl.oauthbearer.client.credentials.client.secret': password(null, 'MEDIUM', 'Client secret for the client credentials grant.', {
-    pending: 'security',
-  }),
-  'sasl.oauthbearer.clock.skew.seconds': int(30, 'LOW', 'Seconds by which the clocks of broker and token provider may differ.', {
-    pending: 'security',
-  }),
+  'sasl.oauthbearer.assertion.claim.sub': string(null, 'MEDIUM', "Subject claim of the client's assertion."),
+  'sasl.oauthbearer.assertion.file': string(null, 'MEDIUM', 'File with a ready-made assertion.'),
+  'sasl.oauthbearer.assertion.private.key.file': string(null, 'MEDIUM', 'File with the private key that signs assertions, in PEM form.'),
+  'sasl.oauthbearer.assertion.private.key.passphrase': password(null, 'MEDIUM', 'Passphrase of the private key that signs assertions.'),
+  'sasl.oauthbearer.assertion.template.file': string(null, 'MEDIUM', 'File with header and claims that assertions start from.'),
+  'sasl.oauthbearer.client.credentials.client.id': string(null, 'MEDIUM', 'Client id for the client credentials grant.'),
+  'sasl.oauthbearer.client.credentials.client.secret': password(null, 'MEDIUM', 'Client secret for the client credentials grant.'),
+  'sasl.oauthbearer.clock.skew.seconds': int(30, 'LOW', 'Seconds by which the clocks of broker and token provider may differ.'),
   'sasl.oauthbearer.expected.audience': list([], 'HIGH', 'Expected audiences. A token must contain one of them.', {
     valid: listOf({ empty: true }),
-    pending: 'security',
   }),
-  'sasl.oauthbearer.expected.issuer': string(null, 'HIGH', 'Expected issuer. A token must contain it.', { pending: 'security' }),
-  'sasl.oauthbearer.jwks.endpoint.refresh.ms': long(3600000, 'LOW', "Milliseconds between two fetches of the token provider's keys.", {
-    pending: 'security',
-  }),
+  'sasl.oauthbearer.expected.issuer': string(null, 'HIGH', 'Expected issuer. A token must contain it.'),
+  'sasl.oauthbearer.jwks.endpoint.refresh.ms': long(3600000, 'LOW', "Milliseconds between two fetches of the token provider's keys."),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': long(
     100,
     'LOW',
     "First pause in milliseconds between attempts to fetch the token provider's keys.",
-    { pending: 'security' },
   ),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': long(
     10000,
     'LOW',
     "Longest pause in milliseconds between attempts to fetch the token provider's keys.",
-    { pending: 'security' },
   ),
-  'sasl.oauthbearer.jwks.endpoint.url': string(null, 'MEDIUM', "Address of the token provider's keys; a file address works too.", {
-    pending: 'security',
-  }),
+  'sasl.oauthbearer.jwks.endpoint.url': string(null, 'MEDIUM', "Address of the token provider's keys; a file address works too."),
   'sasl.oauthbearer.jwt.retriever.class': className(
     'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever',
     'MEDIUM',
     'Class that gets a token from the provider.',
-    { pending: 'security' },
   ),
   'sasl.oauthbearer.jwt.validator.class': className(
     'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator',
     'MEDIUM',
     'Class that checks a token.',
-    { pending: 'security' },
   ),
-  'sasl.oauthbearer.scope': string(null, 'MEDIUM', 'Scope that is requested with a token.', { pending: 'security' }),
-  'sasl.oauthbearer.scope.claim.name': string('scope', 'LOW', 'Name of the claim that holds the scope.', { pending: 'security' }),
-  'sasl.oauthbearer.sub.claim.name': string('sub', 'LOW', 'Name of the claim that holds the subject.', { pending: 'security' }),
-  'sasl.oauthbearer.token.endpoint.url': string(null, 'MEDIUM', 'Address of the token provider; a file address works too.', {
-    pending: 'security',
-  }),
+  'sasl.oauthbearer.scope': string(null, 'MEDIUM', 'Scope that is requested with a token.'),
+  'sasl.oauthbearer.scope.claim.name': string('scope', 'LOW', 'Name of the claim that holds the scope.'),
+  'sasl.oauthbearer.sub.claim.name': string('sub', 'LOW', 'Name of the claim that holds the subject.'),
+  'sasl.oauthbearer.token.endpoint.url': string(null, 'MEDIUM', 'Address of the token provider; a file address works too.'),
 } as const

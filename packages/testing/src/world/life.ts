@@ -1,3 +1,4 @@
+import { nodeWeb, systemKerberos } from '@samsa/node-runtime'
 import type { Clock, Compute, Disk, Network, Random, World } from '@samsa/ports'
 import { LifeClock } from './life-clock.ts'
 import { LifeDisk } from './life-disk.ts'
@@ -33,6 +34,8 @@ export class Life {
       network: this.network,
       disk: this.#disk,
       random: options.random,
+      web: nodeWeb,
+      kerberos: systemKerberos,
       compute: {
         submit: (job, input, done, progress) => {
           this.#jobs++

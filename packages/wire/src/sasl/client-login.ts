@@ -29,6 +29,11 @@ export interface SaslClient {
   authenticate(exchange: SaslExchange): Promise<void>
 }
 
+export interface BuiltInClient extends SaslClient {
+  /** The name with which this client logs in, if it is known. */
+  username(): string | undefined
+}
+
 /** A login has failed, and would fail again. `code` is Kafka's error code. */
 export class LoginError extends Error {
   readonly code: number

@@ -1,18 +1,18 @@
 import { plainMessage, SaslConfigError, ScramClient, scramMechanisms } from '@samsa/auth'
 import type { SaslSettings, ScramMechanism } from '@samsa/auth'
 import type { Random, World } from '@samsa/ports'
-import type { SaslClient } from './client-login.ts'
+import type { BuiltInClient } from './client-login.ts'
 import { digests } from './digests.ts'
-
-export interface BuiltInClient extends SaslClient {
-  /** The name with which this client logs in, if it is known. */
-  username(): string | undefined
-}
+import { gssapiClient } from './gssapi.ts'
+import { oauthBearerClient } from './oauth-client.ts'
+import { tokenRetrieval } from './token-retrieval.ts'
 
 /** The client of a built-in mechanism. Throws a SaslConfigError. */
 export function saslClient(world: World, settings: SaslSettings): BuiltInClient {
   const { mechanism } = settings
   if (mechanism === 'PLAIN') return plainClient(settings)
+  if (mechanism === 'GSSAPI') return gssapiClient(world, settings)
+  if (mechanism === 'OAUTHBEARER') return oauthBearerClient(world, settings, tokenRetrieval(world, settings))
   const scram = scramMechanisms.find(({ name }) => name === mechanism)
   if (scram !== undefined) return scramClient(world.random, scram, settings)
   throw unknownMechanism('sasl.mechanism', mechanism)

@@ -74,6 +74,7 @@ export class ServerAuthenticator implements Authenticator {
   #beganMs = 0
   #sessionEndMs = Infinity
   #reauthenticatedMs = -Infinity
+  #hasFailed = false
   #timer: Timer | undefined
 
   constructor(connection: ServerConnection, listener: SaslListener) {
@@ -156,7 +157,7 @@ export class ServerAuthenticator implements Authenticator {
       return
     }
     this.#mechanism ??= name
-    const server = name === this.#mechanism ? mechanism.begin() : changeRefused(this.#mechanism, name)
+    const server = name === this.#mechanism ? mechanism.begin() : refusing(mechanismChange(this.#mechanism, name))
     this.#enter({ is: 'messages', server, maxSessionMs: mechanism.maxSessionMs, areBare: request.apiVersion === 0 })
     this.#connection.respond(frameOf(SaslHandshakeResponse, request, { mechanisms }))
   }
@@ -166,8 +167,13 @@ export class ServerAuthenticator implements Authenticator {
       this.#refuse(`${unexpected(request)} during SASL authentication.`, illegalState(request))
       return
     }
-    const answer = ({ challenge, login }: SaslStep): void => {
+    const answer = ({ challenge, login, refusal }: SaslStep): void => {
       if (this.#state !== state) return
+      if (refusal !== undefined) {
+        // Some clients close the connection in place of an acknowledgement.
+        this.#report(refusal.message)
+        this.#enter({ ...state, server: refusing(refusal) })
+      }
       const sessionLifetimeMs = login === undefined ? 0 : this.#complete(login, state.maxSessionMs, request.apiVersion > 0)
       const body = { authBytes: challenge, sessionLifetimeMs }
       // The last message of GSSAPI has no response of its own.
@@ -229,7 +235,12 @@ export class ServerAuthenticator implements Authenticator {
 
   #fail(reason: string): void {
     this.#enter({ is: 'ended' })
-    this.#listener.observer.failed(this.#attempt(), reason)
+    this.#report(reason)
+  }
+
+  #report(reason: string): void {
+    if (!this.#hasFailed) this.#listener.observer.failed(this.#attempt(), reason)
+    this.#hasFailed = true
   }
 
   #attempt(): LoginAttempt {
@@ -255,10 +266,14 @@ export class ServerAuthenticator implements Authenticator {
 }
 
 /** As in Kafka, the handshake for another mechanism succeeds, and the first message fails. */
-function changeRefused(from: string, to: string): SaslServer {
+function mechanismChange(from: string, to: string): LoginRefusal {
+  return LoginRefusal.openly(`SASL mechanism '${to}' requested by client is not supported for re-authentication of mechanism '${from}'`)
+}
+
+function refusing(refusal: LoginRefusal): SaslServer {
   return {
     step() {
-      throw LoginRefusal.openly(`SASL mechanism '${to}' requested by client is not supported for re-authentication of mechanism '${from}'`)
+      throw refusal
     },
   }
 }

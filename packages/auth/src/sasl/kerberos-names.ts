@@ -1,0 +1,52 @@
+import { javaPattern, javaReplacement } from '../java-regex.ts'
+import { SaslConfigError } from './jaas.ts'
+
+/** Takes the realm followed by the components of a principal. Returns undefined if the rule does not apply. */
+type Rule = (parts: readonly string[]) => string | undefined
+
+const KEY = 'sasl.kerberos.principal.to.local.rules'
+const PRINCIPAL = /^([^/@]+)(?:\/([^/@]+))?@([^/@]+)$/
+const RULE = /^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?$/
+
+/**
+ * Returns a function from a Kerberos principal (`alice/host@REALM`) to a user name, by the first of the `auth_to_local` rules that applies.
+ * It returns undefined if none does, or if the result still has a `/` or an `@`. Throws a SaslConfigError for a malformed rule.
+ */
+export function kerberosUserNames(
+  ruleTexts: readonly string[],
+  defaultRealm: string | undefined,
+): (principal: string) => string | undefined {
+  const ofDefaultRealm: Rule = ([realm, name]) => (realm === defaultRealm ? name : undefined)
+  const rules = ruleTexts.map((text) => (text === 'DEFAULT' ? ofDefaultRealm : parseRule(text)))
+  return (principal) => {
+    const [, name, host, realm] = PRINCIPAL.exec(principal) ?? []
+    if (realm === undefined) return undefined
+    const parts = [realm, name, host].filter((part) => part !== undefined)
+    const user = rules.map((rule) => rule(parts)).find((each) => each !== undefined)
+    return user !== undefined && /^[^/@]+$/.test(user) ? user : undefined
+  }
+}
+
+function parseRule(text: string): Rule {
+  const invalid = new SaslConfigError(KEY, `expected DEFAULT or RULE:[n:format](regex)s/from/to/, not ${text}`)
+  const [, count, format = '', condition = '.*', from = '', to = '', flags = '', letterCase] = RULE.exec(text) ?? []
+  const isBadReference = ([, index]: RegExpMatchArray): boolean => index === '' || Number(index) > Number(count)
+  if (count === undefined || format.matchAll(/\$(\d*)/g).some(isBadReference)) throw invalid
+  const compile = (source: string, withFlags = ''): RegExp => {
+    try {
+      const pattern = javaPattern(source)
+      return new RegExp(pattern, pattern.flags.replace('g', withFlags))
+    } catch {
+      throw invalid
+    }
+  }
+  const applies = compile(`^(?:${condition})$`)
+  const replaced = compile(from, flags)
+  return (parts) => {
+    const base = format.replaceAll(/\$(\d+)/g, (_all, index: string) => parts[Number(index)] ?? '')
+    if (parts.length - 1 !== Number(count) || !applies.test(base)) return undefined
+    const user = base.replace(replaced, javaReplacement(to))
+    if (letterCase === undefined) return user
+    return letterCase === 'L' ? user.toLowerCase() : user.toUpperCase()
+  }
+}

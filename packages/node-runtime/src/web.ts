@@ -1,0 +1,27 @@
+import type { IncomingMessage } from 'node:http'
+import type { Web } from '@samsa/ports'
+import { NodeTlsContext } from './tls/tls-context.ts'
+
+const MAX_RESPONSE_BYTES = 1024 * 1024
+
+/** HTTP with Node's client, which is loaded at the first request. Each request has its own connection. */
+export const nodeWeb: Web = {
+  async request({ url, headers, body, timeoutMs, tls }) {
+    const { request } = url.startsWith('https:') ? await import('node:https') : await import('node:http')
+    const options = { method: body === undefined ? 'GET' : 'POST', headers, agent: false, signal: AbortSignal.timeout(timeoutMs) }
+    const secure = tls === undefined ? {} : { secureContext: new NodeTlsContext(tls).secureContext }
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { ...options, ...secure }, resolve)
+        .on('error', (error) => reject(options.signal.aborted ? new Error(`no response within ${timeoutMs} ms`) : error))
+        .end(body)
+    })
+    const chunks: Buffer[] = []
+    let bytes = 0
+    for await (const chunk of response) {
+      bytes += chunk.length
+      if (bytes > MAX_RESPONSE_BYTES) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES} bytes`)
+      chunks.push(chunk)
+    }
+    return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }
+  },
+}

@@ -1,0 +1,50 @@
+import { decodeJwt, oauthBearerMessage } from '@samsa/auth'
+import type { SaslSettings } from '@samsa/auth'
+import type { World } from '@samsa/ports'
+import type { BuiltInClient } from './client-login.ts'
+import { RefreshedValue } from './refreshed-value.ts'
+import type { Lease } from './refreshed-value.ts'
+import type { BearerToken } from './token-retrieval.ts'
+
+const ERROR_ACKNOWLEDGEMENT = Uint8Array.of(1)
+/** A token that a broker has refused is replaced, but not more often than this. */
+const MIN_REPLACEMENT_MS = 1000
+
+/** OAUTHBEARER (RFC 7628). All connections share a token from `retrieve` until `sasl.login.refresh.*` asks for a new one. */
+export function oauthBearerClient(world: World, settings: SaslSettings, retrieve: () => Promise<BearerToken>): BuiltInClient {
+  const tokens = new RefreshedValue({
+    clock: world.clock,
+    load: async () => leaseOf(await retrieve(), world, settings),
+    backoffMs: settings.number('sasl.login.retry.backoff.ms'),
+    maxBackoffMs: settings.number('sasl.login.retry.backoff.max.ms'),
+  })
+  return {
+    mechanism: 'OAUTHBEARER',
+    username() {
+      const subject = decodeJwt(tokens.last?.value ?? '').claims[settings.required('sasl.oauthbearer.sub.claim.name')]
+      return typeof subject === 'string' ? subject : undefined
+    },
+    async authenticate({ send }) {
+      const { value, extensions } = await tokens.get()
+      const error = await send(oauthBearerMessage(value, extensions))
+      if (error.length === 0) return
+      tokens.doubt(MIN_REPLACEMENT_MS)
+      await send(ERROR_ACKNOWLEDGEMENT)
+      throw new Error(Buffer.from(error).toString())
+    },
+  }
+}
+
+function leaseOf(token: BearerToken, { clock, random }: World, settings: SaslSettings): Lease<BearerToken> {
+  const nowMs = clock.nowMs()
+  const { exp } = decodeJwt(token.value).claims
+  const expiresAtMs = Math.min(token.expiresAtMs ?? Infinity, typeof exp === 'number' ? exp * 1000 : Infinity)
+  const lifetimeMs = expiresAtMs === Infinity ? 0 : expiresAtMs - nowMs
+  const setting = (name: string): number => settings.number(`sasl.login.refresh.${name}`)
+  const usualMs = lifetimeMs * (setting('window.factor') + (setting('window.jitter') * random.below(1000)) / 1000)
+  const earliestMs = setting('min.period.seconds') * 1000
+  const latestMs = lifetimeMs - setting('buffer.seconds') * 1000
+  // As in Kafka, both limits are ignored if the lifetime is too short for them.
+  const afterMs = earliestMs > latestMs ? usualMs : Math.min(latestMs, Math.max(earliestMs, usualMs))
+  return { value: token, refreshAtMs: nowMs + afterMs, expiresAtMs: nowMs + lifetimeMs }
+}

@@ -1,7 +1,7 @@
 import { ApiVersionsRequest, ApiVersionsResponse, errors, MetadataRequest, parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import { RpcClient, RpcError } from '@samsa/wire'
-import type { RpcApi } from '@samsa/wire'
+import { LoginError, RpcClient, RpcError, saslLogin } from '@samsa/wire'
+import type { RpcApi, SaslClient } from '@samsa/wire'
 import type { World } from '@samsa/ports'
 import { pause } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
@@ -15,11 +15,8 @@ export interface ConnectionOptions {
   readonly connectTimeoutMs: number
   /** The node that the client expects at this address. Brokers from 4.4 on reject the connection if it is a different one (KIP-1242). */
   readonly meant?: { readonly clusterId: string; readonly nodeId: number } | undefined
-  /** Authenticates the connection: called when the API versions are known, before any other request is sent. If it rejects, the connection is closed. */
-  readonly authenticate?: Authenticate | undefined
+  readonly sasl?: SaslClient | undefined
 }
-
-export type Authenticate = (connection: BrokerConnection, address: BrokerAddress) => Promise<void>
 
 /** The features of the cluster, from the ApiVersions response (KIP-584). */
 export interface BrokerFeatures {
@@ -68,11 +65,11 @@ export class BrokerConnection {
       throw new KafkaClientError(answer.errorCode)
     }
     const connection = new BrokerConnection(address, rpc, options.world, answer)
-    try {
-      await options.authenticate?.(connection, address)
-    } catch (error) {
-      rpc.close()
-      throw error
+    if (options.sasl !== undefined) {
+      await rpc.logIn(saslLogin(options.sasl, answer, options.world.random)).catch((error: unknown) => {
+        throw error instanceof LoginError ? new KafkaClientError(error.code, error.message, error) : error
+      })
+      connection.#hasAnswered = true
     }
     return connection
   }

@@ -1,9 +1,12 @@
 import type { World } from '@samsa/ports'
 import { canonicalServers } from './bootstrap-resolution.ts'
 import type { ClusterOptions } from './cluster.ts'
+import { adminKeys } from './configuration/admin-keys.ts'
 import type { connectionKeys, securityKeys } from './configuration/common-keys.ts'
 import { ConfigError } from './configuration/key.ts'
 import type { ValuesOf } from './configuration/key.ts'
+import { readConfig } from './configuration/reading.ts'
+import { configuredSasl } from './sasl.ts'
 import { worldWithTls } from './tls.ts'
 
 /** The connection settings that all clients have. */
@@ -20,15 +23,14 @@ export type ConnectionValues = ValuesOf<typeof connectionKeys> &
 export function clusterOptions(
   world: World,
   values: ConnectionValues,
-  { authenticate, warn, closed }: Pick<ClusterOptions, 'authenticate' | 'warn' | 'closed'> = {},
+  { warn, closed }: Pick<ClusterOptions, 'warn' | 'closed'> = {},
 ): ClusterOptions {
   const controllers = values.bootstrapControllers ?? []
   if (values.bootstrapServers.length > 0 && controllers.length > 0)
     throw new ConfigError('bootstrap.controllers', 'bootstrap.servers and bootstrap.controllers cannot both be set: remove one of them')
   if (values.bootstrapServers.length === 0 && controllers.length === 0)
     throw new ConfigError('bootstrap.servers', 'bootstrap.servers is missing: set it to at least one host:port')
-  if (values.securityProtocol.startsWith('SASL'))
-    throw new ConfigError('security.protocol', `security.protocol ${values.securityProtocol} is not supported yet: use PLAINTEXT or SSL`)
+  const usesSasl = values.sasl !== undefined || values.securityProtocol.startsWith('SASL')
   const usesTls = values.ssl !== false || values.securityProtocol.endsWith('SSL')
   return {
     world: usesTls ? worldWithTls(world, values, warn) : world,
@@ -49,8 +51,13 @@ export function clusterOptions(
     metadataRecoveryStrategy: values.metadataRecoveryStrategy,
     rebootstrapTriggerMs: values.metadataRecoveryRebootstrapTriggerMs,
     ...(values.clientDnsLookup === 'resolve_canonical_bootstrap_servers_only' ? { resolveBootstrap: canonicalServers } : {}),
-    ...(authenticate === undefined ? {} : { authenticate }),
+    ...(usesSasl ? { sasl: configuredSasl(world, values) } : {}),
     ...(warn === undefined ? {} : { warn }),
     ...(closed === undefined ? {} : { closed }),
   }
+}
+
+/** The options of a Cluster from the properties of a Java admin client. Unknown keys are ignored. Throws a ConfigError. */
+export function clusterOptionsOf(world: World, properties: ReadonlyMap<string, string>): ClusterOptions {
+  return clusterOptions(world, readConfig(adminKeys, Object.fromEntries(properties)).values)
 }

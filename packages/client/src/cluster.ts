@@ -1,15 +1,16 @@
 import { MetadataRequest, MetadataResponse, ZERO_UUID, errors } from '@samsa/protocol'
 import type { World } from '@samsa/ports'
 import { RpcError } from '@samsa/wire'
+import type { SaslClient } from '@samsa/wire'
 import { RETRY_BACKOFF } from './backoff.ts'
 import type { Backoff } from './backoff.ts'
-import type { Authenticate, BrokerConnection } from './broker-connection.ts'
+import type { BrokerConnection } from './broker-connection.ts'
 import { parseBootstrapServers } from './bootstrap.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BootstrapNames } from './bootstrap-names.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { ControllerEndpoints } from './controller-endpoints.ts'
-import { KafkaClientError, UnreachableError } from './kafka-client-error.ts'
+import { isLoginFailure, KafkaClientError, UnreachableError } from './kafka-client-error.ts'
 import { MetadataCache } from './metadata-cache.ts'
 import type { LeaderEndpoint, NewLeader, NodeAddress, TopicMetadata } from './metadata-cache.ts'
 import { Reachability, whyUnreachable } from './reachability.ts'
@@ -51,7 +52,8 @@ export interface ClusterOptions {
   readonly rebootstrapTriggerMs?: number
   /** Resolves the bootstrap servers (`client.dns.lookup`). By default they are used as given, and the operating system tries every address of a name. */
   readonly resolveBootstrap?: (servers: readonly BrokerAddress[]) => Promise<readonly BrokerAddress[]>
-  readonly authenticate?: Authenticate
+  /** Logs every connection in. */
+  readonly sasl?: SaslClient
   /** Called once when the cluster or one of its nodes cannot be reached for a while. */
   readonly warn?: (message: string) => void
   /** Called when the cluster has been closed. */
@@ -87,6 +89,7 @@ export class Cluster {
   #metadataFailingSinceMs: number | undefined
   /** The topics of the next metadata request, and the promise of its response. */
   #gathering: { readonly topics: Set<string>; autoCreate: boolean; readonly answer: Promise<MetadataResponse> } | undefined
+  #loginFailure: KafkaClientError | undefined
   #closed = false
 
   constructor(options: ClusterOptions) {
@@ -108,7 +111,7 @@ export class Cluster {
       connectTimeoutMaxMs: options.connectTimeoutMaxMs ?? 30_000,
       reconnectBackoff: options.reconnectBackoff ?? { firstMs: 50, largestMs: 1000 },
       maxIdleMs: options.connectionsMaxIdleMs ?? 540_000,
-      authenticate: options.authenticate,
+      sasl: options.sasl,
       clusterId: () => (checksCluster ? (this.#metadata.clusterId ?? undefined) : undefined),
     })
     this.#reachability = new Reachability(options.world.clock, options.warn)
@@ -149,6 +152,13 @@ export class Cluster {
       this.#reachability.failed(what, startedMs, message)
       throw new UnreachableError(message, { cause: error })
     }
+  }
+
+  /** Returns the last refused login, once. Work in the background retries without reporting it, so a consumer throws it from `poll`. */
+  takeLoginFailure(): KafkaClientError | undefined {
+    const failure = this.#loginFailure
+    this.#loginFailure = undefined
+    return failure
   }
 
   /** The connection to a node if it is already open, for callers that must not wait. */
@@ -198,6 +208,7 @@ export class Cluster {
     try {
       return await this.#connections.get(key, address)
     } catch (error) {
+      if (isLoginFailure(error)) this.#loginFailure = error
       if (!KafkaClientError.is(error, 'REBOOTSTRAP_REQUIRED')) throw error
       this.#rebootstrap()
       throw new UnreachableError(

@@ -1,9 +1,9 @@
 import type { Timer, World } from '@samsa/ports'
+import type { SaslClient } from '@samsa/wire'
 import { backoffMs, pause } from './backoff.ts'
 import type { Backoff } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BrokerConnection } from './broker-connection.ts'
-import type { Authenticate } from './broker-connection.ts'
 
 export interface ConnectionPoolOptions {
   readonly world: World
@@ -14,7 +14,7 @@ export interface ConnectionPoolOptions {
   readonly reconnectBackoff: Backoff
   /** -1 keeps idle connections. */
   readonly maxIdleMs: number
-  readonly authenticate: Authenticate | undefined
+  readonly sasl: SaslClient | undefined
   /** The id of the expected cluster; undefined if it is not known or must not be checked. */
   readonly clusterId: () => string | undefined
 }
@@ -122,7 +122,7 @@ export class ConnectionPool {
       clientId: this.#options.clientId,
       requestTimeoutMs: this.#options.requestTimeoutMs,
       connectTimeoutMs: Math.min(connectTimeoutMs * 2 ** Math.min(failed?.count ?? 0, 10), Math.max(connectTimeoutMs, connectTimeoutMaxMs)),
-      authenticate: this.#options.authenticate,
+      sasl: this.#options.sasl,
       meant: this.#meant(key),
     }
     try {

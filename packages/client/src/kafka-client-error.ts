@@ -22,6 +22,12 @@ export class KafkaClientError extends Error {
   }
 }
 
+/** Kafka's AuthenticationException: a broker has refused the login of a connection. */
+export function isLoginFailure(error: unknown): error is KafkaClientError {
+  const names = ['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_MECHANISM', 'ILLEGAL_SASL_STATE'] as const
+  return names.some((name) => KafkaClientError.is(error, name))
+}
+
 /** The record is valid, but the broker rejected another record of the same batch. `cause` is the error of that record. */
 export class BatchRefusedError extends Error {
   constructor(cause: Error | undefined) {

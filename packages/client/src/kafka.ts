@@ -2,7 +2,6 @@ import { createNodeWorld, loadSystemCodec } from '@samsa/node-runtime'
 import type { Logger, World } from '@samsa/ports'
 import { offerSystemCodecs } from '@samsa/protocol'
 import { Admin } from './admin/admin.ts'
-import type { Authenticate } from './broker-connection.ts'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { clusterOptions } from './cluster-settings.ts'
@@ -28,8 +27,6 @@ const allKeys = { ...adminKeys, ...producerKeys, ...consumerKeys }
 export interface KafkaConfig extends ConnectionSettings, SecuritySettings {
   /** Clock, sockets and random numbers. By default those of the process; the simulator passes its own. */
   readonly world?: World
-  /** Authenticates every new connection before it is used. */
-  readonly authenticate?: Authenticate
   /** Receives warnings, for example when the cluster cannot be reached. Without a logger they are emitted as warnings of the Node.js process. */
   readonly logger?: Logger
 }
@@ -44,13 +41,13 @@ export interface AdminConfig extends ConnectionSettings, SecuritySettings, Admin
 export class Kafka {
   readonly #common: Readonly<Record<string, unknown>>
   readonly #world: World
-  readonly #hooks: Pick<ClusterOptions, 'authenticate' | 'warn'>
+  readonly #hooks: Pick<ClusterOptions, 'warn'>
   readonly #logger: Logger | undefined
   /** The clients that are not closed. */
   readonly #clients = new Map<Cluster, { close(): Promise<void> }>()
 
   constructor(config: KafkaConfig) {
-    const { world, authenticate, logger, ...common } = config
+    const { world, logger, ...common } = config
     const { warnings } = readConfig(allKeys, common)
     for (const warning of warnings) process.emitWarning(warning, 'SamsaConfigWarning')
     this.#common = camelConfig(common)
@@ -58,11 +55,8 @@ export class Kafka {
     // Not in a simulation: there the compressed bytes must not depend on what the process did before.
     if (world === undefined) offerSystemCodecs(loadSystemCodec)
     const warn = logger === undefined ? warnProcess : (message: string): void => logger.warn(message)
-    this.#hooks = {
-      ...(authenticate === undefined ? {} : { authenticate }),
-      // A simulation has its own trace.
-      ...(world !== undefined && logger === undefined ? {} : { warn }),
-    }
+    // A simulation has its own trace.
+    this.#hooks = world !== undefined && logger === undefined ? {} : { warn }
     this.#logger = logger
   }
 

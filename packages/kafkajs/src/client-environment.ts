@@ -14,6 +14,7 @@ export interface ClientEnvironment {
   readonly logger: Logger
   readonly marks: CommitMarks
   readonly clientId: string
+  readonly saslMechanism: string | undefined
   readonly cluster: ClusterFacts
   readonly requestTimeoutMs: number
   /** The retry options of the `Kafka`. Clients use them to connect, even if they have their own. */

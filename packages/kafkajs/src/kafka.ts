@@ -14,6 +14,7 @@ import { createProducer } from './producer.ts'
 import type { Producer, ProducerConfig } from './producer-types.ts'
 import { retryOptions } from './retry.ts'
 import type { RetryOptions } from './retry.ts'
+import { nativeSasl } from './sasl.ts'
 import type { ISocketFactory, Mechanism, SASLOptions, SslOptions } from './security-types.ts'
 import { listeningWorld } from './world.ts'
 
@@ -23,7 +24,7 @@ export interface KafkaConfig {
   readonly brokers: readonly string[] | BrokersFunction
   /** `true`, or options of Node's `tls.connect`. */
   readonly ssl?: SslOptions
-  /** Throws an error, because SASL is not supported yet. */
+  /** A built-in mechanism with its credentials, or a custom one. */
   readonly sasl?: SASLOptions | Mechanism
   readonly clientId?: string
   readonly connectionTimeout?: number
@@ -85,17 +86,18 @@ export class Kafka {
 
 function environmentOf(config: KafkaConfig): ClientEnvironment {
   const { ssl, sasl, socketFactory, clientId } = config
-  if (isGiven(sasl)) throw new KafkaJSNotImplemented('sasl is not supported yet: the client only supports PLAINTEXT')
   if (isGiven(socketFactory)) throw new KafkaJSNotImplemented('socketFactory is not supported: the client creates its own sockets')
-  // These settings only apply to SASL.
+  // A login has the timeout of a request, and is repeated after 85 to 95 % of its session.
   givenNumber('authenticationTimeout', config.authenticationTimeout)
   givenNumber('reauthenticationThreshold', config.reauthenticationThreshold)
   const isEnforced = givenBoolean(config.enforceRequestTimeout, true)
   const requestTimeoutMs = isEnforced ? givenNumber('requestTimeout', config.requestTimeout) || REQUEST_TIMEOUT_MS : NO_TIMEOUT_MS
   const connectionTimeoutMs = givenNumber('connectionTimeout', config.connectionTimeout) || CONNECTION_TIMEOUT_MS
   const name = givenText('clientId', clientId) ?? 'kafkajs'
+  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined)
   return {
-    logger: createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined),
+    logger,
+    saslMechanism: sasl?.mechanism,
     marks: new CommitMarks(),
     clientId: name,
     cluster: { brokerPool: { metadata: { clusterId: undefined } } },
@@ -106,6 +108,7 @@ function environmentOf(config: KafkaConfig): ClientEnvironment {
         bootstrapServers: await brokersOf(config.brokers),
         world: listeningWorld(listener),
         ssl: typeof ssl === 'object' && isGiven(ssl) ? ssl : isGiven(ssl),
+        sasl: sasl ? nativeSasl(sasl, logger) : undefined,
         clientId: name,
         requestTimeoutMs,
         socketConnectionSetupTimeoutMs: connectionTimeoutMs,

@@ -2,10 +2,11 @@ import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import type { Logger } from './logger.ts'
 
-// The types of kafkajs for TLS, SASL and sockets. These settings throw an error, because they are not supported yet.
+// The types of kafkajs for TLS, SASL and sockets.
 
 export interface OauthbearerProviderResponse {
   value: string
+  extensions?: Record<string, string>
 }
 
 interface SaslMechanismOptions {

@@ -3,6 +3,7 @@ import { KafkaJSConnectionError, KafkaJSError, KafkaJSNonRetriableError, KafkaJS
 import { protocolError } from './protocol-words.ts'
 import { RetryTimes } from './retry.ts'
 import type { RetryOptions } from './retry.ts'
+import { loginFailure } from './sasl.ts'
 
 /** Converts errors of the native client. Other errors that a handler has thrown are unchanged and retried. */
 export function translateKnown(thrown: unknown): Error {
@@ -15,7 +16,7 @@ export function translateKnown(thrown: unknown): Error {
 export function translate(thrown: unknown): Error {
   if (thrown instanceof KafkaJSError || !(thrown instanceof Error))
     return thrown instanceof Error ? thrown : new KafkaJSError(String(thrown))
-  if (thrown instanceof KafkaClientError) return protocolError(thrown)
+  if (thrown instanceof KafkaClientError) return loginFailure(thrown) ?? protocolError(thrown)
   if (thrown instanceof UnreachableError)
     return new KafkaJSNumberOfRetriesExceeded(new KafkaJSConnectionError(thrown), { retryCount: 0, retryTime: 0 })
   if (thrown instanceof KafkaTimeoutError) {

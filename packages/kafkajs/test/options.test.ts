@@ -66,11 +66,9 @@ describe('options', { timeout: 120_000, concurrency: true }, () => {
     )
   })
 
-  test('sasl and socketFactory throw an error, unless they are false', () => {
-    for (const option of ['sasl', 'socketFactory']) {
-      assert.throws(() => kafkaOf({ [option]: {} }), KafkaJSNotImplemented)
-      for (const none of [null, undefined, false]) kafkaOf({ [option]: none })
-    }
+  test('socketFactory throws an error, unless it is false', () => {
+    assert.throws(() => kafkaOf({ socketFactory: {} }), KafkaJSNotImplemented)
+    for (const none of [null, undefined, false]) kafkaOf({ socketFactory: none, sasl: none })
   })
 
   test('retry: connect retries as often as configured, and the error contains the number of retries', async () => {

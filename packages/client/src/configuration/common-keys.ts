@@ -1,4 +1,5 @@
-import { boolean, int, list, number, oneOf, secret, string } from './key.ts'
+import { boolean, int, list, oneOf, string } from './key.ts'
+import { saslKeys } from './sasl-keys.ts'
 import { sslKeys } from './ssl-keys.ts'
 
 const INT_MAX = 0x7fffffff
@@ -83,157 +84,13 @@ export const connectionKeys = {
   'security.protocol': oneOf(
     'PLAINTEXT',
     ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'],
-    'The protocol that the client uses to connect to brokers. Only PLAINTEXT and SSL are supported so far; with any other value the constructor of the client throws.',
+    'The protocol that the client uses to connect to brokers. The options `ssl` and `sasl` also turn TLS and SASL on.',
   ),
   'security.providers': string(undefined, 'Java classes of security providers.', { noEffect: 'Java classes cannot be loaded' }),
 }
 
-/** The keys of TLS and SASL. They are accepted but have no effect yet. */
-export const securityKeys = {
-  ...sslKeys,
-  'sasl.mechanism': string('GSSAPI', 'The SASL mechanism.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.jaas.config': secret('The credentials, in the format of JAAS.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.client.callback.handler.class': string(undefined, 'The Java callback handler of the client.', {
-    noEffect: 'Java classes cannot be loaded',
-  }),
-  'sasl.login.class': string(undefined, 'The Java class that logs in.', { noEffect: 'Java classes cannot be loaded' }),
-  'sasl.login.callback.handler.class': string(undefined, 'The Java callback handler of the login.', {
-    noEffect: 'Java classes cannot be loaded',
-  }),
-  'sasl.login.connect.timeout.ms': string(undefined, 'How long to wait for a connection to the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.login.read.timeout.ms': string(undefined, 'How long to wait for a response of the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.login.refresh.buffer.seconds': int(
-    300,
-    { min: 0, max: 3600 },
-    'A credential is refreshed at least this many seconds before it expires.',
-    { noEffect: 'TLS and SASL are not supported yet' },
-  ),
-  'sasl.login.refresh.min.period.seconds': int(
-    60,
-    { min: 0, max: 900 },
-    'The shortest time between two refreshes of a credential, in seconds.',
-    { noEffect: 'TLS and SASL are not supported yet' },
-  ),
-  'sasl.login.refresh.window.factor': number(0.8, 'The fraction of its lifetime after which a credential is refreshed.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.login.refresh.window.jitter': number(0.05, 'The random variation of that time, as a fraction of the lifetime.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.login.retry.backoff.ms': int(100, {}, 'The first wait between two attempts to reach the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.login.retry.backoff.max.ms': int(10_000, {}, 'The longest wait between two attempts to reach the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.kerberos.service.name': string(undefined, 'The Kerberos principal name of the brokers.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.kerberos.kinit.cmd': string('/usr/bin/kinit', 'The path of the command kinit.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.kerberos.min.time.before.relogin': int(60_000, {}, 'The shortest time between two logins.', {
-    noEffect: 'TLS and SASL are not supported yet',
-    unit: 'ms',
-  }),
-  'sasl.kerberos.ticket.renew.jitter': number(0.05, 'The random variation of the renewal time, as a fraction.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.kerberos.ticket.renew.window.factor': number(0.8, 'The fraction of its lifetime after which a ticket is renewed.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.algorithm': oneOf('RS256', ['ES256', 'RS256'], 'The algorithm that signs the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.claim.aud': string(undefined, 'The audience of the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.claim.exp.seconds': int(300, { min: 0, max: 86_400 }, 'How long the assertion is valid, in seconds.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.claim.iss': string(undefined, 'The issuer of the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.allow.unverified.audience': boolean(false, 'Whether tokens are accepted if no expected audience is configured.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.allow.unverified.issuer': boolean(false, 'Whether tokens are accepted if no expected issuer is configured.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.claim.jti.include': boolean(false, 'Whether the assertion contains an id (`jti`).', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.claim.nbf.seconds': int(
-    60,
-    { min: 0, max: 3600 },
-    'How many seconds before its creation the assertion becomes valid.',
-    {
-      noEffect: 'TLS and SASL are not supported yet',
-    },
-  ),
-  'sasl.oauthbearer.assertion.claim.sub': string(undefined, 'The subject of the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.file': string(undefined, 'The file that contains a complete assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.private.key.file': string(undefined, 'The file that contains the private key that signs the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.private.key.passphrase': secret('The passphrase of that private key.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.assertion.template.file': string(undefined, 'The file that contains a template for the assertion.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.client.credentials.client.id': string(undefined, 'The client id for the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.client.credentials.client.secret': secret('The client secret for the identity provider.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.clock.skew.seconds': int(
-    30,
-    {},
-    'The allowed difference between the clocks of the client and the identity provider, in seconds.',
-    { noEffect: 'TLS and SASL are not supported yet' },
-  ),
-  'sasl.oauthbearer.expected.audience': list([], 'The accepted audiences.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.oauthbearer.expected.issuer': string(undefined, 'The accepted issuer.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.oauthbearer.header.urlencode': boolean(false, 'Whether the client id and the client secret are URL-encoded in the header.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.jwks.endpoint.refresh.ms': int(3_600_000, {}, 'The time between two refreshes of the key set (JWKS).', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': int(100, {}, 'The first wait between two attempts to fetch the key set.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': int(10_000, {}, 'The longest wait between two attempts to fetch the key set.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.jwks.endpoint.url': string(undefined, 'The URL of the key set (JWKS).', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.jwt.retriever.class': string(undefined, 'The Java class that retrieves tokens.', {
-    noEffect: 'Java classes cannot be loaded',
-  }),
-  'sasl.oauthbearer.jwt.validator.class': string(undefined, 'The Java class that validates tokens.', {
-    noEffect: 'Java classes cannot be loaded',
-  }),
-  'sasl.oauthbearer.scope': string(undefined, 'The scope that the client requests.', { noEffect: 'TLS and SASL are not supported yet' }),
-  'sasl.oauthbearer.scope.claim.name': string('scope', 'The name of the claim that contains the scope.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.sub.claim.name': string('sub', 'The name of the claim that contains the subject.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-  'sasl.oauthbearer.token.endpoint.url': string(undefined, 'The URL from which the client requests tokens.', {
-    noEffect: 'TLS and SASL are not supported yet',
-  }),
-}
+/** The keys of TLS and SASL. */
+export const securityKeys = { ...sslKeys, ...saslKeys }
 
 /** Retries do not include the first attempt. */
 export const retriesKey = int(

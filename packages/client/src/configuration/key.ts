@@ -1,6 +1,7 @@
 /** Why a key is accepted but has no effect. */
 export type NoEffect =
-  | 'TLS and SASL are not supported yet'
+  | 'the Kerberos library renews tickets'
+  | 'only brokers check tokens'
   | 'Java classes cannot be loaded'
   | 'Node.js sizes the socket buffers'
   | 'two-phase commit is not supported yet'

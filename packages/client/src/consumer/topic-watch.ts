@@ -59,9 +59,9 @@ export class TopicWatch {
     this.#round++
   }
 
-  /** Throws the error of a subscribed topic, such as an invalid name, once. */
+  /** Throws the error of a subscribed topic, such as an invalid name, or of a login, once. */
   check(): void {
-    const failure = this.#failure
+    const failure = this.#failure ?? this.#cluster.takeLoginFailure()
     this.#failure = undefined
     if (failure !== undefined) throw failure
   }

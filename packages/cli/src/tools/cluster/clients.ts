@@ -46,8 +46,9 @@ export async function consumerOf(properties: Properties): Promise<Consumer> {
   return await made(properties, (kafka, config: ConsumerConfig) => kafka.consumer(config))
 }
 
-async function made<T>(properties: Properties, make: (kafka: Kafka, config: object) => T): Promise<T> {
+async function made<T>(given: Properties, make: (kafka: Kafka, config: object) => T): Promise<T> {
   const { ConfigError, Kafka } = await import('@samsa/client')
+  const properties = (await import('./client-properties.ts')).completedProperties(given)
   validateAddresses(properties.get('bootstrap.servers') ?? '')
   try {
     return make(new Kafka({ logger: clientWarnings }), Object.fromEntries([...properties].filter(([key]) => !WITHOUT_EFFECT.has(key))))

@@ -1,10 +1,12 @@
-import { Admin, Cluster, UnreachableError } from '@samsa/client'
+import { Admin, Cluster, clusterOptionsOf, ConfigError, UnreachableError } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { clientWarnings } from '../../client-warnings.ts'
+import { JavaError } from '../java/java-error.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { AccessOptions } from './access.ts'
 import { validateAddresses } from './addresses.ts'
+import { completedProperties } from './client-properties.ts'
 import { java } from './kafka-error.ts'
 
 export interface Rpc<Request extends MessageSchema, Response extends MessageSchema> {
@@ -53,16 +55,12 @@ function clusterOptions({ servers, controllers, commandConfig, ...given }: Acces
   const properties = new Map([...(given.properties ?? []), ...(commandConfig === undefined ? [] : readPropertyFile(commandConfig))])
   const addresses = servers ?? controllers ?? properties.get('bootstrap.servers') ?? properties.get('bootstrap.controllers') ?? ''
   validateAddresses(addresses)
-  const millis = (key: string): number | undefined => (properties.has(key) ? Number(properties.get(key)) : undefined)
-  const requestTimeoutMs = millis('request.timeout.ms')
-  const apiTimeoutMs = millis('default.api.timeout.ms')
-  return {
-    world: createNodeWorld(),
-    bootstrapServers: addresses,
-    warn: (message) => clientWarnings.warn(message),
-    clientId: properties.get('client.id') ?? 'adminclient-1',
-    ...(servers === undefined && (controllers !== undefined || properties.has('bootstrap.controllers')) ? { isControllers: true } : {}),
-    ...(requestTimeoutMs === undefined ? {} : { requestTimeoutMs }),
-    ...(apiTimeoutMs === undefined ? {} : { apiTimeoutMs }),
+  const isControllers = servers === undefined && (controllers !== undefined || properties.has('bootstrap.controllers'))
+  properties.set('bootstrap.servers', isControllers ? '' : addresses).set('bootstrap.controllers', isControllers ? addresses : '')
+  if (!properties.has('client.id')) properties.set('client.id', 'adminclient-1')
+  try {
+    return { ...clusterOptionsOf(createNodeWorld(), completedProperties(properties)), warn: (message) => clientWarnings.warn(message) }
+  } catch (error) {
+    throw error instanceof ConfigError ? new JavaError('org.apache.kafka.common.config.ConfigException', error.message) : error
   }
 }

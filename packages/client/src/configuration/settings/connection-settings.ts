@@ -89,9 +89,9 @@ export interface ConnectionSettings {
   readonly configProviders?: Keys['configProviders']
   /** Java classes that replace variables in configuration values. Has no effect: Java classes cannot be loaded. Default: empty. */
   readonly 'config.providers'?: Keys['config.providers']
-  /** The protocol that the client uses to connect to brokers. Only PLAINTEXT and SSL are supported so far; with any other value the constructor of the client throws. Default: `PLAINTEXT`. */
+  /** The protocol that the client uses to connect to brokers. The options `ssl` and `sasl` also turn TLS and SASL on. Default: `PLAINTEXT`. */
   readonly securityProtocol?: Keys['securityProtocol']
-  /** The protocol that the client uses to connect to brokers. Only PLAINTEXT and SSL are supported so far; with any other value the constructor of the client throws. Default: `PLAINTEXT`. */
+  /** The protocol that the client uses to connect to brokers. The options `ssl` and `sasl` also turn TLS and SASL on. Default: `PLAINTEXT`. */
   readonly 'security.protocol'?: Keys['security.protocol']
   /** Java classes of security providers. Has no effect: Java classes cannot be loaded. Default: none. */
   readonly securityProviders?: Keys['securityProviders']

@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { unsecuredToken } from '@samsa/auth'
+import { startNode } from '@samsa/broker'
+import { BrokerConfig } from '@samsa/config'
+import { MetricRegistry } from '@samsa/metrics'
+import type { World } from '@samsa/ports'
+import { simLogging, Simulation } from '@samsa/sim'
+import { pause } from '../src/backoff.ts'
+import { Kafka } from '../src/index.ts'
+import type { KafkaConfig } from '../src/index.ts'
+
+const BROKER = {
+  'process.roles': 'broker,controller',
+  'node.id': '1',
+  'controller.listener.names': 'CONTROLLER',
+  'controller.quorum.voters': '1@broker:9093',
+  listeners: 'LOGIN://broker:9092,CONTROLLER://broker:9093,PLAINTEXT://broker:9094',
+  'listener.security.protocol.map': 'LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
+  'log.dirs': '/data',
+  'offsets.topic.num.partitions': '1',
+  'offsets.topic.replication.factor': '1',
+  'group.initial.rebalance.delay.ms': '0',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,OAUTHBEARER',
+  'sasl.plain.user.alice': 'secret',
+  'listener.name.login.oauthbearer.sasl.jaas.config': 'OAuthBearerLoginModule required;',
+  'connections.max.reauth.ms': '10000',
+}
+const ALICE = { mechanism: 'PLAIN', username: 'alice', password: 'secret' } as const
+const REFUSED = { errorName: 'SASL_AUTHENTICATION_FAILED' }
+
+interface Scene {
+  readonly world: World
+  readonly kafka: (config: KafkaConfig) => Kafka
+  readonly metric: (name: string) => number
+}
+
+function story(name: string, run: (scene: Scene) => Promise<void>): void {
+  test(name, async () => {
+    const simulation = new Simulation({ seed: 1 })
+    const registry = new MetricRegistry()
+    const config = new BrokerConfig(new Map(Object.entries(BROKER)))
+    simulation.node('broker', (world) => startNode({ world, config, registry, logging: simLogging() }).ready).start()
+    const metric = (suffix: string): number => Number(new RegExp(`_${suffix}\\{.*\\} (.*)`).exec(registry.expose())?.[1])
+    let isDone = false
+    const client = simulation.node('client', async (world) => {
+      await run({ world, metric, kafka: (own) => new Kafka({ world, bootstrapServers: 'broker:9092', ...own }) })
+      isDone = true
+    })
+    client.start()
+    assert.ok(await simulation.until(() => isDone, 50_000), 'ends before the timeout of an operation')
+  })
+}
+
+function tokenFor(seconds: number, { clock }: World): string {
+  const options = { unsecuredLoginStringClaim_sub: 'alice', unsecuredLoginLifetimeSeconds: String(seconds) }
+  return unsecuredToken(new Map(Object.entries(options)), clock.nowMs())
+}
+
+story('a wrong password fails every kind of client at once', async ({ kafka }) => {
+  const wrong = kafka({ sasl: { ...ALICE, password: 'wrong' } })
+  await assert.rejects(wrong.admin().listTopics(), { ...REFUSED, message: 'Authentication failed: Invalid username or password' })
+  await assert.rejects(wrong.producer().send({ topic: 't', value: 'v' }), REFUSED)
+  await assert.rejects(wrong.producer({ transactionalId: 'x' }).initTransactions(), REFUSED)
+  for (const groupProtocol of ['classic', 'consumer'] as const) {
+    const consumer = wrong.consumer({ groupId: 'g', groupProtocol })
+    consumer.subscribe(['t'])
+    await assert.rejects(consumer.poll({ timeoutMs: 5000 }), REFUSED, groupProtocol)
+  }
+  const matching = wrong.consumer({ groupId: 'g' })
+  matching.subscribe(/t/)
+  await assert.rejects(matching.poll({ timeoutMs: 5000 }), REFUSED)
+  const assigned = wrong.consumer()
+  assigned.assign([{ topic: 't', partition: 0 }])
+  await assert.rejects(assigned.poll({ timeoutMs: 5000 }), REFUSED)
+})
+
+story('errors name the mistake in the settings', async ({ kafka }) => {
+  const list = async (config: KafkaConfig): Promise<unknown> => await kafka(config).admin().listTopics()
+  await assert.rejects(
+    list({ sasl: { ...ALICE, mechanism: 'SCRAM-SHA-512' } }),
+    /enabled mechanisms are \[PLAIN, SCRAM-SHA-256, OAUTHBEARER\]/,
+  )
+  await assert.rejects(list({ sasl: ALICE, bootstrapServers: 'broker:9094' }), /does not expect a SASL login/)
+  await assert.rejects(list({ sasl: { ...ALICE, password: '' } }), { name: 'ConfigError', key: 'sasl.password' })
+  await assert.rejects(list({ securityProtocol: 'SASL_PLAINTEXT', saslMechanism: 'SCRAM' }), /unknown mechanism SCRAM/)
+  await assert.rejects(list({ sasl: { mechanism: 'OAUTHBEARER', token: () => 'nonsense' } }), /invalid_token/)
+})
+
+story('a deleted SCRAM user loses its connections when their sessions end', async ({ kafka, world }) => {
+  const admin = kafka({ sasl: ALICE }).admin()
+  const bob = { user: 'b=o,b', mechanism: 'SCRAM-SHA-256' } as const
+  await admin.alterUserScramCredentials([{ ...bob, password: 'pä"ss' }])
+  const ofBob = kafka({
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': 'SCRAM-SHA-256',
+    'sasl.jaas.config': String.raw`org.apache.kafka.common.security.scram.ScramLoginModule required username="b=o,b" password="pä\"ss";`,
+  })
+  const producer = ofBob.producer()
+  await producer.send({ topic: 't', value: 'v' })
+  const consumer = ofBob.consumer({ groupId: 'g', autoOffsetReset: 'earliest' })
+  consumer.subscribe(['t'])
+  assert.equal((await consumer.poll({ timeoutMs: 5000 })).count, 1)
+  await admin.alterUserScramCredentials([{ ...bob, delete: true }])
+  await pause(world.clock, 10_000)
+  await assert.rejects(producer.send({ topic: 't', value: 'v' }), REFUSED)
+  await assert.rejects(consumer.poll({ timeoutMs: 5000 }), REFUSED)
+})
+
+story('a producer refreshes its token and keeps its connection, with requests in flight', async ({ kafka, world, metric }) => {
+  let calls = 0
+  const token = (): string => {
+    if (++calls === 1) throw new Error('the provider is down')
+    return tokenFor(4, world)
+  }
+  const producer = kafka({ sasl: { mechanism: 'OAUTHBEARER', token } }).producer({ lingerMs: 0, batchSize: 1 })
+  await producer.send({ topic: 't', value: 'first' })
+  const logins = metric('successful_authentication_total')
+  for (let round = 0; round < 48; round++) {
+    const sent = await Promise.all([1, 2, 3].map(() => producer.send({ topic: 't', value: 'v' })))
+    assert.deepEqual(
+      sent.map(({ offset }) => offset - 3 * round),
+      [1, 2, 3],
+    )
+    await pause(world.clock, 250)
+  }
+  assert.equal(calls, 5)
+  assert.equal(metric('successful_reauthentication_total'), 3)
+  assert.equal(metric('successful_authentication_total'), logins)
+})
+
+story('a callback that never returns does not block close', async ({ kafka }) => {
+  const admin = kafka({ requestTimeoutMs: 1000, sasl: { mechanism: 'OAUTHBEARER', token: () => new Promise(() => {}) } }).admin()
+  await assert.rejects(admin.listTopics({ timeoutMs: 3000 }), /Timed out/)
+  await admin.close()
+})

@@ -2,10 +2,11 @@ import { ApiVersionsRequest, ApiVersionsResponse, errors, MetadataRequest, parse
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { LoginError, RpcClient, RpcError, saslLogin } from '@samsa/wire'
 import type { RpcApi, SaslClient } from '@samsa/wire'
+import { TLS_FAILED } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { pause } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
-import { KafkaClientError } from './kafka-client-error.ts'
+import { KafkaClientError, SslAuthenticationError } from './kafka-client-error.ts'
 import { clientRequests } from './request-channel.ts'
 
 export interface ConnectionOptions {
@@ -190,7 +191,8 @@ async function negotiate(address: BrokerAddress, options: ConnectionOptions, clo
   const identity = options.meant === undefined ? {} : { clusterId: options.meant.clusterId, nodeId: options.meant.nodeId }
   const first = rpc.request(FIRST_API_VERSIONS, OURS.highest, { ...SOFTWARE, ...identity })
   let answer = await first.catch((error: unknown) => {
-    throw closedEarly(error, AT_ONCE)
+    if (!(error instanceof RpcError) || error.code !== TLS_FAILED) throw closedEarly(error, AT_ONCE)
+    throw new SslAuthenticationError(`SSL handshake failed with ${address.host}:${address.port}: ${error.message}`, { cause: error })
   })
   if (answer.errorCode === errors.UNSUPPORTED_VERSION.code) {
     const theirs = answer.apiKeys.find((each) => each.apiKey === ApiVersionsRequest.apiKey)

@@ -36,7 +36,7 @@ export type { PartitionPosition, PartitionReaderOptions } from './consumer/parti
 export type { FetchedRecords } from './consumer/fetched-batch.ts'
 export { offsetsFor } from './consumer/offsets.ts'
 export type { OffsetPosition } from './consumer/offsets.ts'
-export { BatchRefusedError, KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
+export { BatchRefusedError, KafkaClientError, KafkaTimeoutError, SslAuthenticationError, UnreachableError } from './kafka-client-error.ts'
 export { murmur2, partitionForKey } from './producer/murmur2.ts'
 export type { OutgoingHeader, ProducerRecord } from './producer/outgoing-record.ts'
 export type { BatchRecord, Data } from './producer/outgoing-record.ts'

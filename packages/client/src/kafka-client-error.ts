@@ -22,10 +22,18 @@ export class KafkaClientError extends Error {
   }
 }
 
-/** Kafka's AuthenticationException: a broker has refused the login of a connection. */
+/** Kafka's SslAuthenticationException: the TLS handshake failed, and would fail again with the same settings. */
+export class SslAuthenticationError extends KafkaClientError {
+  constructor(message: string, options?: { readonly cause?: unknown }) {
+    super(errors.INVALID_CONFIG.code, message, options)
+    this.name = 'SslAuthenticationError'
+  }
+}
+
+/** Kafka's AuthenticationException: the TLS handshake or the SASL login of a connection has failed. */
 export function isLoginFailure(error: unknown): error is KafkaClientError {
   const names = ['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_SASL_MECHANISM', 'ILLEGAL_SASL_STATE'] as const
-  return names.some((name) => KafkaClientError.is(error, name))
+  return error instanceof SslAuthenticationError || names.some((name) => KafkaClientError.is(error, name))
 }
 
 /** The record is valid, but the broker rejected another record of the same batch. `cause` is the error of that record. */

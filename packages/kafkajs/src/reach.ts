@@ -1,4 +1,4 @@
-import { KafkaTimeoutError, UnreachableError } from '@samsa/client'
+import { KafkaTimeoutError, SslAuthenticationError, UnreachableError } from '@samsa/client'
 import type { Kafka as NativeKafka } from '@samsa/client'
 import type { ClientEnvironment } from './client-environment.ts'
 import { KafkaJSConnectionError } from './errors.ts'
@@ -13,7 +13,9 @@ export async function reach(kafka: NativeKafka, { retry, cluster, saslMechanism 
   try {
     cluster.brokerPool.metadata.clusterId = (await admin.describeCluster()).clusterId ?? undefined
   } catch (error) {
-    if (!(error instanceof UnreachableError) && !(error instanceof KafkaTimeoutError)) throw loginFailure(error, saslMechanism) ?? error
+    const isOfConnection =
+      error instanceof UnreachableError || error instanceof KafkaTimeoutError || error instanceof SslAuthenticationError
+    if (!isOfConnection) throw loginFailure(error, saslMechanism) ?? error
     const reason = error.cause instanceof Error ? error.cause : error
     throw retriesExceeded(new KafkaJSConnectionError(`Connection error: ${reason.message}`), retry)
   } finally {

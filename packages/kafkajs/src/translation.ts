@@ -1,4 +1,4 @@
-import { KafkaClientError, KafkaTimeoutError, UnreachableError } from '@samsa/client'
+import { KafkaClientError, KafkaTimeoutError, SslAuthenticationError, UnreachableError } from '@samsa/client'
 import { KafkaJSConnectionError, KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts'
 import { protocolError } from './protocol-words.ts'
 import { RetryTimes } from './retry.ts'
@@ -16,6 +16,7 @@ export function translateKnown(thrown: unknown): Error {
 export function translate(thrown: unknown): Error {
   if (thrown instanceof KafkaJSError || !(thrown instanceof Error))
     return thrown instanceof Error ? thrown : new KafkaJSError(String(thrown))
+  if (thrown instanceof SslAuthenticationError) return new KafkaJSConnectionError(thrown)
   if (thrown instanceof KafkaClientError) return loginFailure(thrown) ?? protocolError(thrown)
   if (thrown instanceof UnreachableError)
     return new KafkaJSNumberOfRetriesExceeded(new KafkaJSConnectionError(thrown), { retryCount: 0, retryTime: 0 })

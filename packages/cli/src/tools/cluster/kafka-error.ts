@@ -12,6 +12,7 @@ function errorByCode(code: number): ProtocolError {
 }
 
 const REQUEST_TIMED_OUT = 7
+const INVALID_CONFIG = 40
 
 /** An error of the protocol as its Java exception. */
 export class KafkaError extends JavaError {
@@ -65,6 +66,8 @@ const apiName = (name: string): string => name.replaceAll(/([a-z])([A-Z])/g, '$1
 /** The Java exception for an error of a client. `call` is the name of the request in Java's admin, which the message of a timeout contains. */
 export function asJavaError(error: unknown, call?: string): JavaError {
   if (error instanceof JavaError) return error
+  if (error instanceof Error && error.name === 'SslAuthenticationError')
+    return new KafkaError(INVALID_CONFIG, 'SslAuthenticationException', error.message)
   if (isClientError(error)) return kafkaError(error.code, unsupportedApi(error) ?? error.message)
   if (error instanceof Error && (error.name === 'KafkaTimeoutError' || error.name === 'UnreachableError'))
     return new KafkaError(

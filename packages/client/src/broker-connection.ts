@@ -4,7 +4,6 @@ import { LoginError, RpcClient, RpcError, saslLogin } from '@samsa/wire'
 import type { RpcApi, SaslClient } from '@samsa/wire'
 import { TLS_FAILED } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { pause } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { KafkaClientError, SslAuthenticationError } from './kafka-client-error.ts'
 import { clientRequests } from './request-channel.ts'
@@ -41,7 +40,6 @@ export class BrokerConnection {
   readonly #versions: ReadonlyMap<number, { readonly lowest: number; readonly highest: number }>
   /** The newest common version by request schema. It does not change during the life of a connection. */
   readonly #chosen = new Map<MessageSchema, number | undefined>()
-  #throttledUntilMs = 0
   #hasAnswered = false
   lastUsedMs: number
 
@@ -111,16 +109,13 @@ export class BrokerConnection {
     options: { readonly timeoutMs?: number; readonly atMost?: number } = {},
   ): Promise<Message<Response>> {
     const version = this.#version(api.request, options.atMost)
-    const nowMs = this.#world.clock.monotonicMs()
-    // A throttled client must not send requests during the throttle time (KIP-219).
-    if (this.#throttledUntilMs > nowMs) await pause(this.#world.clock, this.#throttledUntilMs - nowMs)
-    this.lastUsedMs = nowMs
+    this.lastUsedMs = this.#world.clock.monotonicMs()
     const told = clientRequests.start(this.address, api.request, version, this.#world.clock)
     try {
       const response = await this.#rpc.request(api, version, body, options.timeoutMs)
       this.lastUsedMs = this.#world.clock.monotonicMs()
       const throttleTimeMs = throttleOf(response)
-      if (throttleTimeMs > 0) this.#throttledUntilMs = this.lastUsedMs + throttleTimeMs
+      if (throttleTimeMs > 0) this.#rpc.throttle(throttleTimeMs)
       this.#hasAnswered = true
       told?.end(undefined)
       return response

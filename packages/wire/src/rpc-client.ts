@@ -57,7 +57,7 @@ export type RpcLogin = (peer: { readonly host: string; readonly port: number; re
 
 interface Pending {
   readonly correlationId: number
-  readonly deadlineMs: number
+  deadlineMs: number
   /** Completes the request with the response frame or an error. */
   settle(error: RpcError | undefined, frame: Uint8Array | undefined): void
 }
@@ -81,6 +81,8 @@ export class RpcClient {
   #timer: Timer | undefined
   #timerAtMs = Infinity
   #openDeadlineMs: number
+  /** Set while the broker throttles this connection. */
+  #throttle: { readonly untilMs: number; readonly timer: Timer } | undefined
   #hasData = false
   /** The login that must be repeated before the first request after `dueMs`. */
   #nextLogin: { readonly login: RpcLogin; readonly dueMs: number } | undefined
@@ -146,7 +148,7 @@ export class RpcClient {
       }
       done(undefined, response)
     }
-    const deadlineMs = this.#options.clock.monotonicMs() + timeoutMs
+    const deadlineMs = Math.max(this.#options.clock.monotonicMs(), this.#throttle?.untilMs ?? 0) + timeoutMs
     const frame = encodeRequestFrame(api.request, version, { correlationId, clientId: this.#options.clientId }, body)
     this.#submit(api.request, frame, { correlationId, deadlineMs, settle })
     this.#watch(deadlineMs)
@@ -198,6 +200,21 @@ export class RpcClient {
     this.#enqueue(held.chunks)
   }
 
+  /** Writes no request for this time, during which the broker reads none (KIP-219). The time does not count for timeouts. */
+  throttle(throttleMs: number): void {
+    const { clock } = this.#options
+    const nowMs = clock.monotonicMs()
+    const addedMs = nowMs + throttleMs - Math.max(nowMs, this.#throttle?.untilMs ?? 0)
+    if (addedMs <= 0 || this.#state === 'closed') return
+    for (const pending of this.#unanswered) pending.deadlineMs += addedMs
+    this.#throttle?.timer.cancel()
+    const timer = clock.after(throttleMs, () => {
+      this.#throttle = undefined
+      this.#flush()
+    })
+    this.#throttle = { untilMs: nowMs + throttleMs, timer }
+  }
+
   /** Closes the connection. Pending requests fail. */
   close(): void {
     this.#end(undefined)
@@ -230,7 +247,7 @@ export class RpcClient {
 
   #flush(): void {
     this.#flushScheduled = false
-    if (this.#state !== 'open' || this.#out.length === 0) return
+    if (this.#state !== 'open' || this.#out.length === 0 || this.#throttle !== undefined) return
     const chunks = this.#out
     this.#out = []
     this.#connection.write(chunks)
@@ -290,6 +307,7 @@ export class RpcClient {
   #finish(error: RpcError | undefined): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
+    this.#throttle?.timer.cancel()
     this.#timer?.cancel()
     this.#frames.stop()
     this.#out = []

@@ -40,7 +40,7 @@ export function handleInTurns(parts: TurnParts, call: Call, steps: Iterator<void
     }
     return { done: true, value: undefined }
   }
-  inTurns(parts, { next }, () => (isDone = true))
+  inTurns(parts, { next }, () => (isDone = true), call.throttle)
   // If it takes several turns to handle a request, its response is long too.
   if (!isDone) call.answerInTurns(parts)
   return LATER

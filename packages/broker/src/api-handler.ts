@@ -10,6 +10,8 @@ import { Call } from './call.ts'
 import { wholeError } from './controller/error-responses.ts'
 import type { RequestError } from './controller/error-responses.ts'
 import type { TurnParts } from './in-turns.ts'
+import type { ClientQuotas } from './quotas/client-quotas.ts'
+import { throttleOf } from './quotas/request-throttle.ts'
 import type { ResponseMeter } from './request-meters.ts'
 
 /** Returned by a handler that sends its response with `call.reply`, now or later. */
@@ -19,6 +21,7 @@ export const LATER = Symbol('later')
 export interface CommonParts extends TurnParts {
   /** Undefined if no authorizer is configured. */
   readonly authorization: Authorization | undefined
+  readonly quotas: ClientQuotas
 }
 
 export interface HandlerDefinition<Parts, Request extends MessageSchema, Response extends MessageSchema> {
@@ -87,7 +90,8 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
     serve(parts, connection, request, meter) {
       const { apiVersion, bodyOffset } = request
       const access = parts.authorization?.accessOf(connection.session, request) ?? unrestricted
-      const call = new Call<Response>(connection, request, response, meter, access)
+      const throttle = throttleOf(parts.quotas, connection.session.principal.name, request.clientId)
+      const call = new Call<Response>(connection, request, response, meter, access, throttle)
       const frame = inPlace ? request.frame : Buffer.from(request.frame)
       if (frame.byteLength < LONG_FRAME_BYTES) {
         handle(parts, call, decodeMessage(definition.request, apiVersion, frame, bodyOffset))

@@ -17,6 +17,7 @@ import type { LogMoves } from './partitions/log-moves.ts'
 import type { MarkerWriter } from './partitions/marker-writer.ts'
 import type { TransactionVerification } from './partitions/transaction-verification.ts'
 import type { ProducerIds } from './producer-ids.ts'
+import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { BrokerTopicMeters } from './topic-meters.ts'
 import type { AutoTopicCreation } from './auto-topic-creation.ts'
@@ -53,4 +54,5 @@ export interface BrokerParts {
   readonly turns: FairTurns
   /** Undefined if no authorizer is configured. */
   readonly authorization: Authorization | undefined
+  readonly quotas: ClientQuotas
 }

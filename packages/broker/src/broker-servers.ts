@@ -12,6 +12,7 @@ import type { NodeHooks } from './node-hooks.ts'
 import { ConnectionLimits } from './network/connection-limits.ts'
 import type { ConnectionLimitSettings } from './network/connection-limits.ts'
 import { SocketServer } from './network/socket-server.ts'
+import type { ClientQuotas } from './quotas/client-quotas.ts'
 import { RequestDispatcher } from './request-dispatcher.ts'
 import { RequestMeters } from './request-meters.ts'
 import type { NodeTls } from './tls/node-tls.ts'
@@ -25,6 +26,7 @@ export interface BrokerServersOptions {
   readonly turn: ReplyTurn
   readonly turns: FairTurns
   readonly tls: NodeTls
+  readonly quotas: ClientQuotas
   readonly hooks: NodeHooks
   readonly sasl: NodeSasl
   readonly closed: (connection: ServerConnection) => void
@@ -79,6 +81,7 @@ export class BrokerServers {
       clock: world.clock,
       log,
       limitsOf: (listenerName) => this.#limitsOf(listenerName),
+      throttleMsOf: (listener, host) => (this.#limitsOf(listener) === this.#brokerLimits ? options.quotas.connectionThrottleMs(host) : 0),
       maxIdleMs: config.static.get('connections.max.idle.ms'),
       environmentOf: ({ name }) => {
         const known = environments.get(name)

@@ -53,6 +53,7 @@ import { MarkerWriter } from './partitions/marker-writer.ts'
 import { PartitionApplier } from './partitions/partition-applier.ts'
 import { TransactionVerification } from './partitions/transaction-verification.ts'
 import { ProducerIds } from './producer-ids.ts'
+import type { ClientQuotas } from './quotas/client-quotas.ts'
 import { Replication } from './replication/replication.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { NodeTls } from './tls/node-tls.ts'
@@ -67,6 +68,7 @@ export interface BrokerOptions {
   /** The cluster id for a new cluster, if the directories are empty. */
   readonly newClusterId?: string | undefined
   readonly authorization: Authorization | undefined
+  readonly quotas: ClientQuotas
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
@@ -165,8 +167,7 @@ export class Broker implements MetadataPublisher {
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
-    if (this.#options.authorization !== undefined) opened.quorum.publishTo(this.#options.authorization)
-    opened.quorum.publishTo(this)
+    for (const publisher of [this.#options.authorization, this.#options.quotas, this]) if (publisher) opened.quorum.publishTo(publisher)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()
     if (fixed.isBroker) await this.#startBroker(store, channels, clusterId)
@@ -230,6 +231,7 @@ export class Broker implements MetadataPublisher {
       supportedFeatures: supportedFeatures(config.static.get('unstable.feature.versions.enable')),
       turn: this.#turn,
       authorization: this.#options.authorization,
+      quotas: this.#options.quotas,
       turns,
       world,
     })
@@ -473,6 +475,7 @@ export class Broker implements MetadataPublisher {
       turn,
       turns,
       authorization: this.#options.authorization,
+      quotas: this.#options.quotas,
     }
   }
 

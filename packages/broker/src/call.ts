@@ -1,10 +1,12 @@
 import type { Access } from '@samsa/auth'
 import type { FileRange, OutgoingBytes } from '@samsa/ports'
-import { encodeResponseFrame, encodeResponseInSteps, ProtocolError } from '@samsa/protocol'
+import { encodeResponseFrame, encodeResponseInSteps, parseVersions, ProtocolError } from '@samsa/protocol'
 import type { Input, MessageSchema } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import { inTurns } from './in-turns.ts'
 import type { TurnParts } from './in-turns.ts'
+import { isExempt } from './quotas/exempt-requests.ts'
+import type { RequestThrottle } from './quotas/request-throttle.ts'
 import type { ResponseMeter } from './request-meters.ts'
 import type { AnswerReceiver, RequestTrace, ServerConnection, ServerRequest, Session } from '@samsa/wire'
 
@@ -19,12 +21,21 @@ export class Call<Response extends MessageSchema = MessageSchema> {
   readonly trace: RequestTrace
   /** What the client may do. */
   readonly access: Access
+  /** Undefined while no client has a quota. */
+  readonly throttle: RequestThrottle | undefined
   readonly #answers: AnswerReceiver
   readonly #schema: Response
   readonly #meter: ResponseMeter
   #turns: TurnParts | undefined
 
-  constructor(connection: ServerConnection, request: ServerRequest, schema: Response, meter: ResponseMeter, access: Access) {
+  constructor(
+    connection: ServerConnection,
+    request: ServerRequest,
+    schema: Response,
+    meter: ResponseMeter,
+    access: Access,
+    throttle?: RequestThrottle,
+  ) {
     this.connection = connection
     this.apiVersion = request.apiVersion
     this.correlationId = request.correlationId
@@ -32,6 +43,7 @@ export class Call<Response extends MessageSchema = MessageSchema> {
     this.requestBytes = request.frame.byteLength
     this.trace = request.trace
     this.access = access
+    this.throttle = throttle
     this.#answers = request.answers ?? connection
     this.#schema = schema
     this.#meter = meter
@@ -75,6 +87,27 @@ export class Call<Response extends MessageSchema = MessageSchema> {
    * for bytes of the body (records of 1 KiB or more), that range of the file is sent instead of the bytes.
    */
   reply(body: Input<Response>, released?: () => void, files?: ReadonlyMap<Uint8Array, FileRange>): void {
+    const { throttle } = this
+    if (throttle === undefined) return this.#send(body, released, files)
+    const startedMs = throttle.nowMs
+    // The controller may have set a throttle time.
+    throttle.require(Number(body['throttleTimeMs'] ?? 0))
+    const throttleTimeMs = this.#enforce(throttle)
+    const hasField = throttleTimeMs > 0 && this.apiVersion >= throttleTimeVersion(this.#schema)
+    this.#send(hasField ? { ...body, throttleTimeMs } : body, released, files)
+    throttle.worked(throttle.nowMs - startedMs)
+  }
+
+  /** Counts the time of the handler, and mutes the connection if a quota is exceeded. Returns the throttle time. */
+  #enforce(throttle: RequestThrottle): number {
+    const { servedMs, handledMs, isOfFollower } = this.trace
+    if (isExempt(this.apiKey, isOfFollower, this.access)) throttle.exempt()
+    throttle.worked((handledMs < 0 ? throttle.nowMs : handledMs) - servedMs)
+    throttle.enforce(this.connection)
+    return (this.trace.throttleMs = throttle.throttleMs)
+  }
+
+  #send(body: Input<Response>, released: (() => void) | undefined, files: ReadonlyMap<Uint8Array, FileRange> | undefined): void {
     if (this.#turns !== undefined && files === undefined) {
       this.#replyInTurns(this.#turns, body, released)
       return
@@ -102,9 +135,14 @@ export class Call<Response extends MessageSchema = MessageSchema> {
       }
       return { done: true, value: undefined }
     }
-    inTurns(parts, { next }, (frame) => {
-      if (frame !== undefined) this.#answers.respond(frame, released)
-    })
+    inTurns(
+      parts,
+      { next },
+      (frame) => {
+        if (frame !== undefined) this.#answers.respond(frame, released)
+      },
+      this.throttle,
+    )
   }
 
   *#encodeInSteps(body: Input<Response>): Generator<void, Uint8Array[]> {
@@ -120,6 +158,11 @@ export class Call<Response extends MessageSchema = MessageSchema> {
 
   /** Ends the request without a response (Produce with acks 0). */
   finishWithoutReply(): void {
+    if (this.throttle !== undefined) {
+      // As in Kafka, only the bytes of such a request count.
+      this.throttle.exempt()
+      this.#enforce(this.throttle)
+    }
     this.#answers.respond(undefined)
   }
 
@@ -127,6 +170,11 @@ export class Call<Response extends MessageSchema = MessageSchema> {
   close(reason?: string): void {
     this.connection.close(reason)
   }
+}
+
+/** The first version of a response that has a throttle time. */
+function throttleTimeVersion({ fields: { throttleTimeMs } }: MessageSchema): number {
+  return throttleTimeMs === undefined ? Infinity : parseVersions(throttleTimeMs.versions ?? '0+').lowest
 }
 
 function withFiles(frame: readonly Uint8Array[], files: ReadonlyMap<Uint8Array, FileRange>): OutgoingBytes[] {

@@ -9,8 +9,16 @@ export interface TurnParts {
   readonly world: { readonly clock: Clock }
 }
 
-/** Runs the steps, in several turns if they take long. Calls `done` in this turn if they are short, as for a few partitions. */
-export function inTurns<Result>({ turns, turn, world }: TurnParts, steps: Iterator<void, Result>, done: (result: Result) => void): void {
+/**
+ * Runs the steps, in several turns if they take long. Calls `done` in this turn if they are short, as for a few partitions.
+ * `account` is charged for each further turn.
+ */
+export function inTurns<Result>(
+  { turns, turn, world }: TurnParts,
+  steps: Iterator<void, Result>,
+  done: (result: Result) => void,
+  account?: { worked(durationMs: number): void },
+): void {
   const { clock } = world
   const work = (): void => {
     const startedMs = clock.monotonicMs()
@@ -22,6 +30,7 @@ export function inTurns<Result>({ turns, turn, world }: TurnParts, steps: Iterat
       }
     }
     turns.used(SHARE_MS, 0)
+    account?.worked(SHARE_MS)
     turns.add(taker, true)
   }
   const taker = { takeTurn: () => turn.run(work) }

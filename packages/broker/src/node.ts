@@ -12,6 +12,8 @@ import { HttpEndpoint } from './http/http-endpoint.ts'
 import { isOnlyController, NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
+import { ClientQuotas } from './quotas/client-quotas.ts'
+import { addQuotaMetrics } from './quotas/quota-metrics.ts'
 import { NodeTls } from './tls/node-tls.ts'
 
 export interface NodeOptions {
@@ -110,6 +112,8 @@ class SingleNode implements Node {
     const failed = Promise.withResolvers<never>()
     failed.promise.catch(() => undefined)
     this.#giveUpStart = failed.reject
+    const quotas = new ClientQuotas(config, world.clock)
+    addQuotaMetrics(this.#registry, quotas)
     this.#broker = new Broker({
       world,
       config: dynamic,
@@ -121,6 +125,7 @@ class SingleNode implements Node {
       authorization: authorizerConfig(config).isEnabled
         ? new Authorization({ world, config: dynamic, logging: this.#options.logging, registry: this.#registry })
         : undefined,
+      quotas,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,
       onFatal: (error) => {

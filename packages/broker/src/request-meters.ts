@@ -106,7 +106,7 @@ class ApiMeters {
     this.#requestQueueMs.update(Math.round(servedMs - receivedMs))
     this.#localMs.update(Math.round(handledMs - servedMs))
     this.#remoteMs.update(Math.round(answeredMs - handledMs))
-    this.#throttleMs.update(0)
+    this.#throttleMs.update(trace.throttleMs ?? 0)
     this.#responseQueueMs.update(Math.round(writeMs - answeredMs))
     this.#responseSendMs.update(Math.round(sentMs - writeMs))
     this.#totalMs.update(Math.round(sentMs - receivedMs))

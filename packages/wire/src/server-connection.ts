@@ -30,6 +30,8 @@ export interface RequestTrace {
   answeredMs: number
   /** Whether the request is a fetch of a follower. The handler sets it. */
   isOfFollower: boolean
+  /** The throttle time of the response, if a quota was exceeded. */
+  throttleMs?: number
 }
 
 /** Receives the response to a request. */
@@ -116,6 +118,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #paused = false
   /** The peer does not read its responses. No request is served until it does. */
   #congested = false
+  /** Set while the connection is muted. */
+  #unmuted: (() => void) | undefined
   #ending = false
   #closed = false
 
@@ -236,6 +240,19 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     if (!this.#serving) this.#goOn()
   }
 
+  /** Reads and serves no request after the current one until `unmute`. Calls `unmuted` then, or when the connection ends. */
+  mute(unmuted: () => void): void {
+    this.#unmuted = unmuted
+    if (this.#ending) this.unmute()
+  }
+
+  unmute(): void {
+    if (this.#unmuted === undefined) return
+    this.#unmuted()
+    this.#unmuted = undefined
+    this.#goOn()
+  }
+
   /** Closes the connection immediately. A reason is logged. */
   close(reason?: string): void {
     if (this.#closed) return
@@ -254,6 +271,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#ending = true
     this.#frames.stop()
     this.#dropUnserved()
+    this.unmute()
     if (this.#current === undefined) {
       this.flush()
       this.connection.end()
@@ -301,6 +319,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   get #mayServe(): boolean {
+    if (this.#unmuted !== undefined) return false
     return this.#current === undefined && !this.#congested && !this.#awaitsRoom && !this.#awaitsTurn && !this.#closed && !this.#ending
   }
 
@@ -360,7 +379,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       this.#awaitsTurn = true
       this.#environment.turns.add(this, hadShare)
     }
-    const pauses = this.#awaitsTurn || this.#awaitsRoom || this.#unserved.byteLength > MAX_UNSERVED_BYTES
+    const pauses = this.#awaitsTurn || this.#unmuted !== undefined || this.#awaitsRoom || this.#unserved.byteLength > MAX_UNSERVED_BYTES
     if (pauses === this.#paused) return
     this.#paused = pauses
     if (pauses) this.connection.pause()
@@ -407,6 +426,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   #tearDown(): void {
     this.#closed = true
+    this.unmute()
     this.#authenticator?.closed()
     this.#frames.stop()
     this.#dropUnserved()

@@ -4,6 +4,7 @@ import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { requestDenial } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
 import type { Call } from '../call.ts'
+import type { RequestThrottle } from '../quotas/request-throttle.ts'
 import type { ActiveController } from './active-controller.ts'
 import type { RequestError } from './error-responses.ts'
 
@@ -20,11 +21,14 @@ export interface ControllerCaller {
   readonly isOwn?: true
   /** What the caller may do, if the active controller is in this process. Another node asks its own authorizer. */
   readonly access: Access
+  readonly throttle?: RequestThrottle | undefined
+  /** Set by `withMutationQuota`; see `ControllerContext`. */
+  readonly admitsMutations?: (partitions: number) => boolean
 }
 
 /** The caller of a request that is passed on for a client. */
-export function callerOf({ apiVersion, principal, session, clientId, access }: Call): ControllerCaller {
-  return { apiVersion, principal, clientHost: session.clientHost, clientId, access }
+export function callerOf({ apiVersion, principal, session, clientId, access, throttle }: Call): ControllerCaller {
+  return { apiVersion, principal, clientHost: session.clientHost, clientId, access, throttle }
 }
 
 /** The caller of a request that this node makes for itself. */

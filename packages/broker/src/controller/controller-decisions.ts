@@ -53,6 +53,7 @@ import type { ControllerContext, ControllerOperations, ControllerResult } from '
 import { cluster, eachOf, found, ofConfigs, one } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
 import { code } from '../error-codes.ts'
+import { withMutationQuota } from '../quotas/mutation-quota.ts'
 import type { ControllerApi } from './controller-channel.ts'
 import { unknownAclElement } from './acl-elements.ts'
 import { withinTime } from './elapsed-requests.ts'
@@ -86,32 +87,41 @@ function decision<Request extends MessageSchema, Response extends MessageSchema>
 }
 
 export const createTopicsApi = withinTime(
-  decision(
-    CreateTopicsRequest,
-    CreateTopicsResponse,
-    [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
-    (c, context, body) => c.createTopics(context, body),
-    errors.createTopicsError,
+  withMutationQuota(
+    6,
+    decision(
+      CreateTopicsRequest,
+      CreateTopicsResponse,
+      [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
+      (c, context, body) => c.createTopics(context, body),
+      errors.createTopicsError,
+    ),
   ),
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
 )
 export const deleteTopicsApi = withinTime(
-  decision(
-    DeleteTopicsRequest,
-    DeleteTopicsResponse,
-    [eachOf('Topic', 'Describe', 'Delete'), eachOf('Topic', 'Delete', 'Delete')],
-    (c, context, body) => c.deleteTopics(context, body),
-    errors.deleteTopicsError,
+  withMutationQuota(
+    5,
+    decision(
+      DeleteTopicsRequest,
+      DeleteTopicsResponse,
+      [eachOf('Topic', 'Describe', 'Delete'), eachOf('Topic', 'Delete', 'Delete')],
+      (c, context, body) => c.deleteTopics(context, body),
+      errors.deleteTopicsError,
+    ),
   ),
   ({ timeoutMs, topics, topicNames }) => timeoutMs <= 0 && topics.length + topicNames.length > 0,
 )
 export const createPartitionsApi = withinTime(
-  decision(
-    CreatePartitionsRequest,
-    CreatePartitionsResponse,
-    [eachOf('Topic', 'Alter')],
-    (c, context, body) => c.createPartitions(context, body),
-    errors.createPartitionsError,
+  withMutationQuota(
+    3,
+    decision(
+      CreatePartitionsRequest,
+      CreatePartitionsResponse,
+      [eachOf('Topic', 'Alter')],
+      (c, context, body) => c.createPartitions(context, body),
+      errors.createPartitionsError,
+    ),
   ),
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
 )

@@ -104,6 +104,7 @@ export class ControllerHost implements ActiveController {
       principal: caller.principal,
       direct: caller.direct === true,
       access: caller.access,
+      admitsMutations: caller.admitsMutations,
     }
     this.#quorum.run(
       () => this.#controller.submit(now, (operations) => operation(operations, context), done),

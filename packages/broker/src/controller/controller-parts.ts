@@ -3,6 +3,7 @@ import type { VersionRange } from '@samsa/metadata'
 import type { Clock, LoggerLevels } from '@samsa/ports'
 import type { Authorization } from '../authorization/authorization.ts'
 import type { TurnParts } from '../in-turns.ts'
+import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { ActiveController } from './active-controller.ts'
 import type { BrokerProbes } from './broker-probes.ts'
 
@@ -17,4 +18,5 @@ export interface ControllerParts extends TurnParts {
   readonly supportedFeatures: ReadonlyMap<string, VersionRange>
   /** Undefined if no authorizer is configured. */
   readonly authorization: Authorization | undefined
+  readonly quotas: ClientQuotas
 }

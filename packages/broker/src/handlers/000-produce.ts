@@ -24,6 +24,7 @@ export const produce = apiHandler<BrokerParts, typeof ProduceRequest, typeof Pro
   inPlace: true,
   handle(parts, request, call) {
     const { acks } = request
+    call.throttle?.produced(call.requestBytes)
     const refusal = refusalOf(request, call.access)
     const topicData = withoutRepeats(request.topicData)
     if (refusal !== undefined) return refuseAll(topicData, acks, call, refusal)

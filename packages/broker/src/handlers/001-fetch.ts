@@ -110,13 +110,16 @@ function replicaIdOf(request: FetchRequest, apiVersion: number): number {
 function parametersOf(
   { config, recordBuffers }: BrokerParts,
   request: FetchRequest,
-  { apiVersion, listenerName, access }: Call<typeof FetchResponse>,
+  { apiVersion, listenerName, access, throttle }: Call<typeof FetchResponse>,
 ): FetchParameters {
   const brokerId = replicaIdOf(request, apiVersion)
   const isFollower = brokerId >= 0
   const limitBytes = config.current.get('fetch.max.bytes')
   // Slow consumers must not hold up replication.
-  const maxBytes = Math.min(request.maxBytes, isFollower ? limitBytes : recordBuffers.limit(limitBytes))
+  const maxBytes = Math.min(
+    request.maxBytes,
+    isFollower ? limitBytes : recordBuffers.limit(Math.min(limitBytes, throttle?.maxFetchBytes ?? Infinity)),
+  )
   return {
     access,
     maxWaitMs: request.maxWaitMs,
@@ -147,6 +150,10 @@ function answer(
   reads: readonly PartitionRead[],
 ): void {
   if (call.isGone) return
+  if (parameters.follower === undefined && call.throttle?.admitsResponse(responseBytes(context, reads)) === false) {
+    call.reply({ sessionId: context.kind === 'incremental' ? context.session.id : 0 })
+    return
+  }
   const told = reads.map(toldOf)
   let sessionId = 0
   let included: readonly PartitionRead[] = reads
@@ -176,6 +183,19 @@ function answer(
       turn.end()
     },
   )
+}
+
+/** The approximate size of the fields of a response, and of those of one partition. */
+const FIELD_BYTES = 40
+
+/** The size of a response for the quota. In a session it does not contain idle partitions. */
+function responseBytes(context: ServedContext, reads: readonly PartitionRead[]): number {
+  let bytes = FIELD_BYTES
+  for (const { slice } of reads) {
+    const recordBytes = slice?.sizeBytes ?? 0
+    if (recordBytes > 0 || context.kind === 'full') bytes += FIELD_BYTES + recordBytes
+  }
+  return bytes
 }
 
 function send(

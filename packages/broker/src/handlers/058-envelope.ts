@@ -1,4 +1,4 @@
-import { addressText, unrestricted } from '@samsa/auth'
+import { addressText, parsePrincipal, unrestricted } from '@samsa/auth'
 import {
   decodeMessage,
   decodeRequestHeader,
@@ -18,6 +18,7 @@ import { serveForwarded } from '../controller/controller-channel.ts'
 import type { ControllerApi, ControllerCaller } from '../controller/controller-channel.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
 import { code } from '../error-codes.ts'
+import { throttleOf } from '../quotas/request-throttle.ts'
 
 const SIZE_BYTES = 4
 
@@ -90,7 +91,9 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
         const { apiVersion } = head
         if (apiVersion < api.lowestVersion || apiVersion > api.highestVersion) return { errorCode: code.UNSUPPORTED_VERSION }
         const access = parts.authorization?.accessFor({ principal, clientHost }, head) ?? unrestricted
-        const caller = { apiVersion, principal, clientHost, clientId: head.clientId ?? '', access }
+        const clientId = head.clientId ?? ''
+        const throttle = throttleOf(parts.quotas, parsePrincipal(principal)?.name ?? '', clientId)
+        const caller = { apiVersion, principal, clientHost, clientId, access, throttle }
         api.serve(parts.controller, caller, requestData, head, (responseData) => {
           const answer = typeof responseData === 'number' ? { errorCode: responseData } : { responseData }
           parts.turn.run(() => call.reply(answer))

@@ -71,6 +71,7 @@ function asked<Request extends MessageSchema, Response extends MessageSchema>(
     response,
     needs: [cluster('ClusterAction')],
     handle({ controller }, body, call) {
+      call.throttle?.exempt()
       controller.replicaRequest({ ...question(body, call.apiVersion), listener: call.listenerName }, (reply) => {
         const answer = bodyOf(reply)
         if (answer !== undefined && !call.isGone) call.reply(answer)

@@ -21,6 +21,8 @@ export interface SocketServerOptions {
   readonly log: Logger
   /** Returns the limits of a listener, which it may share with others. */
   readonly limitsOf: (listener: string) => ConnectionLimits
+  /** Counts a new connection for the quota of its address. Returns 0, or the milliseconds after which it must be closed. */
+  readonly throttleMsOf: (listener: string, host: string) => number
   /** Returns the environment for the connections of a listener. */
   readonly environmentOf: (listener: ListenerSpecification) => ServerEnvironment
   /** `connections.max.idle.ms`; negative: idle connections are not closed. */
@@ -134,6 +136,8 @@ export class SocketServer {
       connection.destroy()
       return { data: () => {}, closed: () => {} }
     }
+    const throttleMs = this.#options.throttleMsOf(specification.name, host)
+    if (throttleMs > 0) return this.#closeLater(connection, throttleMs)
     const session: Session = {
       connectionId: `${connection.localHost}:${connection.localPort}-${host}:${connection.remotePort}-${this.#nextIndex++}`,
       listenerName: specification.name,
@@ -180,6 +184,13 @@ export class SocketServer {
     const principal = this.#options.tls.principalOf(session.listenerName, connection.tls)
     if (principal === undefined) own.close(`no rule of ssl.principal.mapping.rules applies to ${connection.tls.peerSubject}`)
     else session.principal = principal
+  }
+
+  /** The delay slows down a client that reconnects at once (KIP-612). */
+  #closeLater(connection: Connection, delayMs: number): ConnectionHandler {
+    connection.pause()
+    const timer = this.#options.clock.after(delayMs, () => connection.destroy())
+    return { data: () => {}, closed: () => timer.cancel() }
   }
 
   /** Removes a closed connection. */

@@ -14,8 +14,8 @@ export const operationsKeys = {
   'client.quota.callback.class': className(null, 'LOW', 'Class that computes the quotas of clients in place of the built-in rules.', {
     pending: 'Java plugins',
   }),
-  'quota.window.num': int(11, 'LOW', 'Past windows over which client quotas are measured.', { valid: atLeast(1), pending: 'quotas' }),
-  'quota.window.size.seconds': int(1, 'LOW', 'Length in seconds of a window for client quotas.', { valid: atLeast(1), pending: 'quotas' }),
+  'quota.window.num': int(11, 'LOW', 'Past windows over which client quotas are measured.', { valid: atLeast(1) }),
+  'quota.window.size.seconds': int(1, 'LOW', 'Length in seconds of a window for client quotas.', { valid: atLeast(1) }),
   'replication.quota.window.num': int(11, 'LOW', 'Past windows over which replication throttles are measured.', {
     valid: atLeast(1),
     pending: 'quotas',
@@ -38,11 +38,9 @@ export const operationsKeys = {
   ),
   'controller.quota.window.num': int(11, 'LOW', 'Past windows over which quotas of controller mutations are measured.', {
     valid: atLeast(1),
-    pending: 'quotas',
   }),
   'controller.quota.window.size.seconds': int(1, 'LOW', 'Length in seconds of a window for quotas of controller mutations.', {
     valid: atLeast(1),
-    pending: 'quotas',
   }),
   'metric.reporters': list(
     ['org.apache.kafka.common.metrics.JmxReporter'],

@@ -6,7 +6,8 @@ import { readMetaProperties } from '@samsa/log'
 import type { Disk, World } from '@samsa/ports'
 import { MemoryDisk, MemoryVolume, simLogging } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
-import { digests, formatIfEmpty } from './first-format.ts'
+import { digests } from '@samsa/wire'
+import { formatIfEmpty } from './first-format.ts'
 
 const directories = ['/data/a', '/data/b', '/meta']
 const config = new BrokerConfig(

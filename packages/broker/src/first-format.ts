@@ -1,9 +1,8 @@
-import { createHash, createHmac } from 'node:crypto'
 import type { BrokerConfig } from '@samsa/config'
 import { completeFormatting, formatDurably, randomUuid } from '@samsa/metadata'
-import type { FormatWorld } from '@samsa/metadata'
 import type { Disk, Logger, World } from '@samsa/ports'
 import type { Voter } from '@samsa/raft'
+import { digests } from '@samsa/wire'
 import { isOnlyController, NodeStartError } from './node-checks.ts'
 
 /** Creates a directory and its missing parents durably. */
@@ -42,12 +41,6 @@ function isUntouched(disk: Disk, path: string): boolean {
 function removeRemains(disk: Disk, path: string): void {
   for (const name of disk.list(path)) if (name !== 'lost+found' && name !== '.lock') disk.removeTree(`${path}/${name}`)
   disk.syncDirectory(path)
-}
-
-/** The hash functions for the controller and the formatter. They are synchronous, so that simulations stay deterministic. */
-export const digests: FormatWorld['digests'] = {
-  hash: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
-  hmac: (algorithm, key, bytes) => createHmac(algorithm, key).update(bytes).digest(),
 }
 
 /**

@@ -7,7 +7,6 @@ export type {
   ControllerOptions,
   ControllerPolicies,
   ControllerResult,
-  Digests,
   EffectiveConfig,
 } from './controller/types.ts'
 export type {
@@ -58,3 +57,4 @@ export { StorageFailure } from './storage/storage-failure.ts'
 export { runStorageTool } from './storage/storage-tool.ts'
 export type { StorageConfig, StorageToolWorld } from './storage/storage-tool.ts'
 export { configDenial } from './controller/config-access.ts'
+export { tokenOwner, tokenParties } from './controller/delegation-tokens.ts'

@@ -1,4 +1,4 @@
-import { unrestricted } from '@samsa/auth'
+import { ANONYMOUS, unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { requestDenial } from '../authorization/needs.ts'
@@ -15,6 +15,10 @@ export interface ControllerCaller {
   readonly principal: string
   readonly clientHost: string
   readonly clientId?: string
+  /** The client has neither logged in nor shown a certificate. An Envelope request does not state this. */
+  readonly isAnonymous?: boolean
+  /** The client has logged in with a delegation token. */
+  readonly isDelegated?: boolean
   /** The request came to a controller listener, not through a broker. */
   readonly direct?: true
   /** The node sends the request for itself, not in an Envelope request for a client. */
@@ -28,7 +32,9 @@ export interface ControllerCaller {
 
 /** The caller of a request that is passed on for a client. */
 export function callerOf({ apiVersion, principal, session, clientId, access, throttle }: Call): ControllerCaller {
-  return { apiVersion, principal, clientHost: session.clientHost, clientId, access, throttle }
+  const isAnonymous = session.login === undefined && session.principal.name === ANONYMOUS.name
+  const isDelegated = session.login?.isDelegated === true
+  return { apiVersion, principal, clientHost: session.clientHost, isAnonymous, isDelegated, clientId, access, throttle }
 }
 
 /** The caller of a request that this node makes for itself. */
@@ -44,6 +50,8 @@ export interface ControllerApi<Request extends MessageSchema, Response extends M
   readonly needs: Needs<Request>
   /** See `HandlerDefinition`. */
   readonly unreadable?: (request: Message<Request>) => string | undefined
+  /** The response if a broker must not forward the request. */
+  readonly refusal?: (caller: ControllerCaller, body: Message<Request>) => Input<Response> | undefined
   /** The response to a request that failed as a whole. */
   readonly errorResponse: (body: Message<Request>, error: RequestError) => Input<Response>
   serve(

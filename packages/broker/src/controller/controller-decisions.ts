@@ -41,16 +41,10 @@ import {
   CreateAclsResponse,
   DeleteAclsRequest,
   DeleteAclsResponse,
-  CreateDelegationTokenRequest,
-  CreateDelegationTokenResponse,
-  RenewDelegationTokenRequest,
-  RenewDelegationTokenResponse,
-  ExpireDelegationTokenRequest,
-  ExpireDelegationTokenResponse,
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerContext, ControllerOperations, ControllerResult } from '@samsa/metadata'
-import { cluster, eachOf, found, ofConfigs, one } from '../authorization/needs.ts'
+import { cluster, eachOf, found, ofConfigs } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
 import { code } from '../error-codes.ts'
 import { withMutationQuota } from '../quotas/mutation-quota.ts'
@@ -61,7 +55,7 @@ import * as errors from './error-responses.ts'
 import type { RequestError } from './error-responses.ts'
 
 /** An API that the controller answers with one operation. */
-function decision<Request extends MessageSchema, Response extends MessageSchema>(
+export function decision<Request extends MessageSchema, Response extends MessageSchema>(
   request: Request,
   response: Response,
   needs: Needs<Request>,
@@ -245,19 +239,3 @@ export const deleteAclsApi = {
   ),
   unreadable: unknownAclElement.deleted,
 }
-export const createDelegationTokenApi = decision(
-  CreateDelegationTokenRequest,
-  CreateDelegationTokenResponse,
-  [
-    one('User', 'CreateTokens', ({ ownerPrincipalName, ownerPrincipalType }) =>
-      ownerPrincipalName ? `${ownerPrincipalType}:${ownerPrincipalName}` : null,
-    ),
-  ],
-  (c, context, body) => c.createDelegationToken(context, body),
-)
-export const renewDelegationTokenApi = decision(RenewDelegationTokenRequest, RenewDelegationTokenResponse, [], (c, context, body) =>
-  c.renewDelegationToken(context, body),
-)
-export const expireDelegationTokenApi = decision(ExpireDelegationTokenRequest, ExpireDelegationTokenResponse, [], (c, context, body) =>
-  c.expireDelegationToken(context, body),
-)

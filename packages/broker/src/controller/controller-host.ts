@@ -5,14 +5,15 @@ import type {
   ControllerAnswer,
   ControllerContext,
   ControllerOperations,
+  ControllerOptions,
   ControllerResult,
   MetadataImage,
   MetadataRecord,
 } from '@samsa/metadata'
 import type { World } from '@samsa/ports'
 import type { QuorumReply, QuorumRequest } from '@samsa/raft'
+import { digests } from '@samsa/wire'
 import { code } from '../error-codes.ts'
-import { digests } from '../first-format.ts'
 import type { ActiveController, QuorumFacts } from './active-controller.ts'
 import { configSchema, configValidator } from './config-rules.ts'
 import type { ControllerCaller } from './controller-channel.ts'
@@ -50,6 +51,7 @@ export class ControllerHost implements ActiveController {
         configValidator: configValidator(options.currentConfig),
         digests,
         random: world.random,
+        delegationTokens: tokenSettings(config),
         defaultReplicationFactor: config.get('default.replication.factor'),
         defaultNumPartitions: config.get('num.partitions'),
         defaultMinInSyncReplicas: config.get('min.insync.replicas'),
@@ -100,6 +102,7 @@ export class ControllerHost implements ActiveController {
     const now = this.#quorum.now()
     const context: ControllerContext = {
       nowMs: now.steadyMs,
+      wallMs: now.wallMs,
       apiVersion: caller.apiVersion,
       principal: caller.principal,
       direct: caller.direct === true,
@@ -114,5 +117,16 @@ export class ControllerHost implements ActiveController {
 
   replicaRequest(request: QuorumRequest, reply: (reply: QuorumReply) => void): void {
     this.#quorum.request(request, reply)
+  }
+}
+
+function tokenSettings(config: BrokerConfig): ControllerOptions['delegationTokens'] {
+  const secretKey = config.get('delegation.token.secret.key')
+  if (!secretKey) return undefined
+  return {
+    secretKey,
+    maxLifetimeMs: config.get('delegation.token.max.lifetime.ms'),
+    renewPeriodMs: config.get('delegation.token.expiry.time.ms'),
+    sweepIntervalMs: config.get('delegation.token.expiry.check.interval.ms'),
   }
 }

@@ -26,7 +26,7 @@ export function sealed<Request extends MessageSchema>(
   const head = { correlationId: CORRELATION_ID, clientId: caller.clientId ?? '' }
   return {
     requestData: Buffer.concat(encodeRequestFrame(request, caller.apiVersion, head, body)).subarray(SIZE_BYTES),
-    requestPrincipal: principalBytes(caller.principal),
+    requestPrincipal: principalBytes(caller),
     clientHostAddress: parseAddress(caller.clientHost) ?? new Uint8Array(0),
   }
 }
@@ -37,8 +37,8 @@ export function unsealed<Response extends MessageSchema>(response: Response, api
 }
 
 /** Encodes `User:alice` as Kafka's DefaultKafkaPrincipalBuilder does: the version, then the data. */
-function principalBytes(principal: string): Uint8Array {
+function principalBytes({ principal, isDelegated = false }: ControllerCaller): Uint8Array {
   const colon = principal.indexOf(':')
-  const data = { type: principal.slice(0, colon), name: principal.slice(colon + 1) }
+  const data = { type: principal.slice(0, colon), name: principal.slice(colon + 1), tokenAuthenticated: isDelegated }
   return Buffer.concat([Buffer.from([0, 0]), ...encodeMessage(DefaultPrincipalData, 0, data)])
 }

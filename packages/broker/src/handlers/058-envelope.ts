@@ -80,7 +80,7 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
     response: EnvelopeResponse,
     needs: [cluster('ClusterAction')],
     handle(parts, { requestData, requestPrincipal, clientHostAddress }, call) {
-      const principal = principalOf(requestPrincipal)
+      const { principal, isDelegated = false } = principalOf(requestPrincipal) ?? {}
       if (principal === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
       const clientHost = addressText(clientHostAddress)
       if (clientHost === undefined) return { errorCode: code.INVALID_REQUEST }
@@ -93,7 +93,7 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
         const access = parts.authorization?.accessFor({ principal, clientHost }, head) ?? unrestricted
         const clientId = head.clientId ?? ''
         const throttle = throttleOf(parts.quotas, parsePrincipal(principal)?.name ?? '', clientId)
-        const caller = { apiVersion, principal, clientHost, clientId, access, throttle }
+        const caller = { apiVersion, principal, isDelegated, clientHost, clientId, access, throttle }
         api.serve(parts.controller, caller, requestData, head, (responseData) => {
           const answer = typeof responseData === 'number' ? { errorCode: responseData } : { responseData }
           parts.turn.run(() => call.reply(answer))
@@ -107,12 +107,12 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
   })
 }
 
-function principalOf(bytes: Uint8Array | null): string | undefined {
+function principalOf(bytes: Uint8Array | null): Pick<ControllerCaller, 'principal' | 'isDelegated'> | undefined {
   // The principal begins with a version.
   if (bytes === null || bytes.length < 2 || bytes[0] !== 0 || bytes[1] !== 0) return undefined
   try {
-    const { type, name } = decodeMessage(DefaultPrincipalData, 0, bytes, 2)
-    return `${type}:${name}`
+    const { type, name, tokenAuthenticated } = decodeMessage(DefaultPrincipalData, 0, bytes, 2)
+    return { principal: `${type}:${name}`, isDelegated: tokenAuthenticated }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     return undefined

@@ -12,6 +12,7 @@ import { describeConfigs } from './032-describe-configs.ts'
 import { alterConfigs } from './033-alter-configs.ts'
 import { alterReplicaLogDirs } from './034-alter-replica-log-dirs.ts'
 import { describeLogDirs } from './035-describe-log-dirs.ts'
+import { describeDelegationToken } from './041-describe-delegation-token.ts'
 import { incrementalAlterConfigs } from './044-incremental-alter-configs.ts'
 import { describeClientQuotas } from './048-describe-client-quotas.ts'
 import { describeUserScramCredentials } from './050-describe-user-scram-credentials.ts'
@@ -21,7 +22,6 @@ import { getTelemetrySubscriptions, pushTelemetry } from './071-get-telemetry-su
 import { listConfigResources } from './074-list-config-resources.ts'
 import { describeTopicPartitions } from './075-describe-topic-partitions.ts'
 import { coordinatorHandlers } from './coordinators.ts'
-import { createDelegationToken, describeDelegationToken, expireDelegationToken, renewDelegationToken } from './delegation-tokens.ts'
 import { forwardedHandlers } from './forwarded.ts'
 import { saslHandlers } from './sasl.ts'
 
@@ -37,9 +37,6 @@ const own: readonly ApiHandler<BrokerParts>[] = [
   alterConfigs,
   alterReplicaLogDirs,
   describeLogDirs,
-  createDelegationToken,
-  renewDelegationToken,
-  expireDelegationToken,
   describeDelegationToken,
   incrementalAlterConfigs,
   describeClientQuotas,

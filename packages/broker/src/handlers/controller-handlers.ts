@@ -18,6 +18,7 @@ import { callerOf } from '../controller/controller-channel.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
 import * as decisions from '../controller/controller-decisions.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
+import { createDelegationTokenApi, expireDelegationTokenApi, renewDelegationTokenApi } from '../controller/delegation-token-apis.ts'
 import { notController } from '../controller/error-responses.ts'
 import { addRaftVoterApi, describeQuorumApi, removeRaftVoterApi } from '../controller/quorum-apis.ts'
 import { code } from '../error-codes.ts'
@@ -117,9 +118,9 @@ const forwardable = [
   forwardedApi(decisions.alterConfigsApi),
   forwardedApi(decisions.incrementalAlterConfigsApi),
   forwardedApi(decisions.createPartitionsApi),
-  forwardedApi(decisions.createDelegationTokenApi),
-  forwardedApi(decisions.renewDelegationTokenApi),
-  forwardedApi(decisions.expireDelegationTokenApi),
+  forwardedApi(createDelegationTokenApi),
+  forwardedApi(renewDelegationTokenApi),
+  forwardedApi(expireDelegationTokenApi),
   forwardedApi(decisions.electLeadersApi),
   forwardedApi(decisions.alterPartitionReassignmentsApi),
   forwardedApi(decisions.listPartitionReassignmentsApi),
@@ -159,9 +160,9 @@ export const controllerHandlers: readonly ApiHandler<ControllerParts>[] = [
   direct(decisions.deleteAclsApi),
   direct(decisions.alterConfigsApi),
   direct(decisions.createPartitionsApi),
-  direct(decisions.createDelegationTokenApi),
-  direct(decisions.renewDelegationTokenApi),
-  direct(decisions.expireDelegationTokenApi),
+  direct(createDelegationTokenApi),
+  direct(renewDelegationTokenApi),
+  direct(expireDelegationTokenApi),
   direct(decisions.electLeadersApi),
   direct(decisions.alterPartitionReassignmentsApi),
   direct(decisions.listPartitionReassignmentsApi),

@@ -19,6 +19,7 @@ import {
   unregisterControllerApi,
   updateFeaturesApi,
 } from '../controller/controller-decisions.ts'
+import { createDelegationTokenApi, expireDelegationTokenApi, renewDelegationTokenApi } from '../controller/delegation-token-apis.ts'
 import { addRaftVoterApi, describeQuorumApi, removeRaftVoterApi } from '../controller/quorum-apis.ts'
 
 /** A handler that forwards the request of a client unchanged to the active controller (KIP-590). */
@@ -32,6 +33,8 @@ function forwarded<Request extends MessageSchema, Response extends MessageSchema
     needs: [],
     unreadable: api.unreadable,
     handle(parts, body, call) {
+      const refusal = api.refusal?.(callerOf(call), body)
+      if (refusal !== undefined) return refusal
       parts.controller.send(api, callerOf(call), body, (answer) => {
         if (answer === undefined) call.close('no controller could be reached')
         else parts.turn.run(() => call.reply(answer))
@@ -47,6 +50,9 @@ export const forwardedHandlers: readonly ApiHandler<BrokerParts>[] = [
   forwarded(createAclsApi),
   forwarded(deleteAclsApi),
   forwarded(createPartitionsApi),
+  forwarded(createDelegationTokenApi),
+  forwarded(renewDelegationTokenApi),
+  forwarded(expireDelegationTokenApi),
   forwarded(electLeadersApi),
   forwarded(alterPartitionReassignmentsApi),
   forwarded(listPartitionReassignmentsApi),

@@ -4,6 +4,7 @@ import type { MetadataImage } from '../image/metadata-image.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { createAcls, deleteAcls } from './acls.ts'
 import { alterPartition } from './alter-partition.ts'
+import { DelegationTokens } from './delegation-tokens.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import {
   fenceDeadBroker,
@@ -26,7 +27,6 @@ import { updateFeatures } from './features.ts'
 import type { ControllerOperations } from './operations.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts'
 import { alterUserScramCredentials } from './scram.ts'
-import { createDelegationToken, expireDelegationToken, renewDelegationToken } from './security.ts'
 import type { ControllerContext, ControllerOptions } from './types.ts'
 
 const UNCLEAN_ELECTION_INTERVAL_MS = 5 * 60_000
@@ -39,12 +39,14 @@ const NEXT_ELECTIONS_MS = 10
  */
 export class Controller implements ControllerOperations {
   readonly #state: ControllerState
+  readonly #tokens: DelegationTokens
   #nextOffset = 0
   #nextBalanceMs = Infinity
   #nextUncleanElectionMs = Infinity
 
   constructor(options: ControllerOptions) {
     this.#state = new ControllerState(options)
+    this.#tokens = new DelegationTokens(this.#state)
   }
 
   get image(): MetadataImage {
@@ -79,14 +81,19 @@ export class Controller implements ControllerOperations {
 
   /** The time at which the next task of `tick` is due. */
   nextTickMs(): number {
-    return Math.min(this.#state.heartbeats.nextExpiryMs() ?? Infinity, this.#nextBalanceMs, this.#nextUncleanElectionMs)
+    return Math.min(
+      this.#state.heartbeats.nextExpiryMs() ?? Infinity,
+      this.#nextBalanceMs,
+      this.#nextUncleanElectionMs,
+      this.#tokens.nextSweepMs,
+    )
   }
 
   /**
    * Runs one due task. If it returns records, replay them and call `tick` again: the next task must see, for example, that a broker was
    * fenced.
    */
-  tick(nowMs: number): readonly MetadataRecord[] {
+  tick(nowMs: number, wallMs = nowMs): readonly MetadataRecord[] {
     const state = this.#state
     for (;;) {
       const fenced = fenceStaleBroker(state, nowMs)
@@ -99,7 +106,7 @@ export class Controller implements ControllerOperations {
       this.#nextBalanceMs = nowMs + (records.length < MAX_ELECTIONS ? interval : NEXT_ELECTIONS_MS)
       if (records.length > 0) return records
     }
-    if (nowMs < this.#nextUncleanElectionMs) return []
+    if (nowMs < this.#nextUncleanElectionMs) return this.#tokens.sweep(nowMs, wallMs)
     const records = electUncleanLeaders(state)
     this.#nextUncleanElectionMs = nowMs + (records.length < MAX_ELECTIONS ? UNCLEAN_ELECTION_INTERVAL_MS : NEXT_ELECTIONS_MS)
     return records
@@ -171,14 +178,14 @@ export class Controller implements ControllerOperations {
   deleteAcls(_context: ControllerContext, request: protocol.DeleteAclsRequest) {
     return deleteAcls(this.#state, request)
   }
-  createDelegationToken(context: ControllerContext) {
-    return createDelegationToken(context)
+  createDelegationToken(context: ControllerContext, request: protocol.CreateDelegationTokenRequest) {
+    return this.#tokens.create(context, request)
   }
-  renewDelegationToken() {
-    return renewDelegationToken()
+  renewDelegationToken(context: ControllerContext, request: protocol.RenewDelegationTokenRequest) {
+    return this.#tokens.renew(context, request)
   }
-  expireDelegationToken() {
-    return expireDelegationToken()
+  expireDelegationToken(context: ControllerContext, request: protocol.ExpireDelegationTokenRequest) {
+    return this.#tokens.expire(context, request)
   }
 }
 

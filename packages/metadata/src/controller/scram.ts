@@ -1,3 +1,4 @@
+import { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, scramKeys } from '@samsa/auth'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, Input } from '@samsa/protocol'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { scramKey } from '../image/keys.ts'
@@ -5,26 +6,7 @@ import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { apiError, ErrorCode, errorFields, noError } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerResult, Digests } from './types.ts'
-
-/** The SCRAM mechanisms with their codes in records. */
-export const scramMechanisms = [
-  { type: 1, name: 'SCRAM-SHA-256', algorithm: 'sha256' },
-  { type: 2, name: 'SCRAM-SHA-512', algorithm: 'sha512' },
-] as const
-
-const MIN_ITERATIONS = 4096
-const MAX_ITERATIONS = 16384
-
-/** StoredKey and ServerKey of RFC 5802, section 3. */
-export function scramKeys(
-  digests: Digests,
-  algorithm: 'sha256' | 'sha512',
-  saltedPassword: Uint8Array,
-): { readonly storedKey: Uint8Array; readonly serverKey: Uint8Array } {
-  const hmac = (text: string) => digests.hmac(algorithm, saltedPassword, new TextEncoder().encode(text))
-  return { storedKey: digests.hash(algorithm, hmac('Client Key')), serverKey: hmac('Server Key') }
-}
+import type { ApiError, ControllerResult } from './types.ts'
 
 /** AlterUserScramCredentials (51). A request may change each user only once. */
 export function alterUserScramCredentials(
@@ -44,8 +26,8 @@ export function alterUserScramCredentials(
   }
   for (const { name, mechanism, iterations, salt, saltedPassword } of request.upsertions) {
     decide(name, refuseUpsertion(state, name, mechanism, iterations), () => {
-      const keys = scramKeys(state.options.digests, mechanism === 1 ? 'sha256' : 'sha512', saltedPassword)
-      return makeRecord('UserScramCredentialRecord', 0, { name, mechanism, salt, iterations, ...keys })
+      const { storedKey, serverKey } = scramKeys(state.options.digests, mechanism === 1 ? 'sha256' : 'sha512', saltedPassword)
+      return makeRecord('UserScramCredentialRecord', 0, { name, mechanism, salt, iterations, storedKey, serverKey })
     })
   }
   const records = [...outcomes.values()].flatMap(({ record }) => (record === undefined ? [] : [record]))
@@ -70,6 +52,6 @@ function refuseDeletion(state: ControllerState, name: string, mechanism: number)
 function refuseUpsertion(state: ControllerState, name: string, mechanism: number, iterations: number): ApiError | undefined {
   const refusal = refuseName(state, name, mechanism)
   if (refusal !== undefined) return refusal
-  if (iterations < MIN_ITERATIONS) return apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations')
-  return iterations > MAX_ITERATIONS ? apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations') : undefined
+  if (iterations < MIN_SCRAM_ITERATIONS) return apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations')
+  return iterations > MAX_SCRAM_ITERATIONS ? apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations') : undefined
 }

@@ -1,4 +1,4 @@
-import type { Access } from '@samsa/auth'
+import type { Access, Digests } from '@samsa/auth'
 import type { Random } from '@samsa/ports'
 import type { ConfigResource } from '../image/metadata-image.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
@@ -19,6 +19,8 @@ export interface ControllerResult<Response> {
 export interface ControllerContext {
   /** The time of the monotonic clock. */
   readonly nowMs: number
+  /** Milliseconds since the epoch, for delegation tokens. If absent, `nowMs`. */
+  readonly wallMs?: number
   /** The version of the request. */
   readonly apiVersion: number
   /** The principal as `User:alice`; for policies and delegation tokens. */
@@ -98,10 +100,15 @@ export interface ControllerPolicies {
   alterConfig?(resource: ConfigResource, configs: ReadonlyMap<string, string | null>): string | undefined
 }
 
-/** Hash and HMAC for SCRAM. The host provides them, because this package does not use `node:crypto`. */
-export interface Digests {
-  hash(algorithm: 'sha256' | 'sha512', bytes: Uint8Array): Uint8Array
-  hmac(algorithm: 'sha256' | 'sha512', key: Uint8Array, bytes: Uint8Array): Uint8Array
+export interface DelegationTokenSettings {
+  /** `delegation.token.secret.key` */
+  readonly secretKey: string
+  /** `delegation.token.max.lifetime.ms` */
+  readonly maxLifetimeMs: number
+  /** `delegation.token.expiry.time.ms` */
+  readonly renewPeriodMs: number
+  /** `delegation.token.expiry.check.interval.ms` */
+  readonly sweepIntervalMs: number
 }
 
 export interface ControllerOptions {
@@ -112,6 +119,8 @@ export interface ControllerOptions {
   readonly policies?: ControllerPolicies
   readonly digests: Digests
   readonly random: Random
+  /** Undefined without `delegation.token.secret.key`. */
+  readonly delegationTokens?: DelegationTokenSettings | undefined
   /** `default.replication.factor`, `num.partitions`, `min.insync.replicas` of this node. */
   readonly defaultReplicationFactor: number
   readonly defaultNumPartitions: number

@@ -126,7 +126,7 @@ export class QuorumController {
     const effects: RaftEffect[] = [...this.#raft.tick(now)]
     if (this.isActive) {
       for (;;) {
-        const records = this.#controller.tick(now.steadyMs)
+        const records = this.#controller.tick(now.steadyMs, now.wallMs)
         if (records.length === 0) break
         effects.push(...this.#append(now, records, records.map(encodeMetadataRecord), false))
       }

@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { MemoryDisk, MemoryVolume } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 
+import { digests } from '@samsa/wire'
 import { parseMetadataVersion } from '../features/metadata-version.ts'
 import { seededRandom } from '../testing/scripted-controller.ts'
 import { readBootstrapRecords } from './bootstrap-file.ts'
@@ -28,7 +29,7 @@ function format(disk: MemoryDisk, release: string): void {
       unstableFeatureVersionsEnabled: false,
       hasDynamicQuorum: false,
     },
-    { disk, random: seededRandom(1), digests: { hash: (_, bytes) => bytes, hmac: (_, key) => key }, nowMs: 0, print: () => {} },
+    { disk, random: seededRandom(1), digests, nowMs: 0, print: () => {} },
   )
 }
 

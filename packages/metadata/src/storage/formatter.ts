@@ -1,6 +1,6 @@
+import type { Digests } from '@samsa/auth'
 import type { Disk, Random } from '@samsa/ports'
 import type { Voter } from '@samsa/raft'
-import type { Digests } from '../controller/types.ts'
 import {
   defaultLevel,
   featureOf,

@@ -1,13 +1,11 @@
+import { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, scramKeys, scramMechanisms } from '@samsa/auth'
+import type { Digests } from '@samsa/auth'
 import type { Random } from '@samsa/ports'
-import { scramKeys, scramMechanisms } from '../controller/scram.ts'
-import type { Digests } from '../controller/types.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { terseFailure } from './storage-failure.ts'
 
 const DEFAULT_ITERATIONS = 4096
-const MIN_ITERATIONS = 4096
-const MAX_ITERATIONS = 16384
 
 /** `--add-scram`: `SCRAM-SHA-256=[name=alice,password=secret]`. Throws a StorageFailure with Kafka's message. */
 export function parseScramArgument(argument: string, digests: Digests, random: Random): MetadataRecord {
@@ -41,10 +39,12 @@ export function parseScramArgument(argument: string, digests: Digests, random: R
   if (password !== undefined && saltedText !== undefined) components.delete('saltedpassword')
   if (components.size > 0) throw terseFailure(`Unknown SCRAM configurations: ${[...components.keys()].sort().join(', ')}`)
   const javaName = mechanism.name.replaceAll('-', '_')
-  if (iterations < MIN_ITERATIONS) throw terseFailure(`The 'iterations' value must be >= ${MIN_ITERATIONS} for add-scram using ${javaName}`)
-  if (iterations > MAX_ITERATIONS) throw terseFailure(`The 'iterations' value must be <= ${MAX_ITERATIONS} for add-scram using ${javaName}`)
+  if (iterations < MIN_SCRAM_ITERATIONS)
+    throw terseFailure(`The 'iterations' value must be >= ${MIN_SCRAM_ITERATIONS} for add-scram using ${javaName}`)
+  if (iterations > MAX_SCRAM_ITERATIONS)
+    throw terseFailure(`The 'iterations' value must be <= ${MAX_SCRAM_ITERATIONS} for add-scram using ${javaName}`)
   const used = salt ?? randomSalt(random)
-  const saltedPassword = given ?? saltPassword(digests, mechanism.algorithm, password ?? '', used, iterations)
+  const saltedPassword = given ?? digests.pbkdf2(mechanism.algorithm, Buffer.from(password ?? ''), used, iterations)
   const { storedKey, serverKey } = scramKeys(digests, mechanism.algorithm, saltedPassword)
   // Kafka prints the fields in this order.
   const fields = { name: user, mechanism: mechanism.type, salt: used, storedKey, serverKey, iterations }
@@ -76,22 +76,4 @@ function decodeBase64(text: string, failure: string): Uint8Array {
 /** A random salt of 25 letters and digits, like Kafka's 130 random bits in base 36. */
 function randomSalt(random: Random): Uint8Array {
   return Uint8Array.from({ length: 25 }, () => random.below(36).toString(36).charCodeAt(0))
-}
-
-/** Hi() of RFC 5802, section 2.2. */
-function saltPassword(
-  digests: Digests,
-  algorithm: 'sha256' | 'sha512',
-  password: string,
-  salt: Uint8Array,
-  iterations: number,
-): Uint8Array {
-  const key = new TextEncoder().encode(password.normalize('NFKC'))
-  let last = digests.hmac(algorithm, key, Buffer.concat([salt, Uint8Array.of(0, 0, 0, 1)]))
-  const result = Uint8Array.from(last)
-  for (let round = 1; round < iterations; round++) {
-    last = digests.hmac(algorithm, key, last)
-    for (let i = 0; i < result.length; i++) result[i] = (result[i] ?? 0) ^ (last[i] ?? 0)
-  }
-  return result
 }

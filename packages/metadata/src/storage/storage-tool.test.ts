@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { createHash, createHmac } from 'node:crypto'
 import { describe, test } from 'node:test'
 
 import { bootstrapSnapshotId, decodeSnapshot, encodeSnapshot, VoterSet, writeSnapshotFile } from '@samsa/raft'
 import { MemoryDisk } from '@samsa/sim'
 
+import { digests } from '@samsa/wire'
 import { makeRecord } from '../records/make-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import { seededRandom } from '../testing/scripted-controller.ts'
@@ -39,10 +39,7 @@ class Tool {
     const code = runStorageTool(args, {
       disk: this.disk,
       random: seededRandom(1),
-      digests: {
-        hash: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
-        hmac: (algorithm, key, bytes) => createHmac(algorithm, key).update(bytes).digest(),
-      },
+      digests,
       nowMs: Date.UTC(2026, 10, 21, 13, 10),
       out: (line) => void out.push(line),
       err: (line) => void err.push(line),

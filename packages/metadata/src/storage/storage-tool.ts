@@ -1,7 +1,7 @@
+import type { Digests } from '@samsa/auth'
 import type { Disk, Random } from '@samsa/ports'
 import { parseDynamicVoters } from '@samsa/raft'
 import type { Endpoint, Voter } from '@samsa/raft'
-import type { Digests } from '../controller/types.ts'
 import { defaultLevel, featureOf, METADATA_VERSION_FEATURE, productionFeatures } from '../features/feature.ts'
 import {
   LATEST_PRODUCTION_LEVEL,

@@ -42,7 +42,7 @@ export function controllerOptions(seed = 1): ControllerOptions {
         })),
     },
     configValidator: { validate: (_resource, proposed) => unknownKey(proposed) },
-    digests: { hash: (_algorithm, bytes) => bytes, hmac: (_algorithm, key) => key },
+    digests: { hash: (_algorithm, bytes) => bytes, hmac: (_algorithm, key) => key, pbkdf2: (_algorithm, password) => password },
     defaultReplicationFactor: 1,
     defaultNumPartitions: 1,
     defaultMinInSyncReplicas: 1,

@@ -1,6 +1,6 @@
-import { createHash, createHmac } from 'node:crypto'
 import type { StorageToolWorld } from '@samsa/metadata'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { digests } from '@samsa/wire'
 import { compileNodeAhead } from '../../compile-cache.ts'
 import { CommandError } from '../../terminal.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
@@ -59,9 +59,6 @@ function storageWorld(): Omit<StorageToolWorld, 'out' | 'err' | 'loadConfig' | '
     disk: world.disk,
     random: world.random,
     nowMs: world.clock.nowMs(),
-    digests: {
-      hash: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
-      hmac: (algorithm, key, bytes) => createHmac(algorithm, key).update(bytes).digest(),
-    },
+    digests,
   }
 }

@@ -1,0 +1,66 @@
+import { ANONYMOUS, delegationTokenHmac, parsePrincipal } from '@samsa/auth'
+import type { DelegationToken } from '@samsa/metadata'
+import { DescribeDelegationTokenRequest, DescribeDelegationTokenResponse } from '@samsa/protocol'
+import type { Input } from '@samsa/protocol'
+import { digests } from '@samsa/wire'
+import { answerInTurns } from '../answer-in-turns.ts'
+import { apiHandler } from '../api-handler.ts'
+import { found } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import type { Call } from '../call.ts'
+import { callerOf } from '../controller/controller-channel.ts'
+import { mayUseTokenApis } from '../controller/delegation-token-apis.ts'
+import { code } from '../error-codes.ts'
+
+type Response = typeof DescribeDelegationTokenResponse
+
+/** 1 throttled after answering · 2 flexible · 3 requester (KIP-373). The response contains the HMACs, which are the passwords. */
+export const describeDelegationToken = apiHandler<BrokerParts, typeof DescribeDelegationTokenRequest, Response>({
+  request: DescribeDelegationTokenRequest,
+  response: DescribeDelegationTokenResponse,
+  needs: [found('DelegationToken', 'Describe'), found('User', 'DescribeTokens')],
+  handle: (parts, request, call) => answerInTurns(parts, call, describe(parts, request, call)),
+})
+
+function* describe(parts: BrokerParts, { owners }: DescribeDelegationTokenRequest, call: Call<Response>): Generator<void, Input<Response>> {
+  if (!mayUseTokenApis(callerOf(call))) return { errorCode: code.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }
+  const secretKey = parts.config.static.get('delegation.token.secret.key')
+  if (!secretKey) return { errorCode: code.DELEGATION_TOKEN_AUTH_DISABLED }
+  const wanted = new Set<string>()
+  for (const { principalType, principalName } of owners ?? []) {
+    wanted.add(`${principalType}:${principalName}`)
+    yield
+  }
+  const { access, principal } = call
+  const tokens = []
+  for (const token of parts.metadata.image.delegationTokens.values()) {
+    yield
+    const parties = [token.owner, token.requester, ...token.renewers]
+    if (owners !== null && !parties.some((party) => wanted.has(party))) continue
+    const isVisible =
+      parties.includes(principal) ||
+      access.has('Describe', 'DelegationToken', token.tokenId) ||
+      access.has('DescribeTokens', 'User', token.owner)
+    if (isVisible) tokens.push(described(token, secretKey, call.apiVersion))
+  }
+  return { tokens }
+}
+
+function described(token: DelegationToken, secretKey: string, apiVersion: number) {
+  const { principalType, principalName } = principalFields(token.requester)
+  return {
+    ...principalFields(token.owner),
+    ...(apiVersion >= 3 ? { tokenRequesterPrincipalType: principalType, tokenRequesterPrincipalName: principalName } : {}),
+    issueTimestamp: token.issueTimestampMs,
+    expiryTimestamp: token.expirationTimestampMs,
+    maxTimestamp: token.maxTimestampMs,
+    tokenId: token.tokenId,
+    hmac: delegationTokenHmac(digests, secretKey, token.tokenId),
+    renewers: token.renewers.map(principalFields),
+  }
+}
+
+function principalFields(text: string): { principalType: string; principalName: string } {
+  const { type, name } = parsePrincipal(text) ?? ANONYMOUS
+  return { principalType: type, principalName: name }
+}

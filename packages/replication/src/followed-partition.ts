@@ -75,7 +75,13 @@ export class FollowedPartition {
   /** The leader's session holds something else than what is to be asked for. */
   get isChanged(): boolean {
     const { requested } = this
-    return requested === undefined || requested.fetchOffset !== this.fetchOffset || requested.logStartOffset !== this.log.logStartOffset
+    if (requested === undefined) return true
+    // A leader that wrote nothing gives up only its epoch when it truncates.
+    return (
+      requested.lastFetchedEpoch !== this.#lastFetchedEpoch ||
+      requested.fetchOffset !== this.fetchOffset ||
+      requested.logStartOffset !== this.log.logStartOffset
+    )
   }
 
   request(partitionMaxBytes: number): RequestedPartition {

@@ -89,6 +89,7 @@ test('waiting producers get NOT_LEADER_OR_FOLLOWER when the node no longer leads
     assert.deepEqual(told, [`a: ${code.NOT_LEADER_OR_FOLLOWER} at 0`])
     await sleep(world, 1000)
     assert.equal(told.length, 1, 'there is one response')
+    assert.equal(scene.log.highWatermark, 0, 'the flush does not commit the batch')
     assert.equal(produce(partition, batch('b')).error, code.NOT_LEADER_OR_FOLLOWER)
   })
 })

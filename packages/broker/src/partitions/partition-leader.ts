@@ -41,6 +41,7 @@ export class PartitionLeader {
   /** The same for producers with acks 1, where a commit needs more than this replica. */
   #localWaiters: CommitWaiters | undefined
   #replicas: LedReplicas | undefined
+  #resignations = 0
 
   constructor(partition: Partition, parts: LeaderParts) {
     this.#partition = partition
@@ -82,6 +83,7 @@ export class PartitionLeader {
    * records will be committed.
    */
   resign(): void {
+    this.#resignations++
     this.#safeEndOffset = -1
     this.#endReplication()
     this.#waiters?.lost(0, code.NOT_LEADER_OR_FOLLOWER)
@@ -178,7 +180,10 @@ export class PartitionLeader {
   /** Advances the high watermark only after the flush, so that consumers and producers do not see the batch before it is durable. */
   #commitOnceFlushed(log: PartitionLog, endOffset: number): void {
     this.#lostEndOffset = -1
+    const resignations = this.#resignations
     log.whenFlushed(endOffset, (isDurable) => {
+      // The high watermark of a follower is its leader's, and the batch may have been truncated since.
+      if (resignations !== this.#resignations) return
       this.#parts.turn.run(() => {
         if (isDurable) {
           // One flush covers many batches. All of them are committed in this turn.

@@ -130,9 +130,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: "The offset of a voter's fetch covers durable records only",
-      faults: [
-        { file: 'roles/follower.ts', code: 'if (replica.isVoter && replica.flushedOffset < replica.end.offset)', broken: 'if (false)' },
-      ],
+      faults: [{ file: 'roles/follower.ts', code: 'if (replica.flushBeforeFetch())', broken: 'if (false)' }],
     },
     {
       line: 'One flush is under way at a time',

@@ -5,7 +5,7 @@ import { decodeBatches } from './record-batches.ts'
 import type { LogBatch } from './record-batches.ts'
 import { Replica } from './replica.ts'
 import type { RaftOptions } from './replica.ts'
-import type { OffsetAndEpoch } from './replicated-log.ts'
+import type { OffsetAndEpoch, ReplicatedLog } from './replicated-log.ts'
 import { answerAddRaftVoter, takeVersions } from './requests/add-raft-voter.ts'
 import { answerDescribeQuorum } from './requests/describe-quorum.ts'
 import { answerBeginQuorumEpoch, answerEndQuorumEpoch } from './requests/epoch-requests.ts'
@@ -65,6 +65,10 @@ export class RaftNode {
   get endOffset(): number {
     return this.#replica.options.log.endOffset()
   }
+  get isVoter(): boolean {
+    return this.#replica.isVoter
+  }
+
   get voters(): VoterSet {
     return this.#replica.voters
   }
@@ -89,7 +93,10 @@ export class RaftNode {
       const { kraftVersion, voters } = snapshots.open(latest)
       replica.control.load(latest.offset, kraftVersion, voters)
       // A crash may have happened after a snapshot was fetched and before the log was restarted at its end.
-      if (log.endOffset() < latest.offset || log.startOffset() > latest.offset) log.truncateFullyAndStartAt(latest)
+      if (!continues(log, latest)) log.truncateFullyAndStartAt(latest)
+      // Only a snapshot has the epoch before the first record. An empty log needs it to compare itself with candidates.
+      const first = snapshots.all().find(({ offset }) => offset === log.startOffset())
+      if (first !== undefined) log.deleteBefore(first)
       if (latest.offset > 0) replica.effect({ do: 'snapshot', offset: latest.offset, epoch: latest.epoch })
     }
     const from = Math.max(log.startOffset(), latest?.offset ?? 0)
@@ -305,4 +312,11 @@ export class RaftNode {
     }
     return this.#replica.takeEffects()
   }
+}
+
+/** Whether the log begins at the end of the snapshot, or contains its last record. */
+function continues(log: ReplicatedLog, snapshot: OffsetAndEpoch): boolean {
+  if (log.startOffset() >= snapshot.offset) return log.startOffset() === snapshot.offset
+  const end = log.endOffsetForEpoch(snapshot.epoch)
+  return end.epoch === snapshot.epoch && end.offset >= snapshot.offset
 }

@@ -174,6 +174,13 @@ class Replica {
   }
 }
 
+test('a voter that knows no leader fetches only when its log is durable', () => {
+  const replica = new Replica(1, 1)
+  assert.equal(replica.hasAsked('Fetch', 2), false)
+  replica.flushed(2)
+  assert.equal(replica.hasAsked('Fetch', 2), true)
+})
+
 describe('a leader commits', () => {
   test('records that a majority has on disk, including its own disk', () => {
     const replica = new Replica()
@@ -187,6 +194,7 @@ describe('a leader commits', () => {
 
   test('records of earlier epochs only together with a record of its own epoch (Raft, 5.4.2)', () => {
     const replica = new Replica(1, 1)
+    replica.flushed(2)
     replica.win()
     replica.flushed(3)
     replica.fetchFrom(2, 2, 1)

@@ -229,6 +229,16 @@ export class Replica {
     this.effect({ do: 'flush', endOffset })
   }
 
+  /**
+   * Requests a flush and returns true if the next fetch must wait for one. The leader counts the fetch offset of a voter as durable, and an
+   * observer may be a voter when its fetch arrives.
+   */
+  flushBeforeFetch(): boolean {
+    const mustWait = (this.isVoter || this.canBecomeVoter) && this.#flushedOffset < this.end.offset
+    if (mustWait) this.flush()
+    return mustWait
+  }
+
   /** Call it when the current flush is complete: all records below `endOffset` are durable. */
   flushed(endOffset: number): void {
     assert(endOffset <= (this.#flushingOffset ?? -1), 'a flush covers only records that were appended before it began')

@@ -31,6 +31,7 @@ type OpenedLog = ReturnType<typeof openPartitionLog>
 export class MetadataLog implements ReplicatedLog {
   readonly log: OpenedLog
   readonly #nowMs: () => number
+  /** The epoch of the snapshot at whose end the log starts. */
   #snapshotEpoch = 0
 
   constructor(options: Omit<OpenPartitionLogOptions, 'topicId' | 'path'> & { readonly directory: string; readonly config: LogConfig }) {
@@ -73,9 +74,8 @@ export class MetadataLog implements ReplicatedLog {
 
   endOffsetForEpoch(epoch: number): OffsetAndEpoch {
     const end = this.log.endOffsetForEpoch(epoch)
-    return end === undefined
-      ? { offset: this.log.logEndOffset, epoch: this.lastFetchedEpoch() }
-      : { offset: end.endOffset, epoch: end.leaderEpoch }
+    if (end === undefined) return { offset: this.log.logEndOffset, epoch: this.lastFetchedEpoch() }
+    return { offset: end.endOffset, epoch: end.endOffset === this.log.logStartOffset ? this.#snapshotEpoch : end.leaderEpoch }
   }
 
   truncateTo(endOffset: number): void {
@@ -89,6 +89,8 @@ export class MetadataLog implements ReplicatedLog {
   }
 
   deleteBefore(snapshot: OffsetAndEpoch): void {
+    if (snapshot.offset < this.log.logStartOffset) return
+    this.#snapshotEpoch = snapshot.epoch
     this.log.maybeIncrementLogStartOffset(snapshot.offset, 'snapshot generation')
     this.log.deleteOldSegments(this.#nowMs())
   }

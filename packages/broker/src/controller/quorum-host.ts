@@ -1,6 +1,7 @@
 import type { BrokerConfig } from '@samsa/config'
 import { MetadataLoader } from '@samsa/metadata'
 import type { MetadataPublisher } from '@samsa/metadata'
+import { DiskError } from '@samsa/ports'
 import type { Clock, Logger, Timer, World } from '@samsa/ports'
 import { QuorumStateFile, RaftNode, SnapshotStore } from '@samsa/raft'
 import type { Endpoint, Moment, Peer, QuorumReply, QuorumRequest, QuorumResponse, RaftEffect, Voter } from '@samsa/raft'
@@ -179,7 +180,7 @@ export class QuorumHost {
     try {
       effects = step()
     } catch (error) {
-      if (!this.#options.metadataLog.log.isOffline) throw error
+      if (!(error instanceof DiskError) && !this.#options.metadataLog.log.isOffline) throw error
       failed?.()
       this.#fail(error instanceof Error ? error : new Error(String(error)))
       return

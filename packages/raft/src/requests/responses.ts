@@ -110,17 +110,18 @@ function settleEpoch(
   { errorCode, leaderId, leaderEpoch }: Told,
   response: EpochResponse,
 ): boolean | undefined {
-  if (leaderEpoch < replica.epoch || errorCode === errors.UNKNOWN_LEADER_EPOCH.code) return true
+  if (leaderEpoch < replica.epoch || errorCode === errors.UNKNOWN_LEADER_EPOCH.code) return false
   const leader = leaderId < 0 ? undefined : { id: leaderId, endpoints: endpointsOf(replica, leaderId, endpointsIn(response)) }
   const isNews = leaderEpoch > replica.epoch || (leader !== undefined && roles.current.leader === undefined)
   const isRefused = errorCode === errors.FENCED_LEADER_EPOCH.code || errorCode === errors.NOT_LEADER_OR_FOLLOWER.code
   if (isNews || isRefused) {
     const isConsistent = followLeader(nowMs, replica, roles, leaderEpoch, leader)
-    return isConsistent && !isRefused ? undefined : isConsistent
+    // A new role has no pauses. In the same role a replica would otherwise ask in a busy loop until there is a leader.
+    return isConsistent && !isRefused ? undefined : false
   }
   // `takePiece` handles the errors of FetchSnapshot. All other errors are failures of the other replica.
   if (errorCode === errors.NONE.code || response.api === 'FetchSnapshot') return undefined
-  return errorCode === errors.INVALID_VOTER_KEY.code
+  return false
 }
 
 function endpointsIn(response: EpochResponse): readonly { readonly nodeId: number; readonly host: string; readonly port: number }[] {

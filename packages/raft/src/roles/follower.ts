@@ -70,12 +70,7 @@ export class Follower implements Role {
 
   #fetch(nowMs: number): number {
     const replica = this.#replica
-    // The leader counts the fetch offset of a voter as durable. So a voter first flushes its log and then fetches again. An observer may be a
-    // voter when its fetch arrives.
-    if ((replica.isVoter || replica.canBecomeVoter) && replica.flushedOffset < replica.end.offset) {
-      replica.flush()
-      return Infinity
-    }
+    if (replica.flushBeforeFetch()) return Infinity
     const leader = this.#leaderPeer
     if (replica.peers.isInTrouble(leader.id, nowMs)) return fetchFromBootstrap(replica, nowMs)
     const idleAtMs = replica.peers.idleAtMs(nowMs)

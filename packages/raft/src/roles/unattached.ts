@@ -35,7 +35,7 @@ export class Unattached implements Role {
       this.#transitions.toProspective(nowMs)
       return nowMs
     }
-    const fetchAtMs = fetchFromBootstrap(this.#replica, nowMs)
+    const fetchAtMs = this.#replica.flushBeforeFetch() ? Infinity : fetchFromBootstrap(this.#replica, nowMs)
     return isVoter ? Math.min(fetchAtMs, this.electionAtMs) : fetchAtMs
   }
 }

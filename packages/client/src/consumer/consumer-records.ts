@@ -21,13 +21,13 @@ export class PartitionRecords<K = Buffer | null, V = Buffer | null> implements I
   readonly count: number
   /** The offset after these records. Commit it when all of them are processed. */
   readonly nextOffset: number
-  /** The leader epoch of the last record, for the commit; -1 if it is not known. */
+  /** The leader epoch of the batch before `nextOffset`, for the commit; -1 if it is not known. */
   readonly leaderEpoch: number
   readonly endOffset: number
   readonly slices: readonly RecordSlice[]
   readonly #facts: PartitionRecordsFacts<K, V>
 
-  constructor(facts: PartitionRecordsFacts<K, V>, slices: readonly RecordSlice[], nextOffset: number) {
+  constructor(facts: PartitionRecordsFacts<K, V>, slices: readonly RecordSlice[], nextOffset: number, leaderEpoch: number) {
     this.topic = facts.topic
     this.partition = facts.partition
     this.endOffset = facts.endOffset
@@ -37,7 +37,7 @@ export class PartitionRecords<K = Buffer | null, V = Buffer | null> implements I
     let count = 0
     for (const slice of slices) count += slice.count
     this.count = count
-    this.leaderEpoch = slices.at(-1)?.leaderEpoch ?? -1
+    this.leaderEpoch = leaderEpoch
   }
 
   get isEmpty(): boolean {
@@ -59,6 +59,7 @@ export class PartitionRecords<K = Buffer | null, V = Buffer | null> implements I
       this.#facts,
       this.slices.flatMap((slice) => slice.without(offset)),
       this.nextOffset,
+      this.leaderEpoch,
     )
   }
 

@@ -366,7 +366,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     if (thrown !== undefined) throw thrown
   }
 
-  #wrap({ state, slices, nextOffset }: TakenRecords): PartitionRecords<K, V> {
+  #wrap({ state, slices, nextOffset, leaderEpoch }: TakenRecords): PartitionRecords<K, V> {
     const { settings } = this.#engine
     return new PartitionRecords<K, V>(
       {
@@ -378,6 +378,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
       },
       slices,
       nextOffset,
+      leaderEpoch,
     )
   }
 

@@ -31,6 +31,8 @@ export class FetchedPartition {
   readonly endOffset: number
   /** The offset after the records that were taken. */
   nextOffset: number
+  /** The leader epoch of the batch before `nextOffset`, which may be one that the caller does not see; -1 before the first. */
+  leaderEpoch = -1
   readonly #reader: BatchReader
   readonly #options: ReadOptions
   /** The aborted transactions, sorted by first offset. */
@@ -102,6 +104,7 @@ export class FetchedPartition {
     open.at = end
     open.remaining -= count
     this.nextOffset = lastOffset + 1
+    this.leaderEpoch = batch.partitionLeaderEpoch
     const { timestampType } = batch
     return new RecordSlice(
       { buffer, start: at, end, count },
@@ -129,13 +132,12 @@ export class FetchedPartition {
           `Record batch for partition ${this.state.key} at offset ${batch.baseOffset} is invalid, cause: Record is corrupt (stored crc = ${batch.crc}, computed crc = ${batch.computeCrc()})`,
         )
       }
-      if (this.#isHidden(batch) || batch.recordCount === 0) {
-        this.nextOffset = batch.nextOffset
-        continue
+      if (!this.#isHidden(batch) && batch.recordCount !== 0) {
+        const open = this.#openBatch(batch)
+        if (open.remaining > 0) return open
       }
-      const open = this.#openBatch(batch)
-      if (open.remaining > 0) return open
       this.nextOffset = batch.nextOffset
+      this.leaderEpoch = batch.partitionLeaderEpoch
     }
   }
 

@@ -38,6 +38,8 @@ export interface TakenRecords {
   /** The offset of the first record. */
   readonly firstOffset: number
   readonly nextOffset: number
+  /** The leader epoch of the batch before `nextOffset`. */
+  readonly leaderEpoch: number
 }
 
 interface FetchNode {
@@ -138,10 +140,10 @@ export class Fetcher {
         break
       }
       if (count > 0) {
-        taken.push({ state, slices, count, firstOffset, nextOffset: fetched.nextOffset })
+        taken.push({ state, slices, count, firstOffset, nextOffset: fetched.nextOffset, leaderEpoch: fetched.leaderEpoch })
         left -= count
-        if (advance) state.advance(fetched.nextOffset, slices.at(-1)?.leaderEpoch ?? -1)
-      } else if (state.position < fetched.nextOffset) state.advance(fetched.nextOffset, -1)
+        if (advance) state.advance(fetched.nextOffset, fetched.leaderEpoch)
+      } else if (state.position < fetched.nextOffset) state.advance(fetched.nextOffset, fetched.leaderEpoch)
       if (count === 0 || fetched.isExhausted) this.#release(fetched)
       // The response only contained control batches and aborted records. The caller does not fetch after an empty result, so the next fetch is sent here.
       if (count === 0) this.send()

@@ -14,6 +14,7 @@ interface Chunk<K, V> {
   readonly version: number
   readonly records: RecordIterator<K, V>
   readonly nextOffset: number
+  readonly leaderEpoch: number
   last: ConsumerRecord<K, V> | undefined
 }
 
@@ -100,9 +101,9 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     const options = { limit: Infinity, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal }
     const [taken] = await this.#engine.collect(options)
     if (taken === undefined) return undefined
-    const { state, nextOffset } = taken
+    const { state, nextOffset, leaderEpoch } = taken
     const partition = this.#wrap(taken)
-    this.#chunk = { state, version: state.version, records: partition[Symbol.iterator](), nextOffset, last: undefined }
+    this.#chunk = { state, version: state.version, records: partition[Symbol.iterator](), nextOffset, leaderEpoch, last: undefined }
     return this.#current()
   }
 
@@ -118,7 +119,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     const record = chunk.records.take()
     chunk.last = record
     if (record === undefined) {
-      state.advance(Math.max(chunk.nextOffset, state.position), -1)
+      if (chunk.nextOffset > state.position) state.advance(chunk.nextOffset, chunk.leaderEpoch)
       this.#chunk = undefined
     }
     return record

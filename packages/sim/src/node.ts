@@ -15,6 +15,8 @@ export class SimNode {
   readonly volume = new MemoryVolume()
   /** The offset of the wall clock. Change it to make the clock jump. */
   clockOffsetMs = 0
+  /** The speed of the clocks and timers: at 1.01 they gain 10 ms per second. Set it before the first start. */
+  clockRate = 1
   /** The mean latency of a flush or a cold read. */
   diskLatencyMs = 0.5
   diskBytesPerMs = 300_000
@@ -62,6 +64,16 @@ export class SimNode {
     })
   }
 
+  /** Suspends the process like SIGSTOP. Its kernel still accepts connections and buffers bytes. */
+  pause(): void {
+    this.#process?.pause()
+  }
+
+  /** Continues the process like SIGCONT. */
+  resume(): void {
+    this.#process?.resume()
+  }
+
   /** Ends the process like `kill -9`: the page cache survives, and the kernel closes the connections. */
   kill(): void {
     this.#end('kill', true)
@@ -81,6 +93,7 @@ export class SimNode {
     if (process === undefined) return
     this.#process = undefined
     process.alive = false
+    process.resume()
     this.#simulation.network.ended(process, polite)
   }
 }

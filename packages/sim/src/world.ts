@@ -13,12 +13,15 @@ const EPOCH_MS = 1_767_225_600_000
 export function createSimWorld(simulation: Simulation, process: SimProcess): World {
   const { node } = process
   const { queue, prng } = simulation
-  const wallMs = (): number => Math.floor(EPOCH_MS + queue.nowMs + node.clockOffsetMs)
+  const monotonicMs = (): number => queue.nowMs * node.clockRate
+  const wallMs = (): number => Math.floor(EPOCH_MS + monotonicMs() + node.clockOffsetMs)
   const clock: Clock = {
     nowMs: wallMs,
-    monotonicMs: () => queue.nowMs,
+    monotonicMs,
     // Like real timers, these are sometimes late and never early.
-    after: (delayMs, fire) => ({ cancel: process.later(Math.max(0, delayMs) + prng.float() * simulation.timerLatenessMs, 'timer', fire) }),
+    after: (delayMs, fire) => ({
+      cancel: process.later(Math.max(0, delayMs) / node.clockRate + prng.float() * simulation.timerLatenessMs, 'timer', fire),
+    }),
   }
   const network: Network = {
     listen: (address, handlers) => simulation.network.listen(process, address, handlers),

@@ -63,6 +63,11 @@ export class Flow {
     return released
   }
 
+  /** Bytes that are sent from now on do not arrive before that time. */
+  delayUntil(atMs: number): void {
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, atMs)
+  }
+
   /** Adds the end of the stream. */
   finish(arrivesMs: number): void {
     this.#push(undefined, arrivesMs)

@@ -81,6 +81,16 @@ export class SimNetwork {
     for (const flow of this.#stalled) this.#queue.after(this.#prng.between(1, 1000), () => this.pump(flow))
   }
 
+  /**
+   * Loses packets in this `share` (0 to 1) of the directions of all connections. Their next bytes arrive up to `maxDelayMs` from now, when they
+   * are sent again, so messages on other connections overtake them.
+   */
+  losePackets(share: number, maxDelayMs: number): void {
+    for (const { out } of this.#endpoints) {
+      if (this.#prng.chance(share)) out?.delayUntil(this.#queue.nowMs + this.#prng.float() * maxDelayMs)
+    }
+  }
+
   /** Resets a random connection. Returns false if there is none. */
   resetOne(): boolean {
     const endpoint = this.#prng.pick([...this.#endpoints])
@@ -182,6 +192,7 @@ export class SimNetwork {
       if (segment.bytes !== undefined) this.#reset(to, from)
       return
     }
+    if (to.owner.isPaused) return to.owner.whenRunning(() => this.pump(flow))
     if (to.paused) return
     flow.segments.shift()
     flow.delivered(segment)
@@ -252,11 +263,16 @@ export class SimNetwork {
     client.join(server)
     this.#endpoints.add(server)
     this.#trace.add(this.#queue.nowMs, 'accept', listener.process.node.name, listener.port)
-    server.handler = listener.handlers.accepted(server)
-    if (client.tlsContext !== undefined) this.#secure(client, server, listener)
-    else if (listener.tls !== undefined) server.destroy()
+    server.owner.whenRunning(() => {
+      if (!server.owner.alive) return
+      server.handler = listener.handlers.accepted(server)
+      if (client.tlsContext !== undefined) this.#secure(client, server, listener)
+      else if (listener.tls !== undefined) server.destroy()
+    })
     this.#queue.after(this.#latency(listener.process.node, client.owner.node), () => {
-      if (client.owner.alive) client.opened()
+      client.owner.whenRunning(() => {
+        if (client.owner.alive) client.opened()
+      })
     })
   }
 

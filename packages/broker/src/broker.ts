@@ -167,6 +167,7 @@ export class Broker implements MetadataPublisher {
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
+    this.#options.hooks.quorumOpened?.(opened.quorum)
     for (const publisher of [this.#options.authorization, this.#options.quotas, this]) if (publisher) opened.quorum.publishTo(publisher)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()

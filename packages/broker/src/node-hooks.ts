@@ -1,5 +1,6 @@
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
 import type { BrokerParts } from './broker-parts.ts'
+import type { QuorumHost } from './controller/quorum-host.ts'
 
 /** Hooks for tests. Without them they cost nothing. */
 export interface NodeHooks {
@@ -11,4 +12,6 @@ export interface NodeHooks {
   readonly receive?: (connection: ServerConnection, request: ServerRequest, serve: (request: ServerRequest) => void) => void
   /** Called with the parts of the broker before it serves requests. */
   readonly serving?: (parts: BrokerParts) => void
+  /** Called with this node's replica of the metadata log before it starts. */
+  readonly quorumOpened?: (quorum: QuorumHost) => void
 }

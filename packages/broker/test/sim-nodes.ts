@@ -9,7 +9,7 @@ import { startNode } from '../src/index.ts'
 import type { Node, NodeHooks } from '../src/index.ts'
 
 /** `process.roles`. */
-type Roles = 'broker' | 'controller' | 'broker,controller'
+export type Roles = 'broker' | 'controller' | 'broker,controller'
 
 export interface SimNodesOptions {
   /** Configuration of all nodes. */
@@ -21,6 +21,8 @@ export interface SimNodesOptions {
   readonly initialControllers?: readonly number[]
   /** Nodes that the test starts itself: `machine(nodeId).start()`. */
   readonly notStarted?: readonly number[]
+  /** Called when a node cannot start or has a fatal error. Without it a failed start ends the simulation. */
+  readonly failed?: (nodeId: number, error: unknown) => void
   readonly print?: (line: string) => void
 }
 
@@ -60,8 +62,10 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
       new Map(Object.entries({ ...configOf(id, roles[id] ?? 'broker'), ...quorum, ...options.config, ...options.configOf?.(id) })),
     )
     const print = options.print && ((line: string): void => options.print?.(`node${id} ${line}`))
+    const failed = options.failed?.bind(undefined, id)
     const machine = simulation.node(`node${id}`, async (world, { starts }) => {
-      if (options.initialControllers !== undefined) formatDynamic(world, config, options.initialControllers)
+      // A replaced disk must not get the identity of the first one.
+      if (options.initialControllers !== undefined && starts === 1) formatDynamic(world, config, options.initialControllers)
       const registry = new MetricRegistry(world.clock.monotonicMs())
       const node = startNode({
         world,
@@ -71,9 +75,10 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
         newClusterId: CLUSTER_ID,
         hostName: `node${id}`,
         hooks: options.hooksOf?.(id) ?? {},
+        ...(failed && { onFatal: failed }),
       })
       nodes.set(id, { node, life: starts, registry })
-      await node.ready
+      await node.ready.catch(failed)
     })
     machines.set(id, machine)
     if (options.notStarted?.includes(id) !== true) machine.start()

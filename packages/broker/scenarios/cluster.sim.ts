@@ -1,0 +1,87 @@
+import type { Scenario } from '@samsa/sim'
+import { assert, present, Prng } from '@samsa/stdx'
+import { Clients } from './cluster/clients.ts'
+import type { Workload } from './cluster/clients.ts'
+import { emptyContents, offsetLister, readToEnd, tailingConsumer } from './cluster/consumers.ts'
+import { FaultSchedule } from './cluster/fault-schedule.ts'
+import { faultGroups } from './cluster/faults.ts'
+import { group } from './cluster/group-members.ts'
+import { operator } from './cluster/operator.ts'
+import { choosePlan, someOf } from './cluster/plan.ts'
+import { idempotentProducer, plainProducer } from './cluster/producers.ts'
+import { newTopic } from './cluster/topics.ts'
+import type { Topic } from './cluster/topics.ts'
+import { copier, transactionalProducer } from './cluster/transactions.ts'
+import { WatchedCluster } from './cluster/watched-cluster.ts'
+
+const FAULTS = 12
+/** After the last fault all nodes have the same data, and all clients have completed their work, within this time. */
+const RECOVERY_MS = 30_000
+/** Clocks are up to 5 % fast or slow. */
+const MAX_DRIFT = 0.05
+const AUDITED: readonly Topic[] = ['ledger', 'transfers', 'copies']
+
+const WORKLOADS: readonly Workload[] = [
+  tailingConsumer('ledger'),
+  offsetLister,
+  group('classic'),
+  group('consumer'),
+  transactionalProducer,
+  copier,
+  plainProducer('expiring'),
+  plainProducer('compacted'),
+  plainProducer('unclean'),
+]
+
+/** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; README.md lists the choices and the checks. */
+async function run(seed: number, print?: (line: string) => void): Promise<void> {
+  const prng = new Prng(seed).fork()
+  const plan = choosePlan(prng)
+  print?.(JSON.stringify(plan))
+  const cluster = new WatchedCluster(seed, plan, print)
+  const schedule = new FaultSchedule(cluster, prng.fork())
+  const clients = new Clients(schedule, prng.fork())
+  const workloads = [idempotentProducer, ...someOf(prng, WORKLOADS, 1, 2), ...(prng.chance(0.6) ? [operator] : [])]
+  const topics = [...new Set(workloads.flatMap((workload) => workload.topics))]
+  const faults = faultGroups.flatMap((each) => someOf(prng, Object.entries(each), 1, 3))
+  cluster.simulation.network.latencyMs = { min: 0.1, max: prng.pick([2, 2, 20]) }
+  for (const machine of cluster.simulation.nodes) {
+    machine.clockRate = 1 + (2 * prng.float() - 1) * MAX_DRIFT
+    machine.clockOffsetMs = prng.between(-2000, 2000)
+  }
+
+  await cluster.nodes.ready()
+  await clients.run('setup', async ({ kafka }) => {
+    const admin = kafka.admin()
+    const downgrade = { maxVersionLevel: 1, upgradeType: 'SAFE_DOWNGRADE' } as const
+    if (prng.chance(0.2)) (await admin.updateFeatures({ 'transaction.version': downgrade })).all()
+    const created = await admin.createTopics(topics.map(newTopic))
+    created.all()
+  })
+  const checks = workloads.map((workload) => workload.start(clients))
+  await schedule.run(faults, FAULTS)
+  clients.isCalm = true
+  await recover(cluster, clients)
+
+  cluster.checkEqual()
+  const contents = new Map(AUDITED.filter((topic) => topics.includes(topic)).map((topic) => [topic, emptyContents(topic)]))
+  await clients.run('audit', async (process) => {
+    for (const [topic, seen] of contents) await readToEnd(clients, process, topic, seen)
+  })
+  for (const check of checks) check((topic) => present(contents.get(topic), 'the topic is audited'))
+  cluster.print?.(`${cluster.simulation.trace.events} events, hash ${cluster.simulation.trace.hash}`)
+}
+
+async function recover(cluster: WatchedCluster, { running }: Clients): Promise<void> {
+  const { simulation } = cluster
+  const deadlineMs = simulation.nowMs + RECOVERY_MS
+  while (running.size > 0 || cluster.unsettled() !== undefined) {
+    assert(
+      simulation.nowMs < deadlineMs,
+      () => `no recovery: ${cluster.unsettled() ?? 'the nodes are settled'}; clients at work: ${[...running].join()}`,
+    )
+    await simulation.run(200)
+  }
+}
+
+export const scenario: Scenario = { name: 'cluster', run }

@@ -1,0 +1,78 @@
+import { emptyImage, imageRecords } from '@samsa/metadata'
+import type { MetadataImage } from '@samsa/metadata'
+import { assert } from '@samsa/stdx'
+import type { QuorumHost } from '../../src/controller/quorum-host.ts'
+
+/** Checks every election of the quorum and every image that a node publishes. */
+export class QuorumWatch {
+  /** The newest image that any node has published. */
+  image = emptyImage
+  /** The leader of the newest epoch that has had one. */
+  leader = { id: -1, epoch: 0 }
+  readonly #leaders = new Map<number, number>()
+  /** The first image that was published at each offset. */
+  readonly #images = new Map<number, MetadataImage>()
+
+  watch(nodeId: number, quorum: QuorumHost): void {
+    quorum.onLeaderChange(() => {
+      if (quorum.raft.isLeader) this.#elected(nodeId, quorum)
+    })
+    quorum.publishTo({
+      name: 'quorum watch',
+      onMetadataUpdate: (_delta, image, { from }) => {
+        this.#published(nodeId, image)
+        if (from === 'snapshot') this.compare(nodeId, image)
+      },
+    })
+  }
+
+  /** Compares the whole content of an image with that of the first node at the same offset. */
+  compare(nodeId: number, image: MetadataImage): void {
+    const offset = image.provenance.lastContainedOffset
+    const different = linesOf(image).symmetricDifference(linesOf(this.#images.get(offset) ?? emptyImage))
+    assert(different.size === 0, () => `metadata differs: node ${nodeId} at offset ${offset}, in ${[...different].join('\n')}`)
+  }
+
+  #elected(nodeId: number, { raft }: QuorumHost): void {
+    const { epoch } = raft
+    const known = this.#leaders.get(epoch) ?? nodeId
+    assert(known === nodeId, () => `two leaders: nodes ${known} and ${nodeId} lead epoch ${epoch} of the quorum`)
+    this.#leaders.set(epoch, nodeId)
+    // Delayed votes can elect the leader of an epoch that is over.
+    if (epoch < this.leader.epoch) return
+    this.leader = { id: nodeId, epoch }
+    const { lastContainedOffset: offset, lastContainedEpoch } = this.image.provenance
+    if (offset < raft.startOffset) return
+    const [batch] = raft.read(offset, raft.endOffset)
+    assert(
+      batch?.epoch === lastContainedEpoch,
+      () => `metadata lost: node ${nodeId} leads epoch ${epoch} without the committed offset ${offset}`,
+    )
+  }
+
+  /** Two logs with the same epoch at an offset are equal up to there (Raft, 5.3). */
+  #published(nodeId: number, image: MetadataImage): void {
+    const { lastContainedOffset: offset, lastContainedEpoch: epoch } = image.provenance
+    const first = this.#images.get(offset) ?? image
+    const known = first.provenance.lastContainedEpoch
+    assert(known === epoch, () => `metadata differs: offset ${offset} is of epoch ${epoch} on node ${nodeId}, and of ${known} on another`)
+    this.#images.set(offset, first)
+    if (offset <= this.image.provenance.lastContainedOffset) return
+    this.image = image
+    checkIsrs(image)
+  }
+}
+
+/** A fenced broker cannot lead, so it must not count as in sync (KIP-841). */
+function checkIsrs({ topics, cluster }: MetadataImage): void {
+  for (const { name, partitions } of topics.byId.values()) {
+    for (const [index, { isr }] of partitions.entries()) {
+      const fenced = isr.find((id) => cluster.brokers.get(id)?.fenced !== false)
+      assert(fenced === undefined, () => `fenced broker in the ISR: node ${fenced} in ${name}-${index}`)
+    }
+  }
+}
+
+function linesOf(image: MetadataImage): Set<string> {
+  return new Set(imageRecords(image).map((record) => JSON.stringify(record)))
+}

@@ -1,0 +1,105 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { PartitionLog } from '@samsa/log'
+import type { MetadataImage } from '@samsa/metadata'
+import { readBatches } from '@samsa/protocol'
+import type { RecordBatch } from '@samsa/protocol'
+import { readCommitted, stateOf } from '@samsa/sim'
+import { assert } from '@samsa/stdx'
+import type { Partition } from '../../src/partitions/partition.ts'
+
+/** What is known about a partition, from all brokers and all their processes. */
+interface History {
+  /** The committed batches by base offset. */
+  readonly batches: Map<number, string>
+  /** The highest high watermark. */
+  endOffset: number
+  /** By leader epoch. */
+  readonly leaders: Map<number, number>
+}
+
+const READ_BYTES = 1024 * 1024
+
+/** Checks the replicas of all partitions while the cluster runs. */
+export class ReplicaWatch {
+  /** By topic id and partition. */
+  readonly #histories = new Map<string, History[]>()
+  readonly #comparedOffsets = new WeakMap<PartitionLog, number>()
+
+  /** `image`: the newest committed metadata, which the node may not have yet. `isReadable`: its disk has no fault now. */
+  check(nodeId: number, partition: Partition, image: MetadataImage, isReadable: boolean): void {
+    const { openedLog: log, name, topic, leaderEpoch } = partition
+    if (log === undefined || log.isOffline) return
+    const history = this.#historyOf(partition)
+    if (partition.isLeader) {
+      const known = history.leaders.get(leaderEpoch) ?? nodeId
+      assert(known === nodeId, () => `two leaders: nodes ${known} and ${nodeId} lead epoch ${leaderEpoch} of ${name}`)
+      history.leaders.set(leaderEpoch, nodeId)
+    }
+    const { logStartOffset, highWatermark, logEndOffset } = log
+    assert(
+      logStartOffset <= highWatermark && highWatermark <= logEndOffset,
+      () =>
+        `offsets out of order: ${name} on node ${nodeId} has ${logStartOffset}..${logEndOffset} and the high watermark ${highWatermark}`,
+    )
+    if (topic === 'unclean') return
+    if (isReadable && topic !== 'compacted') this.#compare(nodeId, name, log, history)
+    history.endOffset = Math.max(history.endOffset, log.highWatermark)
+    if (log.logEndOffset >= history.endOffset) return
+    // The controller may elect any member of the ISR or the ELR at any time (KIP-966).
+    const { isr = [], elr = [] } = image.topics.byId.get(partition.topicId)?.partitions[partition.index] ?? {}
+    assert(
+      !isr.includes(nodeId) && !elr.includes(nodeId),
+      () =>
+        `electable replica lacks records: ${name} ends at ${log.logEndOffset} on node ${nodeId} (ISR ${isr.join()}, ELR ${elr.join()}), ${history.endOffset} are committed`,
+    )
+  }
+
+  #historyOf({ topicId, index }: Partition): History {
+    let topic = this.#histories.get(topicId)
+    if (topic === undefined) this.#histories.set(topicId, (topic = []))
+    return (topic[index] ??= { batches: new Map(), endOffset: 0, leaders: new Map() })
+  }
+
+  #compare(nodeId: number, name: string, log: PartitionLog, { batches }: History): void {
+    const from = Math.max(this.#comparedOffsets.get(log) ?? 0, log.logStartOffset)
+    if (from >= log.highWatermark) return
+    for (const batch of committedBatches(log, from)) {
+      const found = describe(batch)
+      const known = batches.get(batch.baseOffset) ?? found
+      assert(batch.isCrcValid, () => `logs differ: node ${nodeId} has a corrupt batch in ${name}, ${found}`)
+      assert(known === found, () => `logs differ: node ${nodeId} has committed ${found} in ${name}, another had ${known}`)
+      batches.set(batch.baseOffset, found)
+      this.#comparedOffsets.set(log, batch.nextOffset)
+    }
+  }
+}
+
+/** Checks that the replicas of an idle partition give consumers the same records. This includes their indexes of aborted transactions. */
+export function checkEqual(name: string, logs: readonly PartitionLog[]): void {
+  const startOffset = Math.max(...logs.map((log) => log.logStartOffset))
+  const contents = logs.map((log) => {
+    const records = readCommitted(log, READ_BYTES).filter(({ offset }) => offset >= startOffset)
+    return log.topic === 'compacted' ? stateOf(records) : records
+  })
+  assert(
+    contents.every((each) => isDeepStrictEqual(each, contents[0])),
+    () => `logs differ: the replicas of ${name} have different records in the end`,
+  )
+}
+
+function* committedBatches(log: PartitionLog, from: number): Generator<RecordBatch> {
+  for (let offset = from, before = -1; offset < log.highWatermark && offset > before;) {
+    const read = log.read(offset, READ_BYTES, { isolation: 'highWatermark', minOneMessage: true })
+    assert('records' in read, () => `logs differ: reading ${log.topic}-${log.partition} at ${offset} returns error ${read.error}`)
+    before = offset
+    for (const batch of readBatches(read.records.bytes())) {
+      assert(batch.baseOffset <= offset, () => `logs differ: ${log.topic}-${log.partition} has a gap from ${offset} to ${batch.baseOffset}`)
+      yield batch
+      offset = batch.nextOffset
+    }
+  }
+}
+
+function describe({ baseOffset, lastOffset, partitionLeaderEpoch, crc }: RecordBatch): string {
+  return `${baseOffset}..${lastOffset} (epoch ${partitionLeaderEpoch}, CRC ${crc})`
+}

@@ -1,0 +1,27 @@
+import type { NewTopic } from '@samsa/client'
+
+export const PARTITIONS = 2
+
+const CONFIGS = {
+  /** Idempotent producers write it; consumers, groups and copiers read it. */
+  ledger: {},
+  /** Transactions write it. */
+  transfers: {},
+  /** The exactly-once copy of `ledger`. */
+  copies: {},
+  /** Its start moves by retention and DeleteRecords. It is also deleted and created again. */
+  expiring: { 'retention.bytes': '1000', 'internal.segment.bytes': '600' },
+  compacted: { 'cleanup.policy': 'compact', 'internal.segment.bytes': '600' },
+  /** It may lose records, but its replicas must be equal in the end. */
+  unclean: { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' },
+}
+
+export type Topic = keyof typeof CONFIGS
+
+export function newTopic(name: Topic): NewTopic {
+  return { name, partitions: PARTITIONS, replicationFactor: 3, configs: { 'internal.segment.bytes': '2000', ...CONFIGS[name] } }
+}
+
+export function partitionsOf(topic: Topic): { readonly topic: Topic; readonly partition: number }[] {
+  return Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }))
+}

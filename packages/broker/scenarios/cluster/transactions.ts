@@ -1,0 +1,102 @@
+import type { Producer } from '@samsa/client'
+import { assert } from '@samsa/stdx'
+import { TransactionWatch } from '../transactions/transaction-watch.ts'
+import { valueOf } from './clients.ts'
+import type { ClientProcess, Workload } from './clients.ts'
+import { tailingConsumer } from './consumers.ts'
+import { PARTITIONS, partitionsOf } from './topics.ts'
+
+/** Commits and aborts transactions over several partitions, while a `read_committed` consumer reads them. */
+export const transactionalProducer: Workload = {
+  topics: ['transfers'],
+  start(clients) {
+    const watch = new TransactionWatch(() => clients.cluster.simulation.nowMs, clients.cluster.print)
+    let count = 0
+    clients.start('transfers-producer', (process) =>
+      withProducer(process, 'transfers', async (producer) => {
+        const { prng, pause } = process
+        const session = watch.initialised('transfers', watch.nowMs, 'initialised')
+        for (let isLast = false; !isLast;) {
+          isLast = clients.isCalm
+          const written = watch.begin(session)
+          producer.beginTransaction()
+          for (let left = prng.between(1, 3); left > 0; left--) {
+            const [partition, value] = [prng.below(PARTITIONS), `${count++}`]
+            await producer.send({ topic: 'transfers', partition, value })
+            written.values.push(`${partition}:${value}`)
+          }
+          await pause(400)
+          const commits = isLast || prng.chance(0.7)
+          if (commits) watch.ended(written, 'unknown')
+          await (commits ? producer.commitTransaction() : producer.abortTransaction())
+          watch.ended(written, commits ? 'committed' : 'aborted')
+          if (prng.chance(0.7)) await pause()
+        }
+      }),
+    )
+    const checkReads = tailingConsumer('transfers').start(clients)
+    return (contentsOf) => {
+      watch.check(contentsOf('transfers').flatMap((values, partition) => Array.from(values.values(), (value) => `${partition}:${value}`)))
+      checkReads(contentsOf)
+    }
+  },
+}
+
+/** Copies `ledger`, with its offsets in the transactions. The copy must have every record once and in order. */
+export const copier: Workload = {
+  topics: ['ledger', 'copies'],
+  start(clients) {
+    clients.start('copies-producer', (process) =>
+      withProducer(process, 'copier', async (producer) => {
+        const consumer = process.kafka.consumer({
+          groupId: 'copier',
+          enableAutoCommit: false,
+          autoOffsetReset: 'earliest',
+          isolationLevel: 'read_committed',
+        })
+        const partitions = partitionsOf('ledger')
+        const offsets = partitions.map((each) => ({ ...each, offset: 0 }))
+        consumer.assign(partitions)
+        try {
+          while (!clients.isAtEnd('ledger', (partition) => offsets[partition]?.offset)) {
+            const records = [...(await consumer.poll({ timeoutMs: 500 }))]
+            for (const each of offsets) each.offset = await consumer.position(each)
+            if (records.length === 0) continue
+            await process.pause(1000)
+            producer.beginTransaction()
+            await producer.sendAll(records.map((record) => ({ topic: 'copies', partition: record.partition, value: valueOf(record) })))
+            await producer.sendOffsets(offsets, consumer.groupMetadata())
+            await producer.commitTransaction()
+          }
+        } finally {
+          await consumer.close({ timeoutMs: 0 })
+        }
+      }),
+    )
+    return (contentsOf) => {
+      const [original, copy] = [contentsOf('ledger'), contentsOf('copies')].map((contents) =>
+        contents.map((values) => [...values.values()].join()).join('\n'),
+      )
+      assert(original === copy, () => `not exactly once: the copy of\n${original}\nis\n${copy}`)
+    }
+  },
+}
+
+/** Runs `work` to its end. After an error it begins again with a new producer, which fences the last one. */
+async function withProducer(
+  { kafka, pause, tolerate }: ClientProcess,
+  transactionalId: string,
+  work: (producer: Producer) => Promise<void>,
+): Promise<void> {
+  for (;;) {
+    const producer = kafka.producer({ transactionalId, transactionTimeoutMs: 3000, deliveryTimeoutMs: 3000, maxBlockMs: 4000 })
+    try {
+      await producer.initTransactions()
+      return await work(producer)
+    } catch (error) {
+      tolerate(error)
+      await producer.close({ timeoutMs: 0 }).catch(tolerate)
+      await pause()
+    }
+  }
+}

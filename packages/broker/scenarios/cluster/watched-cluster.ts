@@ -1,0 +1,127 @@
+import type { PartitionLog } from '@samsa/log'
+import type { PartitionRegistration } from '@samsa/metadata'
+import type { Simulation } from '@samsa/sim'
+import type { BrokerParts } from '../../src/broker-parts.ts'
+import type { QuorumHost } from '../../src/controller/quorum-host.ts'
+import { simNodes } from '../../test/sim-nodes.ts'
+import type { SimNodes } from '../../test/sim-nodes.ts'
+import type { Plan } from './plan.ts'
+import { QuorumWatch } from './quorum-watch.ts'
+import { checkEqual, ReplicaWatch } from './replica-watch.ts'
+
+const CHECK_INTERVAL_MS = 25
+
+export interface PartitionState extends PartitionRegistration {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** The nodes of a plan, with the checkers that look into them. */
+export class WatchedCluster {
+  readonly plan: Plan
+  readonly nodes: SimNodes
+  readonly simulation: Simulation
+  readonly quorum = new QuorumWatch()
+  /** Adds the simulated time to a line of the trace; undefined without `--trace`. */
+  readonly print: ((line: string) => void) | undefined
+  /** The nodes whose disks have a fault now. Only these may stop with an error. */
+  readonly badDisks = new Set<number>()
+  readonly #replicas = new ReplicaWatch()
+  readonly #brokers = new Map<number, BrokerParts>()
+  readonly #quorumHosts = new Map<number, QuorumHost>()
+
+  constructor(seed: number, plan: Plan, print?: (line: string) => void) {
+    this.plan = plan
+    this.print = print && ((line) => print(`${this.simulation.nowMs.toFixed(1)} ${line}`))
+    this.nodes = simNodes(seed, plan.roles, {
+      config: plan.config,
+      configOf: (id) => ({
+        'broker.rack': `rack${id}`,
+        'controller.quorum.auto.join.enable': String(plan.quorum !== 'static' && plan.controllers.includes(id)),
+      }),
+      hooksOf: (id) => ({
+        serving: (parts) => void this.#brokers.set(id, parts),
+        quorumOpened: (quorum) => {
+          this.#quorumHosts.set(id, quorum)
+          this.quorum.watch(id, quorum)
+        },
+      }),
+      failed: (id, error) => {
+        if (this.badDisks.has(id)) this.simulation.after(0, () => this.nodes.machine(id).kill())
+        else this.simulation.fail(new Error(`node failed: node ${id}, ${String(error)}`, { cause: error }))
+      },
+      ...(plan.quorum !== 'static' && { initialControllers: plan.quorum === 'dynamic' ? plan.controllers : [1] }),
+      ...(this.print && { print: this.print }),
+    })
+    this.simulation = this.nodes.simulation
+    this.#checkRegularly()
+  }
+
+  /** All partitions in the newest committed metadata. */
+  partitions(): PartitionState[] {
+    return [...this.quorum.image.topics.byId.values()].flatMap(({ name: topic, partitions }) =>
+      partitions.map((registration, partition) => ({ ...registration, topic, partition })),
+    )
+  }
+
+  logOf(nodeId: number, { topic, partition }: PartitionState): PartitionLog | undefined {
+    const log = this.#brokers.get(nodeId)?.partitions.get(topic, partition)?.openedLog
+    return this.nodes.isReady(nodeId) && log?.isOffline === false ? log : undefined
+  }
+
+  checkReplicas(): void {
+    for (const [id, { partitions }] of this.#brokers) {
+      if (!this.nodes.isReady(id)) continue
+      for (const partition of partitions.all()) this.#replicas.check(id, partition, this.quorum.image, !this.badDisks.has(id))
+    }
+  }
+
+  /** Why a node does not count as a copy of all its data yet; undefined if it does. */
+  unrecovered(id: number): string | undefined {
+    if (!this.nodes.isReady(id) || this.badDisks.has(id)) return `node ${id} is not ready`
+    if (this.quorum.image.cluster.brokers.get(id)?.fenced === true) return `node ${id} is fenced`
+    const raft = this.#quorumHosts.get(id)?.raft
+    if (this.plan.controllers.includes(id) && !(raft?.isVoter === true && raft.votersAreCommitted)) return `node ${id} is not a voter`
+    const behind = this.partitions().find(({ replicas, isr }) => replicas.includes(id) && !isr.includes(id))
+    return behind && `node ${id} is not in the ISR of ${behind.topic}-${behind.partition} (${behind.isr.join()})`
+  }
+
+  /** What still has to happen until all nodes have the same data and no work is open; undefined if nothing. */
+  unsettled(): string | undefined {
+    for (const [id, { loader }] of this.#quorumHosts) {
+      const problem = this.unrecovered(id)
+      if (problem !== undefined) return problem
+      if (loader.nextOffset <= this.quorum.image.provenance.lastContainedOffset) return `node ${id} has old metadata`
+    }
+    for (const state of this.partitions()) {
+      const name = `${state.topic}-${state.partition}`
+      if (state.addingReplicas.length + state.removingReplicas.length > 0) return `${name} is being reassigned`
+      const endOffset = this.logOf(state.leader, state)?.logEndOffset
+      for (const id of state.replicas) {
+        const log = this.logOf(id, state)
+        if (log === undefined) return `${name} is offline on node ${id}`
+        if (this.#brokers.get(id)?.store.futureLog(state.topic, state.partition)) return `${name} is moving on node ${id}`
+        for (const key of ['logEndOffset', 'highWatermark', 'lastStableOffset'] as const) {
+          if (log[key] !== endOffset) return `${key} of ${name} is ${log[key]} on node ${id}, its leader ends at ${endOffset}`
+        }
+      }
+    }
+    return undefined
+  }
+
+  /** Compares all data of a settled cluster. */
+  checkEqual(): void {
+    for (const [id, { loader }] of this.#quorumHosts) this.quorum.compare(id, loader.image)
+    for (const state of this.partitions()) {
+      checkEqual(
+        `${state.topic}-${state.partition}`,
+        state.replicas.flatMap((id) => this.logOf(id, state) ?? []),
+      )
+    }
+  }
+
+  #checkRegularly(): void {
+    this.checkReplicas()
+    this.simulation.after(CHECK_INTERVAL_MS, () => this.#checkRegularly())
+  }
+}

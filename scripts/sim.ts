@@ -1,11 +1,14 @@
 // npm run sim -- [filter …] [--seed N] [--seeds COUNT] [--seconds LIMIT] [--jobs N] [--trace]: runs the scenarios of packages/*/{src,test,scenarios}/**/*.sim.ts
-// from seeds, N at a time. A failing seed is printed with the command that runs it again.
+// from seeds, N at a time. A failing seed is printed with the command that runs it again, and kept as a test (sim/kept-seeds.txt).
+// `--bail` stops at the first failure. `--bug NAME` plants one of sim/known-bugs.ts first.
 import { globSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 
 import type { Scenario } from '@samsa/sim'
 
 import { root, run } from './command.ts'
+import { keepSeed } from './sim/kept-seeds.ts'
+import { plantBug } from './sim/known-bugs.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -16,6 +19,8 @@ const { values, positionals } = parseArgs({
     jobs: { type: 'string', default: '1' },
     stride: { type: 'string', default: '1' },
     trace: { type: 'boolean', default: false },
+    bail: { type: 'boolean', default: false },
+    bug: { type: 'string' },
   },
 })
 const firstSeed = Number(values.seed)
@@ -23,14 +28,18 @@ const stride = Number(values.stride)
 // `--seed` without a count runs only that seed.
 const count = Number(values.seeds ?? (process.argv.includes('--seed') ? 1 : 100))
 const jobs = Number(values.jobs)
+const bugArguments = values.bug === undefined ? [] : ['--bug', values.bug]
 let failures = 0
+if (values.bug !== undefined) plantBug(values.bug)
 
 if (jobs > 1) await inProcesses()
 else await here()
 
 /** With N processes, each takes every Nth seed. */
 async function inProcesses(): Promise<void> {
-  const passed = [...positionals, '--seconds', values.seconds, '--stride', `${jobs}`, ...(values.trace ? ['--trace'] : [])]
+  const passed = [...positionals, '--seconds', values.seconds, '--stride', `${jobs}`, ...bugArguments]
+  if (values.trace) passed.push('--trace')
+  if (values.bail) passed.push('--bail')
   const codes = await Promise.all(
     Array.from({ length: jobs }, (_, job) => {
       const seeds = Math.ceil((count - job) / jobs)
@@ -46,17 +55,18 @@ async function inProcesses(): Promise<void> {
 async function here(): Promise<void> {
   const deadline = performance.now() + Number(values.seconds) * 1000
   const files = globSync('packages/*/{src,test,scenarios}/**/*.sim.ts', { cwd: root })
-  const scenarios: Scenario[] = []
+  const scenarios: (Scenario & { readonly file: string })[] = []
   for (const file of files.sort()) {
     const scenario = await load(file)
-    if (scenario !== undefined && wanted(scenario, file)) scenarios.push(scenario)
+    if (scenario !== undefined && wanted(scenario, file)) scenarios.push({ ...scenario, file })
   }
   const spentMs = new Map(scenarios.map((scenario) => [scenario, 0]))
   let seeds = 0
   for (; seeds < count && performance.now() < deadline; seeds += 1) {
+    if (values.bail && failures > 0) break
     for (const scenario of scenarios) {
       const start = performance.now()
-      await runSeed(scenario, firstSeed + seeds * stride)
+      await runSeed(scenario, scenario.file, firstSeed + seeds * stride)
       spentMs.set(scenario, (spentMs.get(scenario) ?? 0) + performance.now() - start)
     }
     // Long runs report their progress.
@@ -85,12 +95,16 @@ function wanted(scenario: { readonly name: string }, file: string): boolean {
   return positionals.length === 0 || positionals.some((filter) => scenario.name.includes(filter) || file.includes(filter))
 }
 
-async function runSeed(scenario: Scenario, seed: number): Promise<void> {
-  try {
-    await scenario.run(seed, values.trace ? (line) => console.log(line) : undefined)
-  } catch (cause) {
+async function runSeed(scenario: Scenario, file: string, seed: number): Promise<void> {
+  const failed = (cause: unknown): void => {
     failures += 1
-    console.error(`${scenario.name}: seed ${seed} FAILED; again: npm run sim -- ${scenario.name} --seed ${seed}`)
+    const again = [scenario.name, '--seed', seed, ...bugArguments].join(' ')
+    console.error(`${scenario.name}: seed ${seed} FAILED; again: npm run sim -- ${again}`)
     console.error(cause)
+    if (values.bug === undefined) keepSeed({ file, seed, failure: String(cause).split('\n')[0] ?? '' })
   }
+  // A promise of a simulated node may be rejected without a handler, which would end a real process.
+  process.on('unhandledRejection', failed)
+  await scenario.run(seed, values.trace ? (line) => console.log(line) : undefined).catch(failed)
+  process.off('unhandledRejection', failed)
 }

@@ -1,26 +1,16 @@
 // One process of trial.ts: loads one module with a fault in it, as the environment variable TRIAL describes it, and runs test files one after another.
-import { registerHooks } from 'node:module'
 import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 
 import fc from 'fast-check'
 
 import { root } from '../command.ts'
+import { plant } from './plant.ts'
 import type { TrialInput } from './trial.ts'
 
 const { tests, fault } = JSON.parse(process.env['TRIAL'] ?? '') as TrialInput
 
-if (fault !== undefined) {
-  const faulty = pathToFileURL(root + fault.path).href
-  registerHooks({
-    load(url, context, nextLoad) {
-      const module = nextLoad(url, context)
-      if (url !== faulty) return module
-      const source = String(module.source)
-      return { ...module, source: source.slice(0, fault.start) + fault.after + source.slice(fault.end) }
-    },
-  })
-}
+if (fault !== undefined) plant(fault.path, (source) => source.slice(0, fault.start) + fault.after + source.slice(fault.end))
 // Each trial sees the same examples, and the first that fails is enough.
 fc.configureGlobal({ seed: 1, endOnFailure: true })
 

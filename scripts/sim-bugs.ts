@@ -1,0 +1,29 @@
+// npm run sim:bugs -- [name …] [--seeds LIMIT]: plants the bugs of scripts/sim/known-bugs.ts, one at a time, and runs the cluster scenario until a
+// seed fails. A bug is caught if that seed passes without it. The exit code is 1 unless all are caught.
+import { spawnSync } from 'node:child_process'
+import { parseArgs } from 'node:util'
+import { scenario } from '../packages/broker/scenarios/cluster.sim.ts'
+import { root } from './command.ts'
+import { knownBugs } from './sim/known-bugs.ts'
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { seeds: { type: 'string', default: '2000' } } })
+const names = positionals.length > 0 ? positionals : Object.keys(knownBugs)
+let caught = 0
+for (const name of names) {
+  const args = ['scripts/sim.ts', 'cluster', '--bug', name, '--seeds', values.seeds, '--bail']
+  const { stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+  const [, seed, command, failure] = /seed (\d+) FAILED; again: (.*)\n(.*)/.exec(stderr) ?? []
+  console.log(`${name}: ${knownBugs[name]?.what}`)
+  if (seed === undefined) console.log(`  NOT CAUGHT in ${values.seeds} seeds ${stderr}`)
+  else if (
+    await scenario.run(Number(seed)).then(
+      () => true,
+      () => false,
+    )
+  ) {
+    caught++
+    console.log(`  ${failure}\n  ${command}`)
+  } else console.log(`  NOT SHOWN: seed ${seed} also fails without the bug`)
+}
+console.log(`${caught} of ${names.length} bugs caught`)
+if (caught < names.length) process.exitCode = 1

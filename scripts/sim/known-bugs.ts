@@ -1,0 +1,174 @@
+import { plant } from '../mutate/plant.ts'
+
+/** A bug that Apache Kafka had, as a change of Samsa's code: `code`, which stands once in the file, becomes `broken`. */
+interface KnownBug {
+  readonly what: string
+  /** The commit of github.com/apache/kafka that fixed it. */
+  readonly fixedIn: string
+  /** Below `packages`. */
+  readonly file: string
+  readonly code: string
+  readonly broken: string
+}
+
+/** By the issue or KIP that the fix names. */
+export const knownBugs: Readonly<Record<string, KnownBug>> = {
+  'KIP-101': {
+    what: 'a new follower truncates to its high watermark',
+    fixedIn: '0baea2ac135',
+    file: 'replication/src/followed-partition.ts',
+    code: 'log.latestEpoch < 0 && ',
+    broken: '',
+  },
+  'KAFKA-6361': {
+    what: "a follower truncates to the leader's end offset without comparing the epoch (KIP-279)",
+    fixedIn: '9679c44d2b5',
+    file: 'replication/src/followed-partition.ts',
+    code: 'this.#commonEnd(answer.divergingEpoch)',
+    broken: 'answer.divergingEpoch.endOffset',
+  },
+  'KAFKA-7128': {
+    what: "a follower joins the ISR before it has reached the leader's epoch",
+    fixedIn: '70c51633f2f',
+    file: 'replication/src/partition-replicas.ts',
+    code: ' || logEndOffset < this.#epochStartOffset',
+    broken: '',
+  },
+  'KAFKA-7164': {
+    what: 'a follower ignores a new leader epoch if the leader is the same',
+    fixedIn: '69283b4038a',
+    file: 'broker/src/partitions/partition-applier.ts',
+    code: 'known.registration.leaderEpoch !== registration.leaderEpoch',
+    broken: 'known.registration.leader !== registration.leader',
+  },
+  'KAFKA-7415': {
+    what: 'a leader does not record its epoch before the first write',
+    fixedIn: 'f2dd6aa2698',
+    file: 'broker/src/partitions/partition-leader.ts',
+    code: 'log.assignEpochStartOffset(this.#partition.leaderEpoch, logEndOffset)',
+    broken: '',
+  },
+  'KAFKA-10706': {
+    what: 'a truncation to the log end keeps the epochs that begin there',
+    fixedIn: 'bc96a8feb5d',
+    file: 'log/src/partition/stored-log.ts',
+    code: 'this.#epochs.truncateFromEnd(logEndOffset)',
+    broken: '',
+  },
+  'KAFKA-13141': {
+    what: 'the leader counts the fetch offset of a follower that diverges',
+    fixedIn: 'fe0fe686e92',
+    file: 'broker/src/fetch/partition-read.ts',
+    code: 'if (diverging !== undefined) return',
+    broken: 'if (diverging && follower) noteFetch(partition, log, target, follower)\nif (diverging) return',
+  },
+  'KAFKA-14704': {
+    what: "a diverging follower takes the leader's high watermark before it truncates",
+    fixedIn: 'bd32d98bd7c',
+    file: 'replication/src/followed-partition.ts',
+    code: 'case 0:',
+    broken: 'case 0: this.log.updateHighWatermark(answer.highWatermark);',
+  },
+  'KAFKA-15510': {
+    what: 'a response without records clears the last fetched epoch',
+    fixedIn: 'dedfed06f7a',
+    file: 'replication/src/followed-partition.ts',
+    code: 'log.updateHighWatermark(answer.highWatermark)',
+    broken: 'log.updateHighWatermark(answer.highWatermark)\nif (records.byteLength === 0) this.#lastFetchedEpoch = -1',
+  },
+  'KAFKA-15583': {
+    what: 'the high watermark advances below min.insync.replicas (KIP-966)',
+    fixedIn: 'edc7e10a745',
+    file: 'replication/src/partition-replicas.ts',
+    code: 'if (this.isUnderMinIsr(minInSyncReplicas)) return undefined',
+    broken: '',
+  },
+  'KAFKA-15586': {
+    what: 'a broker stays electable after an unclean shutdown (KIP-966)',
+    fixedIn: '376e9e20dbf',
+    file: 'metadata/src/controller/leader-changes.ts',
+    code: '!state.elrEnabled || isCleanShutdown',
+    broken: 'true',
+  },
+  'KAFKA-13916': {
+    what: 'the controller admits fenced replicas to the ISR (KIP-841)',
+    fixedIn: 'f83d95d9a28',
+    file: 'metadata/src/controller/alter-partition.ts',
+    code: 'state.isActive(brokerId) && ',
+    broken: '',
+  },
+  'KAFKA-14010': {
+    what: 'AlterPartition is not sent again after a retriable error',
+    fixedIn: '08e509459bd',
+    file: 'broker/src/replication/isr-updates.ts',
+    code: 'if (mustRetry) this.#sendLater()',
+    broken: 'if (mustRetry) this.#changes.clear()',
+  },
+  'KAFKA-2334': {
+    what: 'a new leader returns a latest offset below that of the last leader (KIP-207)',
+    fixedIn: '152292994e4',
+    file: 'broker/src/handlers/002-list-offsets.ts',
+    code: 'isClient && partition.epochStartOffset > log.highWatermark',
+    broken: 'false',
+  },
+  'KAFKA-5634': {
+    what: 'retention deletes segments above the high watermark',
+    fixedIn: '6bd7302645a',
+    file: 'log/src/partition/log-retention.ts',
+    code: 'highWatermark < log.endOf(index) || ',
+    broken: '',
+  },
+  'KAFKA-9491': {
+    what: 'a full truncation leaves the high watermark below the log start',
+    fixedIn: 'b029902b129',
+    file: 'log/src/partition/stored-log.ts',
+    code: 'this.updateHighWatermark(offset)\n      this.#options.onCut',
+    broken: 'this.#options.onCut',
+  },
+  'KAFKA-4623': {
+    what: 'a replica outside the ISR is elected by default (KIP-106)',
+    fixedIn: '46da01a4a7d',
+    file: 'metadata/src/controller/partition-change.ts',
+    code: "election === 'unclean' ?",
+    broken: 'true ?',
+  },
+  'KAFKA-353': {
+    what: 'a producer is acknowledged before the followers have its batch',
+    fixedIn: 'e7efee02c10',
+    file: 'broker/src/partitions/partition-leader.ts',
+    code: '(acks === 1 && this.#safeEndOffset >= endOffset)',
+    broken: 'this.#safeEndOffset >= endOffset',
+  },
+  'KAFKA-10533': {
+    what: 'the quorum commits records that are not flushed',
+    fixedIn: 'a72f0c1eac6',
+    file: 'broker/src/controller/quorum-host.ts',
+    code: 'this.#options.metadataLog.flush((error) => {',
+    broken: 'this.#options.world.clock.after(0, (error) => {',
+  },
+  'KAFKA-10527': {
+    what: 'the leader of the quorum leads the same epoch again after a restart',
+    fixedIn: '05f9803d72b',
+    file: 'raft/src/roles/role-changes.ts',
+    code: 'new Resigned(replica, this, [], electionAtMs)',
+    broken: 'new Leader(replica, this, nowMs)',
+  },
+  'KAFKA-12619': {
+    what: 'the leader of the quorum commits before a record of its own epoch is replicated',
+    fixedIn: 'd2c06c9c3c3',
+    file: 'raft/src/roles/leader.ts',
+    code: 'offset <= this.#epochStartOffset || ',
+    broken: '',
+  },
+}
+
+/** Plants a bug in the modules that this process loads from now on. Loading throws if the code has changed. */
+export function plantBug(name: string): void {
+  const bug = knownBugs[name]
+  if (bug === undefined) throw new Error(`${name} is not one of ${Object.keys(knownBugs).join(', ')}`)
+  plant(`packages/${bug.file}`, (source) => {
+    const parts = source.split(bug.code)
+    if (parts.length !== 2) throw new Error(`${name}: ${bug.file} does not have this code once: ${bug.code}`)
+    return parts.join(bug.broken)
+  })
+}

@@ -149,7 +149,7 @@ export class Broker implements MetadataPublisher {
   }
 
   async start(): Promise<void> {
-    const { world, logging, registry, config, hostName, newClusterId } = this.#options
+    const { world, registry, config, hostName, newClusterId } = this.#options
     const { static: fixed } = config
     formatIfEmpty(world, fixed, hostName, this.#log, newClusterId)
     const store = this.#openStore()
@@ -163,11 +163,10 @@ export class Broker implements MetadataPublisher {
     const advertise = this.#advertised
     const fatal = (error: Error): void => this.#fatal(error)
     const link = this.#sasl.link(fixed.controllerListenerNames[0] ?? '')
-    const opened = openQuorum({ world, link, awake: this.#awake, config, logging, store, clusterId, advertise, fatal }, this.#owned)
+    const opened = openQuorum({ ...this.#options, link, awake: this.#awake, store, clusterId, advertise, fatal }, this.#owned)
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
-    this.#options.hooks.quorumOpened?.(opened.quorum)
     for (const publisher of [this.#options.authorization, this.#options.quotas, this]) if (publisher) opened.quorum.publishTo(publisher)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()

@@ -9,6 +9,7 @@ import type { AwakeClock } from '../awake-clock.ts'
 import { bootstrapRecordsOf, readDirectoryId } from '../directory-identity.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import { NodeStartError } from '../node-checks.ts'
+import type { NodeHooks } from '../node-hooks.ts'
 import { ControllerHost } from './controller-host.ts'
 import { MetadataLog, metadataLogConfig } from './metadata-log.ts'
 import { QuorumHost } from './quorum-host.ts'
@@ -19,6 +20,7 @@ export interface QuorumSurroundings {
   readonly awake: AwakeClock
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
+  readonly hooks: NodeHooks
   readonly store: LogStore
   readonly clusterId: string
   /** Returns the address that is advertised for a listener. */
@@ -71,6 +73,7 @@ export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables)
   const quorum = owned.own(
     new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
   )
+  surroundings.hooks.quorumOpened?.(quorum)
   if (!fixed.isController) {
     return { quorum, controller: undefined, localEndpoints, start: () => quorum.start(new QuorumObserver(quorum.raft, quorum.loader)) }
   }

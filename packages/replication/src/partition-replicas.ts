@@ -69,9 +69,12 @@ export class PartitionReplicas {
   assign({ replicas, isr, leaderEpoch, partitionEpoch }: ReplicaAssignment, logEndOffset: number, nowMs: number): boolean {
     if (partitionEpoch < this.#partitionEpoch) return false
     const others = replicas.filter((id) => id !== this.#cluster.brokerId)
+    // Another broker may have led in a skipped epoch, and the followers may have truncated their logs since their last fetch.
+    if (leaderEpoch > this.#leaderEpoch + 1) this.#followers = []
     this.#followers = others.map((id) => this.follower(id) ?? new RemoteReplica(id))
     this.#isr = isr
-    this.#change = undefined
+    // The metadata of the last change can arrive after its response. The controller may still accept a change that builds on it.
+    if (partitionEpoch > this.#partitionEpoch) this.#change = undefined
     this.#partitionEpoch = partitionEpoch
     if (leaderEpoch <= this.#leaderEpoch) return true
     this.#leaderEpoch = leaderEpoch

@@ -44,13 +44,14 @@ import type { BrokerState } from './lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from './partitions/cordoned-directories.ts'
 import { DirectoryAssignments } from './lifecycle/directory-assignments.ts'
 import { MetadataView } from './metadata-view.ts'
-import { isOnlyController } from './node-checks.ts'
+import { isOnlyController, noteIgnoredMinIsr } from './node-checks.ts'
 import type { NodeHooks } from './node-hooks.ts'
-import { openLogs } from './open-logs.ts'
+import { loadLogs, openLogs, previousBrokerEpoch } from './open-logs.ts'
 import { HostedPartitions } from './partitions/hosted-partitions.ts'
 import { LogMoves } from './partitions/log-moves.ts'
 import { MarkerWriter } from './partitions/marker-writer.ts'
 import { PartitionApplier } from './partitions/partition-applier.ts'
+import { reportStrayPartitions } from './partitions/stray-partitions.ts'
 import { TransactionVerification } from './partitions/transaction-verification.ts'
 import { ProducerIds } from './producer-ids.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
@@ -192,6 +193,7 @@ export class Broker implements MetadataPublisher {
     // The image now has all topics that were created before the registration, so replicas that are not in it are stray.
     await this.#whenImage((image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch)
     const parts = await this.#loadLogs(store, channels, lifecycle, clusterId)
+    noteIgnoredMinIsr(config, this.#log)
     addBrokerGauges(registry, parts, lifecycle, this.#servers)
     this.#owned.add(() => this.#leaveCluster(lifecycle))
     await lifecycle.becomeReady()
@@ -275,7 +277,7 @@ export class Broker implements MetadataPublisher {
       for (const partition of this.#partitions.all()) if (partition.log?.isOffline === true) partition.disturb()
       if (opened?.directories.every((each) => each.isOffline) === true) {
         this.#fatal(new Error(`Shutdown broker because all log dirs have failed: ${error.message}. ${adviceOn(error)}`))
-      } else this.#lifecycle?.heartbeatNow()
+      } else this.#lifecycle?.directoryFailed(directory)
     })
     opened = store
     this.#owned.add(() => new Promise((resolve) => store.close(this.#lifecycle?.brokerEpoch ?? -1, resolve)))
@@ -303,14 +305,15 @@ export class Broker implements MetadataPublisher {
         rack: fixed.get('broker.rack'),
         isMigratingZkBroker: false,
         logDirs: store.directories.filter((directory) => !directory.isOffline).map((directory) => directory.directoryId),
-        previousBrokerEpoch: Math.max(-1, ...store.directories.map((directory) => directory.previousBrokerEpoch)),
+        previousBrokerEpoch: previousBrokerEpoch(store),
       },
       heartbeatIntervalMs: fixed.get('broker.heartbeat.interval.ms'),
+      directoryFailureTimeoutMs: fixed.get('log.dir.failure.timeout.ms'),
       retryBackoffMs: fixed.get('controller.quorum.retry.backoff.ms') * 5,
       metadataOffset: () => this.#metadata.image.provenance.lastContainedOffset,
       offlineLogDirs: () => store.directories.filter((directory) => directory.isOffline).map((directory) => directory.directoryId),
       cordonedLogDirs: () => cordonedDirectoryIds(config, store, this.#metadata.image),
-      refused: (message) => this.#fatal(new Error(message)),
+      fatal: (message) => this.#fatal(new Error(message)),
     })
   }
 
@@ -327,7 +330,7 @@ export class Broker implements MetadataPublisher {
     const replicaLog = logging.logger('kafka.server.ReplicaManager')
     const brokerEpoch = (): number => lifecycle.brokerEpoch
     const shared = { turn: this.#turn, config, metadata: this.#metadata, partitions: this.#partitions }
-    const assignments = new DirectoryAssignments(channels.directoryAssignments, world.clock, nodeId, brokerEpoch)
+    const assignments = new DirectoryAssignments(channels.directoryAssignments, world.clock, nodeId, brokerEpoch, this.#metadata)
     const turnParts = { turns, turn: this.#turn, world }
     const replication = this.#replicate(turnParts, channels, brokerEpoch)
     const moves = new LogMoves(store, world.clock, logging.logger('broker.log-moves'), (partition) => {
@@ -349,7 +352,8 @@ export class Broker implements MetadataPublisher {
         assigned: (partition, directoryId) => assignments.add(partition, directoryId),
       }),
     )
-    await this.#readLogs(store, applier)
+    await loadLogs(store, nodeId, this.#metadata, (topic) => applier.configOf(this.#metadata.image, topic))
+    reportStrayPartitions(world.disk, store, replicaLog, registry)
     // This stops the servers after the coordinators have answered their pending requests, and before the replicas stop.
     this.#owned.add(() => this.#servers.stopBroker(STOP_GRACE_MS))
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
@@ -377,6 +381,8 @@ export class Broker implements MetadataPublisher {
       this.#followers = [
         (delta, image) => applier.apply(delta, image),
         (delta) => replication.metadataApplied(delta),
+        (delta, image) => lifecycle.metadataApplied(delta, image),
+        () => assignments.metadataApplied(),
         (delta) => groups.metadataApplied(delta),
         (delta) => transactions.metadataApplied(delta),
       ]
@@ -411,29 +417,6 @@ export class Broker implements MetadataPublisher {
     const { nodeId, interBrokerListenerName: listenerName } = config.static
     const link = this.#sasl.link(listenerName)
     return { link, nodeId, metadata: this.#metadata, listenerName, requestTimeoutMs: config.static.get('request.timeout.ms') }
-  }
-
-  #readLogs(store: LogStore, applier: PartitionApplier): Promise<void> {
-    const { nodeId } = this.#options.config.static
-    return new Promise((resolve) =>
-      store.load(
-        {
-          configFor: (topic) => applier.configOf(this.#metadata.image, topic),
-          // After a loss of power a topic id file may be empty. Kafka then treats the log as stray. If it were the only replica, its
-          // records would be lost.
-          topicIdOf: (topic, partition) => {
-            const found = this.#metadata.topic(topic)
-            const replicas = found?.partitions[partition]?.replicas
-            return replicas?.length === 1 && replicas[0] === nodeId ? found?.id : undefined
-          },
-          isStray: ({ topic, partition, topicId }) => {
-            const found = this.#metadata.topic(topic)
-            return found?.id !== topicId || found.partitions[partition]?.replicas.includes(nodeId) !== true
-          },
-        },
-        resolve,
-      ),
-    )
   }
 
   #partsWith(

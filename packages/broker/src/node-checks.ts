@@ -1,4 +1,6 @@
-import type { BrokerConfig } from '@samsa/config'
+import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
+import type { Logger } from '@samsa/ports'
+import { RACK_AWARE_SELECTOR } from './fetch/preferred-replica.ts'
 
 /** The node cannot start. The message is for the user. */
 export class NodeStartError extends Error {
@@ -6,6 +8,22 @@ export class NodeStartError extends Error {
     super(message)
     this.name = 'NodeStartError'
   }
+}
+
+/** Warns of properties that have no effect. */
+export function warnOfIgnoredProperties(config: DynamicBrokerConfig, log: Logger): void {
+  const selector = config.static.get('replica.selector.class')
+  if (selector !== null && selector !== RACK_AWARE_SELECTOR) {
+    log.warn(`replica.selector.class=${selector} is ignored, so consumers read from leaders. Samsa supports only ${RACK_AWARE_SELECTOR}`)
+  }
+  // The first start of a cluster stores the value in the metadata (KIP-966).
+  const key = 'min.insync.replicas'
+  const [configured, effective] = [config.static.get(key), config.current.get(key)]
+  if (!config.static.properties.has(key) || configured === effective) return
+  log.warn(
+    `${key}=${configured} in the properties is ignored: the cluster has stored ${effective}. Change it with ` +
+      `\`samsa configs --bootstrap-server HOST:PORT --entity-type brokers --entity-default --alter --add-config ${key}=${configured}\``,
+  )
 }
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1']

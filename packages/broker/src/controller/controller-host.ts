@@ -60,6 +60,7 @@ export class ControllerHost implements ActiveController {
         leaderImbalanceCheckIntervalMs: config.get('auto.leader.rebalance.enable')
           ? config.get('leader.imbalance.check.interval.seconds') * 1000
           : undefined,
+        uncleanElectionIntervalMs: config.get('unclean.leader.election.interval.ms'),
         unstableFeatureVersionsEnabled: config.get('unstable.feature.versions.enable'),
         authorizerPresent: authorizerConfig(config).isEnabled,
         usesTokenGroups: authorizerConfig(config).groupsClaim !== undefined,

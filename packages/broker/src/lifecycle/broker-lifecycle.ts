@@ -1,3 +1,6 @@
+import type { LogDirectoryState } from '@samsa/log'
+import { metadataVersionSupports } from '@samsa/metadata'
+import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import { errorByCode } from '@samsa/protocol'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, Input } from '@samsa/protocol'
 import type { Clock, Logger, Timer } from '@samsa/ports'
@@ -26,6 +29,8 @@ export interface BrokerLifecycleOptions {
   readonly registration: BrokerRegistrationRequest
   readonly heartbeatIntervalMs: number
   readonly retryBackoffMs: number
+  /** `log.dir.failure.timeout.ms` */
+  readonly directoryFailureTimeoutMs: number
   /** Returns the offset up to which this broker has read the metadata. */
   readonly metadataOffset: () => number
   readonly offlineLogDirs: () => readonly string[]
@@ -34,8 +39,8 @@ export interface BrokerLifecycleOptions {
    * with the metadata.
    */
   readonly cordonedLogDirs: () => readonly string[] | null
-  /** Called with a message if the controller refuses this broker and a retry would not help. */
-  readonly refused: (message: string) => void
+  /** Called with a message if this broker must stop. */
+  readonly fatal: (message: string) => void
 }
 
 /**
@@ -49,8 +54,12 @@ export class BrokerLifecycle {
   #isReady = false
   #wantsShutdown = false
   #timer: Timer | undefined
+  #registrationRetry: Timer | undefined
   #heartbeatInFlight = false
-  /** The error of the last registration. */
+  /** Failed directories that the controller has not acknowledged, with the timers that stop the broker. */
+  readonly #unreported = new Map<string, Timer>()
+  #hasAmendedRegistration = false
+  /** The error of the last registration or heartbeat. */
   #lastRefusal: string | undefined
   #soon = false
   #registered: (() => void) | undefined
@@ -111,6 +120,30 @@ export class BrokerLifecycle {
     this.#state = 'SHUTTING_DOWN'
     this.#timer?.cancel()
     this.#timer = undefined
+    this.#registrationRetry?.cancel()
+    for (const timer of this.#unreported.values()) timer.cancel()
+  }
+
+  /** Reports a failed directory. Its partitions get new leaders only through the controller, so the broker stops if that does not answer (KIP-858). */
+  directoryFailed({ directoryId, path }: LogDirectoryState): void {
+    if (this.#state === 'SHUTTING_DOWN') return
+    const { clock, directoryFailureTimeoutMs, fatal } = this.#options
+    const message = `The controller did not acknowledge the failure of the log directory ${path} in time (log.dir.failure.timeout.ms)`
+    const limit = clock.after(directoryFailureTimeoutMs, () => fatal(message))
+    this.#unreported.set(directoryId, limit)
+    this.heartbeatNow()
+  }
+
+  metadataApplied({ changedBrokers }: MetadataDelta, { cluster, features }: MetadataImage): void {
+    if (this.#state !== 'RUNNING') return
+    // A broker may stop only when all others have reported that they know the new leaders.
+    for (const id of changedBrokers) if (cluster.brokers.get(id)?.inControlledShutdown === true) this.heartbeatNow()
+    // A registration from before the upgrade to metadata.version 3.7-IV2 has no directories.
+    const lacksDirectories = cluster.brokers.get(this.#options.registration.brokerId)?.directories.length === 0
+    if (lacksDirectories && !this.#hasAmendedRegistration && metadataVersionSupports.directoryAssignment(features.metadataVersion ?? 0)) {
+      this.#hasAmendedRegistration = true
+      this.#register()
+    }
   }
 
   /** Sends a heartbeat immediately, because the state of the broker has changed. */
@@ -141,8 +174,8 @@ export class BrokerLifecycle {
       // A controller denies requests until it has loaded its ACLs.
       const mayChange = errorCode === code.DUPLICATE_BROKER_REGISTRATION || errorCode === code.CLUSTER_AUTHORIZATION_FAILED
       const waits = response === undefined || retriable || mayChange
-      if (waits) this.#timer = this.#options.clock.after(this.#options.retryBackoffMs, () => this.#register())
-      else this.#options.refused(`the controller refused to register this broker: ${name}`)
+      if (waits) this.#registrationRetry = this.#options.clock.after(this.#options.retryBackoffMs, () => this.#register())
+      else this.#options.fatal(`the controller refused to register this broker: ${name}`)
     })
   }
 
@@ -162,6 +195,7 @@ export class BrokerLifecycle {
     }
     this.#options.controller.send(brokerHeartbeatApi, ownCaller(2), body, (response) => {
       this.#heartbeatInFlight = false
+      if (response !== undefined && (response.errorCode ?? 0) === 0) for (const id of offlineLogDirs) this.#unreported.get(id)?.cancel()
       this.#answered(response)
     })
   }
@@ -170,10 +204,13 @@ export class BrokerLifecycle {
     if (this.#state === 'SHUTTING_DOWN') return
     const { log, heartbeatIntervalMs, retryBackoffMs } = this.#options
     if (response === undefined || (response.errorCode ?? 0) !== 0) {
-      log.warn('the controller refused a heartbeat', { error: errorByCode(response?.errorCode ?? -1).name })
+      const { name } = errorByCode(response?.errorCode ?? -1)
+      if (name !== this.#lastRefusal) log.warn('a heartbeat to the controller failed', { error: name })
+      this.#lastRefusal = name
       this.#schedule(retryBackoffMs)
       return
     }
+    this.#lastRefusal = undefined
     if (this.#wantsShutdown) {
       if (response.shouldShutDown === true) this.#mayStop?.()
       else this.#schedule(Math.min(heartbeatIntervalMs, SHUTDOWN_HEARTBEAT_MS))

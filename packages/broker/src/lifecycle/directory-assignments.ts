@@ -2,6 +2,7 @@ import type { Clock } from '@samsa/ports'
 import { ownCaller } from '../controller/controller-channel.ts'
 import { assignReplicasToDirsApi } from '../controller/controller-decisions.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
+import type { MetadataView } from '../metadata-view.ts'
 import type { Partition } from '../partitions/partition.ts'
 
 const RETRY_MS = 500
@@ -12,10 +13,13 @@ export class DirectoryAssignments {
   readonly #clock: Clock
   readonly #brokerId: number
   readonly #brokerEpoch: () => number
+  readonly #metadata: MetadataView
   #pending = new Map<Partition, string>()
-  #scheduled = false
+  /** From the timer until the response: an earlier assignment must not overtake a later one. */
+  #isBusy = false
 
-  constructor(controller: ControllerChannel, clock: Clock, brokerId: number, brokerEpoch: () => number) {
+  constructor(controller: ControllerChannel, clock: Clock, brokerId: number, brokerEpoch: () => number, metadata: MetadataView) {
+    this.#metadata = metadata
     this.#controller = controller
     this.#clock = clock
     this.#brokerId = brokerId
@@ -27,18 +31,24 @@ export class DirectoryAssignments {
     this.#schedule(0)
   }
 
+  /** Sends the assignments that have waited for an upgrade of metadata.version. */
+  metadataApplied(): void {
+    this.#schedule(0)
+  }
+
   #schedule(delayMs: number): void {
-    if (this.#scheduled) return
-    this.#scheduled = true
-    this.#clock.after(delayMs, () => {
-      this.#scheduled = false
-      this.#send()
-    })
+    if (this.#isBusy || this.#pending.size === 0 || !this.#isSupported()) return
+    this.#isBusy = true
+    this.#clock.after(delayMs, () => this.#send())
+  }
+
+  /** Registrations have directories from metadata.version 3.7-IV2 on. */
+  #isSupported(): boolean {
+    return (this.#metadata.broker(this.#brokerId)?.directories.length ?? 0) > 0
   }
 
   #send(): void {
     const sent = this.#pending
-    if (sent.size === 0) return
     this.#pending = new Map()
     const byDirectory = new Map<string, Map<string, { partitionIndex: number }[]>>()
     for (const [partition, directoryId] of sent) {
@@ -57,7 +67,10 @@ export class DirectoryAssignments {
       })),
     }
     this.#controller.send(assignReplicasToDirsApi, ownCaller(0), body, (response) => {
-      if (response !== undefined && (response.errorCode ?? 0) === 0) return
+      // This node stops.
+      if (response === undefined) return
+      this.#isBusy = false
+      if ((response.errorCode ?? 0) === 0) return this.#schedule(0)
       for (const [partition, directoryId] of sent) if (!this.#pending.has(partition)) this.#pending.set(partition, directoryId)
       this.#schedule(RETRY_MS)
     })

@@ -1,7 +1,7 @@
 import { logConfig } from '@samsa/config'
 import type { DynamicBrokerConfig, LogConfig } from '@samsa/config'
 import type { LogStore } from '@samsa/log'
-import { configKey, DIRECTORY_UNASSIGNED, ResourceType } from '@samsa/metadata'
+import { configKey, DIRECTORY_LOST, DIRECTORY_UNASSIGNED, ResourceType } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage, PartitionRegistration, TopicImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
 import { inTurns } from '../in-turns.ts'
@@ -161,6 +161,14 @@ export class PartitionApplier {
   #openLog(partition: Partition, wanted: string, config: LogConfig): void {
     const { store, assigned, log } = this.#options
     partition.minInSyncReplicas = config.minInsyncReplicas
+    if (store.log(partition.topic, partition.index) === undefined) {
+      if (mayBeOffline(store, wanted)) {
+        log.warn('a replica stays offline: its log may be in a failed directory', { partition: partition.name })
+        return
+      }
+      // A crash at the end of a move between directories leaves only the future log.
+      store.replaceCurrentWithFuture(partition.topic, partition.index)
+    }
     const existing = store.log(partition.topic, partition.index)
     if (existing !== undefined && existing.topicId !== partition.topicId) {
       // The log belongs to an older topic with the same name, which was deleted while this node was stopped.
@@ -178,6 +186,8 @@ export class PartitionApplier {
     })
     if ('error' in created) {
       log.error('cannot open the log of a replica', { partition: partition.name, error: created.message })
+      // The controller moves a leadership only if it knows that the directory of the replica is offline.
+      if (wanted === DIRECTORY_UNASSIGNED) assigned(partition, DIRECTORY_LOST)
       return
     }
     created.updateConfig(config)
@@ -209,6 +219,12 @@ export class PartitionApplier {
     partition.log = undefined
     partition.disturb()
   }
+}
+
+/** The id of a directory that failed before the start is not known. An empty log in another directory would replace the records in it. */
+function mayBeOffline(store: LogStore, directoryId: string): boolean {
+  if (directoryId === DIRECTORY_UNASSIGNED || store.directoryById(directoryId)?.isOffline === false) return false
+  return store.directories.some(({ isOffline }) => isOffline)
 }
 
 const TOPIC_PREFIX = `${ResourceType.TOPIC}:`

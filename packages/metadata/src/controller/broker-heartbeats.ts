@@ -55,7 +55,7 @@ export class BrokerHeartbeats {
     this.#sessions.set(id, { epoch, contactMs: nowMs })
   }
 
-  /** Ends the session of a broker whose process has died, so that a new process can register. */
+  /** Ends the session of a broker whose process has died or shuts down, so that a new process can register. */
   end(id: number, epoch: number): void {
     if (this.#sessions.get(id)?.epoch === epoch) this.#sessions.delete(id)
   }

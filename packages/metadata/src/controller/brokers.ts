@@ -11,6 +11,7 @@ import type {
   UnregisterControllerRequest,
   UnregisterControllerResponse,
 } from '@samsa/protocol'
+import { pushAll } from '@samsa/stdx'
 import { KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE } from '../features/feature.ts'
 import { metadataVersionSupports, recordVersions } from '../features/metadata-version.ts'
 import { isReservedDirectory } from '../image/directory-id.ts'
@@ -56,7 +57,7 @@ export function registerBroker(
   const records: MetadataRecord[] = []
   if (!amends) {
     const isCleanShutdown = context.apiVersion >= 3 && (existing?.epoch ?? -2) === request.previousBrokerEpoch
-    records.push(...cleanUpIncarnation(state, brokerId, isCleanShutdown))
+    pushAll(records, cleanUpIncarnation(state, brokerId, isCleanShutdown))
   }
   const brokerEpoch = amends ? existing.epoch : nextOffset
   const { metadataVersion } = state
@@ -133,18 +134,20 @@ export function heartbeat(
   const after = state.heartbeats.nextState(brokerId, request, registrationOffset, () => hasLeaderships(state, brokerId))
   const records: MetadataRecord[] = []
   if (before !== after) {
-    if (after === 'UNFENCED') records.push(...unfenceBroker(state, brokerId, brokerEpoch))
-    else if (after === 'CONTROLLED_SHUTDOWN') records.push(...startControlledShutdown(state, brokerId, brokerEpoch))
-    else records.push(...fenceBroker(state, brokerId, brokerEpoch))
+    if (after === 'UNFENCED') pushAll(records, unfenceBroker(state, brokerId, brokerEpoch))
+    else if (after === 'CONTROLLED_SHUTDOWN') pushAll(records, startControlledShutdown(state, brokerId, brokerEpoch))
+    else pushAll(records, fenceBroker(state, brokerId, brokerEpoch))
   }
   const isFenced = after === 'FENCED' || after === 'SHUTDOWN_NOW'
   state.heartbeats.touch(brokerId, isFenced, request.currentMetadataOffset)
   const { metadataVersion } = state
   if (metadataVersionSupports.directoryAssignment(metadataVersion))
-    records.push(...takeDirectoriesOffline(state, brokerId, brokerEpoch, request.offlineLogDirs))
+    pushAll(records, takeDirectoriesOffline(state, brokerId, brokerEpoch, request.offlineLogDirs))
   if (metadataVersionSupports.cordonedDirectories(metadataVersion))
-    records.push(...cordonDirectories(state, brokerId, brokerEpoch, request.cordonedLogDirs))
+    pushAll(records, cordonDirectories(state, brokerId, brokerEpoch, request.cordonedLogDirs))
   if (after === 'CONTROLLED_SHUTDOWN') state.heartbeats.startControlledShutdown(brokerId, nextOffset + records.length - 1)
+  // The next process of the broker need not wait until this session expires.
+  if (after === 'SHUTDOWN_NOW') state.heartbeats.end(brokerId, brokerEpoch)
   const isCaughtUp = request.currentMetadataOffset >= registrationOffset
   const response = { errorCode: ErrorCode.NONE, isCaughtUp, isFenced, shouldShutDown: after === 'SHUTDOWN_NOW' }
   return { records, atomic: false, response }

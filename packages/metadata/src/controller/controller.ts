@@ -40,6 +40,7 @@ const NEXT_ELECTIONS_MS = 10
 export class Controller implements ControllerOperations {
   readonly #state: ControllerState
   readonly #tokens: DelegationTokens
+  readonly #uncleanElectionIntervalMs: number
   #nextOffset = 0
   #nextBalanceMs = Infinity
   #nextUncleanElectionMs = Infinity
@@ -47,6 +48,7 @@ export class Controller implements ControllerOperations {
   constructor(options: ControllerOptions) {
     this.#state = new ControllerState(options)
     this.#tokens = new DelegationTokens(this.#state)
+    this.#uncleanElectionIntervalMs = options.uncleanElectionIntervalMs ?? UNCLEAN_ELECTION_INTERVAL_MS
   }
 
   get image(): MetadataImage {
@@ -68,7 +70,7 @@ export class Controller implements ControllerOperations {
     }
     const interval = state.options.leaderImbalanceCheckIntervalMs
     this.#nextBalanceMs = interval === undefined ? Infinity : nowMs + interval
-    this.#nextUncleanElectionMs = nowMs + UNCLEAN_ELECTION_INTERVAL_MS
+    this.#nextUncleanElectionMs = nowMs + this.#uncleanElectionIntervalMs
   }
 
   /** Applies records that were appended at `baseOffset`. Returns the changes. */
@@ -108,7 +110,7 @@ export class Controller implements ControllerOperations {
     }
     if (nowMs < this.#nextUncleanElectionMs) return this.#tokens.sweep(nowMs, wallMs)
     const records = electUncleanLeaders(state)
-    this.#nextUncleanElectionMs = nowMs + (records.length < MAX_ELECTIONS ? UNCLEAN_ELECTION_INTERVAL_MS : NEXT_ELECTIONS_MS)
+    this.#nextUncleanElectionMs = nowMs + (records.length < MAX_ELECTIONS ? this.#uncleanElectionIntervalMs : NEXT_ELECTIONS_MS)
     return records
   }
 

@@ -1,4 +1,5 @@
 import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, Input } from '@samsa/protocol'
+import { pushAll } from '@samsa/stdx'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { isOnlineDirectory } from '../image/directory-id.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
@@ -35,13 +36,16 @@ export function assignReplicasToDirs(
         if (partition === undefined) return { partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
         if (!partition.replicas.includes(brokerId)) return { partitionIndex, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }
         const ref = { topic, partitionId: partitionIndex, partition }
-        const record = changePartition(partition, partitionContext(state, ref), { directory: { brokerId, id } })
+        // A partition without a leader may have waited for this replica, whose old directory was replaced.
+        const moved = { ...partition, directories: partition.directories.with(partition.replicas.indexOf(brokerId), id) }
+        const context = partitionContext(state, partition.leader < 0 ? { ...ref, partition: moved } : ref)
+        const record = changePartition(partition, context, { directory: { brokerId, id } })
         if (record !== undefined) records.push(record)
         if (!isOnlineDirectory(id, broker.directories)) offline.push(ref)
         return { partitionIndex, errorCode: ErrorCode.NONE }
       }),
     })),
   }))
-  records.push(...leaderAndIsrUpdates(state, { remove: brokerId }, offline))
+  pushAll(records, leaderAndIsrUpdates(state, { remove: brokerId }, offline))
   return { records, atomic: false, response: { errorCode: ErrorCode.NONE, directories } }
 }

@@ -1,3 +1,4 @@
+import { pushAll } from '@samsa/stdx'
 import { isReservedDirectory } from '../image/directory-id.ts'
 import type { PartitionRegistration, TopicImage } from '../image/metadata-image.ts'
 import { directoryOf, NO_LEADER } from '../image/partition-registration.ts'
@@ -131,7 +132,7 @@ export function takeDirectoriesOffline(
   for (const directory of newlyOffline) {
     if (isReservedDirectory(directory)) continue
     const held = partitionsWhere(state, (partition) => partition.directories.includes(directory))
-    records.push(...leaderAndIsrUpdates(state, { remove: brokerId }, held))
+    pushAll(records, leaderAndIsrUpdates(state, { remove: brokerId }, held))
   }
   const logDirs = directories.filter((directory) => !offline.includes(directory))
   records.push(registrationChange(2, { brokerId, brokerEpoch, logDirs }))

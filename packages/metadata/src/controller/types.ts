@@ -133,6 +133,8 @@ export interface ControllerOptions {
   readonly localBrokerId?: number
   /** `leader.imbalance.check.interval.seconds` in milliseconds, undefined if `auto.leader.rebalance.enable` is false. */
   readonly leaderImbalanceCheckIntervalMs: number | undefined
+  /** `unclean.leader.election.interval.ms`; five minutes by default. */
+  readonly uncleanElectionIntervalMs?: number
   /** `unstable.feature.versions.enable`. */
   readonly unstableFeatureVersionsEnabled: boolean
   /** Whether an authorizer is configured. Without one the ACL requests return SECURITY_DISABLED. */

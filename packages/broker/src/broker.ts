@@ -431,6 +431,7 @@ export class Broker implements MetadataPublisher {
         local: made.transactions,
         partitionOf: (transactionalId) => made.transactions.partitionOf(transactionalId),
         topic: TRANSACTIONS_TOPIC,
+        turn,
       }),
     )
     return {

@@ -15,6 +15,8 @@ export interface AppendEffect<Record, Outside = never> {
   readonly isSplittable: boolean
   /** Whether the host calls `apply` with the records when they are written. */
   readonly isApplied: boolean
+  /** Whether `done` may get an error after a timeout, although the records stay applied and may still be committed. */
+  readonly mayTimeOut?: boolean
   /** The producer if the batch is part of a transaction. The records take effect when its marker is written. */
   readonly producer?: BatchProducer
   /** Called when the records are committed, or with the error code for clients if they are not. Returns further effects. */
@@ -73,7 +75,7 @@ export class Decision<Record, Outside = never> {
   append(
     records: readonly Record[],
     done: Done<Record, Outside>,
-    options: Partial<Pick<AppendEffect<Record>, 'isSplittable' | 'isApplied' | 'producer'>> = {},
+    options: Partial<Pick<AppendEffect<Record>, 'isSplittable' | 'isApplied' | 'mayTimeOut' | 'producer'>> = {},
   ): void {
     this.effects.push({
       do: 'append',

@@ -120,6 +120,7 @@ export class GroupCoordinator {
       format: groupRecords,
       // Kafka sets the base sequence to 0 even without a producer.
       batches: { compression: compressionTypeOf(config.current.get('offsets.topic.compression.codec')) ?? 'none', baseSequence: 0 },
+      commitTimeoutMs: config.current.get('offsets.commit.timeout.ms'),
       subject: 'groups',
       count: () => shard.groups.size,
       outside: () => {},

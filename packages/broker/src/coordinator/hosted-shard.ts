@@ -22,6 +22,8 @@ export interface HostedShardOptions<Record, Outside, Shard> {
   readonly format: RecordFormat<Record>
   /** The options of all batches. */
   readonly batches: Pick<BatchOptions, 'compression' | 'baseSequence'>
+  /** How long a reply waits for other replicas; without a limit if absent. */
+  readonly commitTimeoutMs?: number
   /** The name of the shard's objects in log lines, for example `groups`, and their number. */
   readonly subject: string
   readonly count: () => number
@@ -95,11 +97,25 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
         this.#options.loaded?.(ms)
         this.#state = 'active'
         this.#writtenOffset = this.partition.log?.logEndOffset ?? 0
-        turn.run(() => this.ask((shard, nowMs) => shard.loaded(nowMs)))
+        turn.run(() => this.#resume())
       },
     )
     this.#loader = loader
     loader.start()
+  }
+
+  /**
+   * Continues the work of the last coordinator. The end of the loaded log may not be committed, and another leader could still decide
+   * otherwise, so effects outside of this log, such as transaction markers, wait for it.
+   */
+  #resume(): void {
+    const loadedOffset = this.#writtenOffset
+    const effects = this.#shard.loaded(this.#options.clock.nowMs())
+    const { inside = [], outside = [] } = Object.groupBy(effects, (effect) => (effect.do === 'outside' ? 'outside' : 'inside'))
+    this.#perform(inside, loadedOffset)
+    this.#whenCommitted(loadedOffset, (error) => {
+      if (error === 0) this.#perform(outside, loadedOffset)
+    })
   }
 
   /** Stops the shard because another broker leads or the node stops. All waiting requests get an error. */
@@ -154,7 +170,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
     let restsOn = endOffset
     for (const effect of effects) {
       if (effect.do === 'reply') {
-        this.#whenCommitted(restsOn, (error) => (error === 0 ? effect.send() : effect.refuse(coordinatorErrorOf(error))))
+        this.#whenCommittedInTime(restsOn, (error) => (error === 0 ? effect.send() : effect.refuse(coordinatorErrorOf(error))))
       } else if (effect.do === 'append') {
         restsOn = this.#append(effect, restsOn)
       } else if (effect.do === 'outside') this.#options.outside(effect.request, (next) => this.ask((_shard, nowMs) => next(nowMs)))
@@ -173,7 +189,10 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       return restsOn
     }
     const endOffset = this.#writtenOffset
-    this.#whenCommitted(endOffset, (later) => this.#perform(effect.done(this.#options.clock.nowMs(), coordinatorErrorOf(later)), endOffset))
+    const done = (later: number): void =>
+      this.#perform(effect.done(this.#options.clock.nowMs(), coordinatorErrorOf(later)), later === code.REQUEST_TIMED_OUT ? 0 : endOffset)
+    if (effect.mayTimeOut === true) this.#whenCommittedInTime(endOffset, done)
+    else this.#whenCommitted(endOffset, done)
     return endOffset
   }
 
@@ -227,6 +246,24 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       run(error)
     }
     this.partition.leader.whenCommitted(endOffset, settled, this)
+  }
+
+  /** The same, but with REQUEST_TIMED_OUT if other replicas take too long. */
+  #whenCommittedInTime(endOffset: number, run: (errorCode: number) => void): void {
+    const { clock, turn, commitTimeoutMs } = this.#options
+    if (commitTimeoutMs === undefined || !this.partition.isReplicated || this.partition.leader.isCommitted(endOffset)) {
+      this.#whenCommitted(endOffset, run)
+      return
+    }
+    let waiting: typeof run | undefined = run
+    const finish = (errorCode: number): void => {
+      const first = waiting
+      waiting = undefined
+      limit.cancel()
+      first?.(errorCode)
+    }
+    const limit = clock.after(commitTimeoutMs, () => turn.run(() => finish(code.REQUEST_TIMED_OUT)))
+    this.#whenCommitted(endOffset, finish)
   }
 
   /** Written records were lost, although the shard has applied them. From now on all requests get an error. */

@@ -1,4 +1,5 @@
 import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
+import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../error-codes.ts'
 import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
@@ -17,6 +18,12 @@ export interface RemoteTransactionsOptions {
   /** The partition of `__transaction_state` that a transactional id lives in. */
   readonly partitionOf: (transactionalId: string) => number
   readonly topic: string
+  readonly turn: ReplyTurn
+}
+
+interface Waiting {
+  readonly request: AddPartitions
+  readonly done: (result: AddPartitionsResult) => void
 }
 
 const api = { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnResponse }
@@ -25,6 +32,9 @@ const api = { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnRe
 export class RemoteTransactions implements Transactions {
   readonly #options: RemoteTransactionsOptions
   readonly #connections: NodeConnections
+  /** By broker, while a request to it is in flight. */
+  readonly #waiting = new Map<number, Waiting[]>()
+  #isStopped = false
 
   constructor(options: RemoteTransactionsOptions) {
     const { link, nodeId, requestTimeoutMs } = options
@@ -33,25 +43,48 @@ export class RemoteTransactions implements Transactions {
   }
 
   stop(): void {
+    this.#isStopped = true
     this.#connections.close()
   }
 
   addPartitions(request: AddPartitions, done: (result: AddPartitionsResult) => void): void {
-    const { metadata, listenerName, nodeId, local, partitionOf, topic } = this.#options
+    const { metadata, nodeId, local, partitionOf, topic } = this.#options
     const leader = metadata.partition(topic, partitionOf(request.transactionalId))?.leader ?? -1
     if (leader === nodeId) {
       local.addPartitions(request, done)
       return
     }
-    const address = metadata.address(leader, listenerName)
-    if (address === undefined) {
-      done(code.COORDINATOR_NOT_AVAILABLE)
+    const waiting = this.#waiting.get(leader)
+    if (waiting !== undefined) waiting.push({ request, done })
+    else this.#send(leader, [{ request, done }])
+  }
+
+  /** A coordinator answers the requests of a connection in order, each after a commit. So all that arrive meanwhile share the next request. */
+  #send(brokerId: number, due: readonly Waiting[]): void {
+    const { metadata, listenerName, turn } = this.#options
+    const address = this.#isStopped ? undefined : metadata.address(brokerId, listenerName)
+    if (address === undefined || due.length === 0) {
+      this.#waiting.delete(brokerId)
+      for (const { done } of due) done(code.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    const { transactionalId, producerId, producerEpoch, verifyOnly } = request
-    const topics = Array.from(request.topics, ([name, partitions]) => ({ name, partitions: [...partitions] }))
-    const body = { transactions: [{ transactionalId, producerId, producerEpoch, verifyOnly, topics }] }
-    this.#connections.send(address, api, body, (response) => done(resultOf(request, response)))
+    const sent = new Map<string, Waiting>()
+    const later: Waiting[] = []
+    for (const each of due) {
+      if (sent.has(each.request.transactionalId)) later.push(each)
+      else sent.set(each.request.transactionalId, each)
+    }
+    this.#waiting.set(brokerId, later)
+    const transactions = Array.from(sent.values(), ({ request }) => ({
+      ...request,
+      topics: Array.from(request.topics, ([name, partitions]) => ({ name, partitions: [...partitions] })),
+    }))
+    this.#connections.send(address, api, { transactions }, (response) =>
+      turn.run(() => {
+        for (const { request, done } of sent.values()) done(resultOf(request, response))
+        this.#send(brokerId, later)
+      }),
+    )
   }
 }
 
@@ -61,7 +94,8 @@ function resultOf(request: AddPartitions, response: AddPartitionsToTxnResponse |
   if (response.errorCode !== 0)
     return response.errorCode === code.CLUSTER_AUTHORIZATION_FAILED ? code.INVALID_TXN_STATE : response.errorCode
   const answered = new Map<string, Map<number, number>>()
-  for (const { name, resultsByPartition } of response.resultsByTransaction[0]?.topicResults ?? []) {
+  const result = response.resultsByTransaction.find(({ transactionalId }) => transactionalId === request.transactionalId)
+  for (const { name, resultsByPartition } of result?.topicResults ?? []) {
     answered.set(name, new Map(resultsByPartition.map(({ partitionIndex, partitionErrorCode }) => [partitionIndex, partitionErrorCode])))
   }
   return new Map(

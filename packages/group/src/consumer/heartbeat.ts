@@ -141,5 +141,5 @@ function answerWith({ decision }: Scope, records: readonly GroupRecord[], to: An
     decision.reply(to, body)
     return
   }
-  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? body : { errorCode }))
+  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? body : { errorCode }), { mayTimeOut: true })
 }

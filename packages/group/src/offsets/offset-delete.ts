@@ -46,7 +46,7 @@ export function deleteOffsets(scope: Scope, store: OffsetStore, group: Group | u
     decision.reply(to, { topics })
     return
   }
-  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? { topics } : { errorCode }))
+  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? { topics } : { errorCode }), { mayTimeOut: true })
 }
 
 function deleteError(group: Group | undefined): number {

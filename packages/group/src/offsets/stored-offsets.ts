@@ -62,7 +62,7 @@ export function storeOffsets(scope: Scope, { groupId, topics, expireTimestamp, p
   decision.append(
     records,
     (later, errorCode) => later.reply(to, errorCode === 0 ? body : refused(errorCode), refused),
-    producer && { producer },
+    producer === undefined ? { mayTimeOut: true } : { mayTimeOut: true, producer },
   )
 }
 

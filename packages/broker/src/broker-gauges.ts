@@ -1,3 +1,4 @@
+import { isReassigning } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { BrokerParts } from './broker-parts.ts'
 import type { BrokerServers } from './broker-servers.ts'
@@ -6,6 +7,7 @@ import { addTransactionGauges } from './coordinator/transaction-gauges.ts'
 import { addPartitionGauges } from './partition-gauges.ts'
 import { BROKER_STATE_VALUES } from './lifecycle/broker-lifecycle.ts'
 import type { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
+import { cordonedPaths } from './partitions/cordoned-directories.ts'
 
 /** Adds the gauges of a node, with Kafka's names. Their values are computed when the metrics are scraped. */
 export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, lifecycle: BrokerLifecycle, servers: BrokerServers): void {
@@ -25,7 +27,7 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   replicas('UnderReplicatedPartitions', () => counted(({ isr, replicas: all }) => isr < all))
   replicas('UnderMinIsrPartitionCount', () => counted(({ isr, minInSync }) => isr < minInSync))
   replicas('AtMinIsrPartitionCount', () => counted(({ isr, minInSync }) => isr === minInSync))
-  replicas('ReassigningPartitions', () => 0)
+  replicas('ReassigningPartitions', () => sumOf(partitions.all(), ({ isLeader, registration }) => Number(isLeader && isReassigning(registration))))
   replicas('PartitionsWithLateTransactionsCount', () => {
     const nowMs = parts.world.clock.nowMs()
     return sumOf(partitions.all(), ({ isLeader, openedLog }) => (isLeader && openedLog?.hasLateTransaction(nowMs) === true ? 1 : 0))
@@ -33,6 +35,12 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   replicas('ProducerIdCount', () => sumOf(partitions.all(), ({ openedLog }) => openedLog?.producerIdCount ?? 0))
   registry.gauge('kafka.server:type=KafkaServer,name=BrokerState', () => BROKER_STATE_VALUES[lifecycle.state])
   registry.gauge('kafka.log:type=LogManager,name=OfflineLogDirectoryCount', () => store.directories.filter((each) => each.isOffline).length)
+  registry.gauge('kafka.log:type=LogManager,name=CordonedLogDirectoryCount', () => cordonedPaths(parts.config).size)
+  for (const directory of store.directories) {
+    const labels = { logDirectory: directory.path }
+    registry.gauge('kafka.log:type=LogManager,name=LogDirectoryOffline', () => Number(directory.isOffline), labels)
+    registry.gauge('kafka.log:type=LogManager,name=LogDirectoryCordoned', () => Number(cordonedPaths(parts.config).has(directory.path)), labels)
+  }
   registry.gauge('kafka.server:type=FetchSessionCache,name=NumIncrementalFetchSessions', () => parts.fetchSessions.size)
   registry.gauge('kafka.server:type=FetchSessionCache,name=NumIncrementalFetchPartitionsCached', () =>
     parts.fetchSessions.totalPartitions(),

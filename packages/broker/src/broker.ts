@@ -333,7 +333,7 @@ export class Broker implements MetadataPublisher {
     const assignments = new DirectoryAssignments(channels.directoryAssignments, world.clock, nodeId, brokerEpoch, this.#metadata)
     const turnParts = { turns, turn: this.#turn, world }
     const replication = this.#replicate(turnParts, channels, brokerEpoch)
-    const moves = new LogMoves(store, world.clock, logging.logger('broker.log-moves'), (partition) => {
+    const moves = new LogMoves(store, world.clock, logging.logger('broker.log-moves'), replication.throttles.logMoves, (partition) => {
       replication.fetchers.logReplaced(partition)
       if (partition.log !== undefined) assignments.add(partition, partition.log.directoryId)
     })
@@ -380,7 +380,7 @@ export class Broker implements MetadataPublisher {
       transactions.metadataApplied(undefined)
       this.#followers = [
         (delta, image) => applier.apply(delta, image),
-        (delta) => replication.metadataApplied(delta),
+        (delta, image) => replication.metadataApplied(delta, image),
         (delta, image) => lifecycle.metadataApplied(delta, image),
         () => assignments.metadataApplied(),
         (delta) => groups.metadataApplied(delta),

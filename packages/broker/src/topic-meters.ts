@@ -1,3 +1,4 @@
+import type { PartitionRegistration } from '@samsa/metadata'
 import type { Meter, MetricRegistry } from '@samsa/metrics'
 
 const PREFIX = 'kafka.server:type=BrokerTopicMetrics,name='
@@ -17,12 +18,14 @@ export interface TopicMeters {
 /** The metrics `kafka.server:type=BrokerTopicMetrics` for all topics together and for each topic. */
 export class BrokerTopicMeters {
   readonly all: TopicMeters
+  readonly replicationOut: ReplicationMeters
   readonly #registry: MetricRegistry
   readonly #byTopic = new Map<string, TopicMeters>()
 
   constructor(registry: MetricRegistry) {
     this.#registry = registry
     this.all = makeMeters(registry, undefined)
+    this.replicationOut = new ReplicationMeters(registry, 'Out')
   }
 
   of(topic: string): TopicMeters {
@@ -36,6 +39,22 @@ export class BrokerTopicMeters {
   forget(topic: string): void {
     if (!this.#byTopic.delete(topic)) return
     for (const name of Object.values(NAMES)) this.#registry.remove(PREFIX + name, { topic })
+  }
+}
+
+/** The bytes of replication in one direction. They are not part of `bytesIn` and `bytesOut`. */
+export class ReplicationMeters {
+  readonly #replication: Meter
+  readonly #reassignment: Meter
+
+  constructor(registry: MetricRegistry, direction: 'In' | 'Out') {
+    this.#replication = registry.meter(`${PREFIX}ReplicationBytes${direction}PerSec`)
+    this.#reassignment = registry.meter(`${PREFIX}ReassignmentBytes${direction}PerSec`)
+  }
+
+  count({ addingReplicas }: PartitionRegistration, followerId: number, bytes: number): void {
+    this.#replication.count += bytes
+    if (addingReplicas.includes(followerId)) this.#reassignment.count += bytes
   }
 }
 

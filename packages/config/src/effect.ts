@@ -9,7 +9,6 @@ const reasons: Readonly<Record<Pending, string>> = {
   security: 'TLS, SASL and authorization are not supported',
   quotas: 'quotas are stored but not enforced',
   'tiered storage': 'tiered storage is not supported',
-  'other nodes': 'clusters of several nodes are not supported',
   'client telemetry': 'client telemetry is not supported',
   'Java plugins': 'Samsa runs no Java classes',
   'Java threads': 'Samsa runs on one event loop',

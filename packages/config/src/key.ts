@@ -14,7 +14,6 @@ export type Pending =
   | 'security'
   | 'quotas'
   | 'tiered storage'
-  | 'other nodes'
   | 'client telemetry'
   | 'Java plugins'
   | 'Java threads'

@@ -55,6 +55,11 @@ export class RaftNode {
   get isLeader(): boolean {
     return this.role === 'leader'
   }
+  /** The observers that fetch from this replica; 0 unless it leads. */
+  observerCount(now: Moment): number {
+    const role = this.#roles.current
+    return role.name === 'leader' ? role.followers.observers(this.voters, now.steadyMs).length : 0
+  }
   /** All records below this offset are committed. */
   get highWatermark(): number {
     return this.#replica.highWatermark

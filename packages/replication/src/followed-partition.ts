@@ -25,6 +25,8 @@ export interface FollowedPartitionOptions {
   readonly index: number
   readonly leaderEpoch: number
   readonly log: FollowerLog
+  /** Whether the replica is throttled and its broker is above the rate (KIP-73). */
+  readonly isThrottled?: () => boolean
 }
 
 type RequestedPartition = NonNullable<NonNullable<Input<typeof FetchRequest>['topics']>[number]['partitions']>[number]
@@ -59,14 +61,16 @@ export class FollowedPartition {
   /** A batch was appended whose flush the topic asks for: the leader must not count it before it is on the device. */
   awaitsFlush = false
   #lastFetchedEpoch: number
+  readonly #isThrottled: (() => boolean) | undefined
 
   /** What no epoch vouches for is only certain up to the high watermark. */
-  constructor({ topic, topicId, index, leaderEpoch, log }: FollowedPartitionOptions) {
+  constructor({ topic, topicId, index, leaderEpoch, log, isThrottled }: FollowedPartitionOptions) {
     this.topic = topic
     this.topicId = topicId
     this.index = index
     this.leaderEpoch = leaderEpoch
     this.log = log
+    this.#isThrottled = isThrottled
     if (log.latestEpoch < 0 && log.logEndOffset > log.highWatermark) log.truncateTo(log.highWatermark)
     this.fetchOffset = log.logEndOffset
     this.#lastFetchedEpoch = log.latestEpoch
@@ -82,6 +86,11 @@ export class FollowedPartition {
       requested.fetchOffset !== this.fetchOffset ||
       requested.logStartOffset !== this.log.logStartOffset
     )
+  }
+
+  /** A replica that has caught up never waits for the throttle, because producers wait for it. */
+  get mustWait(): boolean {
+    return this.lag !== 0 && this.#isThrottled?.() === true
   }
 
   request(partitionMaxBytes: number): RequestedPartition {

@@ -116,6 +116,7 @@ export class ReplicaFetcher {
       this.#paused.delete(partition)
       this.#changed.add(partition)
     }
+    for (const partition of this.#changed) if (partition.mustWait) this.#pause(partition, nowMs)
     if (this.#lost.size > 0) return this.#listOffsets()
     return this.#fetch(nowMs) ?? this.#nextRetryMs()
   }

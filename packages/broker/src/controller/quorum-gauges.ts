@@ -15,7 +15,7 @@ export function addQuorumGauges(registry: MetricRegistry, nodeId: number, quorum
   attribute('high-watermark', () => raft.highWatermark)
   attribute('log-end-offset', () => raft.endOffset)
   attribute('number-of-voters', () => raft.voters.voters.size)
-  attribute('number-of-observers', () => 0)
+  attribute('number-of-observers', () => raft.observerCount(quorum.now()))
   const lastApplied = (): number => loader.image.provenance.lastContainedOffset
   registry.attribute('kafka.server:type=broker-metadata-metrics', 'last-applied-record-offset', lastApplied)
 }
@@ -48,4 +48,30 @@ export function addControllerGauges(registry: MetricRegistry, controller: Contro
   gauge('LastAppliedRecordTimestamp', () => controller.image.provenance.lastContainedLogTimeMs)
   gauge('LastAppliedRecordLagMs', () => clock.nowMs() - controller.image.provenance.lastContainedLogTimeMs)
   gauge('NewActiveControllersCount', () => newActiveControllers)
+  countElections(registry, quorum)
+}
+
+/** Counts elections of replicas that were not in the ISR. Those from before the start of this node, which it reads in the log, do not count. */
+function countElections(registry: MetricRegistry, quorum: QuorumHost): void {
+  const unclean = registry.meter('kafka.controller:type=ControllerStats,name=UncleanLeaderElectionsPerSec')
+  const eligible = registry.meter('kafka.controller:type=ControllerStats,name=ElectionFromEligibleLeaderReplicasPerSec')
+  const startedMs = quorum.now().wallMs
+  let last = quorum.loader.image
+  quorum.publishTo({
+    name: 'election meters',
+    onMetadataUpdate({ changedTopics }, image) {
+      const before = last
+      last = image
+      if (image.provenance.lastContainedLogTimeMs < startedMs) return
+      for (const { id, partitions } of changedTopics.values()) {
+        const [old, current] = [before, image].map(({ topics }) => topics.byId.get(id)?.partitions)
+        for (const index of partitions) {
+          const [was, is] = [old?.[index], current?.[index]]
+          if (was === undefined || is === undefined || is.leader < 0 || was.isr.includes(is.leader)) continue
+          if (was.elr.includes(is.leader)) eligible.mark()
+          else if (is.leaderRecoveryState !== 0) unclean.mark()
+        }
+      }
+    },
+  })
 }

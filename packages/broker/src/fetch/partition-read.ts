@@ -147,6 +147,9 @@ function readPartition(
   if (follower?.isNoted === false && !noteFetch(partition, log, target, follower)) {
     return failed(target, partition, code.NOT_LEADER_OR_FOLLOWER)
   }
+  if (follower !== undefined && partition.leaderThrottle?.isExceeded() === true && !partition.isr.includes(follower.brokerId)) {
+    return empty(target, partition, log)
+  }
   return {
     target,
     partition,

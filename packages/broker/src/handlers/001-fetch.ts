@@ -172,6 +172,7 @@ function answer(
     }
     sessionId = beginSession(parts.fetchSessions, context.targets, told, options)
   }
+  countBytes(parts, parameters, included)
   parts.recordBuffers.fill(
     call.connection,
     included,
@@ -196,6 +197,19 @@ function responseBytes(context: ServedContext, reads: readonly PartitionRead[]):
     if (recordBytes > 0 || context.kind === 'full') bytes += FIELD_BYTES + recordBytes
   }
   return bytes
+}
+
+function countBytes({ topicMeters }: BrokerParts, { follower }: FetchParameters, reads: readonly PartitionRead[]): void {
+  for (const { partition, slice } of reads) {
+    if (partition === undefined || slice === undefined) continue
+    if (follower === undefined) {
+      partition.meters.bytesOut.count += slice.sizeBytes
+      topicMeters.all.bytesOut.count += slice.sizeBytes
+    } else {
+      topicMeters.replicationOut.count(partition.registration, follower.brokerId, slice.sizeBytes)
+      partition.leaderThrottle?.record(slice.sizeBytes)
+    }
+  }
 }
 
 function send(
@@ -235,14 +249,10 @@ function partitionAnswer(
   records: Uint8Array | undefined,
   endpoints: NodeAddress[],
 ): PartitionAnswer {
-  const { target, partition } = read
+  const { target } = read
   // The disk may have failed after the partition was read.
   const diskFailed = records === undefined && (read.slice?.sizeBytes ?? 0) > 0
   const errorCode = diskFailed ? code.KAFKA_STORAGE_ERROR : read.errorCode
-  if (records !== undefined && partition !== undefined) {
-    partition.meters.bytesOut.count += records.byteLength
-    parts.topicMeters.all.bytesOut.count += records.byteLength
-  }
   const told: PartitionAnswer = {
     partitionIndex: target.partition,
     // Clients before version 6 do not support KAFKA_STORAGE_ERROR.

@@ -9,6 +9,8 @@ import { simLogging, Simulation } from '@samsa/sim'
 import { noOtherReplicas } from '../../test/led-partition.ts'
 import { BrokerTopicMeters } from '../topic-meters.ts'
 import { ReplyTurn } from '@samsa/wire'
+import { batchOf } from '../../test/sim-cluster.ts'
+import { ReplicationThrottle } from '../replication/throttles.ts'
 import { LogMoves } from './log-moves.ts'
 import { Partition } from './partition.ts'
 
@@ -53,7 +55,7 @@ async function inScene(records: number, story: (scene: Scene) => Promise<unknown
         isrUpdates: noOtherReplicas,
       })
       partition.log = log
-      const moves = new LogMoves(store, world.clock, simLogging().logger('test'), () => {})
+      const moves = new LogMoves(store, world.clock, simLogging().logger('test'), new ReplicationThrottle(world.clock, 11, 1), () => {})
       found = await story({ world, store, partition, log, moves, to })
       moves.stop()
     })
@@ -76,16 +78,28 @@ test('a move continues at the new log start if records are deleted before they a
   assert.deepEqual(found, ['/b', RECORDS - 1, RECORDS])
 })
 
-test('a move waits for uncommitted records, and continues when the high watermark advances', async () => {
-  const found = await inScene(3, async ({ world, store, partition, log, moves, to }) => {
+test('a move completes with uncommitted records, which stay uncommitted', async () => {
+  const found = await inScene(3, async ({ world, partition, log, moves, to }) => {
     log.updateHighWatermark(2)
     assert.equal(moves.start(partition, log, to), 0)
     await sleep(world, 1000)
-    assert.deepEqual([store.futureLog('words', 0)?.logEndOffset, partition.isWatched], [2, true])
-    log.updateHighWatermark(3)
-    partition.announce()
-    await sleep(world, 1000)
-    return [partition.log?.directory, partition.log?.logEndOffset, partition.isWatched]
+    return [partition.log?.directory, partition.log?.highWatermark, partition.log?.logEndOffset]
   })
-  assert.deepEqual(found, ['/b', 3, false])
+  assert.deepEqual(found, ['/b', 2, 3])
+})
+
+test('a move drops records that the replica has truncated, and copies a batch in which the log starts', async () => {
+  const found = await inScene(5, async ({ world, store, partition, log, moves, to }) => {
+    assert.equal(moves.start(partition, log, to), 0)
+    await sleep(world, 0)
+    assert.equal(store.futureLog('words', 0)?.logEndOffset, 1)
+    log.truncateTo(0)
+    partition.registration = { ...partition.registration, leaderEpoch: 1 }
+    log.append(batchOf(['a', 'b', 'c'], 0), { origin: 'client', leaderEpoch: 1, nowMs: 0 })
+    log.updateHighWatermark(3)
+    log.deleteRecordsBefore(1)
+    await sleep(world, 1000)
+    return [partition.log?.directory, partition.log?.logStartOffset, partition.log?.sizeInBytes === log.sizeInBytes]
+  })
+  assert.deepEqual(found, ['/b', 1, true])
 })

@@ -1,7 +1,10 @@
 import type { LogDirectoryState, LogStore, PartitionLog } from '@samsa/log'
 import type { Clock, Logger } from '@samsa/ports'
+import { batchHeader } from '@samsa/protocol'
+import { divergingEpoch } from '@samsa/replication'
 import { code } from '../error-codes.ts'
-import type { Partition, PartitionWatcher } from './partition.ts'
+import type { ReplicationThrottle } from '../replication/throttles.ts'
+import type { Partition } from './partition.ts'
 
 /** The bytes that are copied in one turn, so that a move does not block the event loop. */
 const SLICE_BYTES = 1024 * 1024
@@ -15,6 +18,7 @@ export class LogMoves {
   readonly #store: LogStore
   readonly #clock: Clock
   readonly #log: Logger
+  readonly #throttle: ReplicationThrottle
   readonly #moving = new Map<Partition, PartitionLog>()
   readonly #moved: (partition: Partition) => void
   /** The directory ids that were requested for replicas before these existed. */
@@ -22,10 +26,11 @@ export class LogMoves {
   #stopped = false
 
   /** `moved` is called when a replica is in its new directory. */
-  constructor(store: LogStore, clock: Clock, log: Logger, moved: (partition: Partition) => void) {
+  constructor(store: LogStore, clock: Clock, log: Logger, throttle: ReplicationThrottle, moved: (partition: Partition) => void) {
     this.#store = store
     this.#clock = clock
     this.#log = log
+    this.#throttle = throttle
     this.#moved = moved
   }
 
@@ -76,9 +81,6 @@ export class LogMoves {
     if (this.#moving.get(partition) === future) return
     this.#moving.set(partition, future)
     this.#log.info('moving a replica to another directory', { partition: partition.name, from: current.directory, to: future.directory })
-    if (future.logEndOffset < current.logStartOffset || future.logEndOffset > current.logEndOffset) {
-      future.truncateFullyAndStartAt(current.logStartOffset)
-    }
     this.#clock.after(0, () => this.#step(partition, future))
   }
 
@@ -90,23 +92,9 @@ export class LogMoves {
       this.#moving.delete(partition)
       return
     }
-    // Retention or DeleteRecords may have deleted records that were not copied yet.
-    if (future.logEndOffset < current.logStartOffset) future.truncateFullyAndStartAt(current.logStartOffset)
-    const read = current.read(future.logEndOffset, SLICE_BYTES, { isolation: 'highWatermark', minOneMessage: true })
-    if ('records' in read && read.records.sizeBytes > 0) {
-      const appended = future.appendAsFollower(read.records.bytes(), partition.leaderEpoch, this.#clock.nowMs())
-      if (appended.error !== 0) {
-        this.#log.warn('cannot fill a future log', { partition: partition.name, errorCode: appended.error })
-        this.#clock.after(RETRY_MS, () => this.#step(partition, future, isDurable))
-        return
-      }
-      future.updateHighWatermark(future.logEndOffset)
-    }
-    if (future.logEndOffset < current.logEndOffset) {
-      const goOn = (): void => this.#step(partition, future, isDurable)
-      if (!('records' in read)) this.#clock.after(RETRY_MS, goOn)
-      else if (read.records.sizeBytes > 0) this.#clock.after(0, goOn)
-      else this.#whenMoreIsCommitted(partition, goOn)
+    const hasCopied = !this.#throttle.isExceeded() && this.#copySlice(partition, current, future)
+    if (!hasCopied || future.logEndOffset < current.logEndOffset) {
+      this.#clock.after(hasCopied ? 0 : RETRY_MS, () => this.#step(partition, future, isDurable))
       return
     }
     // The old log will be deleted, so the future log must be durable first. Most of it is flushed in the background, and the last records
@@ -118,6 +106,11 @@ export class LogMoves {
       })
       return
     }
+    // Writes that wait for a flush of the old log would fail with it.
+    if (partition.isLeader && !partition.leader.isAcknowledged(current.logEndOffset, 1)) {
+      current.whenFlushed(current.logEndOffset, () => this.#clock.after(0, () => this.#step(partition, future, true)))
+      return
+    }
     if (!future.flushNow()) {
       this.#moving.delete(partition)
       return
@@ -125,18 +118,32 @@ export class LogMoves {
     this.#finish(partition, current, future)
   }
 
-  /** Continues when the high watermark advances. Uncommitted records are not copied, because they may be truncated. */
-  #whenMoreIsCommitted(partition: Partition, goOn: () => void): void {
-    const wake = (): void => {
-      partition.unwatch(watcher)
-      this.#clock.after(0, goOn)
+  /** Copies uncommitted records too: the high watermark of a busy partition with other replicas never reaches its end. False after an error. */
+  #copySlice(partition: Partition, current: PartitionLog, future: PartitionLog): boolean {
+    if (!isPrefix(future, current)) future.truncateTo(future.highWatermark)
+    if (!isPrefix(future, current)) future.truncateFullyAndStartAt(current.logStartOffset)
+    const read = current.read(future.logEndOffset, SLICE_BYTES, { isolation: 'logEnd', minOneMessage: true })
+    if (!('records' in read)) return false
+    const records = read.records.bytes()
+    if (records.byteLength > 0) {
+      // After DeleteRecords a log may start within a batch.
+      const baseOffset = batchHeader.baseOffset(records, 0)
+      if (baseOffset < future.logEndOffset && baseOffset < current.logStartOffset) future.truncateFullyAndStartAt(baseOffset)
+      const { error } = future.appendAsFollower(records, partition.leaderEpoch, this.#clock.nowMs())
+      if (error !== 0) {
+        this.#log.warn('cannot fill a future log', { partition: partition.name, errorCode: error })
+        return false
+      }
+      this.#throttle.record(records.byteLength)
     }
-    const watcher: PartitionWatcher = { advanced: wake, disturbed: wake }
-    partition.watch(watcher)
+    future.updateHighWatermark(Math.min(current.highWatermark, future.logEndOffset))
+    return records.byteLength > 0 || future.logEndOffset === current.logEndOffset
   }
 
   #finish(partition: Partition, current: PartitionLog, future: PartitionLog): void {
     this.#moving.delete(partition)
+    future.updateConfig(current.config)
+    if (partition.isLeader && future.latestEpoch < partition.leaderEpoch) future.assignEpochStartOffset(partition.leaderEpoch, future.logEndOffset)
     future.maybeIncrementLogStartOffset(current.logStartOffset, 'leader offset increment')
     if (!this.#store.replaceCurrentWithFuture(partition.topic, partition.index)) return
     partition.log = this.#store.log(partition.topic, partition.index)
@@ -144,4 +151,10 @@ export class LogMoves {
     this.#moved(partition)
     partition.disturb()
   }
+}
+
+/** False if the current log has deleted records that were not copied yet, or has truncated records that were. */
+function isPrefix({ logEndOffset, latestEpoch }: PartitionLog, current: PartitionLog): boolean {
+  if (logEndOffset < current.logStartOffset || logEndOffset > current.logEndOffset) return false
+  return latestEpoch < 0 || divergingEpoch(current, logEndOffset, latestEpoch) === undefined
 }

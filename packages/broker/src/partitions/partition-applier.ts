@@ -7,6 +7,7 @@ import type { Logger } from '@samsa/ports'
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
 import type { Replication } from '../replication/replication.ts'
+import { isThrottledReplica } from '../replication/throttles.ts'
 import type { BrokerTopicMeters } from '../topic-meters.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LogMoves } from './log-moves.ts'
@@ -97,10 +98,18 @@ export class PartitionApplier {
       if (partition === undefined) continue
       // This may create the log, with the configuration from the time of its partition's creation. So it is updated first.
       partition.log?.updateConfig(config)
-      partition.minInSyncReplicas = config.minInsyncReplicas
+      this.#configure(partition, config)
       // Apache Kafka moves the high watermark with the next write only.
       if (partition.leader.replicas !== undefined) partition.leader.advance()
     }
+  }
+
+  #configure(partition: Partition, config: LogConfig): void {
+    const { nodeId, replication } = this.#options
+    const isIn = (replicas: readonly string[]): boolean => isThrottledReplica(replicas, partition.index, nodeId)
+    partition.minInSyncReplicas = config.minInsyncReplicas
+    partition.leaderThrottle = isIn(config.leaderReplicationThrottledReplicas) ? replication.throttles.leader : undefined
+    partition.followerThrottle = isIn(config.followerReplicationThrottledReplicas) ? replication.throttles.follower : undefined
   }
 
   #onceConfigOf(image: MetadataImage, topic: string): () => LogConfig {
@@ -160,7 +169,7 @@ export class PartitionApplier {
 
   #openLog(partition: Partition, wanted: string, config: LogConfig): void {
     const { store, assigned, log } = this.#options
-    partition.minInSyncReplicas = config.minInsyncReplicas
+    this.#configure(partition, config)
     if (store.log(partition.topic, partition.index) === undefined) {
       if (mayBeOffline(store, wanted)) {
         log.warn('a replica stays offline: its log may be in a failed directory', { partition: partition.name })

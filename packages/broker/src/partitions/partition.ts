@@ -1,6 +1,7 @@
 import type { PartitionRegistration } from '@samsa/metadata'
 import type { PartitionLog } from '@samsa/log'
 import { code } from '../error-codes.ts'
+import type { ReplicationThrottle } from '../replication/throttles.ts'
 import type { TopicMeters } from '../topic-meters.ts'
 import { PartitionLeader } from './partition-leader.ts'
 import type { LeaderParts } from './partition-leader.ts'
@@ -29,6 +30,9 @@ export class Partition {
   isLeader = false
   /** `min.insync.replicas` of the topic. */
   minInSyncReplicas = 1
+  /** The throttles of this replica as leader and as follower, if its topic lists it as throttled. */
+  leaderThrottle: ReplicationThrottle | undefined
+  followerThrottle: ReplicationThrottle | undefined
   /** The end of the log when this node became leader. Clients do not get a lower high watermark (KIP-207). */
   epochStartOffset = 0
   /** Created when it is first needed, because most partitions have no watchers. */

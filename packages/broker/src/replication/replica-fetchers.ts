@@ -1,19 +1,22 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
+import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, World } from '@samsa/ports'
 import { errorByCode } from '@samsa/protocol'
-import type { FetcherNews } from '@samsa/replication'
+import type { FetcherNews, FollowedPartition } from '@samsa/replication'
 import type { TurnParts } from '../in-turns.ts'
 import { addressOn } from '../metadata-view.ts'
 import type { MetadataView } from '../metadata-view.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
+import { ReplicationMeters } from '../topic-meters.ts'
 import { LeaderConnection } from './leader-connection.ts'
 
 export interface ReplicaFetchersOptions {
   readonly turnParts: TurnParts & { readonly world: World }
   readonly link: NodeLink
   readonly log: Logger
+  readonly registry: MetricRegistry
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
@@ -25,10 +28,22 @@ export class ReplicaFetchers {
   readonly #options: ReplicaFetchersOptions
   readonly #connections = new Map<string, LeaderConnection>()
   readonly #followed = new Map<Partition, LeaderConnection>()
+  readonly #failed = new Set<Partition>()
+  readonly #bytesIn: ReplicationMeters
   #isStopped = false
 
   constructor(options: ReplicaFetchersOptions) {
     this.#options = options
+    this.#bytesIn = new ReplicationMeters(options.registry, 'In')
+  }
+
+  /** The number of partitions that are not replicated until their leader epoch changes. */
+  get failedCount(): number {
+    return this.#failed.size
+  }
+
+  *partitions(): Generator<FollowedPartition, undefined> {
+    for (const connection of this.#connections.values()) yield* [...connection.partitions()]
   }
 
   stop(): void {
@@ -46,12 +61,15 @@ export class ReplicaFetchers {
     if (this.#isStopped || log === undefined || log.isOffline || leader < 0) return
     const connection = this.#connectionFor(partition)
     this.#followed.set(partition, connection)
-    connection.follow({ topic, topicId, index, leaderEpoch, log })
+    const { nodeId } = this.#options.config.static
+    const isThrottled = (): boolean => partition.followerThrottle?.isExceeded() === true && !partition.isr.includes(nodeId)
+    connection.follow({ topic, topicId, index, leaderEpoch, log, isThrottled })
   }
 
   unfollow(partition: Partition): void {
     this.#followed.get(partition)?.unfollow(partition.topicId, partition.index)
     this.#followed.delete(partition)
+    this.#failed.delete(partition)
   }
 
   /** The log of the partition was replaced by another one. */
@@ -108,12 +126,14 @@ export class ReplicaFetchers {
     return connection
   }
 
-  #took({ partition: { topicId, index, leaderEpoch, fetchOffset }, outcome, errorCode }: FetcherNews): void {
+  #took({ partition: { topicId, index, leaderEpoch, fetchOffset }, outcome, errorCode, recordBytes }: FetcherNews): void {
     const { log, partitions } = this.#options
     const partition = partitions.topicById(topicId)?.partitions[index]
     if (partition === undefined) return
-    // Consumers may read from this replica.
     if (outcome === 'fetched') {
+      this.#bytesIn.count(partition.registration, this.#options.config.static.nodeId, recordBytes)
+      partition.followerThrottle?.record(recordBytes)
+      // Consumers may read from this replica.
       partition.announce()
       return
     }
@@ -121,7 +141,9 @@ export class ReplicaFetchers {
     if (outcome === 'truncated') log.info('the log was truncated to where it parts from the leader', fields)
     else if (outcome === 'failed') log.warn('the partition is not replicated until the metadata changes', fields)
     else log.debug('the leader returned an error for a partition', fields)
-    if (outcome === 'failed') this.#followed.delete(partition)
+    if (outcome !== 'failed') return
+    this.#followed.delete(partition)
+    this.#failed.add(partition)
   }
 }
 

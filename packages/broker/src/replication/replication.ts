@@ -1,5 +1,5 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
-import type { MetadataDelta } from '@samsa/metadata'
+import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, World } from '@samsa/ports'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
@@ -9,6 +9,8 @@ import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import { IsrUpdates } from './isr-updates.ts'
 import { ReplicaFetchers } from './replica-fetchers.ts'
+import { addReplicationGauges } from './replication-gauges.ts'
+import { ReplicationThrottles } from './throttles.ts'
 
 export interface ReplicationOptions {
   readonly turnParts: TurnParts & { readonly world: World }
@@ -26,6 +28,7 @@ export interface ReplicationOptions {
 export class Replication {
   readonly isrUpdates: IsrUpdates
   readonly fetchers: ReplicaFetchers
+  readonly throttles: ReplicationThrottles
 
   constructor({ turnParts, link, logging, registry, config, metadata, partitions, controller, brokerEpoch }: ReplicationOptions) {
     this.isrUpdates = new IsrUpdates({
@@ -40,7 +43,10 @@ export class Replication {
       maxLagMs: config.static.get('replica.lag.time.max.ms'),
     })
     const log = logging.logger('kafka.server.ReplicaFetcherThread')
-    this.fetchers = new ReplicaFetchers({ turnParts, link, log, config, metadata, partitions, brokerEpoch })
+    this.fetchers = new ReplicaFetchers({ turnParts, link, log, registry, config, metadata, partitions, brokerEpoch })
+    this.throttles = new ReplicationThrottles(turnParts.world.clock, config.static)
+    this.throttles.configure(metadata.image)
+    addReplicationGauges(registry, this.fetchers, this.throttles)
     config.onChange((now, before) => {
       if (now.text('num.replica.fetchers') !== before.text('num.replica.fetchers')) this.fetchers.spread()
     })
@@ -52,7 +58,8 @@ export class Replication {
   }
 
   /** After the partitions have taken over the change. */
-  metadataApplied(delta: MetadataDelta): void {
+  metadataApplied(delta: MetadataDelta, image: MetadataImage): void {
+    if (delta.changedConfigs.size > 0) this.throttles.configure(image)
     if (delta.changedBrokers.size > 0) this.isrUpdates.brokersChanged()
     this.fetchers.closeIdle()
   }

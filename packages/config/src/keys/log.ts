@@ -40,13 +40,13 @@ export const logKeys = {
     false,
     'HIGH',
     'Whether a replica that is not in sync may become leader when no other is left. Records that it misses are lost.',
-    { update: 'cluster-wide', pending: 'other nodes' },
+    { update: 'cluster-wide' },
   ),
   'unclean.leader.election.interval.ms': long(
     300000,
     'MEDIUM',
     'How often the controller looks for partitions that need an unclean election, in milliseconds.',
-    { valid: atLeast(1), pending: 'other nodes', internal: true },
+    { valid: atLeast(1), internal: true },
   ),
   'max.decompressed.message.bytes': int(
     2147483639,
@@ -202,7 +202,7 @@ export const logKeys = {
     30000,
     'LOW',
     'If the controller does not acknowledge a failed log directory within this many milliseconds, the broker stops.',
-    { valid: atLeast(1), pending: 'other nodes' },
+    { valid: atLeast(1) },
   ),
   'log.initial.task.delay.ms': long(
     30000,

@@ -24,8 +24,7 @@ export const networkKeys = {
   'inter.broker.listener.name': string(
     null,
     'MEDIUM',
-    'Listener for connections between brokers. By default the one with the name of `security.inter.broker.protocol`.',
-    { pending: 'other nodes' },
+    'Listener for connections between brokers. By default the one with the name of `security.inter.broker.protocol`.'
   ),
   'security.inter.broker.protocol': string(
     'PLAINTEXT',
@@ -99,17 +98,15 @@ export const networkKeys = {
     'Threads for background work in Kafka. Samsa schedules it on its event loop and a small worker pool.',
     { valid: atLeast(1), update: 'cluster-wide', pending: 'Java threads' },
   ),
-  'request.timeout.ms': int(30000, 'HIGH', 'Longest time in milliseconds for which a request of this node waits for its response.', {
-    pending: 'other nodes',
-  }),
+  'request.timeout.ms': int(30000, 'HIGH', 'Longest time in milliseconds for which a request of this node waits for its response.'),
   'socket.connection.setup.timeout.ms': long(
     10000,
     'MEDIUM',
     'Initial timeout in milliseconds for outgoing connections; it increases with each failure.',
-    { pending: 'other nodes' },
+    { pending: 'not built' },
   ),
   'socket.connection.setup.timeout.max.ms': long(30000, 'MEDIUM', 'Maximum timeout in milliseconds for outgoing connections.', {
-    pending: 'other nodes',
+    pending: 'not built',
   }),
   'max.request.partition.size.limit': int(2000, 'MEDIUM', 'Maximum number of partitions in a DescribeTopicPartitions response.', {
     valid: atLeast(1),

@@ -44,19 +44,19 @@ export const nodeKeys = {
     1000,
     'HIGH',
     'Time in milliseconds after which a candidate without a majority starts a new election.',
-    { valid: atLeast(0), pending: 'other nodes' },
+    { valid: atLeast(0) },
   ),
   'controller.quorum.election.backoff.max.ms': int(
     1000,
     'HIGH',
     'Longest random delay in milliseconds between elections, so that two candidates do not prevent each other from winning.',
-    { valid: atLeast(0), pending: 'other nodes' },
+    { valid: atLeast(0) },
   ),
   'controller.quorum.fetch.timeout.ms': int(
     2000,
     'HIGH',
     'Time in milliseconds without a successful fetch from the quorum leader after which a voter starts an election. A leader resigns if a majority does not fetch.',
-    { valid: atLeast(0), pending: 'other nodes' },
+    { valid: atLeast(0) },
   ),
   'controller.quorum.append.linger.ms': int(
     25,
@@ -66,24 +66,19 @@ export const nodeKeys = {
   ),
   'controller.quorum.request.timeout.ms': int(2000, 'MEDIUM', 'Timeout in milliseconds for requests between controllers.', {
     valid: atLeast(0),
-    pending: 'other nodes',
   }),
   'controller.quorum.retry.backoff.ms': int(20, 'LOW', 'Delay in milliseconds before a failed request between controllers is repeated.', {
     valid: atLeast(0),
-    pending: 'other nodes',
   }),
-  'controller.quorum.auto.join.enable': boolean(false, 'LOW', 'Whether a controller that is not a voter requests to be added as one.', {
-    pending: 'other nodes',
-  }),
+  'controller.quorum.auto.join.enable': boolean(false, 'LOW', 'Whether a controller that is not a voter requests to be added as one.'),
   'controller.quorum.fetch.max.bytes': int(
     1048576,
     'LOW',
     'Bytes of metadata records that a follower requests in one fetch. At least one batch is returned, even if it is larger.',
-    { valid: atLeast(1), pending: 'other nodes' },
+    { valid: atLeast(1) },
   ),
   'controller.quorum.fetch.snapshot.max.bytes': int(1048576, 'LOW', 'Bytes of a metadata snapshot that a follower requests at a time.', {
     valid: atLeast(1),
-    pending: 'other nodes',
   }),
   'broker.heartbeat.interval.ms': int(2000, 'MEDIUM', 'Milliseconds between the heartbeats that a broker sends to the active controller.'),
   'broker.session.timeout.ms': int(
@@ -101,14 +96,12 @@ export const nodeKeys = {
     'MEDIUM',
     'Whether the controller moves the leaderships of a broker to others before it stops.',
   ),
-  'auto.leader.rebalance.enable': boolean(true, 'HIGH', 'Whether the controller regularly makes the preferred replicas leaders again.', {
-    pending: 'other nodes',
-  }),
+  'auto.leader.rebalance.enable': boolean(true, 'HIGH', 'Whether the controller regularly makes the preferred replicas leaders again.'),
   'leader.imbalance.check.interval.seconds': long(
     300,
     'HIGH',
     'Seconds between two checks of how many partitions are not led by their preferred replica.',
-    { valid: atLeast(1), pending: 'other nodes' },
+    { valid: atLeast(1) },
   ),
   'metadata.log.dir': string(null, 'HIGH', 'Directory of the metadata log. Without it the first entry of `log.dirs` holds it.'),
   'metadata.log.segment.bytes': int(1073741824, 'HIGH', 'Size in bytes at which the metadata log starts a new segment file.', {

@@ -18,23 +18,21 @@ export const operationsKeys = {
   'quota.window.size.seconds': int(1, 'LOW', 'Length in seconds of a window for client quotas.', { valid: atLeast(1) }),
   'replication.quota.window.num': int(11, 'LOW', 'Past windows over which replication throttles are measured.', {
     valid: atLeast(1),
-    pending: 'quotas',
   }),
   'replication.quota.window.size.seconds': int(1, 'LOW', 'Length in seconds of a window for replication throttles.', {
     valid: atLeast(1),
-    pending: 'quotas',
   }),
   'alter.log.dirs.replication.quota.window.num': int(
     11,
     'LOW',
     'Past windows over which throttles of moves between directories are measured.',
-    { valid: atLeast(1), pending: 'quotas' },
+    { valid: atLeast(1) },
   ),
   'alter.log.dirs.replication.quota.window.size.seconds': int(
     1,
     'LOW',
     'Length in seconds of a window for throttles of moves between directories.',
-    { valid: atLeast(1), pending: 'quotas' },
+    { valid: atLeast(1) },
   ),
   'controller.quota.window.num': int(11, 'LOW', 'Past windows over which quotas of controller mutations are measured.', {
     valid: atLeast(1),
@@ -84,18 +82,18 @@ export const dynamicQuotaKeys = {
     unlimited,
     'MEDIUM',
     'Bytes per second that leaders may send for throttled replicas. Set while running, for a single broker or for all.',
-    { valid: atLeast(0), update: 'cluster-wide', pending: 'other nodes' },
+    { valid: atLeast(0), update: 'cluster-wide' },
   ),
   'follower.replication.throttled.rate': long(
     unlimited,
     'MEDIUM',
     'Bytes per second that followers may fetch for throttled replicas. Set while running, for a single broker or for all.',
-    { valid: atLeast(0), update: 'cluster-wide', pending: 'other nodes' },
+    { valid: atLeast(0), update: 'cluster-wide' },
   ),
   'replica.alter.log.dirs.io.max.bytes.per.second': long(
     unlimited,
     'MEDIUM',
     'Bytes per second for moving partitions between log directories. Set while running, for a single broker or for all.',
-    { valid: atLeast(0), update: 'cluster-wide', pending: 'other nodes' },
+    { valid: atLeast(0), update: 'cluster-wide' },
   ),
 } as const

@@ -6,8 +6,7 @@ export const replicationKeys = {
   'replica.lag.time.max.ms': long(
     30000,
     'HIGH',
-    'A follower that has not caught up for this many milliseconds leaves the set of in-sync replicas.',
-    { pending: 'other nodes' },
+    'A follower that has not caught up for this many milliseconds leaves the set of in-sync replicas.'
   ),
   'replica.fetch.max.bytes': int(
     1048576,
@@ -15,34 +14,30 @@ export const replicationKeys = {
     'Bytes per partition that a follower requests in one fetch. At least one batch is returned.',
     {
       valid: atLeast(0),
-      pending: 'other nodes',
     },
   ),
   'replica.fetch.response.max.bytes': int(
     10485760,
     'MEDIUM',
     'Bytes of all partitions that a follower requests in one fetch. At least one batch is returned.',
-    { valid: atLeast(0), pending: 'other nodes' },
+    { valid: atLeast(0) },
   ),
-  'replica.fetch.min.bytes': int(1, 'HIGH', "Bytes a leader waits for before it answers a follower's fetch.", { pending: 'other nodes' }),
+  'replica.fetch.min.bytes': int(1, 'HIGH', "Bytes a leader waits for before it answers a follower's fetch."),
   'replica.fetch.wait.max.ms': int(
     500,
     'HIGH',
-    "Longest time in milliseconds for which a leader delays a follower's fetch. Must not exceed `replica.lag.time.max.ms`.",
-    { pending: 'other nodes' },
+    "Longest time in milliseconds for which a leader delays a follower's fetch. Must not exceed `replica.lag.time.max.ms`."
   ),
   'replica.fetch.backoff.ms': int(1000, 'MEDIUM', 'Pause in milliseconds before a follower fetches again after an error.', {
     valid: atLeast(0),
-    pending: 'other nodes',
   }),
   'replica.socket.timeout.ms': int(
     30000,
     'HIGH',
-    "Longest time in milliseconds a follower's request waits on the network; at least `replica.fetch.wait.max.ms`.",
-    { pending: 'other nodes' },
+    "Longest time in milliseconds a follower's request waits on the network; at least `replica.fetch.wait.max.ms`."
   ),
   'replica.socket.receive.buffer.bytes': int(65536, 'HIGH', 'Receive buffer in bytes of the sockets over which followers fetch.', {
-    pending: 'other nodes',
+    pending: 'not built',
   }),
   'replica.high.watermark.checkpoint.interval.ms': long(
     5000,
@@ -52,13 +47,11 @@ export const replicationKeys = {
   'replica.selector.class': string(
     null,
     'MEDIUM',
-    "Class that selects the replica from which a consumer should read. Kafka's own rack-aware one is `org.apache.kafka.common.replica.RackAwareReplicaSelector`.",
-    { pending: 'Java plugins' },
+    "Class that selects the replica from which a consumer should read. Kafka's own rack-aware one is `org.apache.kafka.common.replica.RackAwareReplicaSelector`."
   ),
   'num.replica.fetchers': int(1, 'HIGH', 'Connections over which a follower fetches from each leader.', {
     valid: atLeast(1),
     update: 'cluster-wide',
-    pending: 'other nodes',
   }),
   'num.replica.alter.log.dirs.threads': int(
     null,
@@ -68,14 +61,13 @@ export const replicationKeys = {
   'controller.socket.timeout.ms': int(
     30000,
     'MEDIUM',
-    'Longest time in milliseconds a request between controller and broker waits on the network.',
-    { pending: 'other nodes' },
+    'Longest time in milliseconds a request between controller and broker waits on the network.'
   ),
   'follower.fetch.last.tiered.offset.enable': boolean(
     false,
     'MEDIUM',
     'Whether an empty follower of a tiered partition starts after what is already in remote storage.',
-    { update: 'cluster-wide', pending: 'other nodes' },
+    { update: 'cluster-wide', pending: 'tiered storage' },
   ),
   'fetch.purgatory.purge.interval.requests': int(1000, 'MEDIUM', 'Number of completed fetches after which Kafka cleans up its purgatory.', {
     pending: 'Java threads',

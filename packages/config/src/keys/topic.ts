@@ -53,7 +53,7 @@ export const topicKeys = {
     [],
     'MEDIUM',
     'Replicas whose fetching is throttled, as `partition:broker` pairs, or `*` for all.',
-    { valid: throttledReplicaList, pending: 'other nodes' },
+    { valid: throttledReplicaList },
   ),
   'index.interval.bytes': int(4096, 'MEDIUM', 'Bytes of records between two entries of the offset index.', { valid: atLeast(0) }),
   'internal.segment.bytes': int(null, 'MEDIUM', 'Segment size for tests, free of the usual lower bound.', { internal: true }),
@@ -61,7 +61,7 @@ export const topicKeys = {
     [],
     'MEDIUM',
     'Replicas to which sending is throttled, as `partition:broker` pairs, or `*` for all.',
-    { valid: throttledReplicaList, pending: 'other nodes' },
+    { valid: throttledReplicaList },
   ),
   'local.retention.bytes': long(
     -2,
@@ -164,7 +164,6 @@ export const topicKeys = {
   'unclean.leader.election.enable': boolean(
     false,
     'MEDIUM',
-    'Whether a replica that is not in sync may become leader when no other is left. Records that it misses are lost.',
-    { pending: 'other nodes' },
+    'Whether a replica that is not in sync may become leader when no other is left. Records that it misses are lost.'
   ),
 } as const

@@ -95,9 +95,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
         const records = loader.recordCount
         if (records > 0) logger.info(`loaded ${subject}`, { partition, [subject]: count(), records, ms })
         this.#options.loaded?.(ms)
-        this.#state = 'active'
-        this.#writtenOffset = this.partition.log?.logEndOffset ?? 0
-        turn.run(() => this.#resume())
+        turn.run(() => this.#activateWhenCommitted())
       },
     )
     this.#loader = loader
@@ -105,16 +103,15 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
   }
 
   /**
-   * Continues the work of the last coordinator. The end of the loaded log may not be committed, and another leader could still decide
-   * otherwise, so effects outside of this log, such as transaction markers, wait for it.
+   * The end of the loaded log may not be committed, and a later leader could still decide otherwise. So the shard acts on it, for example with
+   * transaction markers, only when it is.
    */
-  #resume(): void {
-    const loadedOffset = this.#writtenOffset
-    const effects = this.#shard.loaded(this.#options.clock.nowMs())
-    const { inside = [], outside = [] } = Object.groupBy(effects, (effect) => (effect.do === 'outside' ? 'outside' : 'inside'))
-    this.#perform(inside, loadedOffset)
-    this.#whenCommitted(loadedOffset, (error) => {
-      if (error === 0) this.#perform(outside, loadedOffset)
+  #activateWhenCommitted(): void {
+    this.#writtenOffset = this.partition.log?.logEndOffset ?? 0
+    this.#whenCommitted(this.#writtenOffset, (error) => {
+      if (this.#state !== 'loading') return
+      this.#state = error === 0 ? 'active' : 'failed'
+      this.ask((shard, nowMs) => shard.loaded(nowMs))
     })
   }
 

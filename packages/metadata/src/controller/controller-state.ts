@@ -121,7 +121,8 @@ export class ControllerState {
     const usable: UsableBroker[] = []
     for (const broker of this.#image.cluster.brokers.values()) {
       if (broker.inControlledShutdown || isCordoned(broker)) continue
-      usable.push({ id: broker.id, rack: broker.rack, fenced: broker.fenced })
+      const host = broker.listeners.map((listener) => listener.host).join()
+      usable.push({ id: broker.id, rack: broker.rack, fenced: broker.fenced, host })
     }
     return usable
   }

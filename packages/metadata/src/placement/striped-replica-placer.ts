@@ -5,6 +5,8 @@ export interface UsableBroker {
   readonly id: number
   readonly rack: string | null
   readonly fenced: boolean
+  /** Equal for brokers on the same machine; absent if it is not known. */
+  readonly host?: string
 }
 
 /** The brokers of one rack. Each partition starts with the next broker. */
@@ -141,5 +143,21 @@ export function placeReplicas(
       'or some brokers have all their log directories cordoned.'
     )
   const racks = new RackList(brokers, random)
-  return Array.from({ length: count }, () => racks.place(replicationFactor))
+  const hosts = new Set(brokers.map(({ host }) => host)).size
+  if (hosts === 1 || hosts === brokers.length) return Array.from({ length: count }, () => racks.place(replicationFactor))
+  const byId = new Map(brokers.map((broker) => [broker.id, broker]))
+  return Array.from({ length: count }, () => separateHosts(racks.place(replicationFactor).flatMap((id) => byId.get(id) ?? []), brokers, random))
+}
+
+/**
+ * A machine with many cores runs several brokers, which Kafka's placement does not consider. Replaces each replica that shares its machine
+ * with an earlier one by a broker of the same rack on another machine, if there is one.
+ */
+function separateHosts(replicas: UsableBroker[], brokers: readonly UsableBroker[], random: Random): number[] {
+  for (const [at, replica] of replicas.entries()) {
+    if (replicas.findIndex(({ host }) => host === replica.host) === at) continue
+    const free = brokers.filter(({ rack, host, fenced }) => !fenced && rack === replica.rack && !replicas.some((each) => each.host === host))
+    if (free.length > 0) replicas[at] = free[random.below(free.length)] ?? replica
+  }
+  return replicas.map(({ id }) => id)
 }

@@ -3,19 +3,17 @@ package samsa;
 import java.util.Map;
 import java.util.Optional;
 
-/** Why a test cannot be asked of one node without a JVM. */
-public final class Reasons {
+/** Why a test cannot run on nodes without a JVM. */
+final class Reasons {
+    private static final String JAVA_CLASSES = "(org|kafka|com|integration|unit)\\.[\\w.$,]+";
+    /** Classes of Apache Kafka whose function Samsa has under the same name. */
+    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|DefaultKafkaPrincipalBuilder|FileConfigProvider)";
+
     private Reasons() { }
 
-    public static Optional<String> toSkip(Map<String, String> properties) {
-        for (Map.Entry<String, String> entry : properties.entrySet()) {
-            String key = entry.getKey();
-            boolean classes = key.endsWith(".class") || key.endsWith(".class.name") || key.equals("metric.reporters") || key.endsWith("reporters")
-                || entry.getValue().matches("(org|kafka|com)\\.[A-Za-z0-9_.$,]+");
-            if (classes && !entry.getValue().isBlank()) return Optional.of("a Java class in the broker: " + key);
-            if (key.startsWith("remote.log.storage.system.enable") && entry.getValue().equals("true")) return Optional.of("tiered storage");
-            if (key.contains("listener.security.protocol.map") && entry.getValue().matches(".*(SSL|SASL).*")) return Optional.of("TLS or SASL");
-        }
-        return Optional.empty();
+    static Optional<String> toSkip(Map<String, String> properties) {
+        if ("true".equals(properties.get("remote.log.storage.system.enable"))) return Optional.of("tiered storage");
+        return properties.entrySet().stream().filter(it -> it.getValue().matches(JAVA_CLASSES) && !it.getValue().matches(BUILT_IN))
+            .findFirst().map(it -> "a Java class in the broker: " + it.getKey());
     }
 }

@@ -1,229 +1,165 @@
 package samsa;
 
-import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.function.BooleanSupplier;
+import kafka.server.KafkaConfig;
+import kafka.server.SharedServer;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.IntegrationTestUtils;
+import org.apache.kafka.server.ProcessRole;
 
-/** A single node of Samsa as a process of its own, with the configuration that a test of Apache Kafka would have given its broker. */
-public final class SamsaNode implements AutoCloseable {
+/** The process of one node, and what can be observed of it: its metrics, its metadata log and its responses. */
+final class SamsaNode {
     private static final String PROGRAM = System.getProperty("samsa.program", "samsa");
-    /** One node replaces all brokers of a test, so nothing can have more than one replica. */
-    private static final List<String> REPLICA_COUNTS = List.of(
-        "default.replication.factor", "min.insync.replicas", "offsets.topic.replication.factor",
-        "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
-        "share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr");
-
-    private static final Set<Integer> CLAIMED = ConcurrentHashMap.newKeySet();
-
-    private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
+    private static final long LIMIT_MS = 120_000;
 
     static {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> ALIVE.forEach(Process::destroyForcibly)));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     }
 
+    final NodeProperties properties;
+    final KafkaConfig config;
+    final AppliedMetadata metadata;
     private final Path folder;
-    private final Map<String, String> properties;
-    private final Map<String, Integer> ports = new HashMap<>();
-    private final List<String> formatArguments;
-    private final String controllerListener;
-    private final boolean standalone;
-    private Process process;
-    private Admin admin;
+    private volatile Process process;
+    private volatile boolean hasBroker;
+    private volatile int httpPort;
+    private volatile String lastMetrics = "";
 
-    /**
-     * @param given            the properties of Kafka's own broker
-     * @param formatArguments  more arguments of the storage tool, such as --feature
-     * @param logDirCount      how many log directories to make, where the properties name none
-     * @param standalone       a quorum that can change (KIP-853)
-     */
-    public SamsaNode(Map<String, String> given, List<String> formatArguments, int logDirCount, boolean standalone) throws IOException {
-        this.standalone = standalone;
-        this.folder = Files.createTempDirectory("samsa-apache-");
-        this.formatArguments = formatArguments;
-        this.properties = new TreeMap<>(given);
-        properties.put("process.roles", "broker,controller");
-        properties.putIfAbsent("node.id", properties.getOrDefault("broker.id", "0"));
-        properties.remove("broker.id");
-        controllerListener = properties.computeIfAbsent("controller.listener.names", __ -> "CONTROLLER").split(",")[0];
-        String listeners = properties.getOrDefault("listeners", "PLAINTEXT://localhost:0");
-        if (!List.of(listeners.split("[,:]")).contains(controllerListener)) listeners += "," + controllerListener + "://localhost:0";
-        List<String> bound = new ArrayList<>();
-        for (String listener : listeners.split(",")) {
-            String name = listener.substring(0, listener.indexOf(':'));
-            int port = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
-            if (port == 0) port = freePort();
-            ports.put(name, port);
-            bound.add(name + "://localhost:" + port);
+    SamsaNode(SharedServer shared) throws IOException {
+        properties = new NodeProperties(shared);
+        config = properties.config;
+        metadata = new AppliedMetadata(this);
+        folder = Files.createTempDirectory("samsa-apache-");
+    }
+
+    boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    boolean runsBroker() {
+        return hasBroker && isRunning();
+    }
+
+    void startController() throws Exception {
+        launch(config.processRoles().contains(ProcessRole.BrokerRole));
+        await(() -> metric("kafka_controller_kafkacontroller_activecontrollercount").isPresent());
+    }
+
+    void startBroker() throws Exception {
+        launch(true);
+        await(() -> get("/health/ready").isPresent());
+    }
+
+    /** Tests expect the controller of a combined node to survive its broker, so the process starts again with that role alone. */
+    void stopBroker() throws Exception {
+        if (!runsBroker()) return;
+        stop();
+        if (!config.processRoles().contains(ProcessRole.ControllerRole)) return;
+        launch(false);
+        await(() -> get("/health/ready").isPresent());
+    }
+
+    private synchronized void launch(boolean withBroker) throws Exception {
+        if (isRunning() && hasBroker == withBroker) return;
+        stop();
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            httpPort = free.getLocalPort();
         }
-        properties.put("listeners", String.join(",", bound));
-        if (properties.getOrDefault("advertised.listeners", "").contains(":0")) properties.remove("advertised.listeners");
-        properties.put("listener.security.protocol.map", ports.keySet().stream().map(name -> name + ":PLAINTEXT").collect(Collectors.joining(",")));
-        // As in Kafka's harnesses the voters are static, unless a test asks for a quorum that can change.
-        if (standalone) {
-            properties.remove("controller.quorum.voters");
-            properties.put("controller.quorum.bootstrap.servers", controllers());
-        } else properties.put("controller.quorum.voters", properties.get("node.id") + "@" + controllers());
-        if (!properties.containsKey("log.dirs") && properties.containsKey("log.dir")) properties.put("log.dirs", properties.remove("log.dir"));
-        if (!properties.containsKey("log.dirs")) {
-            List<String> dirs = new ArrayList<>();
-            for (int i = 0; i < logDirCount; i++) dirs.add(folder.resolve("data-" + i).toString());
-            properties.put("log.dirs", String.join(",", dirs));
-        }
-        properties.remove("metadata.log.dir");
-        for (String key : REPLICA_COUNTS) {
-            String value = properties.get(key);
-            if (value == null ? !key.equals("min.insync.replicas") : !value.startsWith("-") && !value.equals("0")) properties.put(key, "1");
-        }
-    }
-
-    private static int freePort() throws IOException {
-        while (true) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                if (CLAIMED.add(socket.getLocalPort())) return socket.getLocalPort();
-            }
-        }
-    }
-
-    public Map<String, String> properties() {
-        return properties;
-    }
-
-    public int port(String listener) {
-        Integer port = ports.get(listener);
-        if (port == null) throw new IllegalArgumentException("no listener " + listener);
-        return port;
-    }
-
-    public List<String> logDirs() {
-        return List.of(properties.get("log.dirs").split(","));
-    }
-
-    public String bootstrap(String listener) {
-        return "localhost:" + port(listener);
-    }
-
-    public String controllers() {
-        return bootstrap(controllerListener);
-    }
-
-    public String clientListener() {
-        return ports.keySet().stream().filter(name -> !name.equals(controllerListener)).findFirst().orElseThrow();
-    }
-
-    public void format() throws Exception {
+        Properties resolved = properties.resolved(withBroker);
+        resolved.put("http.listener", "127.0.0.1:" + httpPort);
         Path file = folder.resolve("server.properties");
-        StringBuilder text = new StringBuilder();
-        properties.forEach((key, value) -> text.append(key).append('=').append(value.replace("\\", "\\\\")).append('\n'));
-        Files.writeString(file, text);
-        List<String> command = new ArrayList<>(List.of("storage", "format", "--ignore-formatted", "-t", "Zm9vYmFyYmF6cXV4MDEyMw", "-c", file.toString()));
-        if (standalone) command.add("--standalone");
-        command.addAll(formatArguments);
-        Process formatting = run(command);
-        if (!formatting.waitFor(60, TimeUnit.SECONDS) || formatting.exitValue() != 0) {
-            formatting.destroyForcibly();
-            throw new IllegalStateException("format failed: " + output());
+        try (OutputStream out = Files.newOutputStream(file)) {
+            resolved.store(out, null);
+        }
+        ProcessBuilder builder = new ProcessBuilder(PROGRAM, "start", "-c", file.toString());
+        String jaas = System.getProperty("java.security.auth.login.config");
+        if (jaas != null) builder.environment().put("KAFKA_OPTS", "-Djava.security.auth.login.config=" + jaas);
+        lastMetrics = "";
+        hasBroker = withBroker;
+        process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile())).start();
+    }
+
+    void await(BooleanSupplier condition) throws InterruptedException {
+        long untilMs = System.currentTimeMillis() + LIMIT_MS;
+        while (!condition.getAsBoolean()) {
+            if (!isRunning()) throw new IllegalStateException("the node has ended: " + output());
+            if (System.currentTimeMillis() > untilMs) throw new IllegalStateException("the node is not ready: " + output());
+            Thread.sleep(100);
         }
     }
 
-    private Process run(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(PROGRAM));
-        command.addAll(arguments);
-        return new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile())).start();
+    synchronized void stop() throws InterruptedException {
+        if (!isRunning()) return;
+        process.destroy();
+        if (!process.waitFor(LIMIT_MS, TimeUnit.MILLISECONDS)) throw new IllegalStateException("the node did not stop: " + output());
     }
 
-    public String output() {
-        String all = outputFrom(0);
-        return all.substring(Math.max(0, all.length() - 4000));
+    void kill() {
+        if (process != null) process.destroyForcibly().onExit().join();
     }
 
-    private String outputFrom(long position) {
+    void close() {
+        kill();
+        Utils.closeQuietly(() -> Utils.delete(folder.toFile()), "the folder of the node");
+    }
+
+    /** The end of the node's log. */
+    String output() {
         try {
-            byte[] all = Files.readAllBytes(folder.resolve("output"));
-            return new String(all, (int) position, all.length - (int) position, StandardCharsets.UTF_8);
+            String all = Files.readString(folder.resolve("output"));
+            return "node " + config.nodeId() + "\n" + all.substring(Math.max(0, all.length() - 4000));
         } catch (IOException e) {
             return "";
         }
     }
 
-    public void start() throws Exception {
-        if (running()) return;
-        long before = folder.resolve("output").toFile().length();
-        process = run(List.of("start", "-c", folder.resolve("server.properties").toString()));
-        ALIVE.add(process);
-        long until = System.currentTimeMillis() + 60_000;
-        while (true) {
-            if (!process.isAlive()) throw new IllegalStateException("the node ended at start: " + output());
-            if (outputFrom(before).contains("Ready for clients")) break;
-            if (System.currentTimeMillis() > until) throw new IllegalStateException("the node did not start: " + output());
-            Thread.sleep(20);
+    /** @param name  as Prometheus has it, with labels. A stopped node keeps the last values that were read. */
+    Optional<Double> metric(String name) {
+        if (isRunning()) get("/metrics").ifPresent(text -> lastMetrics = text);
+        return lastMetrics.lines().filter(line -> line.startsWith(name + " ")).findFirst().map(line -> Double.valueOf(line.substring(name.length())));
+    }
+
+    /** -1 if the node does not have the metric. */
+    long number(String name) {
+        return metric(name).orElse(-1.0).longValue();
+    }
+
+    private Optional<String> get(String path) {
+        try (InputStream in = URI.create("http://127.0.0.1:" + httpPort + path).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 
-    public boolean running() {
-        return process != null && process.isAlive();
+    <T extends AbstractResponse> T askBroker(AbstractRequest.Builder<?> request) throws IOException {
+        return ask(config.interBrokerListenerName().value(), request);
     }
 
-    public String clusterId() {
-        return "Zm9vYmFyYmF6cXV4MDEyMw";
+    <T extends AbstractResponse> T askController(AbstractRequest.Builder<?> request) throws IOException {
+        return ask(properties.controllerListener(), request);
     }
 
-    /** For what a test reads from inside a broker. One client, closed with the node. */
-    public synchronized Admin admin() {
-        if (admin == null) admin = Admin.create(Map.of("bootstrap.servers", bootstrap(clientListener()), "client.id", "inside-of-the-broker"));
-        return admin;
-    }
-
-    public synchronized void stop() {
-        if (admin != null) admin.close(Duration.ofSeconds(5));
-        admin = null;
-        if (process == null) return;
-        process.destroy();
-        try {
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
-                System.err.println("the node did not stop: " + output());
-                process.destroyForcibly().waitFor();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
-        ALIVE.remove(process);
-        String keep = System.getProperty("samsa.outputs");
-        if (keep != null) {
-            try {
-                Files.writeString(Path.of(keep), "==== " + folder + "\n" + output() + "\n", java.nio.file.StandardOpenOption.CREATE, java.nio.file.StandardOpenOption.APPEND);
-            } catch (IOException e) {
-                throw new java.io.UncheckedIOException(e);
-            }
-        }
-        process = null;
-    }
-
-    @Override
-    public void close() {
-        stop();
-        delete(folder.toFile());
-    }
-
-    private static void delete(File file) {
-        File[] children = file.listFiles();
-        if (children != null) for (File child : children) delete(child);
-        file.delete();
+    private <T extends AbstractResponse> T ask(String listener, AbstractRequest.Builder<?> request) throws IOException {
+        SecurityProtocol protocol = config.effectiveListenerSecurityProtocolMap().get(ListenerName.normalised(listener));
+        if (protocol != SecurityProtocol.PLAINTEXT) throw Facade.inside(request.apiKey() + " without a login");
+        return IntegrationTestUtils.connectAndReceive(request.build(), properties.port(listener));
     }
 }

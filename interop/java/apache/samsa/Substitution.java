@@ -1,71 +1,83 @@
 package samsa;
 
 import static net.bytebuddy.matcher.ElementMatchers.isConstructor;
+import static net.bytebuddy.matcher.ElementMatchers.isMethod;
+import static net.bytebuddy.matcher.ElementMatchers.isPublic;
+import static net.bytebuddy.matcher.ElementMatchers.isStatic;
+import static net.bytebuddy.matcher.ElementMatchers.nameMatches;
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.not;
 
-import java.util.ArrayList;
-import java.util.List;
-import kafka.server.KafkaConfig;
+import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
-import net.bytebuddy.implementation.MethodDelegation;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
-import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import net.bytebuddy.implementation.bytecode.assign.Assigner;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Puts one node of Samsa where the tests' harnesses would make brokers in their own process. A test that asks for three brokers gets one node,
- * and its topics one replica where they would have had two or three.
+ * Runs a process of Samsa for each broker and controller of a test. Apache's harnesses still choose the configurations and format the
+ * directories. Only the methods of the servers that they create are replaced.
  */
 public final class Substitution implements LauncherSessionListener {
-    /** How many brokers the test believes to have. */
-    public static volatile int brokers = 1;
+    /** Methods that only return what a server was constructed with. */
+    private static final String UNCHANGED = "config|clusterId|sharedServer|time|socketServerFirstBoundPortFuture|log(ger|Ident).*|.*\\$.*";
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         new AgentBuilder.Default()
-            .type(named("kafka.server.QuorumTestHarness")).transform((builder, type, loader, module, domain) ->
-                builder.method(named("newKRaftQuorum").and(takesArguments(2))).intercept(MethodDelegation.to(Harness.NewQuorum.class)))
-            .type(named("kafka.server.KRaftQuorumImplementation")).transform((builder, type, loader, module, domain) -> builder
-                .method(named("createBroker").and(takesArguments(4))).intercept(MethodDelegation.to(Harness.NewBroker.class))
-                .method(named("shutdown").and(takesArguments(0))).intercept(MethodDelegation.to(Harness.Shutdown.class)))
-            .type(named("kafka.integration.KafkaServerTestHarness")).transform((builder, type, loader, module, domain) ->
-                builder.visit(Advice.to(OneConfig.class).on(named("configs").and(takesArguments(0)))))
-            .type(named("org.apache.kafka.common.test.KafkaClusterTestKit$Builder")).transform((builder, type, loader, module, domain) ->
-                builder.method(named("build").and(takesArguments(0))).intercept(MethodDelegation.to(TestKit.class)))
-            .type(named("org.apache.kafka.common.requests.CreateTopicsRequest$Builder")).transform((builder, type, loader, module, domain) ->
-                builder.visit(Advice.to(OneReplica.class).on(isConstructor())))
+            .type(namedOneOf("kafka.server.BrokerServer", "kafka.server.ControllerServer")).transform((builder, type, loader, module, domain) -> builder
+                .visit(Advice.to(Constructed.class).on(isConstructor()))
+                .visit(Advice.to(Replaced.class).on(isMethod().and(isPublic()).and(not(isStatic())).and(not(nameMatches(UNCHANGED))))))
+            .type(named("kafka.server.SharedServer")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(Replaced.class).on(namedOneOf("loader", "raftManager", "controllerServerMetrics", "snapshotEmitter"))))
+            .type(named("org.apache.kafka.common.test.KafkaClusterTestKit")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(Closing.class).on(named("close"))))
+            .type(nameStartsWith("org.apache.kafka.server.ServerSocketFactory$")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(OnLoopback.class).on(named("openServerSocket"))))
             .installOn(ByteBuddyAgent.install());
     }
 
-    public static final class OneConfig {
+    public static final class Constructed {
         @Advice.OnMethodExit
-        public static void exit(@Advice.Return(readOnly = false) scala.collection.Seq<KafkaConfig> configs) {
-            configs = Substitution.firstOf(configs);
+        public static void exit(@Advice.This Object server) throws Exception {
+            Servers.add(server);
         }
     }
 
-    public static scala.collection.Seq<KafkaConfig> firstOf(scala.collection.Seq<KafkaConfig> configs) {
-        brokers = configs.size();
-        return (scala.collection.Seq<KafkaConfig>) configs.take(1);
-    }
+    public static final class Replaced {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        public static boolean enter(@Advice.This Object server) {
+            return Servers.isReplaced(server);
+        }
 
-    public static final class OneReplica {
         @Advice.OnMethodExit
-        public static void exit(@Advice.Argument(0) CreateTopicsRequestData request) {
-            request.topics().forEach(Substitution::oneReplica);
+        public static void exit(@Advice.Enter boolean isReplaced, @Advice.This Object server, @Advice.Origin Method method,
+                @Advice.AllArguments Object[] arguments,
+                @Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) Object result) throws Exception {
+            if (isReplaced) result = Servers.answer(server, method, arguments);
         }
     }
 
-    public static void oneReplica(CreatableTopic topic) {
-        if (topic.replicationFactor() > 1 && topic.replicationFactor() <= brokers) topic.setReplicationFactor((short) 1);
-        boolean valid = brokers > 1 && topic.assignments().stream().map(CreatableReplicaAssignment::brokerIds).map(List::size).distinct().count() == 1
-            && topic.assignments().stream().map(CreatableReplicaAssignment::brokerIds).allMatch(ids ->
-                !ids.isEmpty() && ids.stream().allMatch(id -> id >= 0 && id < brokers) && ids.stream().distinct().count() == ids.size());
-        if (valid) topic.assignments().forEach(assignment -> assignment.setBrokerIds(new ArrayList<>(List.of(0))));
+    public static final class Closing {
+        @Advice.OnMethodEnter
+        public static void enter(@Advice.FieldValue("brokers") Map<?, ?> brokers, @Advice.FieldValue("controllers") Map<?, ?> controllers) {
+            Servers.kill(brokers.values());
+            Servers.kill(controllers.values());
+        }
+    }
+
+    /** The test kit reserves ports on all interfaces. */
+    public static final class OnLoopback {
+        @Advice.OnMethodEnter
+        public static void enter(@Advice.Argument(value = 1, readOnly = false) InetSocketAddress address) {
+            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+        }
     }
 }

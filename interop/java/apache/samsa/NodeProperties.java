@@ -1,0 +1,75 @@
+package samsa;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import kafka.server.KafkaConfig;
+import kafka.server.SharedServer;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.types.Password;
+import org.opentest4j.TestAbortedException;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** The properties that a harness gave to a server, with the ports and voters that it passes in other ways. */
+final class NodeProperties {
+    private final Map<String, String> given = new TreeMap<>();
+    private final Map<String, Integer> ports = new LinkedHashMap<>();
+    private final SharedServer shared;
+    final KafkaConfig config;
+
+    NodeProperties(SharedServer shared) throws IOException {
+        this.shared = shared;
+        config = shared.brokerConfig();
+        config.originals().forEach((key, value) -> {
+            if (value != null) given.put(key, text(value));
+        });
+        Reasons.toSkip(given).ifPresent(reason -> {
+            throw new TestAbortedException(reason);
+        });
+        for (Endpoint listener : CollectionConverters.asJava(config.listeners())) {
+            try (ServerSocketChannel reserved = shared.socketFactory().openServerSocket(listener.listener(), new InetSocketAddress(listener.port()), -1, -1)) {
+                ports.put(listener.listener(), reserved.socket().getLocalPort());
+            }
+        }
+    }
+
+    private static String text(Object value) {
+        if (value instanceof Password password) return password.value();
+        if (value instanceof Class<?> type) return type.getName();
+        if (value instanceof Collection<?> list) return list.stream().map(NodeProperties::text).collect(Collectors.joining(","));
+        return value.toString();
+    }
+
+    int port(String listener) {
+        Integer port = ports.get(listener.toUpperCase(Locale.ROOT));
+        if (port == null) throw new KafkaException("no listener " + listener);
+        return port;
+    }
+
+    String controllerListener() {
+        return config.controllerListenerNames().get(0);
+    }
+
+    /** @param withBroker  false: a combined node runs only its controller */
+    Properties resolved(boolean withBroker) {
+        Properties properties = new Properties();
+        properties.putAll(given);
+        properties.put("listeners", ports.keySet().stream().filter(name -> withBroker || config.controllerListenerNames().contains(name))
+            .map(name -> name + "://localhost:" + port(name)).collect(Collectors.joining(",")));
+        if (!withBroker) properties.put("process.roles", "controller");
+        if (!withBroker) properties.remove("advertised.listeners");
+        if (!given.containsKey("log.dirs") && !given.containsKey("log.dir")) properties.put("log.dirs", config.metadataLogDir());
+        String voters = shared.controllerQuorumVotersFuture().join().entrySet().stream()
+            .map(voter -> voter.getKey() + "@localhost:" + voter.getValue().getPort()).collect(Collectors.joining(","));
+        if (!voters.isEmpty()) properties.put("controller.quorum.voters", voters);
+        return properties;
+    }
+}

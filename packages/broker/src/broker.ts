@@ -44,7 +44,7 @@ import type { BrokerState } from './lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from './partitions/cordoned-directories.ts'
 import { DirectoryAssignments } from './lifecycle/directory-assignments.ts'
 import { MetadataView } from './metadata-view.ts'
-import { isOnlyController, noteIgnoredMinIsr } from './node-checks.ts'
+import { checkLogDirCount, isOnlyController, warnOfIgnoredProperties } from './node-checks.ts'
 import type { NodeHooks } from './node-hooks.ts'
 import { loadLogs, openLogs, previousBrokerEpoch } from './open-logs.ts'
 import { HostedPartitions } from './partitions/hosted-partitions.ts'
@@ -192,8 +192,9 @@ export class Broker implements MetadataPublisher {
     limit.cancel()
     // The image now has all topics that were created before the registration, so replicas that are not in it are stray.
     await this.#whenImage((image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch)
+    checkLogDirCount(config.static, this.#metadata.image)
     const parts = await this.#loadLogs(store, channels, lifecycle, clusterId)
-    noteIgnoredMinIsr(config, this.#log)
+    warnOfIgnoredProperties(config, this.#log)
     addBrokerGauges(registry, parts, lifecycle, this.#servers)
     this.#owned.add(() => this.#leaveCluster(lifecycle))
     await lifecycle.becomeReady()

@@ -55,7 +55,8 @@ export function formatIfEmpty(world: World, config: BrokerConfig, hostName: stri
     return
   }
   const directories = [...new Set([...config.logDirs, config.metadataLogDir])]
-  if (!directories.every((directory) => isUntouched(disk, directory))) return
+  // The directory of the metadata log comes first: a node with data also starts if another directory cannot be read.
+  if (![config.metadataLogDir, ...config.logDirs].every((directory) => isUntouched(disk, directory))) return
   const isAlone = isOnlyController(config, hostName)
   if (!isAlone && newClusterId === undefined) {
     throw new NodeStartError(

@@ -1,4 +1,6 @@
 import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
+import { metadataVersionSupports } from '@samsa/metadata'
+import type { MetadataImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
 import { RACK_AWARE_SELECTOR } from './fetch/preferred-replica.ts'
 
@@ -24,6 +26,12 @@ export function warnOfIgnoredProperties(config: DynamicBrokerConfig, log: Logger
     `${key}=${configured} in the properties is ignored: the cluster has stored ${effective}. Change it with ` +
       `\`samsa configs --bootstrap-server HOST:PORT --entity-type brokers --entity-default --alter --add-config ${key}=${configured}\``,
   )
+}
+
+/** Before metadata.version 3.7-IV2 the controller cannot learn of a failed directory (KIP-858). */
+export function checkLogDirCount({ logDirs }: BrokerConfig, { features: { metadataVersion = 0 } }: MetadataImage): void {
+  if (logDirs.length === 1 || metadataVersionSupports.directoryAssignment(metadataVersion)) return
+  throw new NodeStartError(`log.dirs has ${logDirs.length} directories, which needs metadata.version 3.7-IV2 or higher. Upgrade it first.`)
 }
 
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1']

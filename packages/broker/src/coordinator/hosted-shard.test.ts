@@ -249,6 +249,7 @@ test('a shard is loaded although its log is moved to another directory meanwhile
     const all = log.read(0, 1_000_000, { isolation: 'logEnd', minOneMessage: true })
     assert.ok('records' in all)
     moved.appendAsFollower(all.records.bytes(), 3, 0)
+    moved.updateHighWatermark(log.highWatermark)
     const next = host()
     next.hosted.load()
     await sleep(world, 0)

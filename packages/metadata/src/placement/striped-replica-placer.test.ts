@@ -68,8 +68,7 @@ test('an impossible placement is refused with the messages of Kafka', () => {
 
 test('replicas are on different machines if these run several brokers, and every broker gets its share', () => {
   const twelve = Array.from({ length: 12 }, (_, id) => ({ id, rack: null, fenced: false, host: `machine${id >> 2}` }))
-  const placed = placeReplicas(twelve, 600, 3, new Prng(1))
-  assert.ok(typeof placed !== 'string')
-  for (const replicas of placed) assert.equal(new Set(replicas.map((id) => id >> 2)).size, 3)
-  for (const { id } of twelve) assert.ok(Math.abs(placed.filter((replicas) => replicas.includes(id)).length - 150) < 25)
+  const all = placed(twelve, 600, 3, seededRandom(1))
+  for (const replicas of all) assert.equal(new Set(replicas.map((id) => id >> 2)).size, 3)
+  for (const { id } of twelve) assert.ok(Math.abs(all.filter((replicas) => replicas.includes(id)).length - 150) < 25)
 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { BrokerConfig } from './broker-config.ts'
+import { parsePairs } from './listener.ts'
 
 const combined = {
   'node.id': '1',
@@ -116,4 +117,8 @@ test('tokens that are checked with a JWKS endpoint need an expected audience and
     [],
   )
   assert.deepEqual(missing({ 'listener.name.out.sasl.enabled.mechanisms': 'PLAIN' }), [])
+})
+
+test('a list of pairs may end with a comma', () => {
+  assert.deepEqual([...parsePairs('key', 'A:SSL, ')], [['A', 'SSL']])
 })

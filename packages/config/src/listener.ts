@@ -29,8 +29,10 @@ export function securityProtocol(name: string, key: string): SecurityProtocol {
 /** Parses `a:b, c:d`. Each pair is split at its last colon. */
 export function parsePairs(key: string, text: string): ReadonlyMap<string, string> {
   const pairs = new Map<string, string>()
-  if (text === '') return pairs
-  for (const pair of text.split(/\s*,\s*/)) {
+  const parts = text.split(/\s*,\s*/)
+  // Java drops empty parts at the end.
+  while (parts.at(-1) === '') parts.pop()
+  for (const pair of parts) {
     const colon = pair.lastIndexOf(':')
     if (colon < 0) throw new ConfigException(`Error parsing configuration property '${key}': begin 0, end -1, length ${pair.length}`)
     pairs.set(pair.slice(0, colon).trim(), pair.slice(colon + 1).trim())

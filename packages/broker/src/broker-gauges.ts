@@ -27,7 +27,9 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   replicas('UnderReplicatedPartitions', () => counted(({ isr, replicas: all }) => isr < all))
   replicas('UnderMinIsrPartitionCount', () => counted(({ isr, minInSync }) => isr < minInSync))
   replicas('AtMinIsrPartitionCount', () => counted(({ isr, minInSync }) => isr === minInSync))
-  replicas('ReassigningPartitions', () => sumOf(partitions.all(), ({ isLeader, registration }) => Number(isLeader && isReassigning(registration))))
+  replicas('ReassigningPartitions', () =>
+    sumOf(partitions.all(), ({ isLeader, registration }) => Number(isLeader && isReassigning(registration))),
+  )
   replicas('PartitionsWithLateTransactionsCount', () => {
     const nowMs = parts.world.clock.nowMs()
     return sumOf(partitions.all(), ({ isLeader, openedLog }) => (isLeader && openedLog?.hasLateTransaction(nowMs) === true ? 1 : 0))
@@ -39,7 +41,11 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   for (const directory of store.directories) {
     const labels = { logDirectory: directory.path }
     registry.gauge('kafka.log:type=LogManager,name=LogDirectoryOffline', () => Number(directory.isOffline), labels)
-    registry.gauge('kafka.log:type=LogManager,name=LogDirectoryCordoned', () => Number(cordonedPaths(parts.config).has(directory.path)), labels)
+    registry.gauge(
+      'kafka.log:type=LogManager,name=LogDirectoryCordoned',
+      () => Number(cordonedPaths(parts.config).has(directory.path)),
+      labels,
+    )
   }
   registry.gauge('kafka.server:type=FetchSessionCache,name=NumIncrementalFetchSessions', () => parts.fetchSessions.size)
   registry.gauge('kafka.server:type=FetchSessionCache,name=NumIncrementalFetchPartitionsCached', () =>

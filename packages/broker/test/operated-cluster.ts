@@ -58,7 +58,10 @@ export class OperatedCluster {
   /** Stops a node cleanly, and returns how long that took. */
   async stop(nodeId: number): Promise<number> {
     let isStopped = false
-    void this.nodes.node(nodeId).stop().then(() => (isStopped = true))
+    void this.nodes
+      .node(nodeId)
+      .stop()
+      .then(() => (isStopped = true))
     const durationMs = await this.timeUntil(() => isStopped)
     this.nodes.machine(nodeId).kill()
     return durationMs
@@ -82,7 +85,13 @@ export class OperatedCluster {
   }
 
   async create(name: string, brokerIds: readonly number[], settings: Settings = {}): Promise<void> {
-    const topic = { name, numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds }], configs: listOf(settings) }
+    const topic = {
+      name,
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments: [{ partitionIndex: 0, brokerIds }],
+      configs: listOf(settings),
+    }
     const api = { request: protocol.CreateTopicsRequest, response: protocol.CreateTopicsResponse }
     assert.equal((await this.request(api, 7, { topics: [topic], timeoutMs: 10_000 })).topics[0]?.errorCode, 0)
   }
@@ -96,7 +105,10 @@ export class OperatedCluster {
 
   async reassign(name: string, replicas: readonly number[]): Promise<void> {
     const api = { request: protocol.AlterPartitionReassignmentsRequest, response: protocol.AlterPartitionReassignmentsResponse }
-    const { responses } = await this.request(api, 0, { timeoutMs: 10_000, topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }] })
+    const { responses } = await this.request(api, 0, {
+      timeoutMs: 10_000,
+      topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],
+    })
     assert.equal(responses[0]?.partitions[0]?.errorCode, 0)
   }
 

@@ -23,7 +23,10 @@ test('the leadership leaves a failed directory, also if it fails while the log i
   await cluster.create('in-b', [1, 2])
   failDirectory(cluster, 1)
   await cluster.create('new', [1, 2])
-  assert.deepEqual(['in-a', 'in-b', 'new'].map((topic) => cluster.replica(2, topic).registration.isr), [[2], [1, 2], [2]])
+  assert.deepEqual(
+    ['in-a', 'in-b', 'new'].map((topic) => cluster.replica(2, topic).registration.isr),
+    [[2], [1, 2], [2]],
+  )
   await cluster.run(31_000)
   assert.ok(cluster.nodes.isReady(1))
 })

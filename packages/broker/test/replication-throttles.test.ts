@@ -3,7 +3,10 @@ import { test } from 'node:test'
 import { AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse } from '@samsa/protocol'
 import { OperatedCluster } from './operated-cluster.ts'
 
-for (const [side, replicas] of [['leader', '0:1'], ['follower', '*']] as const) {
+for (const [side, replicas] of [
+  ['leader', '0:1'],
+  ['follower', '*'],
+] as const) {
   test(`the throttle of the ${side} limits a new replica, but not one that is in sync`, async () => {
     const cluster = await OperatedCluster.start({ 'replica.fetch.max.bytes': '5000' })
     await cluster.create('t', [1], { [`${side}.replication.throttled.replicas`]: replicas })

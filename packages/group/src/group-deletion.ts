@@ -29,7 +29,9 @@ export function deleteGroups(scope: Scope, offsets: OffsetStore, groupIds: reado
     decision.reply(to, results, refused)
     return
   }
-  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? results : refused(errorCode), refused), { mayTimeOut: true })
+  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? results : refused(errorCode), refused), {
+    mayTimeOut: true,
+  })
 }
 
 /** Offsets that nobody needs any more, and groups that have neither members nor offsets. */

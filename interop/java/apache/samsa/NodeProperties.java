@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import kafka.server.KafkaConfig;
@@ -15,6 +17,7 @@ import kafka.server.SharedServer;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.utils.Utils;
 import org.opentest4j.TestAbortedException;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -22,6 +25,7 @@ import scala.jdk.javaapi.CollectionConverters;
 final class NodeProperties {
     private final Map<String, String> given = new TreeMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
+    private final Set<ServerSocketChannel> reserved = new HashSet<>();
     private final SharedServer shared;
     final KafkaConfig config;
 
@@ -35,10 +39,14 @@ final class NodeProperties {
             throw new TestAbortedException(reason);
         });
         for (Endpoint listener : CollectionConverters.asJava(config.listeners())) {
-            try (ServerSocketChannel reserved = shared.socketFactory().openServerSocket(listener.listener(), new InetSocketAddress(listener.port()), -1, -1)) {
-                ports.put(listener.listener(), reserved.socket().getLocalPort());
-            }
+            ServerSocketChannel socket = shared.socketFactory().openServerSocket(listener.listener(), new InetSocketAddress(listener.port()), -1, -1);
+            ports.put(listener.listener(), socket.socket().getLocalPort());
+            reserved.add(socket);
         }
+    }
+
+    void releasePorts() {
+        reserved.forEach(socket -> Utils.closeQuietly(socket, "a reserved port"));
     }
 
     private static String text(Object value) {

@@ -91,6 +91,7 @@ final class SamsaNode {
         ProcessBuilder builder = new ProcessBuilder(PROGRAM, "start", "-c", file.toString());
         String jaas = System.getProperty("java.security.auth.login.config");
         if (jaas != null) builder.environment().put("KAFKA_OPTS", "-Djava.security.auth.login.config=" + jaas);
+        properties.releasePorts();
         lastMetrics = "";
         hasBroker = withBroker;
         process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile())).start();
@@ -117,6 +118,7 @@ final class SamsaNode {
 
     void close() {
         kill();
+        properties.releasePorts();
         Utils.closeQuietly(() -> Utils.delete(folder.toFile()), "the folder of the node");
     }
 

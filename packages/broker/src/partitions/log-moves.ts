@@ -143,7 +143,8 @@ export class LogMoves {
   #finish(partition: Partition, current: PartitionLog, future: PartitionLog): void {
     this.#moving.delete(partition)
     future.updateConfig(current.config)
-    if (partition.isLeader && future.latestEpoch < partition.leaderEpoch) future.assignEpochStartOffset(partition.leaderEpoch, future.logEndOffset)
+    if (partition.isLeader && future.latestEpoch < partition.leaderEpoch)
+      future.assignEpochStartOffset(partition.leaderEpoch, future.logEndOffset)
     future.maybeIncrementLogStartOffset(current.logStartOffset, 'leader offset increment')
     if (!this.#store.replaceCurrentWithFuture(partition.topic, partition.index)) return
     partition.log = this.#store.log(partition.topic, partition.index)

@@ -12,7 +12,11 @@ export function addReplicationGauges(registry: MetricRegistry, fetchers: Replica
     into.addLate('kafka_server_fetcherlagmetrics_consumerlag', 'gauge', 'kafka.server:type=FetcherLagMetrics,name=ConsumerLag', () =>
       fetchers.partitions().map(({ topic, index, lag = 0 }): Sample => [{ topic, partition: String(index) }, lag]),
     )
-    const byType = { LeaderReplication: throttles.leader, FollowerReplication: throttles.follower, AlterLogDirsReplication: throttles.logMoves }
+    const byType = {
+      LeaderReplication: throttles.leader,
+      FollowerReplication: throttles.follower,
+      AlterLogDirsReplication: throttles.logMoves,
+    }
     for (const [type, throttle] of Object.entries(byType)) {
       if (throttle.maxBytesPerSecond === Infinity) continue
       into.add(`kafka_server_${type.toLowerCase()}_byte_rate`, 'gauge', `kafka.server:type=${type}`, {}, throttle.bytesPerSecond())

@@ -24,7 +24,7 @@ export const networkKeys = {
   'inter.broker.listener.name': string(
     null,
     'MEDIUM',
-    'Listener for connections between brokers. By default the one with the name of `security.inter.broker.protocol`.'
+    'Listener for connections between brokers. By default the one with the name of `security.inter.broker.protocol`.',
   ),
   'security.inter.broker.protocol': string(
     'PLAINTEXT',

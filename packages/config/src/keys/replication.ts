@@ -6,7 +6,7 @@ export const replicationKeys = {
   'replica.lag.time.max.ms': long(
     30000,
     'HIGH',
-    'A follower that has not caught up for this many milliseconds leaves the set of in-sync replicas.'
+    'A follower that has not caught up for this many milliseconds leaves the set of in-sync replicas.',
   ),
   'replica.fetch.max.bytes': int(
     1048576,
@@ -26,7 +26,7 @@ export const replicationKeys = {
   'replica.fetch.wait.max.ms': int(
     500,
     'HIGH',
-    "Longest time in milliseconds for which a leader delays a follower's fetch. Must not exceed `replica.lag.time.max.ms`."
+    "Longest time in milliseconds for which a leader delays a follower's fetch. Must not exceed `replica.lag.time.max.ms`.",
   ),
   'replica.fetch.backoff.ms': int(1000, 'MEDIUM', 'Pause in milliseconds before a follower fetches again after an error.', {
     valid: atLeast(0),
@@ -34,7 +34,7 @@ export const replicationKeys = {
   'replica.socket.timeout.ms': int(
     30000,
     'HIGH',
-    "Longest time in milliseconds a follower's request waits on the network; at least `replica.fetch.wait.max.ms`."
+    "Longest time in milliseconds a follower's request waits on the network; at least `replica.fetch.wait.max.ms`.",
   ),
   'replica.socket.receive.buffer.bytes': int(65536, 'HIGH', 'Receive buffer in bytes of the sockets over which followers fetch.', {
     pending: 'not built',
@@ -47,7 +47,7 @@ export const replicationKeys = {
   'replica.selector.class': string(
     null,
     'MEDIUM',
-    "Class that selects the replica from which a consumer should read. Kafka's own rack-aware one is `org.apache.kafka.common.replica.RackAwareReplicaSelector`."
+    "Class that selects the replica from which a consumer should read. Kafka's own rack-aware one is `org.apache.kafka.common.replica.RackAwareReplicaSelector`.",
   ),
   'num.replica.fetchers': int(1, 'HIGH', 'Connections over which a follower fetches from each leader.', {
     valid: atLeast(1),
@@ -61,7 +61,7 @@ export const replicationKeys = {
   'controller.socket.timeout.ms': int(
     30000,
     'MEDIUM',
-    'Longest time in milliseconds a request between controller and broker waits on the network.'
+    'Longest time in milliseconds a request between controller and broker waits on the network.',
   ),
   'follower.fetch.last.tiered.offset.enable': boolean(
     false,

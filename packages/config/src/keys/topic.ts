@@ -164,6 +164,6 @@ export const topicKeys = {
   'unclean.leader.election.enable': boolean(
     false,
     'MEDIUM',
-    'Whether a replica that is not in sync may become leader when no other is left. Records that it misses are lost.'
+    'Whether a replica that is not in sync may become leader when no other is left. Records that it misses are lost.',
   ),
 } as const

@@ -146,7 +146,13 @@ export function placeReplicas(
   const hosts = new Set(brokers.map(({ host }) => host)).size
   if (hosts === 1 || hosts === brokers.length) return Array.from({ length: count }, () => racks.place(replicationFactor))
   const byId = new Map(brokers.map((broker) => [broker.id, broker]))
-  return Array.from({ length: count }, () => separateHosts(racks.place(replicationFactor).flatMap((id) => byId.get(id) ?? []), brokers, random))
+  return Array.from({ length: count }, () =>
+    separateHosts(
+      racks.place(replicationFactor).flatMap((id) => byId.get(id) ?? []),
+      brokers,
+      random,
+    ),
+  )
 }
 
 /**
@@ -156,7 +162,9 @@ export function placeReplicas(
 function separateHosts(replicas: UsableBroker[], brokers: readonly UsableBroker[], random: Random): number[] {
   for (const [at, replica] of replicas.entries()) {
     if (replicas.findIndex(({ host }) => host === replica.host) === at) continue
-    const free = brokers.filter(({ rack, host, fenced }) => !fenced && rack === replica.rack && !replicas.some((each) => each.host === host))
+    const free = brokers.filter(
+      ({ rack, host, fenced }) => !fenced && rack === replica.rack && !replicas.some((each) => each.host === host),
+    )
     if (free.length > 0) replicas[at] = free[random.below(free.length)] ?? replica
   }
   return replicas.map(({ id }) => id)

@@ -30,6 +30,8 @@ final class SamsaNode {
     private static final long LIMIT_MS = 120_000;
 
     static {
+        // Apache's tests fail if they leave a thread behind, such as the timer of idle connections.
+        System.setProperty("http.keepAlive", "false");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     }
 

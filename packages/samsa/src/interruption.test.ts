@@ -13,8 +13,12 @@ const TERMINAL = `
 import os, pty, signal, sys
 # Python's own handler would swallow a Ctrl-C that comes before the command runs.
 signal.signal(signal.SIGINT, signal.SIG_DFL)
+started, starting = os.pipe()
 pid, fd = pty.fork()
 if pid == 0: os.execvp(sys.argv[1], sys.argv[1:])
+# A Ctrl-C is lost until the child owns the terminal. The pipe closes when the child executes the command.
+os.close(starting)
+os.read(started, 1)
 import threading
 def keys():
     while True:
@@ -41,7 +45,7 @@ class Session {
   shown = ''
 
   constructor(args: readonly string[]) {
-    this.#child = spawn('python3', ['-c', TERMINAL, process.execPath, '--disable-warning=ExperimentalWarning', main, ...args])
+    this.#child = spawn('python3', ['-c', TERMINAL, process.execPath, '--disable-warning=ExperimentalWarning', main, ...args], { timeout: 120_000 })
     this.#closed = once(this.#child, 'close')
     this.#child.stdout.on('data', (chunk: Buffer) => (this.shown += chunk.toString()))
     this.#child.stdin.on('error', () => {})

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 
 import { compileCache, root } from '../command.ts'
 import type { Source } from '../tidy/sources.ts'
@@ -46,20 +47,21 @@ export function runTests(input: TrialInput, limitMs: (test: string) => number, s
     const tookMs = new Map<string, number>()
     let outcome: Trial['outcome'] | undefined
     let running = ''
-    let since = performance.now()
-    let timer: NodeJS.Timeout | undefined
+    const nowMs = clockOf(child.pid)
+    let since = nowMs()
     const end = (how: Trial['outcome']): void => {
       outcome ??= how
       child.kill('SIGKILL')
     }
     const next = (test: string): void => {
-      clearTimeout(timer)
-      const now = performance.now()
+      const now = nowMs()
       if (running !== '') tookMs.set(running, now - since)
       since = now
       running = test
-      if (test !== '') timer = setTimeout(() => end('timed out'), limitMs(test))
     }
+    const watch = setInterval(() => {
+      if (running !== '' && nowMs() - since > limitMs(running)) end('timed out')
+    }, 200)
     let tail = ''
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       const lines = (tail + text).split('\n')
@@ -73,9 +75,23 @@ export function runTests(input: TrialInput, limitMs: (test: string) => number, s
     signal?.addEventListener('abort', abort, { once: true })
     child.on('close', (code) => {
       signal?.removeEventListener('abort', abort)
+      clearInterval(watch)
       const test = running
       next('')
       resolve({ outcome: outcome ?? (code === 0 ? 'passed' : 'failed'), test, tookMs })
     })
   })
+}
+
+/** A clock that stands still while the process waits for a core. Otherwise a busy machine would count survivors as timeouts. */
+function clockOf(pid: number | undefined): () => number {
+  let waitedMs = 0
+  return () => {
+    try {
+      waitedMs = Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+    } catch {
+      // The process has ended, or this is not Linux.
+    }
+    return performance.now() - waitedMs
+  }
 }

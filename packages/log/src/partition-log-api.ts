@@ -214,8 +214,6 @@ export interface PartitionLog {
   offsetFor(point: OffsetPoint): OffsetAtTime | undefined
   /** OffsetForLeaderEpoch: the end offset of the largest epoch at or below the asked one; undefined when unknown. */
   endOffsetForEpoch(leaderEpoch: number): { readonly leaderEpoch: number; readonly endOffset: number } | undefined
-  /** The epoch that the offset was written in, -1 if unknown. */
-  epochForOffset(offset: number): number
 
   /** Moves the high watermark, bounded by log start and log end. Returns the one in force. */
   updateHighWatermark(offset: number): number

@@ -2,8 +2,8 @@ import type { LoggerLevels, Random } from '@samsa/ports'
 import { MemoryDisk, MemoryVolume } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { DEFAULT_LOG_CONFIG, openLogStore } from '../src/index.ts'
-import type { LoadOptions, LogConfig, LogStore, PartitionLog } from '../src/index.ts'
-import { manualCompute, ManualClock, RecordingLogger } from './log-world.ts'
+import type { AppendOutcome, LoadOptions, LogConfig, LogStore, LogStoreOptions, PartitionLog } from '../src/index.ts'
+import { buildTestBatch, manualCompute, ManualClock, RecordingLogger } from './log-world.ts'
 
 /** A store over directories on a disk that can fail, be killed and lose power; the test moves the time. */
 export class StoreWorld {
@@ -17,8 +17,10 @@ export class StoreWorld {
   flushes = 0
   producerIdExpirationMs = 86_400_000
   readonly #directories: readonly string[]
+  readonly #options: Partial<LogStoreOptions>
 
-  constructor(directories: readonly string[], config: Partial<LogConfig> = {}) {
+  constructor(directories: readonly string[], config: Partial<LogConfig> = {}, options: Partial<LogStoreOptions> = {}) {
+    this.#options = options
     this.#directories = directories
     this.config = { ...DEFAULT_LOG_CONFIG, segmentIndexBytes: 4096, ...config }
     this.store = this.open()
@@ -42,6 +44,12 @@ export class StoreWorld {
 
   close(brokerEpoch: number): void {
     this.#until((done) => this.store.close(brokerEpoch, done))
+  }
+
+  /** Lets time pass, then completes the disk's background work. */
+  pass(durationMs: number): void {
+    this.clock.advance(durationMs)
+    this.disk.settle()
   }
 
   /** Lets time pass until `start` has called back. */
@@ -95,6 +103,17 @@ export class StoreWorld {
       onDirectoryFailed: ({ path }, { code }) => void this.failures.push(`${path} ${code}`),
       onFlush: () => void this.flushes++,
       producerIdExpirationMs: () => this.producerIdExpirationMs,
+      ...this.#options,
     })
   }
+}
+
+export const TOPIC_ID = 'wordswordswordswordsAA'
+
+/** Appends one record and commits it. */
+export function append(world: StoreWorld, log: PartitionLog, value: string, leaderEpoch = 0): AppendOutcome {
+  const nowMs = world.clock.timeMs
+  const outcome = log.append(buildTestBatch({ values: [value], keys: ['key'] }, nowMs), { origin: 'client', leaderEpoch, nowMs })
+  if (outcome.error === 0) log.updateHighWatermark(log.logEndOffset)
+  return outcome
 }

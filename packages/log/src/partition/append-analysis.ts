@@ -42,12 +42,6 @@ export function analyzeBatches(
       }
     }
     const baseOffset = batchHeader.baseOffset(bytes, at)
-    if (origin === 'client' && baseOffset !== 0) {
-      return {
-        error: INVALID_RECORD,
-        message: `The baseOffset of the record batch in the append to ${topicPartition} should be 0, but it is ${baseOffset}`,
-      }
-    }
     // A former leader may send batches of a newer epoch than the one this replica follows: they are not for now.
     if (origin === 'replication' && epoch > leaderEpoch) break
     if (origin !== 'replication' && sizeBytes > maxMessageBytes) {

@@ -95,14 +95,6 @@ export class LeaderEpochs {
     return { leaderEpoch: this.#entries[higher - 1]?.epoch ?? epoch, endOffset }
   }
 
-  epochFor(offset: number): number {
-    for (let index = this.#entries.length - 1; index >= 0; index--) {
-      const entry = this.#entries[index] as EpochStart
-      if (entry.startOffset <= offset) return entry.epoch
-    }
-    return -1
-  }
-
   /** The log now ends at `endOffset`. */
   truncateFromEnd(endOffset: number): void {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset)

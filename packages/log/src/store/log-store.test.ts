@@ -2,18 +2,9 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
-import { StoreWorld } from '../../test/store-world.ts'
+import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
 import { readMetaProperties, writeMetaProperties } from '../index.ts'
 import type { PartitionLog } from '../index.ts'
-
-const TOPIC_ID = 'wordswordswordswordsAA'
-
-function append(world: StoreWorld, log: PartitionLog, value: string) {
-  const nowMs = world.clock.timeMs
-  const outcome = log.append(buildTestBatch({ values: [value], keys: ['key'] }, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
-  if (outcome.error === 0) log.updateHighWatermark(log.logEndOffset)
-  return outcome
-}
 
 describe('log store', () => {
   test('keeps logs, start offsets and high watermarks over a clean stop', () => {

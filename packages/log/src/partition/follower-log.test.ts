@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes, RecordBatch } from '@samsa/protocol'
+import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
+import type { TestBatch } from '../../test/log-world.ts'
+
+const { CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE } = errorCodes
+const TRANSACTION = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+
+/** A batch of one record as a leader has written it. */
+function batch(offset: number, epoch = 1, more: Partial<TestBatch> = {}): Buffer {
+  const bytes = Buffer.from(buildTestBatch({ values: ['value'], ...more }, 1000))
+  new RecordBatch(bytes).setLastOffset(offset)
+  new RecordBatch(bytes).setPartitionLeaderEpoch(epoch)
+  return bytes
+}
+
+test('a follower appends whole batches up to its epoch, in order and with the right checksum', () => {
+  const { log } = new LogWorld({ maxMessageBytes: 10 })
+  const follow = (...batches: Uint8Array[]) => [log.appendAsFollower(batches, 1, 1000).error, log.logEndOffset]
+  assert.deepEqual(follow(batch(0), batch(1), batch(2).subarray(0, -1)), [0, 2])
+  assert.deepEqual(follow(batch(2), batch(3, 2)), [0, 3])
+  assert.deepEqual(follow(batch(3, 2)), [0, 3])
+  assert.deepEqual(follow(batch(2), batch(3)), [OFFSET_OUT_OF_RANGE, 3])
+  assert.deepEqual(follow(batch(3), batch(3)), [INVALID_RECORD, 3])
+  assert.deepEqual(follow(batch(3), batch(4).fill(7, 70)), [CORRUPT_MESSAGE, 3])
+  assert.deepEqual(follow(batch(3).fill(0, 8, 12)), [CORRUPT_MESSAGE, 3])
+  assert.deepEqual(follow(batch(9)), [0, 10], 'compaction leaves gaps')
+  assert.equal(log.sizeInBytes, 4 * batch(0).length)
+})
+
+test("the quorum's leader appends only whole batches of its own epoch that fit", () => {
+  const { length } = batch(0)
+  const { log } = new LogWorld({ maxMessageBytes: length, segmentBytes: length })
+  const lead = (...batches: Uint8Array[]) => log.append(batches, { origin: 'raftLeader', leaderEpoch: 1, nowMs: 1000 }).error
+  assert.equal(lead(batch(0, 0)), INVALID_RECORD)
+  assert.equal(lead(batch(0).subarray(0, -1)), CORRUPT_MESSAGE)
+  assert.equal(lead(batch(0, 1, { values: ['values'] })), MESSAGE_TOO_LARGE)
+  assert.equal(lead(batch(0), batch(1)), RECORD_LIST_TOO_LARGE)
+  assert.equal(lead(batch(0)), 0)
+})
+
+test('the high watermark only rises, and not beyond the end of the log', () => {
+  const { log } = new LogWorld()
+  log.appendAsFollower([batch(0), batch(1)], 1, 1000)
+  const moves = [3, 2, 2, 1].map((offset) => log.maybeIncrementHighWatermark(offset))
+  assert.deepEqual([moves, log.highWatermark], [[false, true, false, false], 2])
+  assert.deepEqual(log.deleteRecordsBefore(0), { error: 0, lowWatermark: 0 })
+  assert.equal(log.maybeIncrementLogStartOffset(0, 'segment deletion').moved, false)
+})
+
+test('a log that starts again keeps no records, epochs, producers or waiting flushes', () => {
+  const world = new LogWorld()
+  const { log } = world
+  log.appendAsFollower(batch(0, 1, TRANSACTION), 1, 1000)
+  log.roll(1000)
+  log.appendAsFollower(batch(1), 1, 1000)
+  const flushes: boolean[] = []
+  log.flush((isDurable) => flushes.push(isDurable))
+  log.truncateFullyAndStartAt(50)
+  assert.deepEqual(flushes, [false])
+  assert.deepEqual([log.logStartOffset, log.logEndOffset, log.highWatermark, log.lastStableOffset], [50, 50, 50, 50])
+  assert.deepEqual([log.sizeInBytes, log.segmentCount, log.latestEpoch, log.producerIdCount], [0, 1, -1, 0])
+  assert.equal(log.truncateTo(40), true)
+  log.appendAsFollower(batch(40, 2), 2, 1000)
+  world.disk.settle()
+  world.crash()
+  const again = world.open(false)
+  assert.deepEqual([again.logStartOffset, again.logEndOffset, again.latestEpoch, again.producerIdCount], [40, 41, 2, 0])
+})
+
+test('a truncation ends the transactions and flushes of what it removes', () => {
+  const world = new LogWorld()
+  const { log } = world
+  log.appendAsFollower([batch(0), batch(1, 1, TRANSACTION)], 1, 1000)
+  const flushes: string[] = []
+  for (const offset of [1, 2]) log.whenFlushed(offset, (isDurable) => flushes.push(`${offset} ${isDurable}`))
+  log.truncateTo(1)
+  world.disk.settle()
+  assert.deepEqual(flushes, ['2 false', '1 true'])
+  log.appendAsFollower(batch(1), 1, 1000)
+  assert.equal(log.firstUnstableOffset, undefined)
+})
+
+test('the epoch of a new leader is written with its first record, and a truncation to the end removes it', () => {
+  const world = new LogWorld()
+  const { log } = world
+  const path = `${world.path}/leader-epoch-checkpoint`
+  log.assignEpochStartOffset(3, 0)
+  assert.deepEqual([log.latestEpoch, world.disk.stat(path)], [3, undefined])
+  world.append({ values: ['one'] }, { leaderEpoch: 3 })
+  assert.equal(Buffer.from(world.disk.readFile(path)).toString(), '0\n1\n3 0\n')
+  log.assignEpochStartOffset(4, 1)
+  log.assignEpochStartOffset(5, 1)
+  assert.deepEqual(log.endOffsetForEpoch(4), { leaderEpoch: 3, endOffset: 1 })
+  assert.deepEqual([log.truncateTo(1), log.latestEpoch], [false, 3])
+})

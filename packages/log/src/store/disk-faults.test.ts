@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes } from '@samsa/protocol'
+import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+import type { PartitionLog } from '../index.ts'
+
+const READ_ALL = { isolation: 'logEnd', minOneMessage: true } as const
+const LIMITS = { dedupeBufferBytes: 10_000, loadFactor: 0.9, ioBufferBytes: 300, sliceBytes: 1000, pace: () => 0 }
+
+/** Each calls `ended` when it has succeeded or failed. */
+const OPERATIONS: Record<string, (world: StoreWorld, log: PartitionLog, ended: (result?: unknown) => void) => void> = {
+  'an append in a new epoch': (world, log, ended) => ended(append(world, log, 'next', 2)),
+  'a flush': (_world, log, ended) => log.flush(ended),
+  'a flush at once': (_world, log, ended) => ended(log.flushNow()),
+  'a truncation': (_world, log, ended) => ended(log.truncateTo(1)),
+  'a new start': (_world, log, ended) => {
+    log.truncateFullyAndStartAt(100)
+    ended()
+  },
+  'a read': (_world, log, ended) => {
+    const read = log.read(0, 1000, READ_ALL)
+    if (!('records' in read) || read.records.bytes().length === 0) ended()
+    else read.records.readCold(new Uint8Array(1000), 0, ended)
+  },
+  retention: (world, log, ended) => {
+    log.deleteRecordsBefore(2)
+    ended(log.deleteOldSegments(world.clock.timeMs))
+  },
+  cleaning: (world, log, ended) => {
+    if (world.store.compaction.clean(log, LIMITS, world.clock.timeMs, ended) === undefined) ended()
+  },
+  'a deletion': (world, _log, ended) => ended(world.store.deleteLog('words', 0)),
+  'a clean stop': (world, _log, ended) => world.store.close(1, ended),
+}
+
+function prepared(): { world: StoreWorld; log: PartitionLog } {
+  const world = new StoreWorld(['/a'], { fileDeleteDelayMs: 1, cleanupPolicy: ['compact', 'delete'] })
+  const log = world.create('words', 0, TOPIC_ID)
+  for (const epoch of [0, 1]) {
+    append(world, log, 'sealed', epoch)
+    log.roll(world.clock.timeMs)
+  }
+  append(world, log, 'active', 1)
+  world.pass(20)
+  return { world, log }
+}
+
+/** Fails one call of the disk. Returns a function that names the call, once it has happened. */
+function failCall(world: StoreWorld, index: number, code: string): () => string | undefined {
+  let calls = 0
+  let failed: string | undefined
+  world.volume.fault = (action, path) => {
+    if (!path.startsWith('/a') || calls++ !== index) return undefined
+    failed = `${action} ${path}`
+    return code
+  }
+  return () => failed
+}
+
+for (const [name, run] of Object.entries(OPERATIONS)) {
+  test(`${name} ends whichever call of the disk fails, and only a real fault takes the directory offline`, () => {
+    for (const code of ['EIO', 'ENOMEM']) {
+      for (let index = 0; ; index++) {
+        const { world, log } = prepared()
+        const failed = failCall(world, index, code)
+        let ends = 0
+        run(world, log, () => ends++)
+        for (let turn = 0; turn < 30; turn++) world.pass(1)
+        assert.equal(ends, 1, `${code} ${failed()}`)
+        if (failed() === undefined) break
+        assert.deepEqual(world.failures, code === 'EIO' ? ['/a EIO'] : [], `${code} ${failed()}`)
+        if (code === 'EIO') assert.equal(log.read(0, 1000, READ_ALL).error, errorCodes.KAFKA_STORAGE_ERROR)
+      }
+    }
+  })
+}
+
+test('a store starts with its other directory whichever call of the disk fails', () => {
+  for (let index = 0; ; index++) {
+    const world = new StoreWorld(['/a', '/b'])
+    for (const partition of [0, 1]) append(world, world.create('words', partition, TOPIC_ID), 'kept')
+    world.kill()
+    const failed = failCall(world, index, 'EIO')
+    const store = world.open()
+    if (failed() === undefined) break
+    assert.match(world.failures.join(), /^\/a \w+$/, failed())
+    assert.equal(store.log('words', 1)?.logEndOffset, 1)
+    assert.equal(world.create('more', 0, TOPIC_ID).directory, '/b')
+  }
+})
+
+test('a log that cannot be created takes its directory offline, and without a directory a store does not open', () => {
+  const world = new StoreWorld(['/a'])
+  world.volume.fault = () => 'EIO'
+  assert.throws(() => world.create('words', 0, TOPIC_ID), /Error while creating log for words-0/)
+  assert.throws(() => world.create('words', 0, TOPIC_ID), /No log directory is online/)
+  world.kill()
+  assert.throws(() => world.open(), /none of the specified log dirs from \/a can be created or validated: .*EIO/)
+})
+
+test('a removal that the system refuses for the moment is tried again', () => {
+  const { world } = prepared()
+  world.store.deleteLog('words', 0)
+  world.volume.fault = () => 'ENOMEM'
+  world.pass(10)
+  world.volume.fault = undefined
+  assert.equal(world.folders('/a').length, 1)
+  world.pass(1000)
+  assert.deepEqual(world.folders('/a'), [])
+})
+
+test('a checkpoint that cannot be written takes its directory offline', () => {
+  const { world } = prepared()
+  failCall(world, 0, 'EIO')
+  world.pass(5000)
+  assert.deepEqual(world.failures, ['/a EIO'])
+})

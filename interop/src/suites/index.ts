@@ -36,6 +36,7 @@ import { realInput } from './real-input.ts'
 import { runtimes } from './runtimes.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
+import { tls } from './tls.ts'
 import { transactionClients } from './transaction-clients.ts'
 import { transactionFrames } from './transaction-frames.ts'
 import { transactions } from './transactions.ts'
@@ -79,6 +80,7 @@ export const suites: readonly Suite[] = [
   copier,
   streamsEos,
   frames,
+  tls,
   files,
   compaction,
   compactionLarge,

@@ -45,7 +45,9 @@ class Session {
   shown = ''
 
   constructor(args: readonly string[]) {
-    this.#child = spawn('python3', ['-c', TERMINAL, process.execPath, '--disable-warning=ExperimentalWarning', main, ...args], { timeout: 120_000 })
+    this.#child = spawn('python3', ['-c', TERMINAL, process.execPath, '--disable-warning=ExperimentalWarning', main, ...args], {
+      timeout: 120_000,
+    })
     this.#closed = once(this.#child, 'close')
     this.#child.stdout.on('data', (chunk: Buffer) => (this.shown += chunk.toString()))
     this.#child.stdin.on('error', () => {})

@@ -20,7 +20,11 @@ test('idle producers expire by themselves', () => {
   const world = new StoreWorld(['/a'], {}, { producerIdExpirationCheckIntervalMs: 10, producerIdExpirationMs: () => 100 })
   const log = world.create('words', 0, TOPIC_ID)
   const nowMs = world.clock.timeMs
-  log.append(buildTestBatch({ values: ['one'], producerId: 0, producerEpoch: 0, baseSequence: 0 }, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
+  log.append(buildTestBatch({ values: ['one'], producerId: 0, producerEpoch: 0, baseSequence: 0 }, nowMs), {
+    origin: 'client',
+    leaderEpoch: 0,
+    nowMs,
+  })
   world.pass(90)
   assert.equal(log.producerIdCount, 1)
   world.pass(20)

@@ -44,5 +44,8 @@ test('the error for a wrong file names the file and what it lacks', () => {
 })
 
 test('a subject has the text that Java 17 gives it', () => {
-  assert.equal(subjectOf(new X509Certificate(store("subject.pem").bytes).raw), String.raw`1.2.840.113549.1.9.1=#160d61406578616d706c652e6f7267,CN=\ x\=\#1\; \"y\"\ ,2.5.4.5=#130137,OU=a+UID=b,O=Müller\, Söhne \+ Co,C=DE,DC=org`)
+  assert.equal(
+    subjectOf(new X509Certificate(store('subject.pem').bytes).raw),
+    String.raw`1.2.840.113549.1.9.1=#160d61406578616d706c652e6f7267,CN=\ x\=\#1\; \"y\"\ ,2.5.4.5=#130137,OU=a+UID=b,O=Müller\, Söhne \+ Co,C=DE,DC=org`,
+  )
 })

@@ -47,14 +47,6 @@ export function defaultLevel(of: Feature, metadataVersion: number): number {
   return level
 }
 
-/** The features of a new cluster with a level above 0, without metadata.version and kraft.version. */
-export function defaultFeatureLevels(metadataVersion: number): ReadonlyMap<string, number> {
-  const levels = productionFeatures
-    .filter((candidate) => candidate.name !== KRAFT_VERSION_FEATURE)
-    .map((candidate): [string, number] => [candidate.name, defaultLevel(candidate, metadataVersion)])
-  return new Map(levels.filter(([, level]) => level > 0))
-}
-
 /**
  * Kafka's error message if `level` depends on a feature that is too low in `levels` (which include metadata.version); undefined if it can
  * be set.

@@ -5,7 +5,7 @@ export const DIRECTORY_LOST = 'AAAAAAAAAAAAAAAAAAAAAg'
 
 /** Ids below 100 are reserved. */
 export function isReservedDirectory(id: string): boolean {
-  return /^A{20}(A|B)[A-Za-z0-9_-]$/.test(id) && Buffer.from(id, 'base64url').readUInt8(15) < 100
+  return /^A{20}[\w-]{2}$/.test(id) && Buffer.from(id, 'base64url').readUInt8(15) < 100
 }
 
 /** Whether a directory is online. `online` is empty for brokers before 3.7, which do not report their directories: all count as online. */

@@ -33,9 +33,8 @@ export class CommittedMetadata {
 
   maybeSnapshot(now: Moment): void {
     const { snapshotPolicy } = this.#raft
-    if (!snapshotIsDue(snapshotPolicy, this.#bytesSinceSnapshot, now.steadyMs - this.#lastSnapshotMs)) return
-    const { image, inTransaction } = this.#loader
-    if (inTransaction || image.features.metadataVersion === undefined) return
+    if (!this.#isComplete || !snapshotIsDue(snapshotPolicy, this.#bytesSinceSnapshot, now.steadyMs - this.#lastSnapshotMs)) return
+    const { image } = this.#loader
     const { lastContainedOffset, lastContainedEpoch, lastContainedLogTimeMs } = image.provenance
     const id: OffsetAndEpoch = { offset: lastContainedOffset + 1, epoch: lastContainedEpoch }
     this.#raft.writeSnapshot(now, id, lastContainedLogTimeMs, imageRecords(image).map(encodeMetadataRecord))
@@ -47,7 +46,12 @@ export class CommittedMetadata {
   /** The latest time for the next call of `maybeSnapshot`. */
   nextSnapshotMs(): number {
     const { maxIntervalMs } = this.#raft.snapshotPolicy
-    return maxIntervalMs > 0 && this.#bytesSinceSnapshot > 0 ? this.#lastSnapshotMs + maxIntervalMs : Infinity
+    return this.#isComplete && maxIntervalMs > 0 && this.#bytesSinceSnapshot > 0 ? this.#lastSnapshotMs + maxIntervalMs : Infinity
+  }
+
+  /** Whether the image can be saved. Only further records change this. */
+  get #isComplete(): boolean {
+    return !this.#loader.inTransaction && this.#loader.image.features.metadataVersion !== undefined
   }
 }
 

@@ -53,11 +53,6 @@ export class MetadataLoader {
     publisher.onMetadataUpdate(deltaFromNothing(this.#image), this.#image, { from: 'log', batches: 0, bytes: 0 })
   }
 
-  removePublisher(publisher: MetadataPublisher): void {
-    const index = this.#publishers.indexOf(publisher)
-    if (index >= 0) this.#publishers.splice(index, 1)
-  }
-
   /** Replaces the image by the content of a snapshot. */
   loadSnapshot(id: OffsetAndEpoch, snapshot: Snapshot): void {
     const delta = new MetadataDelta(this.#image)

@@ -36,7 +36,6 @@ export function parseScramArgument(argument: string, digests: Digests, random: R
     password === undefined && saltedText !== undefined
       ? decodeBase64(saltedText, `Failed to decode given saltedPassword: ${saltedText}`)
       : undefined
-  if (password !== undefined && saltedText !== undefined) components.delete('saltedpassword')
   if (components.size > 0) throw terseFailure(`Unknown SCRAM configurations: ${[...components.keys()].sort().join(', ')}`)
   const javaName = mechanism.name.replaceAll('-', '_')
   if (iterations < MIN_SCRAM_ITERATIONS)
@@ -57,7 +56,7 @@ function parseComponents(text: string): Map<string, string> {
     const equals = component.indexOf('=')
     if (equals < 0) throw terseFailure(`No equals sign found in SCRAM component: ${component}`)
     const value = component.slice(equals + 1)
-    components.set(component.slice(0, equals), /^".*"$/s.test(value) && value.length >= 2 ? value.slice(1, -1) : value)
+    components.set(component.slice(0, equals), /^".*"$/s.test(value) ? value.slice(1, -1) : value)
   }
   return components
 }

@@ -270,3 +270,81 @@ test('the bootstrap records are read from bootstrap.checkpoint if an older versi
   writeSnapshotFile(tool.disk, '/data/old/__cluster_metadata-0', bootstrapSnapshotId, encodeSnapshot(bootstrapSnapshotId, voters, [], 0))
   assert.deepEqual(readBootstrapRecords(tool.disk, '/data/old'), records)
 })
+
+describe('arguments', () => {
+  /** The output with single spaces, since errors are justified. */
+  const said = (config: StorageConfig, line: string): string => {
+    const { out, err } = new Tool(config).run(...line.replace('FORMAT', 'format -cx --cluster=id').split(' '))
+    return (err || out).replaceAll(/\s+/g, ' ')
+  }
+  const scram = (fields: string): string => `FORMAT -S SCRAM-SHA-256=[name=a,${fields}]`
+  const cases: readonly (readonly [StorageConfig, string, RegExp])[] = [
+    [dynamic, 'FORMAT -s -N', /--no-initial-controllers\/-N: not allowed with argument --standalone\/-s/],
+    [dynamic, 'FORMAT -s -s', /Formatting/],
+    [dynamic, 'FORMAT --standalone=yes', /ignore implicit argument 'yes'/],
+    [dynamic, 'FORMAT --i', /unrecognized arguments: '--i' Did you mean: --ignore-formatted --initial-controllers$/],
+    [dynamic, 'FORMAT --tsnadlaoen', /Did you mean: --standalone$/],
+    [dynamic, 'FORMAT -sg', /unrecognized arguments: '-sg'/],
+    [dynamic, 'FORMAT -r -s', /expected one argument/],
+    [dynamic, 'FORMAT -s -f kraft.version=0', /Cannot set kraft.version to 0/],
+    [dynamic, 'FORMAT -s -f kraft.version=1', /Formatting/],
+    [dynamic, 'FORMAT -I 2@host:9093:EAAAAAAAAAAAAAAAAAAAAQ', /Formatting dynamic metadata directory/],
+    [fixed, 'FORMAT -f kraft.version=1', /Cannot set kraft.version to 1/],
+    [{ ...fixed, nodeId: 0 }, 'FORMAT -f kraft.version=0', /Formatting/],
+    [fixed, 'FORMAT -f metadata.version=99', /No MetadataVersion with feature level 99/],
+    [fixed, 'FORMAT -f metadata.version=34', /not yet stable/],
+    [fixed, 'FORMAT -f metadata.version=30 -r 4.0', /avoid ambiguity/],
+    [fixed, 'FORMAT -f =1', /Unsupported feature: \./],
+    [fixed, 'FORMAT -f group.version=32767', /No feature:group.version/],
+    [fixed, 'FORMAT -r 3.3 -f group.version=1', /featureLevel=7\)[^F]*FeatureLevelRecord\(name='group.version'[^F]*Formatting/],
+    [fixed, `${scram('password=b')} -r 3.3`, /SCRAM is only supported/],
+    [fixed, scram('password=b,iterations=16385'), /must be <= 16384/],
+    [fixed, scram('salt="",saltedpassword=AQ==,iterations=16384'), /salt=\[\], .*iterations=16384/],
+    [fixed, scram('salt=AQ==,saltedpassword=?'), /Failed to decode given saltedPassword/],
+    [fixed, scram('saltedpassword=AQ=='), /must supply 'salt'/],
+    [fixed, scram('password=b,=c'), /Unknown SCRAM configurations/],
+    [
+      fixed,
+      'feature-dependencies -f metadata.version=7 -f group.version=1',
+      /^metadata.version=7 \(3.3-IV3\) has no .* group.version=1 has no/,
+    ],
+    [fixed, '-h', /format Formats the log directories of this node\. version-mapping/],
+    [
+      fixed,
+      'format -h',
+      /\[--standalone \| --no-initial-controllers \| --initial-controllers INITIAL_CONTROLLERS\].* --standalone, -s This/,
+    ],
+  ]
+  for (const [config, line, expected] of cases) test(line, () => assert.match(said(config, line), expected))
+
+  test('help has the columns of argparse4j', () => {
+    assert.deepEqual(new Tool(fixed).run('feature-dependencies', '--help').out.split('\n').slice(3), [
+      '  -h, --help             show this help message and exit',
+      '  --feature FEATURE, -f FEATURE',
+      '                         A feature and its level, such as',
+      '                         metadata.version=5. May be repeated.',
+    ])
+  })
+})
+
+test('format skips directories that cannot be read, and refuses those that contradict each other', () => {
+  const tool = new Tool(several)
+  tool.format()
+  tool.disk.volume.fault = (action, path) => (action === 'read' && path === '/data/b/meta.properties' ? 'EIO' : undefined)
+  assert.match(tool.format('-g').out, /^I\/O error trying to read log directory \/data\/b\. Ignoring\.\.\.\nAll of/)
+  tool.disk.volume.fault = (action, path) => (action === 'read' && path.endsWith('meta.properties') ? 'EIO' : undefined)
+  assert.match(tool.format('-g').err, /No available log directories/)
+  tool.disk.volume.fault = undefined
+  const first = tool.text('/data/a/meta.properties')
+  for (const [text, expected] of [
+    [first, /Duplicate directory ID/],
+    [first.replace('node.id=1', 'node.id=2'), /Stored node id 2/],
+    [first.replace('node.id=1', 'node.id=one'), /base-10/],
+    [first.replace('node.id=1', ''), /Failed to find node.id/],
+    [first.replace('cluster.id', 'other'), /cluster.id was not found/],
+    [first.replace('version=1', 'version=2'), /Unknown MetaPropertiesVersion/],
+  ] as const) {
+    tool.disk.writeFile('/data/b/meta.properties', Buffer.from(text))
+    assert.match(tool.format('-g').err, expected)
+  }
+})

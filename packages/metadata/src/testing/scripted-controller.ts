@@ -64,7 +64,7 @@ export class ScriptedController {
   nowMs = 1000
 
   constructor(options: Partial<ControllerOptions> = {}) {
-    this.controller = new Controller({ ...controllerOptions(), ...options, kraftVersion: () => 1 })
+    this.controller = new Controller({ ...controllerOptions(), kraftVersion: () => 1, ...options })
     this.controller.activate(emptyImage, 0, this.nowMs)
   }
 

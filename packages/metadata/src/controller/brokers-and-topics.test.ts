@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import * as protocol from '@samsa/protocol'
+import type { Input } from '@samsa/protocol'
+import { filled } from '../../test/messages.ts'
+import { ScriptedController, uuidOf } from '../testing/scripted-controller.ts'
+import { activationRecords } from './activation.ts'
+
+const code = protocol.errorCodes
+const context = { nowMs: 0, apiVersion: 3 }
+const features = [
+  { name: 'metadata.version', minSupportedVersion: 33, maxSupportedVersion: 33 },
+  { name: 'kraft.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
+  { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
+]
+
+class Cluster extends ScriptedController {
+  epochOf(brokerId: number): number {
+    return this.controller.image.cluster.brokers.get(brokerId)?.epoch ?? -1
+  }
+
+  partitionOf(topic: string) {
+    return this.controller.image.topics.byName.get(topic)?.partitions[0]
+  }
+
+  register(brokerId: number, more: Input<typeof protocol.BrokerRegistrationRequest> = {}) {
+    const request = {
+      brokerId,
+      clusterId: 'cluster',
+      incarnationId: uuidOf(this.log.length),
+      features,
+      logDirs: [uuidOf(1000 + brokerId)],
+      ...more,
+    }
+    return this.apply(this.controller.registerBroker(context, filled(protocol.BrokerRegistrationRequest, request))).errorCode
+  }
+
+  heartbeat(brokerId: number, more: Input<typeof protocol.BrokerHeartbeatRequest> = {}) {
+    const request = { brokerId, brokerEpoch: this.epochOf(brokerId), currentMetadataOffset: this.log.length - 1, ...more }
+    return this.apply(this.controller.brokerHeartbeat(context, filled(protocol.BrokerHeartbeatRequest, request)))
+  }
+
+  create(name: string, ...replicas: number[][]) {
+    const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
+    const request = filled(protocol.CreateTopicsRequest, { topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments }] })
+    return this.apply(this.controller.createTopics(context, request)).topics?.[0]?.errorCode
+  }
+
+  delete(topics: { name?: string; topicId?: string }[], apiVersion = 6) {
+    const result = this.controller.deleteTopics({ nowMs: 0, apiVersion }, filled(protocol.DeleteTopicsRequest, { topics }))
+    return this.apply(result).responses?.map(({ errorCode }) => errorCode)
+  }
+
+  failOver(): void {
+    this.controller.activate(this.controller.image, this.log.length, 0)
+  }
+}
+
+test('a dead broker is fenced once, by its own epoch, and its successor registers at once', () => {
+  const cluster = new Cluster().begin().addBrokers([1, 2])
+  cluster.create('t', [2, 1])
+  cluster.failOver()
+  assert.equal(cluster.register(2), code.DUPLICATE_BROKER_REGISTRATION)
+  const fence = (epoch: number): boolean => cluster.apply(cluster.controller.fenceDeadBroker(context, 2, epoch))
+  assert.deepEqual([0, cluster.epochOf(2), cluster.epochOf(2)].map(fence), [false, true, false])
+  assert.equal(cluster.partitionOf('t')?.leader, 1)
+  assert.equal(cluster.register(2), 0)
+  assert.equal(cluster.register(1), 0, "the controller's own broker ended with its process")
+})
+
+test('a broker is caught up with the record of its registration', () => {
+  const cluster = new Cluster().begin().addBrokers([1])
+  assert.equal(cluster.register(2, { logDirs: [uuidOf(1001)] }), code.INVALID_REGISTRATION)
+  assert.equal(cluster.register(2, { features: features.slice(0, 2) }), code.UNSUPPORTED_VERSION)
+  cluster.register(2)
+  const answers = [-1, 0].map((ahead) => cluster.heartbeat(2, { currentMetadataOffset: cluster.epochOf(2) + ahead }))
+  assert.deepEqual(
+    answers.map(({ isCaughtUp, isFenced }) => `${isCaughtUp} ${isFenced}`),
+    ['false true', 'true false'],
+  )
+})
+
+test('the last replica stays eligible after a clean stop only', () => {
+  for (const isClean of [true, false]) {
+    const cluster = new Cluster().begin().addBrokers([1])
+    cluster.create('t', [1])
+    cluster.register(1, { previousBrokerEpoch: isClean ? cluster.epochOf(1) : -1 })
+    assert.deepEqual(cluster.partitionOf('t')?.elr, isClean ? [1] : [])
+  }
+})
+
+test('a failed directory gives up its partitions, and the others keep theirs', () => {
+  const cluster = new Cluster().begin().addBrokers([2])
+  const logDirs = [uuidOf(501), uuidOf(502)]
+  cluster.register(1, { logDirs })
+  cluster.heartbeat(1)
+  for (const [index, id] of logDirs.entries()) {
+    cluster.create(`t${index}`, [1, 2])
+    const topicId = cluster.controller.image.topics.byName.get(`t${index}`)?.id ?? ''
+    const directories = [{ id, topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }] }]
+    cluster.apply(cluster.controller.assignReplicasToDirs(context, { brokerId: 1, brokerEpoch: cluster.epochOf(1), directories }))
+  }
+  cluster.heartbeat(1, { offlineLogDirs: [uuidOf(501)] })
+  assert.deepEqual([cluster.partitionOf('t0')?.isr, cluster.partitionOf('t1')?.isr], [[2], [1, 2]])
+  assert.deepEqual(cluster.controller.image.cluster.brokers.get(1)?.directories, [uuidOf(502)])
+  cluster.heartbeat(1, { cordonedLogDirs: [uuidOf(502)] })
+  const written = cluster.log.length
+  cluster.heartbeat(1, { cordonedLogDirs: [uuidOf(502)], offlineLogDirs: [uuidOf(501)] })
+  assert.equal(cluster.log.length, written, 'the same report writes nothing')
+})
+
+test('a broker that was unregistered does not delay the controlled shutdown of another', () => {
+  const cluster = new Cluster().begin().addBrokers([1, 2, 3])
+  cluster.create('t', [1, 2])
+  cluster.heartbeat(1, { wantShutDown: true })
+  cluster.heartbeat(2)
+  assert.equal(cluster.heartbeat(1, { wantShutDown: true }).shouldShutDown, false)
+  cluster.apply(cluster.controller.unregisterBroker(context, { brokerId: 3 }))
+  assert.equal(cluster.heartbeat(1, { wantShutDown: true }).shouldShutDown, true)
+})
+
+test('names collide for as long as the other topic exists, also after a failover', () => {
+  const cluster = new Cluster().begin().addBrokers([1])
+  assert.equal(cluster.create('a.b'), 0)
+  cluster.failOver()
+  assert.equal(cluster.create('a_b'), code.INVALID_TOPIC_EXCEPTION)
+  cluster.delete([{ name: 'a.b' }])
+  assert.equal(cluster.create('a_b'), 0)
+  assert.deepEqual(
+    [249, 250].map((length) => cluster.create('x'.repeat(length))),
+    [0, code.INVALID_TOPIC_EXCEPTION],
+  )
+})
+
+test('a topic that is named twice or ambiguously is not deleted', () => {
+  const cluster = new Cluster().begin().addBrokers([1])
+  cluster.create('t')
+  const byId = { topicId: cluster.controller.image.topics.byName.get('t')?.id ?? '' }
+  const byName = { name: 't' }
+  for (const topics of [[{}], [byId, byId], [byName, byName], [byId, byName], [{ ...byId, ...byName }]]) {
+    assert.deepEqual(cluster.delete(topics), [code.INVALID_REQUEST])
+  }
+  assert.deepEqual([cluster.delete([byId]), cluster.delete([byId])], [[0], [code.UNKNOWN_TOPIC_ID]])
+  const keeping = new Cluster({ deleteTopicEnable: false }).begin()
+  assert.deepEqual(
+    [2, 3].flatMap((version) => keeping.delete([byName], version)),
+    [code.INVALID_REQUEST, code.TOPIC_DELETION_DISABLED],
+  )
+})
+
+test('new partitions need an active broker, and are at most 10,000', () => {
+  const cluster = new Cluster().begin().addBrokers([1, 2])
+  cluster.create('t', [1])
+  cluster.heartbeat(2, { wantFence: true })
+  const grow = (...topics: { count: number; assignments?: { brokerIds: number[] }[] }[]) => {
+    const request = { topics: topics.map((topic) => ({ name: 't', assignments: null, ...topic })), timeoutMs: 1, validateOnly: true }
+    return cluster.controller.createPartitions(context, request).response.results?.[0]?.errorCode
+  }
+  assert.equal(grow({ count: 2, assignments: [{ brokerIds: [2] }] }), code.INVALID_REPLICA_ASSIGNMENT)
+  assert.equal(grow({ count: 2 }, { count: 3 }), code.INVALID_REQUEST)
+  assert.deepEqual([grow({ count: 10_001 }), grow({ count: 10_002 })], [0, code.POLICY_VIOLATION])
+})
+
+test('the leader balance moves 1,000 partitions at a time, and continues soon', () => {
+  const cluster = new Cluster({ brokerSessionTimeoutMs: Infinity }).begin().addBrokers([0, 1])
+  cluster.heartbeat(0, { wantFence: true })
+  const replicas = Array.from({ length: 1001 }, () => [0, 1])
+  cluster.create('t', ...replicas)
+  cluster.heartbeat(0)
+  const topicId = cluster.controller.image.topics.byName.get('t')?.id ?? ''
+  const partitions = replicas.map((isr, partitionIndex) => ({ partitionIndex, newIsrWithEpochs: isr.map((brokerId) => ({ brokerId })) }))
+  const request = filled(protocol.AlterPartitionRequest, {
+    brokerId: 1,
+    brokerEpoch: cluster.epochOf(1),
+    topics: [{ topicId, partitions }],
+  })
+  cluster.apply(cluster.controller.alterPartition(context, request))
+  for (const [nowMs, expected] of [
+    [301_000, 1000],
+    [301_010, 1],
+  ] as const) {
+    const records = cluster.controller.tick(nowMs)
+    assert.equal(records.length, expected)
+    cluster.replay(records)
+  }
+})
+
+test('a new cluster without ELR stores no min.insync.replicas, and an open transaction is aborted first', () => {
+  const bootstrapRecords = new Cluster().begin(33, false).log
+  const { records } = activationRecords({
+    metadataVersion: undefined,
+    openTransaction: true,
+    bootstrapRecords,
+    defaultMinInSyncReplicas: 1,
+  })
+  assert.deepEqual(
+    records.map(({ type }) => type),
+    ['AbortTransactionRecord', 'BeginTransactionRecord', 'FeatureLevelRecord', 'EndTransactionRecord'],
+  )
+})

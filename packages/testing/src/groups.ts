@@ -54,6 +54,9 @@ const WAIT_MS = 10_000
 /** Error codes of a coordinator that is not available yet. */
 const NOT_YET: ReadonlySet<string> = new Set(['COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'])
 
+/** Requests about a group go to all brokers. Only its coordinator answers without one of these errors. */
+const isOfCoordinator = ({ errorCode }: { readonly errorCode: number }): boolean => !NOT_YET.has(errorByCode(errorCode).name)
+
 /** Inspects consumer groups and waits for them. */
 export class Groups {
   readonly #rpc: Rpc
@@ -65,32 +68,36 @@ export class Groups {
   }
 
   async list(): Promise<ListedGroup[]> {
-    const response = await this.#rpc.request({ request: ListGroupsRequest, response: ListGroupsResponse }, {})
-    if (NOT_YET.has(errorByCode(response.errorCode).name)) return []
-    refuse(response.errorCode, 'the list of groups')
-    return response.groups.map(({ groupId, groupType, groupState, protocolType }) => {
-      return { groupId, type: groupType.toLowerCase(), state: groupState, protocolType }
-    })
+    const responses = (await this.#rpc.requestAll({ request: ListGroupsRequest, response: ListGroupsResponse }, {})).filter(isOfCoordinator)
+    for (const { errorCode } of responses) refuse(errorCode, 'the list of groups')
+    return responses
+      .flatMap(({ groups }) => groups)
+      .map(({ groupId, groupType, groupState, protocolType }) => {
+        return { groupId, type: groupType.toLowerCase(), state: groupState, protocolType }
+      })
   }
 
   async describe(groupId: string): Promise<GroupDescription> {
     const listed = (await this.list()).find((each) => each.groupId === groupId)
     if (listed?.type === 'consumer') return await this.#describeConsumerGroup(groupId)
-    const response = await this.#rpc.request({ request: DescribeGroupsRequest, response: DescribeGroupsResponse }, { groups: [groupId] })
-    const [group] = response.groups
+    const responses = await this.#rpc.requestAll(
+      { request: DescribeGroupsRequest, response: DescribeGroupsResponse },
+      { groups: [groupId] },
+    )
+    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
     const members = group?.members ?? []
     return { groupId, type: 'classic', state: group === undefined || group.groupState === '' ? 'Dead' : group.groupState, members }
   }
 
   /** The committed offsets of the group and its lag, by topic and partition. */
   async offsets(groupId: string): Promise<CommittedOffset[]> {
-    const response = await this.#rpc.request(
+    const responses = await this.#rpc.requestAll(
       { request: OffsetFetchRequest, response: OffsetFetchResponse },
       { groups: [{ groupId, topics: null }] },
-      OFFSET_FETCH_BY_NAME,
+      { version: OFFSET_FETCH_BY_NAME },
     )
-    const [group] = response.groups
-    if (group === undefined || NOT_YET.has(errorByCode(group.errorCode).name)) return []
+    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
+    if (group === undefined) return []
     refuse(group.errorCode, `the offsets of ${groupId}`)
     const found: CommittedOffset[] = []
     for (const { name: topic, partitions } of group.topics) {
@@ -155,11 +162,11 @@ export class Groups {
   }
 
   async #describeConsumerGroup(groupId: string): Promise<GroupDescription> {
-    const response = await this.#rpc.request(
+    const responses = await this.#rpc.requestAll(
       { request: ConsumerGroupDescribeRequest, response: ConsumerGroupDescribeResponse },
       { groupIds: [groupId] },
     )
-    const [group] = response.groups
+    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
     const members = (group?.members ?? []).map(({ memberId, instanceId, clientId, clientHost }) => {
       return { memberId, groupInstanceId: instanceId, clientId, clientHost }
     })

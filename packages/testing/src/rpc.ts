@@ -1,58 +1,85 @@
 import type { Clock, Network } from '@samsa/ports'
 import { parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { present } from '@samsa/stdx'
 import { RpcClient } from '@samsa/wire'
 import type { RpcApi } from '@samsa/wire'
 import { OWN_CLIENT_ID } from './faults/faults.ts'
+import { HOST, MAIN_LISTENER } from './kafka-options.ts'
+import type { TestNode } from './test-node.ts'
 
 const TIMEOUT_MS = 30_000
 
-/** The connection of the helpers to the broker. They always use the latest version of an API, because client and broker have the same code. */
+/** The connections of the helpers to the brokers. They always use the latest version of an API, because client and broker have the same code. */
 export class Rpc {
   readonly #world: { readonly network: Network; readonly clock: Clock }
-  readonly #address: () => { readonly host: string; readonly port: number }
-  #client: RpcClient | undefined
+  readonly #brokers: () => readonly TestNode[]
+  /** By run of a broker: the connection to an earlier run may not have noticed its end yet. */
+  readonly #clients = new Map<TestNode['life'], RpcClient>()
 
-  constructor(
-    world: { readonly network: Network; readonly clock: Clock },
-    address: () => { readonly host: string; readonly port: number },
-  ) {
+  /** `brokers` returns at least one running broker, or throws. */
+  constructor(world: { readonly network: Network; readonly clock: Clock }, brokers: () => readonly TestNode[]) {
     this.#world = world
-    this.#address = address
+    this.#brokers = brokers
   }
 
+  /** Sends a request to any broker. */
   request<Request extends MessageSchema, Response extends MessageSchema>(
     api: RpcApi<Request, Response>,
     body: Input<Request>,
-    version = latestVersion(api.request),
   ): Promise<Message<Response>> {
-    if (this.#client === undefined || this.#client.isClosed) {
-      this.#client = new RpcClient({
+    return this.#clientOf(present(this.#brokers()[0], 'a broker is running')).request(api, latestVersion(api.request), body)
+  }
+
+  /** Sends a request to all running brokers, or only to `brokerId` if that is running. */
+  requestAll<Request extends MessageSchema, Response extends MessageSchema>(
+    api: RpcApi<Request, Response>,
+    body: Input<Request>,
+    { version = latestVersion(api.request), brokerId }: { readonly version?: number; readonly brokerId?: number } = {},
+  ): Promise<Message<Response>[]> {
+    const brokers = this.#brokers().filter(({ parts }) => brokerId === undefined || parts?.nodeId === brokerId)
+    return Promise.all(brokers.map((broker) => this.#clientOf(broker).request(api, version, body)))
+  }
+
+  poll<T>(look: () => Promise<T | undefined>, timeoutMs: number, problem: () => string | Promise<string> = () => ''): Promise<T> {
+    return poll(this.#world.clock, look, timeoutMs, problem)
+  }
+
+  close(): void {
+    for (const client of this.#clients.values()) client.close()
+    this.#clients.clear()
+  }
+
+  #clientOf({ life, ports }: TestNode): RpcClient {
+    for (const [key, { isClosed }] of this.#clients) if (isClosed) this.#clients.delete(key)
+    const client =
+      this.#clients.get(life) ??
+      new RpcClient({
         ...this.#world,
-        ...this.#address(),
+        host: HOST,
+        port: ports.get(MAIN_LISTENER) ?? 0,
         clientId: OWN_CLIENT_ID,
         requestTimeoutMs: TIMEOUT_MS,
         connectTimeoutMs: TIMEOUT_MS,
       })
-    }
-    return this.#client.request(api, version, body)
+    this.#clients.set(life, client)
+    return client
   }
+}
 
-  /** Calls `look` every few milliseconds of real time, and resolves to its first result that is not undefined. */
-  async poll<T>(look: () => Promise<T | undefined>, timeoutMs: number, problem: () => string | Promise<string> = () => ''): Promise<T> {
-    const { clock } = this.#world
-    const deadlineMs = clock.monotonicMs() + timeoutMs
-    for (let pauseMs = 1; ; pauseMs = Math.min(50, pauseMs * 2)) {
-      const found = await look()
-      if (found !== undefined) return found
-      if (clock.monotonicMs() > deadlineMs) throw new Error(await problem())
-      await new Promise<void>((resolve) => void clock.after(pauseMs, resolve))
-    }
-  }
-
-  close(): void {
-    this.#client?.close()
-    this.#client = undefined
+/** Calls `look` every few milliseconds, and resolves to its first result that is not undefined. */
+export async function poll<T>(
+  clock: Clock,
+  look: () => Promise<T | undefined> | T | undefined,
+  timeoutMs: number,
+  problem: () => string | Promise<string>,
+): Promise<T> {
+  const deadlineMs = clock.monotonicMs() + timeoutMs
+  for (let pauseMs = 1; ; pauseMs = Math.min(50, pauseMs * 2)) {
+    const found = await look()
+    if (found !== undefined) return found
+    if (clock.monotonicMs() > deadlineMs) throw new Error(await problem())
+    await new Promise<void>((resolve) => void clock.after(pauseMs, resolve))
   }
 }
 

@@ -2,7 +2,7 @@ import type { KafkaOptions } from './kafka-options.ts'
 import { TestKafka } from './test-kafka.ts'
 
 /**
- * Starts a Kafka broker in this process. Resolves when clients can connect.
+ * Starts a Kafka broker in this process, or with `brokers` a cluster. Resolves when clients can connect.
  *
  *     await using kafka = await startKafka({ topics: ['orders'] })
  *     const client = new Kafka({ brokers: [kafka.bootstrapServers] })

@@ -1,23 +1,23 @@
-import { startNode } from '@samsa/broker'
-import type { Node } from '@samsa/broker'
 import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
-import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
-import type { LoggerLevels } from '@samsa/ports'
-import { MemoryDisk, MemoryVolume } from '@samsa/sim'
+import { present } from '@samsa/stdx'
 import { durationMs } from './duration.ts'
 import type { Duration } from './duration.ts'
 import { KafkaFaults } from './faults/kafka-faults.ts'
 import { Groups } from './groups.ts'
-import { brokerConfig, checkKafkaOptions, listenerNames, MAIN_LISTENER } from './kafka-options.ts'
+import type { WaitOptions } from './groups.ts'
+import { checkKafkaOptions, HOST, listenerNames, MAIN_LISTENER } from './kafka-options.ts'
 import type { KafkaOptions, TopicOptions } from './kafka-options.ts'
 import { OwnedClients } from './owned-clients.ts'
+import { Replicas } from './replicas.ts'
 import { Rpc } from './rpc.ts'
+import { TestBroker } from './test-broker.ts'
+import { TestNodes } from './test-nodes.ts'
 import { Topics } from './topics.ts'
-import type { OutgoingRecord, RecordsOptions, StoredRecord } from './topics.ts'
+import type { OutgoingRecord, PartitionReplicas, RecordsOptions, StoredRecord } from './topics.ts'
 import { AdvanceableClock } from './world/advanceable-clock.ts'
-import { Life } from './world/life.ts'
 
 /** The clock of the broker. It follows real time and can be moved forward. */
 export interface KafkaClock {
@@ -26,100 +26,104 @@ export interface KafkaClock {
   advance(duration: Duration): Promise<void>
 }
 
-const MEMORY_DIRECTORY = '/kafka'
-const CLOSED = 'The broker was closed: call startKafka() to start a new one'
-
-/** A Kafka broker with its controller in this process, on the loopback interface. `startKafka` creates it. */
+/** A Kafka broker or cluster in this process, on the loopback interface. `startKafka` creates it. */
 export class TestKafka implements AsyncDisposable {
+  readonly brokers: readonly TestBroker[]
   readonly faults: KafkaFaults
   readonly groups: Groups
   readonly clock: KafkaClock
-  readonly #options: KafkaOptions
-  readonly #nodeWorld: NodeWorld
-  readonly #time: AdvanceableClock
-  readonly #volume = new MemoryVolume()
-  readonly #logging: LoggerLevels
+  readonly #world: NodeWorld
+  readonly #nodes: TestNodes
   readonly #topics: Topics
+  readonly #replicas: Replicas
   readonly #rpc: Rpc
-  readonly #ports = new Map<string, number>()
-  #diskError: string | undefined
-  #life: Life | undefined
-  #node: Node | undefined
-  #failure: Error | undefined
-  #isClosed = false
   readonly #clients = new OwnedClients()
 
   constructor(options: KafkaOptions) {
     checkKafkaOptions(options)
-    this.#options = options
-    this.#nodeWorld = createNodeWorld()
-    this.#time = new AdvanceableClock(this.#nodeWorld.clock, () => this.#life?.isBusy ?? false)
-    const { log } = options
-    this.#logging = createLogging(log === undefined ? { level: 'OFF' } : { level: options.logLevel ?? 'INFO', sink: log })
-    this.#rpc = new Rpc(this.#nodeWorld, () => {
-      this.#checkServing()
-      return { host: '127.0.0.1', port: this.port() }
+    this.#world = createNodeWorld()
+    const time = new AdvanceableClock(this.#world.clock, () => this.#nodes.all.some(({ life }) => life?.isBusy === true))
+    const nodes = new TestNodes(options, this.#world, time, (node) => this.faults.hooksOf(node))
+    const rpc = new Rpc(this.#world, () => {
+      nodes.checkServing()
+      return nodes.connected
     })
-    this.#topics = new Topics(this.#rpc, this.#time)
-    this.groups = new Groups(this.#rpc, this.#topics)
-    const controls = {
-      disconnectAll: () => {
-        this.#rpc.close()
-        this.#life?.network.disconnectAll()
-      },
-      setDiskError: (code: string | undefined) => {
-        this.#diskError = code
-      },
-    }
-    this.faults = new KafkaFaults(this.#time, controls, this.groups, this.#rpc, listenerNames(options))
+    this.#nodes = nodes
+    this.#rpc = rpc
+    this.#topics = new Topics(rpc, time)
+    this.#replicas = new Replicas(rpc, this.#topics, nodes)
+    this.brokers = nodes.brokers.map(({ id }) => new TestBroker(nodes, id))
+    this.groups = new Groups(rpc, this.#topics)
+    this.faults = new KafkaFaults(time, { nodes, rpc, groups: this.groups, replicas: this.#replicas }, listenerNames(options))
     this.clock = {
-      nowMs: () => this.#time.nowMs(),
-      advance: (duration) => this.#time.advance(durationMs(duration)),
+      nowMs: () => time.nowMs(),
+      advance: (duration) => time.advance(durationMs(duration)).then(() => nodes.settled()),
     }
   }
 
-  /** `host:port` of the first listener, for the `bootstrap.servers` of a client. */
+  /** `host:port` of the first listener of each broker, separated by commas, for the `bootstrap.servers` of a client. */
   get bootstrapServers(): string {
     return this.bootstrapServersOf(MAIN_LISTENER)
   }
 
   bootstrapServersOf(listener: string): string {
-    return `127.0.0.1:${this.port(listener)}`
+    return this.brokers.map((broker) => `${HOST}:${broker.port(listener)}`).join(',')
   }
 
+  /** The port of the first broker. */
   port(listener: string = MAIN_LISTENER): number {
-    const port = this.#ports.get(listener)
-    if (port === undefined)
-      throw new Error(`There is no listener ${listener}, or it has not started. Listeners: ${[...this.#ports.keys()].join(', ')}`)
-    return port
+    return this.broker(1).port(listener)
+  }
+
+  /** The broker with this id, from 1. Throws a RangeError if there is none. */
+  broker(id: number): TestBroker {
+    return present(this.brokers[this.#nodes.broker(id).id - 1], 'brokers are numbered from 1')
+  }
+
+  /** The leader, the replicas and the in-sync replicas of a partition. */
+  async partition(topic: string, partition = 0): Promise<PartitionReplicas> {
+    return await this.#topics.partition(topic, partition)
+  }
+
+  /** The broker that leads a partition. Throws if it has no leader. */
+  async leaderOf(topic: string, partition = 0): Promise<TestBroker> {
+    const { leader } = await this.partition(topic, partition)
+    if (leader < 0) throw new Error(`${topic}-${partition} has no leader`)
+    return this.broker(leader)
+  }
+
+  /** Resolves when all replicas are in sync, except those on stopped or isolated brokers. */
+  async inSync(options: WaitOptions = {}): Promise<void> {
+    await this.#replicas.inSync(options)
   }
 
   /** Creates a `Kafka` of `@samsa/client` for this broker. Other clients work as well. Its producers, consumers and admins are closed with the broker. */
   client(config: KafkaConfig = {}): Kafka {
-    if (this.#isClosed) throw new Error(CLOSED)
+    this.#nodes.checkOpen()
     return this.#clients.own(new Kafka({ bootstrapServers: this.bootstrapServers, ...config }))
   }
 
   get clusterId(): string | undefined {
-    return this.#node?.clusterId
+    return this.#nodes.all[0]?.clusterId
   }
 
-  /** Whether the broker is running. False after `stop`, `crash` or a disk error. */
+  /** Whether any broker is running. False after `stop`, `crash` or a disk error. */
   get isRunning(): boolean {
-    return this.#node?.isReady === true && this.#failure === undefined
+    return this.brokers.some(({ isRunning }) => isRunning)
   }
 
-  /** The error with which the node has stopped; undefined if there was none. */
+  /** The error with which a broker has stopped; undefined if there was none. */
   get failure(): Error | undefined {
-    return this.#failure
+    return this.brokers.find(({ failure }) => failure !== undefined)?.failure
   }
 
   async createTopic(name: string, options: Omit<TopicOptions, 'name'> = {}): Promise<void> {
-    await this.#topics.create([{ ...options, name }])
+    await this.createTopics([{ ...options, name }])
   }
 
   async createTopics(topics: readonly (string | TopicOptions)[]): Promise<void> {
     await this.#topics.create(topics)
+    await this.#nodes.settled()
   }
 
   async deleteTopic(name: string): Promise<void> {
@@ -139,64 +143,23 @@ export class TestKafka implements AsyncDisposable {
     return await this.#topics.records(topic, options)
   }
 
-  /** Starts the node again with the same ports and data. */
+  /** Starts the stopped brokers again with the same ports and data. */
   async start(): Promise<void> {
-    if (this.#isClosed) throw new Error(CLOSED)
-    if (this.#node !== undefined) throw new Error('The broker is already running')
-    const { dataDirectory } = this.#options
-    const life = new Life({
-      clock: this.#time,
-      network: this.#nodeWorld.network,
-      random: this.#nodeWorld.random,
-      disk:
-        dataDirectory === undefined
-          ? new MemoryDisk(this.#volume, {
-              nowMs: () => this.#time.nowMs(),
-              defer: (_operation, finish) => void this.#nodeWorld.clock.after(0, finish),
-            })
-          : this.#nodeWorld.disk,
-      ...(dataDirectory === undefined ? {} : { compute: this.#nodeWorld.compute }),
-      fault: () => this.#diskError,
-    })
-    this.#life = life
-    this.#failure = undefined
-    const node = startNode({
-      world: life.world,
-      config: brokerConfig(this.#options, dataDirectory ?? MEMORY_DIRECTORY, this.#ports),
-      logging: this.#logging,
-      hooks: this.faults.hooks,
-      onFatal: (error) => {
-        this.#failure = error
-        // Like a process that has ended: clients cannot connect.
-        void life.end()
-      },
-    })
-    this.#node = node
-    try {
-      await node.ready
-    } catch (error) {
-      await this.#endLife()
-      throw error
-    }
-    for (const listener of listenerNames(this.#options)) {
-      const port = node.port(listener)
-      if (port !== undefined) this.#ports.set(listener, port)
-    }
+    const stopped = this.#nodes.brokers.filter(({ isRunning }) => !isRunning)
+    if (stopped.length === 0) throw new Error('The broker is already running')
+    await this.#nodes.start(stopped)
+    if (this.brokers.length > 1) await this.inSync()
   }
 
-  /** Stops the node cleanly. Data, ports and faults are kept for the next `start`. */
+  /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */
   async stop(): Promise<void> {
-    const node = this.#node
-    if (node === undefined) return
     this.#rpc.close()
-    if (this.#failure === undefined) await node.stop()
-    await this.#endLife()
+    await this.#nodes.end(this.#nodes.brokers, 'stop')
   }
 
-  /** Ends the node like `kill -9`: it writes nothing more, and its connections break. */
+  /** Ends all brokers like `kill -9`: they write nothing more, and their connections break. */
   async crash(): Promise<void> {
-    if (this.#node === undefined) return
-    await this.#endLife()
+    await this.#nodes.end(this.#nodes.brokers, 'crash')
   }
 
   async restart(options: { readonly crash?: boolean } = {}): Promise<void> {
@@ -207,33 +170,14 @@ export class TestKafka implements AsyncDisposable {
 
   /** Stops the node and releases all resources. Data in memory is lost. */
   async close(): Promise<void> {
-    this.#isClosed = true
     this.faults.clear()
-    await this.#clients.close()
-    await this.stop()
     this.#rpc.close()
-    await this.#nodeWorld.close()
+    await this.#nodes.close(() => this.#clients.close())
+    await this.#world.close()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
-  }
-
-  /** Throws if the broker is not running. */
-  #checkServing(): void {
-    if (this.#isClosed) throw new Error(CLOSED)
-    if (this.#failure !== undefined)
-      throw new Error(`The broker has stopped with an error: ${this.#failure.message}. Call restart() to start it again`)
-    if (this.#node === undefined) throw new Error('The broker is stopped: call start() to start it again')
-  }
-
-  async #endLife(): Promise<void> {
-    this.#rpc.close()
-    const life = this.#life
-    this.#life = undefined
-    this.#node = undefined
-    await life?.end()
-    this.#volume.kill()
   }
 }
 

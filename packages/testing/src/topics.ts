@@ -18,6 +18,7 @@ import {
   ZERO_UUID,
 } from '@samsa/protocol'
 import type { RecordInput } from '@samsa/protocol'
+import { present } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
 import { checkOptions, nameHint } from './names.ts'
@@ -62,18 +63,36 @@ export interface RecordsOptions {
   readonly timeoutMs?: number
 }
 
+/** The brokers of a partition, by their ids. */
+export interface PartitionReplicas {
+  /** -1 if the partition has no leader. */
+  readonly leader: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+}
+
 interface TopicFacts {
   readonly name: string
   readonly topicId: string
   readonly partitions: number
+  readonly replicas: ReadonlyMap<number, PartitionReplicas>
 }
 
 const METADATA = { request: MetadataRequest, response: MetadataResponse }
 const FETCH = { request: FetchRequest, response: FetchResponse }
+const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
+const LIST_OFFSETS = { request: ListOffsetsRequest, response: ListOffsetsResponse }
+/** The errors of a broker that is not the leader yet, or no longer. */
+const LEADER_CHANGE: ReadonlySet<string> = new Set([
+  'NOT_LEADER_OR_FOLLOWER',
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'UNKNOWN_TOPIC_ID',
+  'OFFSET_NOT_AVAILABLE',
+])
 const LATEST = -1
 const EARLIEST = -2
 const MAX_BYTES = 16 * 1024 * 1024
-/** How long to wait for the leaders of a new topic. */
+/** How long to wait for the leader of a partition. */
 const LEADERS_MS = 10_000
 /** How long to wait for a topic that a client has just created. */
 const APPEAR_MS = 1000
@@ -93,14 +112,14 @@ export class Topics {
 
   async create(topics: readonly (string | TopicOptions)[]): Promise<void> {
     const wanted = topics.map((topic) => (typeof topic === 'string' ? { name: topic } : topic))
-    for (const topic of wanted) checkOptions('a topic', topic, ['name', 'partitions', 'configs'])
+    for (const topic of wanted) checkOptions('a topic', topic, ['name', 'partitions', 'replicationFactor', 'configs'])
     const response = await this.#rpc.request(
       { request: CreateTopicsRequest, response: CreateTopicsResponse },
       {
         topics: wanted.map((topic: TopicOptions) => ({
           name: topic.name,
           numPartitions: topic.partitions ?? 1,
-          replicationFactor: 1,
+          replicationFactor: topic.replicationFactor ?? -1,
           configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value: String(value) })),
         })),
         timeoutMs: 30_000,
@@ -123,7 +142,7 @@ export class Topics {
   }
 
   /**
-   * Waits until the topic has leaders. With `create` the broker creates the topic as for a producer, if it is allowed to. Reading must not create a topic.
+   * Waits until the topic exists. With `create` the broker creates the topic as for a producer, if it is allowed to. Reading must not create a topic.
    */
   async facts(name: string, options: { readonly create?: boolean; readonly timeoutMs?: number } = {}): Promise<TopicFacts> {
     const { create = false, timeoutMs = create ? LEADERS_MS : APPEAR_MS } = options
@@ -133,12 +152,36 @@ export class Topics {
       const response = await this.#rpc.request(METADATA, { topics: [{ name }], allowAutoTopicCreation: create })
       const [topic] = response.topics
       error = errorByCode(topic?.errorCode ?? -1).name
-      if (topic?.errorCode !== 0 || topic.partitions.some((partition) => partition.leaderId < 0)) return undefined
-      return { name, topicId: topic.topicId, partitions: topic.partitions.length }
+      if (topic?.errorCode !== 0) return undefined
+      const replicas = new Map(
+        topic.partitions.map((each) => [each.partitionIndex, { leader: each.leaderId, replicas: each.replicaNodes, isr: each.isrNodes }]),
+      )
+      return { name, topicId: topic.topicId, partitions: replicas.size, replicas }
     }
     const found = await this.#rpc.poll(async () => (await look()) ?? (this.#clock.monotonicMs() > deadlineMs ? null : undefined), Infinity)
     if (found !== null) return found
     throw new Error(error === 'UNKNOWN_TOPIC_OR_PARTITION' ? await this.#missing(name) : `Topic ${name} cannot be used: ${error}`)
+  }
+
+  async partition(topic: string, partition: number): Promise<PartitionReplicas> {
+    const facts = await this.facts(topic)
+    checkPartition(facts, partition)
+    return present(facts.replicas.get(partition), 'partitions are numbered from 0')
+  }
+
+  /** Repeats `ask` until the leader of the partition has answered. */
+  #atLeader<Answer extends { readonly errorCode: number }>(
+    topic: string,
+    partition: number,
+    ask: (to: { readonly brokerId: number }) => Promise<Answer | undefined>,
+  ): Promise<Answer> {
+    let error = ''
+    const look = async (): Promise<Answer | undefined> => {
+      const answer = await ask({ brokerId: (await this.partition(topic, partition)).leader })
+      error = answer === undefined ? 'it has no leader' : errorByCode(answer.errorCode).name
+      return LEADER_CHANGE.has(error) ? undefined : answer
+    }
+    return this.#rpc.poll(look, LEADERS_MS, () => `${topic}-${partition} is not available: ${error}`)
   }
 
   /** `There is no topic odrers (did you mean orders?)` */
@@ -158,30 +201,24 @@ export class Topics {
       if (found === undefined) byPartition.set(partition, [{ record, at }])
       else found.push({ record, at })
     })
-    const response = await this.#rpc.request(
-      { request: ProduceRequest, response: ProduceResponse },
-      {
-        acks: -1,
-        timeoutMs: 30_000,
-        topicData: [
-          {
-            name: topic,
-            topicId: facts.topicId,
-            partitionData: Array.from(byPartition, ([index, each]) => ({
-              index,
-              records: buildBatch(
-                {},
-                each.map(({ record }) => record),
-              ),
-            })),
-          },
-        ],
-      },
-    )
     const places: { partition: number; offset: number }[] = []
-    for (const { index, errorCode, errorMessage, baseOffset } of response.responses[0]?.partitionResponses ?? []) {
+    for (const [index, batch] of byPartition) {
+      const partitionData = [
+        {
+          index,
+          records: buildBatch(
+            {},
+            batch.map(({ record }) => record),
+          ),
+        },
+      ]
+      const body = { acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, topicId: facts.topicId, partitionData }] }
+      const { errorCode, errorMessage, baseOffset } = await this.#atLeader(topic, index, async (to) => {
+        const [response] = await this.#rpc.requestAll(PRODUCE, body, to)
+        return response?.responses[0]?.partitionResponses[0]
+      })
       refuse(errorCode, `no records were written to ${topic}-${index}`, errorMessage)
-      byPartition.get(index)?.forEach(({ at }, i) => (places[at] = { partition: index, offset: baseOffset + i }))
+      batch.forEach(({ at }, i) => (places[at] = { partition: index, offset: baseOffset + i }))
     }
     return places
   }
@@ -215,24 +252,20 @@ export class Topics {
   }
 
   async #offset(topic: string, partition: number, timestamp: number, committed: boolean): Promise<number> {
-    const response = await this.#rpc.request(
-      { request: ListOffsetsRequest, response: ListOffsetsResponse },
-      {
-        replicaId: -1,
-        isolationLevel: committed ? 1 : 0,
-        topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }],
-      },
-    )
-    const answer = response.topics[0]?.partitions[0]
-    refuse(answer?.errorCode ?? -1, `an offset of ${topic}-${partition}`)
-    return answer?.offset ?? 0
+    const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }]
+    const { errorCode, offset } = await this.#atLeader(topic, partition, async (to) => {
+      const [response] = await this.#rpc.requestAll(LIST_OFFSETS, { replicaId: -1, isolationLevel: committed ? 1 : 0, topics }, to)
+      return response?.topics[0]?.partitions[0]
+    })
+    refuse(errorCode, `an offset of ${topic}-${partition}`)
+    return offset
   }
 
   async #readAll(facts: TopicFacts, partition: number, committed: boolean, from = 0): Promise<StoredRecord[]> {
     const end = await this.endOffset(facts.name, partition, committed)
     const found: StoredRecord[] = []
     for (let next = Math.max(from, await this.#offset(facts.name, partition, EARLIEST, committed)); next < end;) {
-      const response = await this.#rpc.request(FETCH, {
+      const body = {
         maxWaitMs: 0,
         minBytes: 1,
         isolationLevel: committed ? 1 : 0,
@@ -240,14 +273,16 @@ export class Topics {
         topics: [
           { topic: facts.name, topicId: facts.topicId, partitions: [{ partition, fetchOffset: next, partitionMaxBytes: MAX_BYTES }] },
         ],
+      }
+      const answer = await this.#atLeader(facts.name, partition, async (to) => {
+        const [response] = await this.#rpc.requestAll(FETCH, body, to)
+        return response?.responses[0]?.partitions[0]
       })
-      const answer = response.responses[0]?.partitions[0]
-      const errorCode = response.errorCode !== 0 ? response.errorCode : (answer?.errorCode ?? -1)
-      refuse(errorCode, `reading ${facts.name}-${partition} at ${next}`)
+      refuse(answer.errorCode, `reading ${facts.name}-${partition} at ${next}`)
       const before: number = next
-      const aborted = [...(answer?.abortedTransactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
+      const aborted = [...(answer.abortedTransactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
       const dropped = new Set<number>()
-      for (const batch of readBatches(answer?.records ?? new Uint8Array())) {
+      for (const batch of readBatches(answer.records ?? new Uint8Array())) {
         while (aborted[0] !== undefined && aborted[0].firstOffset <= batch.lastOffset) dropped.add(aborted.shift()?.producerId ?? -1)
         if (batch.isControlBatch) dropped.delete(batch.producerId)
         const isWanted = !batch.isControlBatch && !(batch.isTransactional && dropped.has(batch.producerId))

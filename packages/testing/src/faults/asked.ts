@@ -2,6 +2,7 @@ import type { BrokerParts } from '@samsa/broker'
 import { apiByKey, decodeMessage } from '@samsa/protocol'
 import type { Api } from '@samsa/protocol'
 import { isStruct } from '../error-answer.ts'
+import { REPLICATION_LISTENER } from '../kafka-options.ts'
 
 export interface AskedPartition {
   readonly topic: string
@@ -37,6 +38,14 @@ export class Asked {
     this.#frame = request.frame
     this.#bodyOffset = request.bodyOffset
     this.#parts = parts
+  }
+
+  get isBetweenBrokers(): boolean {
+    return this.listener === REPLICATION_LISTENER && this.#parts?.config.static.isController === false
+  }
+
+  get brokerId(): number | undefined {
+    return this.#parts?.nodeId
   }
 
   /** The decoded request. It also contains the partitions that an incremental fetch request omits. */

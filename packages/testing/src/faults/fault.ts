@@ -13,7 +13,9 @@ export interface FaultFilter {
   readonly partition?: number
   readonly groupId?: string
   readonly transactionalId?: string
-  /** The name of a listener. */
+  /** The id of the broker that receives the request. */
+  readonly broker?: number
+  /** The name of a listener. Requests between brokers match only if this is `REPLICATION`. */
   readonly listener?: string
   /** Decides for each decoded request. */
   readonly when?: (request: FaultyRequest) => boolean
@@ -41,7 +43,7 @@ export interface Fault {
 }
 
 const API_NAMES = Object.values(allApis).map(({ name }) => name)
-const FILTER_OPTIONS = ['next', 'clientId', 'topic', 'partition', 'groupId', 'transactionalId', 'listener', 'when']
+const FILTER_OPTIONS = ['next', 'clientId', 'topic', 'partition', 'groupId', 'transactionalId', 'broker', 'listener', 'when']
 
 /** Throws if the fault could never match a request. `own` are the options of this kind of fault, `listeners` the existing listeners. */
 export function checkFault(apis: Apis, filter: FaultFilter, own: readonly string[], listeners: readonly string[]): void {
@@ -89,10 +91,11 @@ export class Rule implements Fault {
   }
 
   #concerns(asked: Asked): boolean {
-    const { clientId, listener, topic, partition, groupId, transactionalId, when } = this.#filter
+    const { clientId, broker, listener, topic, partition, groupId, transactionalId, when } = this.#filter
     if (this.#apis !== undefined && !this.#apis.has(asked.api.name)) return false
     if (typeof clientId === 'string' ? asked.clientId !== clientId : clientId?.test(asked.clientId) === false) return false
-    if (listener !== undefined && asked.listener !== listener) return false
+    if (listener === undefined ? asked.isBetweenBrokers : asked.listener !== listener) return false
+    if (broker !== undefined && asked.brokerId !== broker) return false
     if (groupId !== undefined && asked.text('groupId') !== groupId) return false
     if (transactionalId !== undefined && (asked.text('transactionalId') ?? asked.text('v3AndBelowTransactionalId')) !== transactionalId)
       return false

@@ -50,19 +50,17 @@ export class RequestFaults {
   readonly #rules = new Map<Rule, Action>()
   readonly #clock: Clock
   readonly #listeners: readonly string[]
-  #parts: BrokerParts | undefined
+  readonly #checkBroker: (id: number) => void
 
-  constructor(clock: Clock, listeners: readonly string[]) {
+  constructor(clock: Clock, listeners: readonly string[], checkBroker: (id: number) => void) {
     this.#clock = clock
     this.#listeners = listeners
+    this.#checkBroker = checkBroker
   }
 
-  /** @internal Passed to the node at every start. */
-  readonly hooks: NodeHooks = {
-    receive: (connection, request, serve) => this.#receive(connection, request, serve),
-    serving: (parts) => {
-      this.#parts = parts
-    },
+  /** @internal Passed to a broker at every start. */
+  hooksOf(node: { readonly parts: BrokerParts | undefined }): NodeHooks {
+    return { receive: (connection, request, serve) => this.#receive(node.parts, connection, request, serve) }
   }
 
   /** The broker never responds, and the request of the client times out. */
@@ -157,6 +155,7 @@ export class RequestFaults {
 
   #add(apis: Apis, filter: FaultFilter, action: Action): Fault {
     checkFault(apis, filter, OWN_OPTIONS, this.#listeners)
+    if (filter.broker !== undefined) this.#checkBroker(filter.broker)
     const { at } = filter as Timing
     if (at !== undefined) checkName('moment of a fault', at, ['request', 'response'])
     const rule = new Rule(apis, filter, (removed) => this.#rules.delete(removed))
@@ -164,12 +163,17 @@ export class RequestFaults {
     return rule
   }
 
-  #receive(connection: ServerConnection, request: ServerRequest, serve: (request: ServerRequest) => void): void {
+  #receive(
+    parts: BrokerParts | undefined,
+    connection: ServerConnection,
+    request: ServerRequest,
+    serve: (request: ServerRequest) => void,
+  ): void {
     if (this.#rules.size === 0 || request.clientId === OWN_CLIENT_ID) {
       serve(request)
       return
     }
-    const asked = new Asked(request, connection.session.listenerName, this.#parts)
+    const asked = new Asked(request, connection.session.listenerName, parts)
     for (const [rule, action] of this.#rules) {
       if (!rule.takes(asked)) continue
       action({ asked, connection, request: { ...request, frame: Buffer.from(request.frame) }, serve })

@@ -2,15 +2,25 @@ import { constants } from 'node:os'
 import type { Clock } from '@samsa/ports'
 import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
 import type { Groups } from '../groups.ts'
+import type { Replicas } from '../replicas.ts'
+import type { TestNodes } from '../test-nodes.ts'
 import type { Rpc } from '../rpc.ts'
-import { checkName } from '../names.ts'
+import { checkName, checkOptions } from '../names.ts'
 import { refuse } from '../topics.ts'
 import type { Fault } from './fault.ts'
 import { RequestFaults } from './faults.ts'
 
-export interface NodeControls {
-  disconnectAll(): void
-  setDiskError(code: string | undefined): void
+interface FaultTargets {
+  readonly nodes: TestNodes
+  readonly groups: Groups
+  readonly replicas: Replicas
+  readonly rpc: Rpc
+}
+
+/** Keeps a broker apart from the other nodes until `heal` is called. */
+export interface Isolation {
+  heal(): void
+  [Symbol.dispose](): void
 }
 
 /** Makes a disk fail until `heal` is called. */
@@ -21,35 +31,58 @@ export interface DiskFault {
 
 /** Injects faults into requests, connections, groups, transactions and the disk. */
 export class KafkaFaults extends RequestFaults {
-  readonly #controls: NodeControls
+  readonly #nodes: TestNodes
+  readonly #replicas: Replicas
   readonly #groups: Groups
   readonly #rpc: Rpc
 
-  constructor(clock: Clock, controls: NodeControls, groups: Groups, rpc: Rpc, listeners: readonly string[]) {
-    super(clock, listeners)
-    this.#controls = controls
+  constructor(clock: Clock, { nodes, groups, replicas, rpc }: FaultTargets, listeners: readonly string[]) {
+    super(clock, listeners, (id) => void nodes.broker(id))
+    this.#nodes = nodes
+    this.#replicas = replicas
     this.#groups = groups
     this.#rpc = rpc
   }
 
   /** Closes all connections. */
   disconnectAll(): void {
-    this.#controls.disconnectAll()
+    this.#rpc.close()
+    for (const { life } of this.#nodes.brokers) life?.network.disconnectAll()
+  }
+
+  /**
+   * Cuts a broker off from the controller and the other brokers. Clients still reach it, and it still believes that it leads its partitions.
+   * The controller elects new leaders after `broker.session.timeout.ms`, 9 seconds; `clock.advance` skips the wait.
+   */
+  isolate(broker: number): Isolation {
+    const node = this.#nodes.broker(broker)
+    this.#nodes.isolate(node)
+    const heal = (): void => void (node.isIsolated = false)
+    return { heal, [Symbol.dispose]: heal }
+  }
+
+  /** Elects another in-sync replica as the leader of a partition. Resolves to the id of its broker. */
+  async moveLeader(topic: string, partition = 0): Promise<number> {
+    return await this.#replicas.moveLeader(topic, partition)
   }
 
   /**
    * All writes fail with ENOSPC. As in Kafka, the log directory goes offline with the first failed write, and the node stops because it has no
    * other directory. Call `heal()` and `restart()` to start it again.
    */
-  diskFull(): DiskFault {
-    return this.diskError('ENOSPC')
+  diskFull(options: { readonly broker?: number } = {}): DiskFault {
+    return this.diskError('ENOSPC', options)
   }
 
-  /** All writes fail with this error code of the operating system, for example `EIO` or `EROFS`. */
-  diskError(code: string): DiskFault {
+  /** All writes fail with this error code of the operating system, for example `EIO` or `EROFS`. Without `broker` on all brokers. */
+  diskError(code: string, options: { readonly broker?: number } = {}): DiskFault {
     checkName('error of the operating system', code, Object.keys(constants.errno))
-    this.#controls.setDiskError(code)
-    const heal = (): void => this.#controls.setDiskError(undefined)
+    checkOptions('a disk fault', options, ['broker'])
+    const brokers = options.broker === undefined ? this.#nodes.brokers : [this.#nodes.broker(options.broker)]
+    for (const node of brokers) node.diskError = code
+    const heal = (): void => {
+      for (const node of brokers) node.diskError = undefined
+    }
     return { heal, [Symbol.dispose]: heal }
   }
 
@@ -69,16 +102,14 @@ export class KafkaFaults extends RequestFaults {
   /** Initializes another producer with the same transactional id. As in Kafka, the current producer is fenced and its open transaction aborted. */
   async fenceProducer(transactionalId: string): Promise<void> {
     const init = { request: InitProducerIdRequest, response: InitProducerIdResponse }
-    let errorCode = -1
-    await this.#rpc.poll(
+    const errorCode = await this.#rpc.poll(
       async () => {
-        const response = await this.#rpc.request(
+        const responses = await this.#rpc.requestAll(
           init,
           { transactionalId, transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 },
-          5,
+          { version: 5 },
         )
-        errorCode = response.errorCode
-        return CONCURRENT.has(errorCode) ? undefined : true
+        return responses.find((response) => !CONCURRENT.has(response.errorCode))?.errorCode
       },
       10_000,
       () => `The producer of ${transactionalId} could not be fenced`,

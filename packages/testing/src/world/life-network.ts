@@ -5,9 +5,12 @@ export class LifeNetwork implements Network {
   readonly #network: Network
   readonly #connections = new Map<Connection, ConnectionHandler>()
   readonly #listeners = new Set<Listener>()
+  readonly #remotePorts = new WeakMap<Connection, number>()
+  readonly #isCutOff: (port: number) => boolean
   #isOver = false
 
-  constructor(network: Network) {
+  constructor(network: Network, isCutOff: (port: number) => boolean) {
+    this.#isCutOff = isCutOff
     this.#network = network
   }
 
@@ -34,10 +37,19 @@ export class LifeNetwork implements Network {
     const watched = this.#watch(undefined, handler)
     const connection = this.#network.connect(address, watched)
     this.#connections.set(connection, handler)
+    this.#remotePorts.set(connection, address.port)
+    if (this.#isCutOff(address.port)) connection.destroy()
     return connection
   }
 
   tlsContext: Network['tlsContext'] = (settings) => this.#network.tlsContext(settings)
+  /** Closes the outgoing connections to ports that have been cut off. */
+  disconnectCutOff(): void {
+    for (const connection of this.#connections.keys()) {
+      const port = this.#remotePorts.get(connection)
+      if (port !== undefined && this.#isCutOff(port)) connection.destroy()
+    }
+  }
 
   /** Closes all connections. The node is notified as usual. */
   disconnectAll(): void {

@@ -13,6 +13,8 @@ export interface LifeOptions {
   /** By default jobs run in this thread, each in its own turn of the event loop. */
   readonly compute?: Compute
   readonly fault: WriteFault
+  /** Whether connections to a port fail. */
+  readonly isCutOff: (port: number) => boolean
 }
 
 /** The `World` for one run of a node, from start to stop. `end` works like `kill -9`: no timer, completion or callback of this run is called afterwards. */
@@ -25,7 +27,7 @@ export class Life {
   #isOver = false
 
   constructor(options: LifeOptions) {
-    this.network = new LifeNetwork(options.network)
+    this.network = new LifeNetwork(options.network, options.isCutOff)
     this.#clock = new LifeClock(options.clock)
     this.#disk = new LifeDisk(options.disk, options.fault)
     const compute = options.compute ?? this.#ownThread()

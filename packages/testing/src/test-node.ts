@@ -1,0 +1,111 @@
+import { startNode } from '@samsa/broker'
+import type { BrokerParts, Node, NodeHooks } from '@samsa/broker'
+import type { BrokerConfig } from '@samsa/config'
+import type { NodeWorld } from '@samsa/node-runtime'
+import type { Clock, LoggerLevels } from '@samsa/ports'
+import { MemoryDisk, MemoryVolume } from '@samsa/sim'
+import { Life } from './world/life.ts'
+
+export interface TestNodeOptions {
+  readonly id: number
+  readonly world: NodeWorld
+  readonly clock: Clock
+  readonly logging: LoggerLevels
+  readonly isInMemory: boolean
+  /** Whether connections from this node to a port fail. */
+  readonly isCutOff: (port: number) => boolean
+}
+
+/** One node in this process. Its data, ports and faults are kept from one run to the next. */
+export class TestNode {
+  readonly id: number
+  /** By listener, after the first start. */
+  readonly ports = new Map<string, number>()
+  /** The error code with which writes fail. */
+  diskError: string | undefined
+  isIsolated = false
+  readonly #options: TestNodeOptions
+  readonly #volume = new MemoryVolume()
+  #life: Life | undefined
+  #node: Node | undefined
+  #parts: BrokerParts | undefined
+  #failure: Error | undefined
+
+  constructor(options: TestNodeOptions) {
+    this.id = options.id
+    this.#options = options
+  }
+
+  get life(): Life | undefined {
+    return this.#life
+  }
+
+  get parts(): BrokerParts | undefined {
+    return this.#parts
+  }
+
+  get clusterId(): string | undefined {
+    return this.#node?.clusterId
+  }
+
+  get failure(): Error | undefined {
+    return this.#failure
+  }
+
+  get isRunning(): boolean {
+    return this.#node?.isReady === true && this.#failure === undefined
+  }
+
+  async start(config: BrokerConfig, hooks: NodeHooks = {}, clusterId?: string): Promise<void> {
+    if (this.#failure !== undefined) await this.crash()
+    if (this.#node !== undefined) throw new Error('The broker is already running')
+    const life = this.#newLife()
+    this.#life = life
+    this.#failure = undefined
+    const node = startNode({
+      world: life.world,
+      config,
+      logging: this.#options.logging,
+      hooks: { ...hooks, serving: (parts) => void (this.#parts = parts) },
+      ...(clusterId === undefined ? {} : { newClusterId: clusterId }),
+      onFatal: (error) => {
+        this.#failure = error
+        // Like a process that has ended: clients cannot connect.
+        void life.end()
+      },
+    })
+    this.#node = node
+    try {
+      await node.ready
+    } catch (error) {
+      await this.crash()
+      throw error
+    }
+    for (const { listenerName, port } of config.listeners) this.ports.set(listenerName, node.port(listenerName) ?? port)
+  }
+
+  async stop(): Promise<void> {
+    if (this.#failure === undefined) await this.#node?.stop()
+    await this.crash()
+  }
+
+  async crash(): Promise<void> {
+    const life = this.#life
+    this.#life = undefined
+    this.#node = undefined
+    this.#parts = undefined
+    await life?.end()
+    this.#volume.kill()
+  }
+
+  #newLife(): Life {
+    const { world, clock, isInMemory, isCutOff } = this.#options
+    const shared = { clock, network: world.network, random: world.random, isCutOff, fault: () => this.diskError }
+    if (!isInMemory) return new Life({ ...shared, disk: world.disk, compute: world.compute })
+    const disk = new MemoryDisk(this.#volume, {
+      nowMs: () => clock.nowMs(),
+      defer: (_operation, finish) => void world.clock.after(0, finish),
+    })
+    return new Life({ ...shared, disk })
+  }
+}

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
@@ -50,6 +51,14 @@ export function readConfiguration(
   } catch (error) {
     throw new CommandError(`Cannot read the configuration file ${file}: ${error instanceof Error ? error.message : String(error)}`)
   }
+}
+
+/** The configuration in a file, for a node that runs in `workingDirectory`. Throws a CommandError if it is not valid. */
+export function validConfiguration(file: string, workingDirectory = '.', overrides: readonly string[] = []): BrokerConfig {
+  const { config, problems } = readConfiguration(file, overrides, resolve(workingDirectory))
+  if (config === undefined)
+    throw new CommandError(`The configuration in ${file} is invalid:${problems.map((each) => `\n  ${each}`).join('')}`)
+  return config
 }
 
 /** The defaults of a node on other ports. */

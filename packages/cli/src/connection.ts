@@ -1,18 +1,50 @@
-import { Cluster } from '@samsa/client'
+import { Cluster, clusterOptionsOf } from '@samsa/client'
+import type { ClusterOptions } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
 import { clientWarnings } from './client-warnings.ts'
+import { DEFAULT_BOOTSTRAP } from './options.ts'
+import { CommandError } from './terminal.ts'
+import { messageOf } from './words.ts'
+
+export interface ConnectionOptions {
+  readonly bootstrapServer?: string | undefined
+  /** A client file with Kafka's keys. */
+  readonly commandConfig?: string | undefined
+}
+
+/** The settings of the client file. The address on the command line has priority. */
+export async function clientProperties({ bootstrapServer, commandConfig }: ConnectionOptions): Promise<Record<string, string>> {
+  const inFile = commandConfig === undefined ? {} : await readClientFile(commandConfig)
+  return { ...inFile, 'bootstrap.servers': bootstrapServer ?? inFile['bootstrap.servers'] ?? DEFAULT_BOOTSTRAP }
+}
+
+async function readClientFile(path: string): Promise<Record<string, string>> {
+  const { readProperties } = await import('./properties-file.ts')
+  const { completedProperties } = await import('./tools/cluster/client-properties.ts')
+  try {
+    return Object.fromEntries(completedProperties(readProperties(path)))
+  } catch (error) {
+    throw new CommandError(`Invalid client file: ${messageOf(error)}`)
+  }
+}
+
+type Use<T> = (cluster: Cluster, world: NodeWorld) => Promise<T>
 
 /** Runs a command with a connection to a cluster, and closes the connection afterwards. */
-export async function withCluster<T>(bootstrapServers: string, use: (cluster: Cluster, world: NodeWorld) => Promise<T>): Promise<T> {
+export async function withCluster<T>(options: ConnectionOptions, use: Use<T>, settings: Partial<ClusterOptions> = {}): Promise<T> {
+  return await withClusterOf(await clientProperties(options), use, settings)
+}
+
+/** The same with Kafka's keys for a client. */
+async function withClusterOf<T>(
+  properties: Readonly<Record<string, string>>,
+  use: Use<T>,
+  settings: Partial<ClusterOptions> = {},
+): Promise<T> {
   const world = createNodeWorld()
-  const cluster = new Cluster({
-    world,
-    bootstrapServers,
-    clientId: 'samsa-cli',
-    apiTimeoutMs: 10_000,
-    warn: (message) => clientWarnings.warn(message),
-  })
+  const all = new Map(Object.entries({ 'client.id': 'samsa-cli', 'default.api.timeout.ms': '10000', ...properties }))
+  const cluster = new Cluster({ ...clusterOptionsOf(world, all), warn: (message) => clientWarnings.warn(message), ...settings })
   try {
     return await use(cluster, world)
   } finally {

@@ -12,8 +12,6 @@ export async function run(args: readonly string[]): Promise<number> {
   const root = program(terminal, (given) => {
     code = given
   })
-  root.exitOverride()
-  for (const command of root.commands) command.exitOverride()
   if (args.length === 0) {
     root.outputHelp()
     return 0
@@ -40,6 +38,8 @@ const KNOWN_ERRORS = new Set([
   'UnreachableError',
   'NodeStartError',
   'RpcError',
+  'SslAuthenticationError',
+  'ConfigError',
   'ConfigException',
   'ConfigProblems',
   'DiskError',

@@ -1,9 +1,10 @@
-import { Argument, Command, InvalidArgumentError, Option } from 'commander'
+import { Argument, Command, Option } from 'commander'
+import { cluster } from './cluster/command-line.ts'
+import type { ConnectionOptions } from './connection.ts'
+import { bootstrap, collect, integer, outputOption } from './options.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Defined here because a node does not load the client. */
-const DEFAULT_BOOTSTRAP = '127.0.0.1:9092'
 const VERSION = '0.1.0'
 
 const TOPIC_VERBS = ['list', 'create', 'describe', 'alter', 'delete'] as const
@@ -17,7 +18,9 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
     .version(VERSION, '-V, --version')
     .showHelpAfterError('(samsa help <command> shows its options)')
     .enablePositionalOptions()
+    .exitOverride()
   start(root, terminal, exit)
+  cluster(root, terminal, exit)
   storage(root, terminal, exit)
   topics(root, terminal, exit)
   produce(root, terminal, exit)
@@ -59,10 +62,15 @@ function completion(root: Command, terminal: Terminal): void {
       const commands = root.commands.map((command) => ({
         name: command.name(),
         summary: command.description(),
-        words: [...(WORDS[command.name()] ?? []), ...command.options.flatMap((option) => (option.long === undefined ? [] : [option.long]))],
+        words: [...new Set(wordsOf(command))],
       }))
       await terminal.out(completionScript(shell, commands) ?? '')
     })
+}
+
+function wordsOf(command: Command): string[] {
+  const options = command.options.flatMap(({ long, hidden }) => (long === undefined || hidden ? [] : [long]))
+  return [...(WORDS[command.name()] ?? []), ...options, ...command.commands.flatMap((each) => [each.name(), ...wordsOf(each)])]
 }
 
 /** Words that can follow a command, besides its options. */
@@ -88,6 +96,7 @@ function start(root: Command, terminal: Terminal, exit: (code: number) => void):
     )
     .option('-c, --config <file>', "Kafka's own server.properties")
     .option('--override <key=value...>', 'set a configuration key; this overrides the file and the environment', collect, [])
+    .addOption(new Option('--supervised').hideHelp())
     .addHelpText(
       'after',
       "\nThe environment can also set every key: SAMSA_LOG_DIRS or, as in Kafka's container image, KAFKA_LOG_DIRS sets log.dirs. CLUSTER_ID is the id of a new cluster.",
@@ -142,8 +151,7 @@ function topics(root: Command, terminal: Terminal, exit: (code: number) => void)
     })
 }
 
-interface TopicsFlags extends Readonly<Record<(typeof TOPIC_VERBS)[number], boolean>> {
-  readonly bootstrapServer: string
+interface TopicsFlags extends ConnectionOptions, Readonly<Record<(typeof TOPIC_VERBS)[number], boolean>> {
   readonly topic: string[]
   readonly partitions?: number
   readonly replicationFactor?: number
@@ -154,9 +162,8 @@ interface TopicsFlags extends Readonly<Record<(typeof TOPIC_VERBS)[number], bool
   readonly output: string
 }
 
-interface ProduceFlags {
+interface ProduceFlags extends ConnectionOptions {
   readonly topic?: string
-  readonly bootstrapServer: string
   readonly file?: string
   readonly partition?: number
   readonly keySeparator?: string
@@ -193,9 +200,8 @@ function produce(root: Command, terminal: Terminal, exit: (code: number) => void
     })
 }
 
-interface ConsumeFlags {
+interface ConsumeFlags extends ConnectionOptions {
   readonly topic?: string
-  readonly bootstrapServer: string
   readonly partition: number[]
   readonly fromBeginning: boolean
   readonly from?: string
@@ -234,8 +240,7 @@ function consume(root: Command, terminal: Terminal, exit: (code: number) => void
     })
 }
 
-interface GroupsFlags {
-  readonly bootstrapServer: string
+interface GroupsFlags extends ConnectionOptions {
   readonly topic: string[]
   readonly to?: string
   readonly execute: boolean
@@ -265,8 +270,7 @@ function groups(root: Command, terminal: Terminal, exit: (code: number) => void)
     })
 }
 
-interface TransactionsFlags {
-  readonly bootstrapServer: string
+interface TransactionsFlags extends ConnectionOptions {
   readonly maxMinutes: number
   readonly startOffset?: number
   readonly output: string
@@ -287,29 +291,8 @@ function transactions(root: Command, terminal: Terminal, exit: (code: number) =>
   })
 }
 
-function outputOption(): Option {
-  return new Option('--output <form>', 'the output format').choices(['table', 'json']).default('table')
-}
-
-function bootstrap(command: Command): Command {
-  return command.addOption(
-    new Option('-b, --bootstrap-server <host:port,…>', 'the address of the cluster')
-      .env('SAMSA_BOOTSTRAP_SERVERS')
-      .default(DEFAULT_BOOTSTRAP),
-  )
-}
-
 function topicOf(argument: string | undefined, options: { readonly topic?: string }): string {
   const topic = argument ?? options.topic
   if (topic === undefined) throw new CommandError('No topic given: add its name, or use --topic')
   return topic
-}
-
-function collect(text: string, before: string[]): string[] {
-  return [...before, text]
-}
-
-function integer(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a whole number.')
-  return Number(text)
 }

@@ -55,7 +55,7 @@ export class Progress {
 }
 
 /** 1536 → `1.5 KiB`. */
-function formatBytes(bytes: number): string {
+export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
   let unit = 0
   let value = bytes

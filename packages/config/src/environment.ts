@@ -18,6 +18,7 @@ const excluded: ReadonlySet<string> = new Set([
   'LOG_FORMAT',
   'LOG_LEVEL',
   'BOOTSTRAP_SERVERS',
+  'COMMAND_CONFIG',
 ])
 
 /**

@@ -1,6 +1,7 @@
 import { Kafka, partitionKey } from '@samsa/client'
 import type { Consumer, ConsumerRecord } from '@samsa/client'
 import { clientWarnings } from '../client-warnings.ts'
+import { clientProperties } from '../connection.ts'
 import { codeAfter } from '../interruption.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
@@ -19,7 +20,7 @@ export async function consumeInGroup(
   format: (record: ConsumerRecord) => Uint8Array | string,
 ): Promise<number> {
   if (options.partition.length > 0) throw new CommandError('--partition cannot be used with --group: the group assigns the partitions')
-  const kafka = new Kafka({ bootstrapServers: options.bootstrapServer, logger: clientWarnings })
+  const kafka = new Kafka({ ...(await clientProperties(options)), logger: clientWarnings })
   await using consumer = kafka.consumer({
     groupId: group,
     autoOffsetReset: startOf(options),

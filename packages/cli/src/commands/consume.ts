@@ -2,13 +2,13 @@ import { PartitionReader, offsetsFor } from '@samsa/client'
 import type { FetchedRecords, OffsetPosition, PartitionPosition } from '@samsa/client'
 import type { Record } from '@samsa/protocol'
 import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { codeAfter } from '../interruption.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 
-export interface ConsumeOptions {
-  readonly bootstrapServer: string
+export interface ConsumeOptions extends ConnectionOptions {
   readonly partition: readonly number[]
   readonly fromBeginning: boolean
   /** An offset, `earliest`, `latest`, or a time (ISO 8601, or milliseconds after an @). */
@@ -56,7 +56,7 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
     return await consumeInGroup(terminal, topic, options.group, options, (record) => format(record, record))
   }
   const from = positionOf(options)
-  return await withCluster(options.bootstrapServer, async (cluster, world) => {
+  return await withCluster(options, async (cluster, world) => {
     const metadata = await cluster.topic(topic)
     const partitions = options.partition.length > 0 ? options.partition : metadata.partitions.map((each) => each.partition)
     const isolation = options.readCommitted ? 1 : 0

@@ -2,12 +2,12 @@ import { ownValue } from '@samsa/stdx'
 import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { printRows, requireOutput, reporting } from './output.ts'
 
-export interface GroupsOptions {
-  readonly bootstrapServer: string
+export interface GroupsOptions extends ConnectionOptions {
   /** For `reset`: `topic` or `topic:0,1`. Without any, all partitions with a committed offset. */
   readonly topic: readonly string[]
   /** For `reset`: `earliest`, `latest`, an offset, a time, or `+n` and `-n` relative to the committed offset. */
@@ -26,7 +26,7 @@ export async function groups(terminal: Terminal, verb: string, names: readonly s
   const run = ownValue(groupVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(groupVerbs).join(', ')}`)
   requireOutput(options.output)
-  return await withCluster(options.bootstrapServer, async (cluster) => {
+  return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0
   })

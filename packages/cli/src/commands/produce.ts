@@ -4,14 +4,14 @@ import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { compressionTypes } from '@samsa/protocol'
 import type { CompressionType } from '@samsa/protocol'
 import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { closingOf, codeAfter, unlessInterrupted } from '../interruption.ts'
 import { lines } from '../lines.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 
-export interface ProduceOptions {
-  readonly bootstrapServer: string
+export interface ProduceOptions extends ConnectionOptions {
   /** A file instead of standard input. */
   readonly file?: string
   readonly partition?: number
@@ -33,7 +33,7 @@ export async function produce(terminal: Terminal, topic: string, options: Produc
   const acks = acksOf(options.acks)
   const headers = options.header.map(headerOf)
   const source = options.file === undefined ? terminal.stdin : createReadStream(options.file, { highWaterMark: 256 * 1024 })
-  return await withCluster(options.bootstrapServer, async (cluster) => {
+  return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, { acks, compressionType: compression, batchSize: options.batchSize, lingerMs: options.linger })
     await unlessInterrupted(terminal.interrupted, producer.prepare(topic))
     const progress = new Progress(terminal, 'produced')

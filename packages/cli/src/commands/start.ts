@@ -19,6 +19,8 @@ export interface StartOptions {
   readonly override: readonly string[]
   /** All values of `--port`. */
   readonly port?: readonly string[]
+  /** The parent process is a supervisor: it gets a message when the node is ready, and the node stops when it ends. */
+  readonly supervised?: boolean
 }
 
 interface HttpAddress {
@@ -30,6 +32,7 @@ interface HttpAddress {
 /** Runs a node until SIGTERM or Ctrl-C. Returns the exit code. */
 export async function startNodeCommand(terminal: Terminal, options: StartOptions): Promise<number> {
   stopInOwnTime()
+  if (options.supervised === true) stopWithParent(terminal)
   const { loaded, httpPort } = await configure(options)
   const { config } = loaded
   if (config === undefined) {
@@ -77,6 +80,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
   if (screen !== undefined) await showPage(terminal, screen, node, { listeners, directories: config.logDirs, http })
+  if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, COLLECT_AFTER_MS).unref()
   const fatal = await Promise.race([failed.promise, interruption(terminal)])
   if (fatal !== undefined) log.error('The node stops after a fatal error', { error: fatal.message })
@@ -85,6 +89,13 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   screen?.flush()
   if (screen !== undefined && fatal === undefined) await terminal.out('\nSamsa has stopped.\n')
   return fatal === undefined ? 0 : 1
+}
+
+function stopWithParent({ interrupted }: Terminal): void {
+  // A second signal would end a node that is already stopping.
+  const stop = (): void => void (interrupted.aborted || process.kill(process.pid, 'SIGTERM'))
+  if (process.connected) process.once('disconnect', stop)
+  else stop()
 }
 
 /** Reads the configuration. If it has no listeners, `--port` sets the port, and the other ports are free ones. */

@@ -2,13 +2,13 @@ import { ownValue } from '@samsa/stdx'
 import { Admin, KafkaClientError, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry, ConfigResource, TopicDescription } from '@samsa/client'
 import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { requireOutput, reporting } from './output.ts'
 
-export interface TopicsOptions {
-  readonly bootstrapServer: string
+export interface TopicsOptions extends ConnectionOptions {
   readonly partitions?: number
   readonly replicationFactor?: number
   /** `name=value`. With `alter`, `name=` restores the default. */
@@ -31,7 +31,7 @@ export async function topics(terminal: Terminal, verb: string, names: readonly s
   const run = ownValue(topicVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(topicVerbs).join(', ')}`)
   requireOutput(options.output)
-  return await withCluster(options.bootstrapServer, async (cluster) => {
+  return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0
   })

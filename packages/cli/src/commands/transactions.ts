@@ -2,12 +2,12 @@ import { ownValue } from '@samsa/stdx'
 import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { ProducerState, TopicPartition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { printRows, requireOutput, reporting } from './output.ts'
 
-export interface TransactionsOptions {
-  readonly bootstrapServer: string
+export interface TransactionsOptions extends ConnectionOptions {
   /** For `hanging`: only transactions that are open for longer than this. */
   readonly maxMinutes: number
   /** For `abort`: the first offset of the open transaction. */
@@ -29,7 +29,7 @@ export async function transactions(
   const run = ownValue(transactionVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(transactionVerbs).join(', ')}`)
   requireOutput(options.output)
-  return await withCluster(options.bootstrapServer, async (cluster) => {
+  return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0
   })

@@ -45,12 +45,12 @@ export function takenPort(port: number, otherwise = `samsa start --port ${port <
   )
 }
 
-async function nextFree(from: number, taken: readonly number[]): Promise<number> {
+export async function nextFree(from: number, taken: readonly number[]): Promise<number> {
   for (let port = from; port < from + TRIES && port <= 65_535; port++) if (!taken.includes(port) && (await isFree(port))) return port
   return (await freePort(0)) ?? from
 }
 
-async function isFree(port: number): Promise<boolean> {
+export async function isFree(port: number): Promise<boolean> {
   return (await freePort(port)) !== undefined
 }
 

@@ -8,13 +8,16 @@ export interface StartFacts {
 
 /** The text that a node shows in a terminal after its start: addresses, data directories and how to stop it. */
 export function startPage({ listeners, directories, http }: StartFacts): string {
-  const rows = [
+  return pageOf('Samsa is running.', [
     ['Kafka', listeners.join(', ')],
     ['Data', directories.join(', ')],
     ['Metrics', http === undefined ? 'not served' : `http://${http}/metrics`],
     ['Stop', 'Ctrl-C'],
-  ]
-  return `\nSamsa is running.\n\n${rows.map(([name = '', value]) => `  ${name.padEnd(9)}${value}`).join('\n')}\n\n`
+  ])
+}
+
+export function pageOf(title: string, rows: readonly (readonly [name: string, value: string])[]): string {
+  return `\n${title}\n\n${rows.map(([name, value]) => `  ${name.padEnd(9)}${value}`).join('\n')}\n\n`
 }
 
 /** Lines with the same message and topic within this time become one line. */

@@ -20,7 +20,7 @@ interface Movement {
 
 /** Slows the replication that `targets` bring about, and that of what is moving already. */
 export async function throttleReplication(
-  io: ToolIo,
+  io: Pick<ToolIo, 'out'>,
   admin: Admin,
   {
     moving,
@@ -60,7 +60,7 @@ export async function throttleReplication(
 }
 
 /** Slows moves between the log directories of a broker. */
-export async function throttleMoves(io: ToolIo, admin: Admin, moves: readonly ReplicaMove[], rate: number): Promise<void> {
+export async function throttleMoves(io: Pick<ToolIo, 'out'>, admin: Admin, moves: readonly ReplicaMove[], rate: number): Promise<void> {
   const brokers = new Set(moves.map((move) => move.brokerId))
   await alter(
     admin,
@@ -70,7 +70,7 @@ export async function throttleMoves(io: ToolIo, admin: Admin, moves: readonly Re
 }
 
 /** Removes every throttle that a reassignment may have set, because its brokers are no longer known. */
-export async function clearThrottles(io: ToolIo, admin: Admin, targets: readonly PartitionTarget[]): Promise<void> {
+export async function clearThrottles(io: Pick<ToolIo, 'out'>, admin: Admin, targets: readonly PartitionTarget[]): Promise<void> {
   const { nodes } = await javaFuture(admin.describeCluster())
   const ids = new Set([...nodes.map((node) => node.id), ...targets.flatMap((each) => each.replicas)])
   const brokers = hashOrder(ids, (id) => id)

@@ -1,6 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { OffsetSpec, TopicPartition } from '@samsa/client'
 import { FetchRequest, FetchResponse, readBatches } from '@samsa/protocol'
 import type { RecordBatch } from '@samsa/protocol'
+import { messageOf } from '../../words.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { javaFuture } from '../cluster/kafka-error.ts'
 import { offsetsOf } from '../groups/offset-lookup.ts'
@@ -40,6 +42,7 @@ const DEBUGGING_CONSUMER_ID = -2
 const FETCH = { request: FetchRequest, response: FetchResponse }
 const STATE_VERSION = 15
 const LOGGER = 'org.apache.kafka.tools.ReplicaVerificationTool'
+const RETRY_MS = 1000
 const TIMEOUT_MS = 60_000
 
 export async function verifyReplicas(io: ToolIo, access: Access, wanted: Verification): Promise<void> {
@@ -52,9 +55,16 @@ export async function verifyReplicas(io: ToolIo, access: Access, wanted: Verific
   const say = (text: string): void => io.out(`${stamp()}: ${text}\n`)
   say('verification process is started')
   const brokers = new Set(partitions.flatMap((each) => each.brokers))
+  // While a broker is down, its replicas count as empty, so the lag of their partitions grows.
+  const fetchOrWarn = (brokerId: number): Promise<Map<string, Replica>> =>
+    fetchReplicas(access, brokerId, partitions, wanted).catch(async (error: unknown) => {
+      logLine(io, 'WARN', LOGGER, `Cannot fetch from broker ${brokerId}: ${messageOf(error)}`)
+      await sleep(RETRY_MS)
+      return new Map()
+    })
   let reportedAtMs = io.clock.nowMs()
   while (!io.interrupted.aborted) {
-    const fetched = await Promise.all(Array.from(brokers, async (brokerId) => await fetchReplicas(access, brokerId, partitions, wanted)))
+    const fetched = await Promise.all(Array.from(brokers, fetchOrWarn))
     let slowest: { readonly lag: number; readonly at: Compared | undefined } = { lag: -1, at: undefined }
     for (const partition of partitions) {
       const replicas = fetched.flatMap((each) => each.get(partitionKey(partition.topic, partition.partition)) ?? [])
@@ -143,7 +153,7 @@ function compare(partition: Compared, replicas: readonly Replica[], say: (text: 
         )
       }
     }
-    if (first === undefined || batches.length < replicas.length) return
+    if (first === undefined || batches.length < partition.brokers.length) return
     partition.offset = first.batch.lastOffset + 1
   }
 }

@@ -53,7 +53,7 @@ export async function runStorage(
 }
 
 /** The storage tool's surroundings but for where it prints and reads its configuration. */
-function storageWorld(): Omit<StorageToolWorld, 'out' | 'err' | 'loadConfig' | 'program'> {
+export function storageWorld(): Omit<StorageToolWorld, 'out' | 'err' | 'loadConfig' | 'program'> {
   const world = createNodeWorld()
   return {
     disk: world.disk,

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { findingsText } from '../findings.ts'
+import type { ClusterState, PartitionState } from './cluster-state.ts'
+import { diagnose } from './diagnosis.ts'
+import { refuseRemoval } from './remove.ts'
+
+/** Three nodes with both roles and one partition. */
+function cluster(down: readonly number[], partition: Partial<PartitionState> = {}): ClusterState {
+  const ids = [1, 2, 3]
+  const nodes = ids.map((id) => ({ id, host: `kafka${id}`, port: 9092, rack: null, directories: [], directoryId: 'x', caughtUpAtMs: 0 }))
+  const isr = ids.filter((id) => !down.includes(id))
+  return {
+    clusterId: 'id',
+    brokers: nodes.map((node) => ({ ...node, state: isr.includes(node.id) ? 'up' : 'down' })),
+    controllers: nodes.map((node) => ({ ...node, state: isr.includes(node.id) ? 'standby' : 'down' })),
+    partitions: [
+      { topic: 'orders', partition: 0, leaderId: 1, replicas: ids, isr, eligible: [], minIsr: 2, adding: [], removing: [], ...partition },
+    ],
+  }
+}
+
+const report = (state: ClusterState): string => findingsText(diagnose(state))
+
+test('the worst finding comes first and names the brokers to start', () => {
+  assert.equal(report(cluster([])), '')
+  assert.match(report(cluster([3])), /^\nWARNING +Controller 3 .* not survive another[^]*Broker 3 [^]*broker 3 are out of sync/)
+  assert.match(report(cluster([2, 3])), /^\nCRITICAL +Fewer in-sync .*orders-0.*\n +Bring back brokers 2, 3/)
+  assert.match(report(cluster([3], { leaderId: -1, isr: [], eligible: [3] })), /^\nCRITICAL +No leader.*\n +Start broker 3 with/)
+  assert.match(report({ ...cluster([]), controllers: undefined }), /^\nCRITICAL +No active controller/)
+})
+
+test('a replica that is being added and a topic with one replica are only notes', () => {
+  for (const partition of [
+    { isr: [1, 2], adding: [3] },
+    { replicas: [1], isr: [1], minIsr: 1 },
+  ])
+    assert.deepEqual(
+      diagnose(cluster([], partition)).map(({ severity }) => severity),
+      ['note'],
+    )
+})
+
+test('a node is not removed if that loses replicas or the quorum', () => {
+  const two = { replicas: [1, 2], isr: [1, 2] }
+  assert.equal(refuseRemoval(cluster([], two), 2), undefined)
+  assert.match(refuseRemoval(cluster([]), 2) ?? '', /cannot hold all replicas of orders/)
+  assert.match(refuseRemoval(cluster([3], two), 2) ?? '', /no majority/)
+  assert.match(refuseRemoval(cluster([3], { replicas: [3], leaderId: -1 }), 3) ?? '', /without a leader/)
+  assert.match(refuseRemoval(cluster([]), 7) ?? '', /no such node/)
+})

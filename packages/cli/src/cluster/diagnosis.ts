@@ -1,0 +1,145 @@
+import { critical, note, warning, worstFirst } from '../findings.ts'
+import type { Finding } from '../findings.ts'
+import { formatBytes } from '../progress.ts'
+import { nameOf } from '../tools/reassign/plan.ts'
+import { counted, listed } from '../words.ts'
+import type { ClusterState, PartitionState } from './cluster-state.ts'
+
+/** A volume is nearly full below both limits. */
+const LOW_SPACE = { fraction: 0.05, bytes: 10 * 1024 ** 3 }
+
+/** What is wrong with a cluster and what to do, the worst first. */
+export function diagnose(state: ClusterState): Finding[] {
+  return worstFirst([...failures(state), ...lowSpace(state), ...risks(state)])
+}
+
+/** The findings about nodes and replicas that are missing. Without any, the cluster can spare a node. */
+export function failures(state: ClusterState): Finding[] {
+  return [...ofControllers(state), ...ofBrokers(state), ...ofPartitions(state)]
+}
+
+function* ofControllers({ controllers }: ClusterState): Generator<Finding> {
+  if (controllers === undefined) {
+    yield critical(
+      'No active controller answers. Failed leaders are not replaced, topics cannot be changed, and this report may be out of date.',
+      'Start the controllers: more than half of them must run and reach each other.\n' +
+        'If that many have lost their disks, do not format them: follow "A lost majority" in docs/cluster.md.',
+    )
+    return
+  }
+  const missing = controllers.filter(({ state }) => state === 'down' || state === 'behind')
+  const spare = Math.ceil(controllers.length / 2) - 1 - missing.length
+  const margin = spare > 0 ? `The quorum survives ${counted(spare, 'more failure')}.` : 'The quorum does not survive another failure.'
+  for (const { id, host, port, state } of missing) {
+    yield state === 'down'
+      ? warning(`Controller ${id} (${host}:${port}) is down. ${margin}`, startOrRemove(id))
+      : warning(`Controller ${id} is behind the active controller. ${margin}`, 'Wait for it. If this lasts, check its disk and network.')
+  }
+}
+
+function startOrRemove(id: number): string {
+  return `Start it. If it is running, read its log. If it is gone for good: samsa cluster remove ${id}`
+}
+
+function* ofBrokers({ brokers }: ClusterState): Generator<Finding> {
+  for (const { id, host, port, state, directories } of brokers) {
+    if (state === 'down') yield warning(`Broker ${id} (${host}:${port}) is down.`, startOrRemove(id))
+    if (state === 'unreachable') {
+      yield warning(
+        `Broker ${id} does not answer at ${host}:${port}, but the controller has not fenced it.`,
+        'Check that it is running, and that clients can reach the address in its advertised.listeners.',
+      )
+    }
+    for (const { path } of directories.filter(({ error }) => error !== undefined)) {
+      yield warning(
+        `The log directory ${path} of broker ${id} has failed.`,
+        'If the disk is full, free some space and restart the broker. Otherwise follow "A lost disk" in docs/cluster.md.',
+      )
+    }
+  }
+}
+
+function* ofPartitions({ partitions }: ClusterState): Generator<Finding> {
+  const { offline, readOnly, underReplicated } = Object.groupBy(partitions, conditionOf)
+  if (offline !== undefined) {
+    const complete = offline.flatMap(({ isr, eligible, replicas }) => (isr.length + eligible.length > 0 ? [...isr, ...eligible] : replicas))
+    yield critical(
+      `No leader for ${partitionList(offline)}. Clients cannot read or write there.`,
+      `Start ${brokerList(complete)} with the existing data. Only if that data is lost, elect replicas that may lack records:\n` +
+        'kafka-leader-election --bootstrap-server … --election-type unclean --all-topic-partitions',
+    )
+  }
+  if (readOnly !== undefined) {
+    yield critical(
+      `Fewer in-sync replicas than min.insync.replicas for ${partitionList(readOnly)}. Writes with acks=all fail there.`,
+      `Bring back ${brokerList(readOnly.flatMap(outOfSync))}. Writes continue when enough replicas have caught up.`,
+    )
+  }
+  if (underReplicated !== undefined) {
+    yield warning(
+      `Replicas on ${brokerList(underReplicated.flatMap(outOfSync))} are out of sync for ${partitionList(underReplicated)}.`,
+      'Clients are served, and a running broker catches up by itself. Do not stop another broker until then.',
+    )
+  }
+}
+
+function conditionOf(partition: PartitionState): 'offline' | 'readOnly' | 'underReplicated' | 'healthy' {
+  if (partition.leaderId < 0) return 'offline'
+  if (outOfSync(partition).length === 0) return 'healthy'
+  return partition.isr.length < partition.minIsr ? 'readOnly' : 'underReplicated'
+}
+
+function outOfSync({ replicas, isr, adding }: PartitionState): number[] {
+  return replicas.filter((id) => !isr.includes(id) && !adding.includes(id))
+}
+
+function* lowSpace({ brokers }: ClusterState): Generator<Finding> {
+  for (const { id, directories } of brokers) {
+    for (const { path, usableBytes = 0, totalBytes = 0 } of directories) {
+      if (usableBytes >= Math.min(totalBytes * LOW_SPACE.fraction, LOW_SPACE.bytes)) continue
+      yield warning(
+        `Only ${formatBytes(usableBytes)} are free for ${path} of broker ${id}. The directory fails when the disk is full.`,
+        'Add space, or lower retention.ms or retention.bytes of large topics. kafka-log-dirs --describe shows their sizes.',
+      )
+    }
+  }
+}
+
+function* risks({ brokers, controllers = [], partitions }: ClusterState): Generator<Finding> {
+  const moving = partitions.filter(isMoving)
+  if (moving.length > 0)
+    yield note(`Replicas are moving for ${partitionList(moving)}.`, 'kafka-reassign-partitions --list shows the moves.')
+  const fragile = fragileTopics(partitions)
+  if (fragile.length > 0 && brokers.length > 1) {
+    yield note(
+      `Topics without a spare replica cannot be written while one of their brokers is down: ${listed(fragile)}.`,
+      'Use more replicas than min.insync.replicas. samsa cluster grow raises all topics to three replicas.',
+    )
+  }
+  if ([1, 2].includes(controllers.length) && new Set(brokers.map(({ host }) => host)).size > 1) {
+    yield note(
+      `A quorum of ${counted(controllers.length, 'controller')} does not survive a failure.`,
+      'Run three controllers: see "From one node to three" in docs/cluster.md.',
+    )
+  }
+}
+
+export function isMoving({ adding, removing }: PartitionState): boolean {
+  return adding.length + removing.length > 0
+}
+
+/** The topics that need all their replicas for a write with acks=all. */
+export function fragileTopics(partitions: readonly PartitionState[]): string[] {
+  return [...new Set(partitions.filter(({ replicas, minIsr }) => replicas.length <= minIsr).map(({ topic }) => topic))]
+}
+
+/** The user's topics come before the internal ones. */
+function partitionList(partitions: readonly PartitionState[]): string {
+  const names = partitions.map(nameOf).sort((a, b) => Number(a.startsWith('__')) - Number(b.startsWith('__')))
+  return `${counted(names.length, 'partition')} (${listed(names)})`
+}
+
+function brokerList(ids: readonly number[]): string {
+  const distinct = [...new Set(ids)].sort((a, b) => a - b)
+  return `broker${distinct.length === 1 ? '' : 's'} ${distinct.join(', ')}`
+}

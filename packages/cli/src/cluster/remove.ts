@@ -1,0 +1,79 @@
+import { KafkaClientError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { ZERO_UUID } from '@samsa/protocol'
+import { removeProcess, requireSupervisor } from '../local-cluster/supervisor-state.ts'
+import { CommandError } from '../terminal.ts'
+import { nameOf } from '../tools/reassign/plan.ts'
+import { counted, listed } from '../words.ts'
+import type { ClusterSession } from './cluster-session.ts'
+import type { ClusterState } from './cluster-state.ts'
+import { moveReplicas, targetsOf } from './replica-moves.ts'
+import type { MoveOptions } from './replica-moves.ts'
+
+/** `samsa cluster remove`: moves all replicas off a node. When the node has stopped, also removes it from the quorum and unregisters it. */
+export async function removeNode(session: ClusterSession, id: number, options: MoveOptions): Promise<void> {
+  const { local, terminal } = session
+  if (local !== undefined) requireSupervisor(local)
+  const state = await session.state()
+  const refusal = refuseRemoval(state, id)
+  if (refusal !== undefined) throw new CommandError(`Node ${id} cannot be removed: ${refusal}`)
+  await drain(session, state, id, options)
+  if (options.dryRun === true) return
+  const node = local?.nodes().find((each) => each.id === id)
+  if (local !== undefined && node !== undefined) {
+    // New topics may have been placed on it while its replicas were copied.
+    await drain(session, await session.state(), id, options)
+    session.say(`Stopped node ${id}. Its files are now in ${await removeProcess(local, node)}.`)
+  } else if (state.brokers.some((each) => each.id === id) ? isUp(state.brokers, id) : isUp(state.controllers, id)) {
+    return await terminal.out(`Node ${id} has no replicas. Stop it, then run this command again to unregister it.\n`)
+  }
+  await session.admin((admin) => unregister(admin, state, id))
+  await session.until(({ brokers }) => (brokers.some((each) => each.id === id) ? `Broker ${id} is still registered.` : undefined))
+  await terminal.out(`Removed node ${id} from the cluster.\n`)
+}
+
+function isUp(nodes: readonly { readonly id: number; readonly state: string }[] | undefined, id: number): boolean {
+  return nodes?.some((node) => node.id === id && node.state !== 'down') === true
+}
+
+async function drain(session: ClusterSession, state: ClusterState, id: number, options: MoveOptions): Promise<void> {
+  const others = state.brokers.filter((each) => each.id !== id && each.state === 'up')
+  await moveReplicas(session, state, { racks: new Map(others.map((each) => [each.id, each.rack])), minReplicas: 1, leaving: id }, options)
+}
+
+/** The reason why the cluster cannot do without the node; undefined if it can. */
+export function refuseRemoval(state: ClusterState, id: number): string | undefined {
+  const { brokers, controllers, partitions } = state
+  if (controllers === undefined) return 'no active controller answers. samsa cluster status shows what to do'
+  const ids = [...new Set([...brokers, ...controllers].map((node) => node.id))]
+  if (!ids.includes(id)) return `there is no such node. The nodes are ${ids.join(', ')}`
+  const voter = controllers.find((each) => each.id === id)
+  if (voter?.directoryId === ZERO_UUID)
+    return 'the quorum is static. Make it dynamic first: kafka-features upgrade --feature kraft.version=1'
+  const otherVoters = controllers.filter((each) => each.id !== id && each.state !== 'down')
+  if (voter !== undefined && otherVoters.length <= controllers.length / 2)
+    return 'the quorum has no majority without it. Start or add another controller first'
+  const others = brokers.filter((each) => each.id !== id && each.state === 'up')
+  if (others.length === 0) return 'no other broker is running'
+  const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
+  if (offline.length > 0)
+    return `partitions without a leader cannot be copied: ${listed(offline.map(nameOf))}. samsa cluster status shows what to do`
+  const crowded = targetsOf(state).filter(({ replicas }) => replicas.includes(id) && replicas.length > others.length)
+  if (crowded.length === 0) return undefined
+  const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
+  return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`
+}
+
+async function unregister(admin: Admin, { brokers, controllers }: ClusterState, id: number): Promise<void> {
+  if (brokers.some((each) => each.id === id)) await admin.unregisterBroker(id)
+  const voter = controllers?.find((each) => each.id === id)
+  if (voter === undefined) return
+  await admin.removeRaftVoter(id, voter.directoryId)
+  try {
+    await admin.unregisterController(id)
+  } catch (error) {
+    // Older metadata versions keep the registrations of controllers (KIP-1312).
+    if (!(error instanceof KafkaClientError && ['UNSUPPORTED_VERSION', 'CONTROLLER_ID_NOT_REGISTERED'].includes(error.errorName)))
+      throw error
+  }
+}

@@ -1,0 +1,85 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { configOf } from '../local-cluster/local-cluster.ts'
+import { requireSupervisor, restartProcess } from '../local-cluster/supervisor-state.ts'
+import { CommandError } from '../terminal.ts'
+import { counted, listed } from '../words.ts'
+import type { ClusterSession } from './cluster-session.ts'
+import type { ClusterState } from './cluster-state.ts'
+import { failures, fragileTopics } from './diagnosis.ts'
+
+/** The last fetch of a controller that has stopped can still wait at the leader for this time. */
+const WAITING_FETCH_MS = 600
+
+interface Member {
+  readonly id: number
+  readonly host: string
+}
+
+/**
+ * `samsa cluster restart`: restarts the nodes `ids`, by default all, one at a time and only while no other node or replica is missing.
+ * `exec` is the shell command that restarts a node; a local cluster needs none.
+ */
+export async function rollingRestart(session: ClusterSession, ids: readonly number[] = [], exec?: string): Promise<void> {
+  const restart = restarter(session, exec)
+  const state = await settled(session)
+  const all = restartOrder(state)
+  const unknown = ids.find((id) => !all.some((member) => member.id === id))
+  if (unknown !== undefined) throw new CommandError(`There is no node ${unknown}. The nodes are ${listed(all.map(({ id }) => id))}`)
+  const members = all.filter(({ id }) => ids.length === 0 || ids.includes(id))
+  const fragile = fragileTopics(state.partitions)
+  if (fragile.length > 0) session.say(`These topics have no spare replica, so their clients wait during a restart: ${listed(fragile)}`)
+  for (const [at, member] of members.entries()) {
+    session.say(`[${at + 1}/${members.length}] Restarting node ${member.id}`)
+    try {
+      await restart(member)
+      await settled(session)
+    } catch (error) {
+      const left = members.slice(at + 1).map(({ id }) => id)
+      session.say(`The rolling restart has stopped at node ${member.id}.${left.length > 0 ? ` Not restarted: ${left.join(' ')}` : ''}`)
+      throw error
+    }
+    await session.electPreferredLeaders()
+  }
+  session.say(`Restarted ${counted(members.length, 'node')}. All replicas are in sync.`)
+}
+
+/** The active controller is the last, so that the quorum changes its leader only once. */
+function restartOrder({ brokers, controllers = [] }: ClusterState): Member[] {
+  const activeId = controllers.find(({ state }) => state === 'active')?.id
+  const members = new Map([...controllers, ...brokers].map(({ id, host }) => [id, { id, host }]))
+  return [...members.values()].sort((a, b) => Number(a.id === activeId) - Number(b.id === activeId))
+}
+
+/** A controller that has just stopped looks healthy for a few seconds. So each one must catch up once more after the first healthy state. */
+async function settled(session: ClusterSession): Promise<ClusterState> {
+  const { controllers = [] } = await session.healthy()
+  const sinceMs = Math.max(...controllers.map(({ caughtUpAtMs }) => caughtUpAtMs)) + WAITING_FETCH_MS
+  return await session.until((state) => {
+    const silent = state.controllers?.find((each) => each.state !== 'active' && each.caughtUpAtMs <= sinceMs)
+    return failures(state)[0]?.problem ?? (silent && `Controller ${silent.id} has not caught up.`)
+  })
+}
+
+function restarter({ local }: ClusterSession, exec: string | undefined): (member: Member) => Promise<void> {
+  if (exec !== undefined) {
+    if (!/\{(id|host)\}/.test(exec)) throw new CommandError('--exec must contain {host} or {id}, or it would always restart the same node')
+    return (member) => runFor(member, exec)
+  }
+  if (local === undefined)
+    throw new CommandError(
+      "This is not a local cluster. Add the command that restarts a node: --exec 'ssh {host} sudo systemctl restart samsa'",
+    )
+  requireSupervisor(local)
+  // An invalid file is found before a node is stopped.
+  for (const node of local.nodes()) configOf(node)
+  return ({ id }) => restartProcess(local, id)
+}
+
+async function runFor({ id, host }: Member, template: string): Promise<void> {
+  // The name comes from the network and goes to a shell.
+  if (!/^[\w:][\w.:-]*$/.test(host)) throw new CommandError(`Node ${id} advertises ${JSON.stringify(host)}, which is not a host name`)
+  const command = template.replaceAll('{id}', String(id)).replaceAll('{host}', host)
+  const [code, signal] = await once(spawn(command, { shell: true, stdio: 'inherit' }), 'exit')
+  if (code !== 0) throw new CommandError(`The command failed with ${signal ?? `exit code ${code}`}: ${command}`)
+}

@@ -1,0 +1,97 @@
+import { critical, findingsText, isProblem, worstFirst } from '../findings.ts'
+import type { Finding } from '../findings.ts'
+import { processFindings, supervisorState } from '../local-cluster/supervisor-state.ts'
+import { formatBytes } from '../progress.ts'
+import { table } from '../table.ts'
+import { CommandError } from '../terminal.ts'
+import { counted, messageOf } from '../words.ts'
+import type { ClusterSession } from './cluster-session.ts'
+import { isRefusal } from './cluster-state.ts'
+import type { ClusterState } from './cluster-state.ts'
+import { diagnose } from './diagnosis.ts'
+
+export interface StatusOptions {
+  readonly wait: boolean
+  readonly output: string
+}
+
+/** `samsa cluster status`. Returns 0 if the cluster is healthy, otherwise 1. */
+export async function status(session: ClusterSession, { wait, output }: StatusOptions): Promise<number> {
+  const { state, findings } = await examine(session, wait)
+  const isHealthy = !findings.some(isProblem)
+  const nodes = state === undefined ? [] : nodesOf(state)
+  if (output === 'json') {
+    await session.terminal.out(`${JSON.stringify({ clusterId: state?.clusterId ?? null, healthy: isHealthy, nodes, findings })}\n`)
+  } else {
+    const overview = state === undefined ? 'The cluster is not available.\n' : `${headline(state, isHealthy)}\n\n${nodeTable(nodes)}`
+    await session.terminal.out(overview + findingsText(findings))
+  }
+  return isHealthy ? 0 : 1
+}
+
+async function examine(session: ClusterSession, wait: boolean): Promise<{ state?: ClusterState; findings: Finding[] }> {
+  const { local } = session
+  // After the timeout the report shows what is wrong.
+  const awaited = wait ? await session.healthy().catch(() => undefined) : undefined
+  const ofProcesses = local === undefined ? [] : processFindings(local)
+  if (local !== undefined && supervisorState(local) === undefined) return { findings: ofProcesses }
+  try {
+    const state = awaited ?? (await session.state())
+    return { state, findings: worstFirst([...ofProcesses, ...diagnose(state)]) }
+  } catch (error) {
+    if (isRefusal(error) || error instanceof CommandError) throw error
+    const advice =
+      'Check the address (-b), the client file of a secured cluster (--command-config), and that the nodes are running.\n' +
+      'A broker that has just started answers only when more than half of the controllers are running.'
+    return { findings: [critical(`No broker answers: ${messageOf(error)}`, advice), ...ofProcesses] }
+  }
+}
+
+function headline({ clusterId, brokers, partitions }: ClusterState, isHealthy: boolean): string {
+  const up = `${brokers.filter(({ state }) => state === 'up').length} of ${counted(brokers.length, 'broker')} up`
+  const topics = counted(new Set(partitions.map(({ topic }) => topic)).size, 'topic')
+  return `Cluster ${clusterId} ${isHealthy ? 'is healthy' : 'needs attention'}: ${up}, ${topics}, ${counted(partitions.length, 'partition')}.`
+}
+
+interface NodeRow {
+  readonly id: number
+  readonly role: 'broker' | 'controller'
+  readonly address: string
+  readonly state: string
+  readonly leaders?: number
+  readonly replicas?: number
+  readonly inSync?: number
+  readonly sizeBytes?: number
+}
+
+function nodesOf({ brokers, controllers = [], partitions }: ClusterState): NodeRow[] {
+  return [
+    ...brokers.map(({ id, host, port, state, directories }): NodeRow => ({
+      id,
+      role: 'broker',
+      address: `${host}:${port}`,
+      state,
+      leaders: partitions.filter(({ leaderId }) => leaderId === id).length,
+      replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+      inSync: partitions.filter(({ isr }) => isr.includes(id)).length,
+      ...(state === 'up'
+        ? { sizeBytes: directories.flatMap(({ replicas }) => replicas).reduce((sum, each) => sum + each.sizeBytes, 0) }
+        : {}),
+    })),
+    ...controllers.map(({ id, host, port, state }): NodeRow => ({ id, role: 'controller', address: `${host}:${port}`, state })),
+  ]
+}
+
+function nodeTable(nodes: readonly NodeRow[]): string {
+  return table(
+    ['node', 'address', 'state', 'leaders', 'in sync', 'data'],
+    nodes.map(({ id, role, address, state, leaders = '', replicas, inSync, sizeBytes }) => [
+      `${role} ${id}`,
+      address,
+      state,
+      leaders,
+      replicas === undefined ? '' : `${inSync} of ${replicas}`,
+      sizeBytes === undefined ? '' : formatBytes(sizeBytes),
+    ]),
+  )
+}

@@ -1,0 +1,165 @@
+import { randomInt } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { environmentProperties, unknownKeys } from '@samsa/config'
+import { readMetaProperties } from '@samsa/log'
+import { imageRecords, randomUuid, readMetadataCopy, writeQuorumSnapshot } from '@samsa/metadata'
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { Voter } from '@samsa/raft'
+import { present } from '@samsa/stdx'
+import { formatController, lockDirectories, voterOf } from '../cluster/node-storage.ts'
+import { minIsrFor, replicationDefaults, USUAL_REPLICAS } from '../cluster/replication-defaults.ts'
+import { validConfiguration } from '../configuration.ts'
+import { editProperties, readProperties, replaceFile } from '../properties-file.ts'
+import { isFree, nextFree, takenPort } from '../start/ports.ts'
+import { CommandError } from '../terminal.ts'
+import { configOf, ID_FILE, LocalCluster, portsOf } from './local-cluster.ts'
+import type { LocalNode } from './local-cluster.ts'
+
+export interface Shape {
+  readonly brokers: number
+  readonly controllers: number
+  /** The port of the first broker; 0 selects a free one. */
+  readonly port: number
+  /** `key=value`, for all nodes. */
+  readonly override: readonly string[]
+  /** The data directory of a stopped single node. It becomes the first broker. */
+  readonly from?: string | undefined
+}
+
+const HOST = '127.0.0.1'
+const CONTROLLER_ID_OFFSET = 1000
+/** With brokers from port 9092, controllers listen from 9292 and metrics are served from 9404. */
+const PORT_OFFSET = { controller: 200, http: 312 }
+const KEYS_OF_ONE_NODE =
+  /^((node|broker)\.id|process\.roles|(advertised\.)?listeners|http\.listener|(metadata\.)?log\.dirs?|controller\.quorum\.(voters|bootstrap\.servers))$/
+
+/** Creates the folder of a new cluster. After a failure it is empty again. */
+export async function createCluster(folder: string, shape: Shape): Promise<LocalCluster> {
+  if (existsSync(folder) && readdirSync(folder).some((name) => name !== 'lost+found'))
+    throw new CommandError(`${folder} is not empty and has no cluster: choose another folder with --dir`)
+  using _locks = lockDirectories(shape.from === undefined ? [] : [shape.from])
+  const { disk, random } = createNodeWorld()
+  const single = shape.from === undefined ? undefined : readMetaProperties(disk, shape.from)
+  if (typeof single === 'string' || (shape.from !== undefined && single === undefined))
+    throw new CommandError(`${shape.from} is not the data directory of a node: ${single ?? 'it has no meta.properties'}`)
+  const clusterId = single?.clusterId ?? randomUuid(random)
+  const cluster = new LocalCluster(folder)
+  mkdirSync(folder, { recursive: true })
+  try {
+    await writeNodes(cluster, shape, single?.nodeId ?? 1)
+    applyOverrides(cluster, shape.override)
+    cluster.updateClientFile()
+    const voters = cluster.controllers().map((node) => voterOf(configOf(node), randomUuid(random)))
+    for (const node of cluster.controllers()) formatController(configOf(node), clusterId, voters)
+    if (shape.from !== undefined) adopt(cluster, shape.from, voters)
+  } catch (error) {
+    for (const path of [cluster.clientFile, ...cluster.nodes().map((node) => node.folder)]) rmSync(path, { recursive: true, force: true })
+    throw error
+  }
+  replaceFile(join(folder, ID_FILE), `${clusterId}\n`)
+  return cluster
+}
+
+/** The controllers continue the metadata log of a single node, and the first broker gets its partitions. The move is the last step. */
+function adopt(cluster: LocalCluster, directory: string, voters: readonly Voter[]): void {
+  const { disk, clock } = createNodeWorld()
+  const copy = readMetadataCopy(disk, directory)
+  if (copy === undefined || copy.damage !== undefined)
+    throw new CommandError(`The metadata log in ${directory} is missing or damaged. Start and stop the node once with samsa start`)
+  if (copy.image.cluster.brokers.size > 1 || copy.image.cluster.controllers.size > 1)
+    throw new CommandError(`${directory} belongs to a cluster of several nodes. Use samsa cluster grow -b HOST:PORT for that cluster`)
+  if ([...copy.image.cluster.brokers.values()].some(({ directories }) => directories.length > 1))
+    throw new CommandError(
+      `The node of ${directory} has several log directories. Add nodes as in "From one node to three" in docs/cluster.md`,
+    )
+  for (const node of cluster.controllers())
+    writeQuorumSnapshot(disk, configOf(node).metadataLogDir, { end: copy.end, records: imageRecords(copy.image), voters }, clock.nowMs())
+  renameSync(directory, configOf(present(cluster.brokers()[0], 'a cluster has a broker')).metadataLogDir)
+}
+
+async function writeNodes(cluster: LocalCluster, shape: Shape, firstBrokerId: number): Promise<void> {
+  // Not a port that the system chooses: an outgoing connection could take that one while its node restarts.
+  const port = shape.port === 0 ? await nextFree(randomInt(10_000, 30_000), []) : shape.port
+  if (!(await isFree(port))) throw takenPort(port, `${cluster.command('start')} --port 0`)
+  const take = portSupply([])
+  const brokerPorts: number[] = []
+  while (brokerPorts.length < shape.brokers) brokerPorts.push(await take(port))
+  const controllerPorts: number[] = []
+  while (controllerPorts.length < shape.controllers) controllerPorts.push(await take(port + PORT_OFFSET.controller))
+  const replicas = Math.min(USUAL_REPLICAS, shape.brokers)
+  const write = async (node: LocalNode, own: Readonly<Record<string, string>>): Promise<void> => {
+    mkdirSync(node.folder)
+    editProperties(node.file, {
+      'process.roles': node.role,
+      'node.id': String(node.id),
+      ...own,
+      'http.listener': `${HOST}:${await take(port + PORT_OFFSET.http)}`,
+      'log.dirs': 'data',
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.bootstrap.servers': controllerPorts.map((each) => `${HOST}:${each}`).join(','),
+      ...replicationDefaults(replicas),
+    })
+  }
+  for (const [at, each] of brokerPorts.entries())
+    await write(cluster.node('broker', firstBrokerId + at), { listeners: `PLAINTEXT://${HOST}:${each}` })
+  for (const [at, each] of controllerPorts.entries()) {
+    await write(cluster.node('controller', firstBrokerId + CONTROLLER_ID_OFFSET + at), {
+      listeners: `CONTROLLER://${HOST}:${each}`,
+      'controller.quorum.auto.join.enable': 'true',
+      'min.insync.replicas': String(minIsrFor(replicas)),
+    })
+  }
+}
+
+/** Returns a function that hands out free ports, each once. */
+function portSupply(reserved: readonly number[]): (from: number) => Promise<number> {
+  const taken = [...reserved]
+  return async (from) => {
+    let first = from
+    while (taken.includes(first)) first++
+    const port = await nextFree(first, taken)
+    taken.push(port)
+    return port
+  }
+}
+
+/** Writes `key=value` into the files of all nodes, if the result is valid for all of them. */
+export function applyOverrides(cluster: LocalCluster, overrides: readonly string[]): void {
+  const changes = new Map(overrides.map((text) => [text.split('=', 1).join(), text.slice(text.indexOf('=') + 1)]))
+  const sources = {
+    '--override': changes,
+    'a SAMSA_ variable': environmentProperties(process.env),
+    'a KAFKA_ variable': environmentProperties(process.env, 'KAFKA_'),
+  }
+  for (const [source, properties] of Object.entries(sources)) {
+    const key = [...properties.keys()].find((each) => KEYS_OF_ONE_NODE.test(each))
+    if (key !== undefined)
+      throw new CommandError(`${key} cannot be set for all nodes by ${source}: change it in the server.properties of a node`)
+  }
+  const [unknown] = unknownKeys(changes)
+  if (unknown !== undefined) throw new CommandError(`Unknown configuration ${unknown.name}${unknown.hint}`)
+  for (const { file, folder } of cluster.nodes()) validConfiguration(file, folder, overrides)
+  for (const { file } of cluster.nodes()) editProperties(file, Object.fromEntries(changes))
+}
+
+/** Adds brokers with the settings of the last one, until the cluster has `count`. The supervisor starts them. */
+export async function addBrokers(cluster: LocalCluster, count: number): Promise<LocalNode[]> {
+  const brokers = cluster.brokers()
+  if (count < brokers.length)
+    throw new CommandError(`The cluster already has ${brokers.length} brokers. ${cluster.command('remove ID')} removes one`)
+  const last = present(brokers.at(-1), 'a cluster has a broker')
+  const take = portSupply(cluster.nodes().flatMap(portsOf))
+  const added = Array.from({ length: count - brokers.length }, (_, at) => cluster.node('broker', last.id + 1 + at))
+  for (const node of added) {
+    const settings = Object.fromEntries(readProperties(last.file))
+    const ports = new Map<string, string>()
+    for (const port of portsOf(last)) ports.set(String(port), String(await take(port)))
+    const moved = (key: string): string | undefined => settings[key]?.replaceAll(/\d+(?=\s*(,|$))/g, (port) => ports.get(port) ?? port)
+    const addresses = Object.fromEntries(['listeners', 'advertised.listeners', 'http.listener'].map((key) => [key, moved(key)]))
+    mkdirSync(node.folder, { recursive: true })
+    editProperties(node.file, { ...settings, ...addresses, 'node.id': String(node.id), 'log.dirs': 'data', 'metadata.log.dir': undefined })
+  }
+  cluster.updateClientFile()
+  return added
+}

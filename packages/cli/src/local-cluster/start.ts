@@ -1,0 +1,139 @@
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { stopInOwnTime } from '../interruption.ts'
+import { readProperties } from '../properties-file.ts'
+import { portOf } from '../start/ports.ts'
+import { pageOf } from '../start/start-page.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { counted } from '../words.ts'
+import { applyOverrides, createCluster } from './creation.ts'
+import { DEFAULT_FOLDER, LocalCluster, portsOf } from './local-cluster.ts'
+import { forkSamsa, lastError, sizeOf } from './node-process.ts'
+import { lockCluster, supervisorState } from './supervisor-state.ts'
+import { Supervisor } from './supervisor.ts'
+
+export interface ClusterStartOptions {
+  readonly dir?: string
+  readonly brokers?: number
+  readonly controllers?: number
+  /** All values of `--port`. */
+  readonly port: readonly string[]
+  readonly override?: readonly string[]
+  readonly detach?: boolean
+  /** The data directory of a single node, for a new cluster. */
+  readonly from?: string
+}
+
+export const SINGLE_NODE_DATA = 'samsa-data'
+/** The message of a detached supervisor after its lines of progress. */
+const READY = 'ready'
+const LOCK_ATTEMPTS = 5
+
+/** `samsa cluster start`: runs the cluster in the folder, and creates it first if there is none. */
+export async function startCluster(terminal: Terminal, options: ClusterStartOptions): Promise<void> {
+  const { dir = DEFAULT_FOLDER, brokers = 3, controllers = 1, override = [], from } = options
+  let cluster = LocalCluster.find(dir)
+  if (cluster === undefined) {
+    cluster = await createCluster(dir, { brokers, controllers, port: portOf(options.port) ?? 9092, override, from })
+    terminal.err(`Created cluster ${cluster.clusterId} in ${dir}.\n`)
+    if (from !== undefined) terminal.err(`Moved ${from} into it as the data of its first broker.\n`)
+    else if (existsSync(SINGLE_NODE_DATA))
+      terminal.err(`It does not have the topics of ${SINGLE_NODE_DATA}: see samsa cluster grow --help.\n`)
+  } else {
+    checkShape(cluster, options)
+    if (supervisorState(cluster) !== undefined) throw alreadyRunning(cluster)
+    applyOverrides(cluster, override)
+    cluster.updateClientFile()
+  }
+  await (options.detach === true ? detach(terminal, cluster) : supervise(terminal, cluster))
+}
+
+function checkShape(cluster: LocalCluster, { brokers, controllers, port }: ClusterStartOptions): void {
+  const differs = (has: string, advice: string): CommandError => new CommandError(`The cluster in ${cluster.folder} has ${has}. ${advice}`)
+  const present = cluster.brokers()
+  if (brokers !== undefined && brokers !== present.length) {
+    const change = cluster.command(brokers > present.length ? `grow --brokers ${brokers}` : 'remove ID')
+    throw differs(counted(present.length, 'broker'), `Start it without --brokers, and change their number with ${change}`)
+  }
+  if (controllers !== undefined && controllers !== cluster.controllers().length)
+    throw differs(counted(cluster.controllers().length, 'controller'), '--controllers applies only to a new cluster')
+  if (![undefined, 0, ...present.flatMap(portsOf)].includes(portOf(port)))
+    throw differs(`the addresses ${cluster.bootstrapServers()}`, 'To move it, change listeners in the server.properties of its brokers')
+}
+
+function alreadyRunning(cluster: LocalCluster): CommandError {
+  return new CommandError(`The cluster in ${cluster.folder} is already running. ${cluster.command('stop')} stops it`)
+}
+
+async function supervise(terminal: Terminal, cluster: LocalCluster): Promise<void> {
+  stopInOwnTime()
+  // Other commands take the lock for a moment to see whether it is free.
+  let lock = lockCluster(cluster)
+  for (let attempt = 1; lock === undefined && attempt < LOCK_ATTEMPTS; attempt++) lock = await sleep(50).then(() => lockCluster(cluster))
+  if (lock === undefined) throw alreadyRunning(cluster)
+  // The terminal may be closed before the nodes have stopped.
+  process.stderr.on('error', () => {})
+  const interrupted = Promise.race([once(terminal.interrupted, 'abort'), once(process, 'SIGHUP')])
+  const say = (event: string): void => {
+    const line = `${new Date().toTimeString().slice(0, 8)} ${event}\n`
+    terminal.err(line)
+    sendToParent(line)
+  }
+  const supervisor = new Supervisor(cluster, say)
+  say(`Starting ${counted(cluster.brokers().length, 'broker')} and ${counted(cluster.controllers().length, 'controller')}`)
+  try {
+    if (await Promise.race([supervisor.start().then(() => true), interrupted.then(() => false)])) {
+      await terminal.out(clusterPage(cluster, 'Ctrl-C'))
+      sendToParent(READY)
+      void spreadLeaders(terminal, cluster)
+    }
+    await interrupted
+    say('Stopping')
+  } finally {
+    await supervisor.stop()
+    lock.release()
+  }
+  say('The cluster has stopped')
+}
+
+/** The broker that was ready first leads most partitions. If this fails, the controller does the same within five minutes. */
+async function spreadLeaders(terminal: Terminal, { folder }: LocalCluster): Promise<void> {
+  const { ClusterSession } = await import('../cluster/cluster-session.ts')
+  const session = new ClusterSession({ ...terminal, err() {} }, { dir: folder, timeout: 60 })
+  await session
+    .healthy()
+    .then(() => session.electPreferredLeaders())
+    .catch(() => undefined)
+}
+
+function sendToParent(message: string): void {
+  if (process.connected) process.send?.(message, () => {})
+}
+
+/** Starts the supervisor in the background, and shows its progress until the cluster is ready. */
+async function detach(terminal: Terminal, cluster: LocalCluster): Promise<void> {
+  const logFile = join(cluster.folder, 'supervisor.log')
+  const logStart = sizeOf(logFile)
+  const child = forkSamsa(['cluster', 'start', '--dir', cluster.folder], logFile)
+  await new Promise<void>((resolve, reject) => {
+    child.on('message', (message: string) => (message === READY ? resolve() : terminal.err(message)))
+    child.once('error', reject)
+    child.once('exit', () => reject(new CommandError(lastError(logFile, logStart) ?? `The supervisor has ended: see ${logFile}`)))
+  })
+  child.disconnect()
+  await terminal.out(clusterPage(cluster, cluster.command('stop')))
+}
+
+function clusterPage(cluster: LocalCluster, stop: string): string {
+  const metrics = cluster.brokers().flatMap(({ file }) => readProperties(file).get('http.listener') || [])
+  return pageOf('The Samsa cluster is running.', [
+    ['Kafka', cluster.bootstrapServers()],
+    ['Files', `${cluster.folder} (settings, data and log of each node)`],
+    ['Metrics', metrics.map((address) => `http://${address}/metrics`).join(' ')],
+    ['Status', cluster.command('status')],
+    ['Stop', stop],
+  ])
+}

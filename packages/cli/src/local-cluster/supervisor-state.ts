@@ -1,0 +1,106 @@
+// How other commands work with a supervisor: they read the file that it writes, send signals, and add or remove the folders of nodes.
+import { existsSync, readFileSync, renameSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { Lock } from '@samsa/ports'
+import { critical, note, warning } from '../findings.ts'
+import type { Finding } from '../findings.ts'
+import { CommandError } from '../terminal.ts'
+import { counted } from '../words.ts'
+import type { LocalCluster, LocalNode } from './local-cluster.ts'
+
+export interface SupervisorState {
+  readonly pid: number
+  readonly nodes: readonly ProcessState[]
+}
+
+export interface ProcessState {
+  readonly id: number
+  /** Undefined while the node waits for its next start. */
+  readonly pid: number | undefined
+  readonly isReady: boolean
+  readonly failures: number
+  readonly lastFailure: string | undefined
+}
+
+const POLL_MS = 50
+const PATIENCE_MS = 600_000
+
+export function stateFile({ folder }: LocalCluster): string {
+  return join(folder, 'supervisor.json')
+}
+
+/** The lock that a supervisor holds while it runs; undefined if it is taken. */
+export function lockCluster({ folder }: LocalCluster): Lock | undefined {
+  return createNodeWorld().disk.lock(join(folder, '.lock'))
+}
+
+/** Undefined if no supervisor is running. The lock decides, because the process ids in an old file may belong to other programs by now. */
+export function supervisorState(cluster: LocalCluster): SupervisorState | undefined {
+  if (!existsSync(stateFile(cluster))) return undefined
+  const lock = lockCluster(cluster)
+  lock?.release()
+  return lock === undefined ? JSON.parse(readFileSync(stateFile(cluster), 'utf8')) : undefined
+}
+
+export function requireSupervisor(cluster: LocalCluster): SupervisorState {
+  const state = supervisorState(cluster)
+  if (state === undefined) throw new CommandError(`The cluster in ${cluster.folder} is not running. Start it: ${cluster.command('start')}`)
+  return state
+}
+
+export function processFindings(cluster: LocalCluster): Finding[] {
+  const state = supervisorState(cluster)
+  if (state === undefined) return [critical(`The cluster in ${cluster.folder} is not running.`, `Start it: ${cluster.command('start')}`)]
+  return cluster.nodes().flatMap(({ id, name, logFile }) => {
+    const found = state.nodes.find((each) => each.id === id)
+    if (found?.lastFailure === undefined) return []
+    const problem = `The process of ${name} has failed ${counted(found.failures, 'time')}, last with ${found.lastFailure}`
+    return found.isReady
+      ? note(problem, `It is running again. Its log is ${logFile}`)
+      : warning(problem, `The supervisor keeps starting it. Its log is ${logFile}`)
+  })
+}
+
+/** Stops a node cleanly, and waits until the supervisor has started it again. */
+export async function restartProcess(cluster: LocalCluster, id: number): Promise<void> {
+  const before = processOf(cluster, id)
+  if (before?.pid === undefined) throw new CommandError(`Node ${id} is not a running process of the cluster in ${cluster.folder}`)
+  process.kill(before.pid, 'SIGTERM')
+  await until(`Node ${id} has not restarted`, () => {
+    const now = processOf(cluster, id)
+    if (now !== undefined && now.failures > before.failures) throw new CommandError(`Node ${id} has failed with ${now.lastFailure}`)
+    return now?.isReady === true && now.pid !== before.pid
+  })
+}
+
+/** Stops a node for good. Returns the new name of its folder. */
+export async function removeProcess(cluster: LocalCluster, { id, file, folder }: LocalNode): Promise<string> {
+  renameSync(file, `${file}.removed`)
+  cluster.updateClientFile()
+  await until(`Node ${id} has not stopped`, () => processOf(cluster, id) === undefined)
+  const kept = `${folder}.removed-${Date.now()}`
+  renameSync(folder, kept)
+  return kept
+}
+
+/** Returns false if it was not running. */
+export async function stopSupervisor(cluster: LocalCluster): Promise<boolean> {
+  const state = supervisorState(cluster)
+  if (state === undefined) return false
+  process.kill(state.pid, 'SIGTERM')
+  await until('The cluster has not stopped', () => supervisorState(cluster) === undefined)
+  return true
+}
+
+function processOf(cluster: LocalCluster, id: number): ProcessState | undefined {
+  return requireSupervisor(cluster).nodes.find((each) => each.id === id)
+}
+
+async function until(problem: string, holds: () => boolean): Promise<void> {
+  for (let waitedMs = 0; !holds(); waitedMs += POLL_MS) {
+    if (waitedMs > PATIENCE_MS) throw new CommandError(`${problem} within ${PATIENCE_MS / 60_000} minutes`)
+    await sleep(POLL_MS)
+  }
+}

@@ -1,9 +1,11 @@
 // The same command line given to Apache's tool and to ours, each on a node of its own, so that what either changes the other does not see.
 import { join } from 'node:path'
-import { repositoryDir } from './artifacts.ts'
+import { kafkaJars, repositoryDir } from './artifacts.ts'
 import { run, sleep } from './children.ts'
 import type { Outcome } from './children.ts'
-import { BrokerNode } from './nodes.ts'
+import { Cluster } from './cluster.ts'
+import type { Member } from './cluster.ts'
+import { BrokerNode, CHEAP_JVM } from './nodes.ts'
 import { difference, normalise } from './normalise.ts'
 import type { SuiteContext } from './suite.ts'
 import { words } from './tool-script.ts'
@@ -47,6 +49,8 @@ const classes: { readonly [tool: string]: string } = {
 export interface TwinOptions {
   readonly stdin?: string
   readonly timeoutMs?: number
+  /** For a tool whose threads continue after its main method. */
+  readonly ownJvm?: boolean
   /** Takes away what differs by itself. */
   readonly clean?: (text: string) => string
   /** What Apache's tool prints when it has seen all: it is run again until then, where it may look too early. */
@@ -79,6 +83,28 @@ export async function twins(
       node.remove()
     }
   }
+  await compare(context, answers)
+}
+
+/** The same with a cluster for each side. The lines go to its first node. */
+export async function clusterTwins(
+  context: SuiteContext,
+  members: readonly Member[],
+  stepsOf: (cluster: Cluster) => readonly TwinStep[],
+): Promise<void> {
+  const answers = new Map<'apache' | 'samsa', Answer[]>()
+  for (const by of ['apache', 'samsa'] as const) {
+    await using cluster = await Cluster.start(members)
+    const found = await runAll(context, cluster.node(1), by, stepsOf(cluster))
+    answers.set(
+      by,
+      found.map(({ line, text }) => ({ line, text: cluster.nodes.reduce(normalise, text) })),
+    )
+  }
+  await compare(context, answers)
+}
+
+async function compare(context: SuiteContext, answers: ReadonlyMap<'apache' | 'samsa', readonly Answer[]>): Promise<void> {
   const [apache = [], samsa = []] = [answers.get('apache'), answers.get('samsa')]
   for (const [at, { line, text }] of apache.entries()) {
     const ours = samsa[at]?.text ?? ''
@@ -112,6 +138,7 @@ const placed = (word: string, node: BrokerNode): string =>
   word
     .replaceAll('<dir>', node.dir)
     .replaceAll('<broker>', node.bootstrap)
+    .replaceAll('<controller>', node.controllerAddress)
     .replaceAll('<log>', node.logDirs[0] ?? '')
 
 function withAddress(args: readonly string[], node: BrokerNode): readonly string[] {
@@ -123,6 +150,7 @@ function withAddress(args: readonly string[], node: BrokerNode): readonly string
 }
 
 async function runApache(context: SuiteContext, name: string, args: readonly string[], options: TwinOptions): Promise<Outcome> {
+  if (options.ownJvm) return await run('java', [...CHEAP_JVM, '-cp', `${await kafkaJars()}/*`, classes[name] ?? name, ...args], options)
   return await context.tools.run(classes[name] ?? name, args, options.stdin, options.timeoutMs)
 }
 

@@ -8,6 +8,7 @@ import { clientGroups } from './client-groups.ts'
 import { clientLeaders } from './client-leaders.ts'
 import { clientSoak } from './client-soak.ts'
 import { clientTrouble } from './client-trouble.ts'
+import { clusterGuideSuites } from './cluster-guide.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
 import { files } from './files.ts'
@@ -90,5 +91,6 @@ export const suites: readonly Suite[] = [
   storageTool,
   realInput,
   apacheTests,
+  ...clusterGuideSuites,
   ...toolSuites,
 ]

@@ -1,7 +1,8 @@
 import type { Suite } from '../harness/suite.ts'
-import { twins } from '../harness/twin-tools.ts'
+import { clusterTwins, twins } from '../harness/twin-tools.ts'
 import type { TwinStep } from '../harness/twin-tools.ts'
 import { adminLines } from './tool-lines/admin.ts'
+import { clusterLines, clusterMembers } from './tool-lines/cluster.ts'
 import { configLines } from './tool-lines/configs.ts'
 import { groupLines } from './tool-lines/groups.ts'
 import { internalLines } from './tool-lines/internals.ts'
@@ -35,4 +36,10 @@ export const toolSuites: readonly Suite[] = [
   suite('metadata-shell', metadataShellLines),
   suite('streams-reset', streamsResetLines),
   suite('other-groups', otherGroupLines),
+  {
+    name: 'tools-cluster',
+    title: "Apache's tools beside ours: three nodes",
+    ownNode: true,
+    run: (context) => clusterTwins(context, clusterMembers(context.target), clusterLines),
+  },
 ]

@@ -1,0 +1,119 @@
+import { cpSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Cluster, Member } from '../../harness/cluster.ts'
+import { eventually } from '../../harness/eventually.ts'
+import type { Target } from '../../harness/nodes.ts'
+import type { TwinOptions, TwinStep } from '../../harness/twin-tools.ts'
+
+export const clusterMembers = (target: Target): Member[] =>
+  ['east', 'west', 'north'].map((rack) => ({
+    target,
+    logDirs: 2,
+    heapMb: 256,
+    settings: { 'broker.rack': rack, 'auto.leader.rebalance.enable': 'false' },
+  }))
+
+const THIRD_DIRECTORY = Buffer.alloc(16, 3).toString('base64url')
+const LOG = '__cluster_metadata-0/00000000000000000000.log'
+const noNumbers: TwinOptions = { clean: (text) => text.replaceAll(/(?<![\w-])(A[\w-]{21}|-?\d+) */g, 'N') }
+const noEpochs: TwinOptions = { clean: (text) => text.replaceAll(/(Epoch: |epoch=)\d+/g, '$1N') }
+const reassign = (verb: string, plan: string): string => `kafka-reassign-partitions ${verb} --reassignment-json-file <dir>/${plan}.json`
+const DESCRIBE = 'kafka-topics --describe --topic moved'
+/** The tool runs until it is killed. Its last report is compared. */
+const verification = (pattern: string): TwinStep => [
+  `kafka-replica-verification --no-bootstrap --broker-list <broker> --topics-include ${pattern} --time -2 --report-interval-ms 500`,
+  {
+    timeoutMs: 15_000,
+    ownJvm: true,
+    clean: (text) => text.match(/max lag .*/g)?.at(-1) ?? text.replaceAll(/^.*(SLF4J|ERROR|WARN).*\n?/gm, ''),
+  },
+]
+
+function writePlans(cluster: Cluster): void {
+  const write = (name: string, value: object): void =>
+    writeFileSync(join(cluster.node(1).dir, `${name}.json`), JSON.stringify({ version: 1, ...value }))
+  const plan = (name: string, partition: number, replicas: number[], more = {}): void =>
+    write(name, { partitions: [{ topic: 'moved', partition, replicas, ...more }] })
+  write('topics', { topics: [{ topic: 'moved' }] })
+  plan('more', 0, [2, 1, 3])
+  plan('fewer', 0, [2, 1])
+  plan('directory', 1, [2, 1], { log_dirs: ['any', cluster.node(1).logDirs[1]] })
+  plan('stuck', 1, [2, 3])
+}
+
+/** The tools for the cluster on three nodes: first all are running, then the third is stopped. */
+export function clusterLines(cluster: Cluster): TwinStep[] {
+  const [first, third] = [cluster.node(1), cluster.node(3)]
+  const moved = async (): Promise<void> => {
+    await eventually('the moves are complete', async () => {
+      const directories = (await cluster.admin.describeLogDirs([1])).one(1)
+      if (directories.some(({ replicas }) => replicas.some(({ isFuture }) => isFuture))) return 'a replica changes its directory'
+      return (await cluster.admin.listPartitionReassignments()).length === 0 ? undefined : 'a reassignment is running'
+    })
+    await cluster.inSync()
+  }
+  const removeThird = `kafka-metadata-quorum --before remove-controller -i 3 -d ${THIRD_DIRECTORY}`
+  const addThird = 'kafka-metadata-quorum --before --command-config <dir>/third.properties add-controller'
+  writePlans(cluster)
+  cpSync(third.properties, join(first.dir, 'third.properties'))
+  return [
+    'kafka-topics --create --topic moved --replica-assignment 1:2,2:1',
+    'kafka-topics --create --topic copied --replica-assignment 1:2:3',
+    'kafka-topics --create --topic third --replica-assignment 3',
+    ['kafka-console-producer --topic copied --sync', { stdin: 'a\nb\nc\n' }],
+    verification('copied'),
+    'kafka-cluster list-endpoints',
+    'kafka-cluster list-endpoints --controller',
+    'kafka-cluster cluster-id --controller',
+    ['kafka-metadata-quorum --before describe --status', noNumbers],
+    ['kafka-metadata-quorum --bootstrap-controller <controller> describe --replication --human-readable', noNumbers],
+    ['kafka-features --before describe --node-id 2', noEpochs],
+    ['kafka-features --bootstrap-controller <controller> describe --node-id 3', noEpochs],
+    'kafka-features --before disable --feature group.version',
+    'kafka-features --bootstrap-controller <controller> upgrade --feature group.version=1',
+    'kafka-features --before upgrade --release-version 4.4 --dry-run',
+    'kafka-features --before downgrade --feature kraft.version=0',
+    ['kafka-reassign-partitions --generate --topics-to-move-json-file <dir>/topics.json --broker-list 2,3', noNumbers],
+    'kafka-reassign-partitions --generate --topics-to-move-json-file <dir>/topics.json --broker-list 3',
+    reassign('--execute --disallow-replication-factor-change', 'more'),
+    reassign('--execute --throttle 1000000', 'more'),
+    moved,
+    reassign('--verify --preserve-throttles', 'more'),
+    'kafka-configs --describe --topic moved',
+    reassign('--verify', 'more'),
+    reassign('--verify', 'fewer'),
+    'kafka-leader-election --election-type preferred --all-topic-partitions',
+    reassign('--execute', 'fewer'),
+    reassign('--execute --replica-alter-log-dirs-throttle 1000000', 'directory'),
+    moved,
+    reassign('--verify', 'directory'),
+    DESCRIBE,
+    addThird,
+    `${removeThird} --dry-run`,
+    removeThird,
+    removeThird,
+    `${addThird} --dry-run`,
+    addThird,
+    async () => void (await third.stop()),
+    'kafka-cluster list-endpoints --include-fenced-brokers',
+    'kafka-topics --describe --under-replicated-partitions --topic copied',
+    'kafka-topics --describe --unavailable-partitions',
+    'kafka-leader-election --election-type preferred --topic third --partition 0',
+    'kafka-leader-election --election-type unclean --all-topic-partitions',
+    reassign('--execute --throttle 5000', 'stuck'),
+    'kafka-reassign-partitions --list',
+    'kafka-reassign-partitions --list --controller',
+    DESCRIBE,
+    reassign('--verify', 'stuck'),
+    reassign('--execute', 'more'),
+    reassign('--execute --additional', 'more'),
+    reassign('--cancel --preserve-throttles', 'stuck'),
+    'kafka-reassign-partitions --list',
+    `${removeThird} --unregister`,
+    'kafka-cluster unregister-controller --id 3',
+    'kafka-cluster unregister --id 3',
+    ['kafka-storage --no-bootstrap info -c <dir>/third.properties', { clean: (text) => text.replaceAll(/directory.id=[\w-]+/g, '') }],
+    () => Promise.resolve(cpSync(join(first.logDirs[0] ?? '', LOG), join(first.dir, 'copy', LOG))),
+    [`kafka-metadata-shell --no-bootstrap --snapshot <dir>/copy/${LOG} find /image/cluster`, { until: /brokers\/2\n[^\n3]*\n/ }],
+  ]
+}

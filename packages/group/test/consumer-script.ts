@@ -121,6 +121,8 @@ export function describeConsumerRecord(host: ScriptedHost, record: GroupRecord):
       const revoked = partitionsPendingRevocation.length === 0 ? '' : ` gives up ${shown(host, partitionsPendingRevocation)}`
       return `${what} epoch=${memberEpoch} before=${previousMemberEpoch} ${shown(host, assignedPartitions)}${revoked}`
     }
+    case 'ConsumerGroupMemberMetadata':
+      return record.value.rackId === null ? what : `${what} rack=${record.value.rackId}`
     case 'ConsumerGroupRegularExpression':
       return `${what} ${record.value.topics.join()}`
     default:

@@ -14,7 +14,7 @@ interface Client {
   generationId: number
 }
 
-/** Commands that drive one group. Each prints its effects: appends, then replies, in order. */
+/** Commands that drive one group. Each prints its effects: appends and replies in order, then the timers that it has set or cancelled. */
 export class GroupScript {
   #host = new ScriptedHost(defaultGroupSettings)
   readonly #clients = new Map<string, Client>()
@@ -29,7 +29,9 @@ export class GroupScript {
     )
     const names = words.filter((word) => !word.includes('='))
     this.#lines = []
+    const timers = new Map(this.#host.timers)
     this.#do(verb, names[0] ?? '', new Values(values, new Set(names.slice(1))))
+    if (verb !== 'coordinator') this.#lines.push(...timerChanges(timers, this.#host))
     return this.#lines.length === 0 ? 'ok' : this.#lines.join('\n')
   }
 
@@ -41,6 +43,7 @@ export class GroupScript {
         this.#host = new ScriptedHost({
           ...defaultGroupSettings,
           initialRebalanceDelayMs: values.number('initial-delay', 0),
+          offsetMetadataMaxBytes: 10,
           maxSize: values.number('max-size', 1000),
           offsetsRetentionMs: values.number('retention', 60_000),
           offsetsRetentionCheckIntervalMs: values.number('retention-check', 10_000),
@@ -95,7 +98,7 @@ export class GroupScript {
         return host.perform(
           host.shard.fetchOffsets(
             host.nowMs,
-            { groupId: GROUP, memberId: null, memberEpoch: -1, topics: asked(values) },
+            { groupId: GROUP, memberId: values.has('id') ? values.text('id', '') : null, memberEpoch: values.number('epoch', -1), topics: asked(values) },
             name === 'stable',
             ({ topics = [], errorCode: failure }) => {
               if (failure !== undefined) this.#lines.push(`fetch ${errorName(failure)}`)
@@ -129,6 +132,12 @@ export class GroupScript {
         return host.perform(
           host.shard.deleteGroups(host.nowMs, [GROUP], (results) => this.#lines.push(`delete ${errorName(results[0]?.errorCode)}`)),
         )
+      case 'list': {
+        const [statesFilter = [], typesFilter = []] = ['state', 'type'].map((key) => (values.has(key) ? [values.text(key, '')] : []))
+        return host.perform(host.shard.list(host.nowMs, { statesFilter, typesFilter }, (groups) => this.#lines.push(JSON.stringify(groups))))
+      }
+      case 'delete-topic':
+        return host.perform(host.shard.topicsDeleted(host.nowMs, new Map([[name, values.text('id', host.topics.topic(name)?.id ?? '')]])))
       case 'describe':
         return this.#describe()
       default:
@@ -165,7 +174,7 @@ export class GroupScript {
       protocols: values
         .text('protocols', 'range')
         .split(',')
-        .map((protocol) => ({ name: protocol, metadata: values.flag('malformed') ? Uint8Array.of(0) : subscription(topics) })),
+        .map((protocol) => ({ name: protocol, metadata: values.flag('malformed') ? Uint8Array.of(0) : subscription(topics, values) })),
       reason: null,
     }
     const join = {
@@ -206,7 +215,8 @@ export class GroupScript {
           })
       : []
     const protocolName = values.has('protocol') ? values.text('protocol', '') : null
-    const request = { groupId: GROUP, ...this.#identity(name, values), protocolType: null, protocolName, assignments }
+    const protocolType = values.has('type') ? values.text('type', '') : null
+    const request = { groupId: GROUP, ...this.#identity(name, values), protocolType, protocolName, assignments }
     host.perform(
       host.shard.sync(host.nowMs, {
         request,
@@ -310,6 +320,13 @@ export class GroupScript {
   }
 }
 
+function timerChanges(before: ReadonlyMap<string, number>, { timers, nowMs }: ScriptedHost): string[] {
+  const set = [...timers].filter(([key, atMs]) => key !== 'expiration' && before.get(key) !== atMs).map(([key, atMs]) => `${key} in ${atMs - nowMs}`)
+  const cancelled = [...before].filter(([key, atMs]) => atMs > nowMs && !timers.has(key)).map(([key]) => `${key} off`)
+  const changes = [...set, ...cancelled].map((text) => text.replace(`:1:${GROUP}:`, ' ').replace(`:${GROUP} `, ' '))
+  return changes.length === 0 ? [] : [`(timers: ${changes.join(', ')})`]
+}
+
 function policyOf(text: string): MigrationPolicy {
   const policy = (['disabled', 'upgrade', 'downgrade', 'bidirectional'] as const).find((each) => each === text)
   if (policy === undefined) throw new Error(`no policy ${text}`)
@@ -320,15 +337,17 @@ function policyOf(text: string): MigrationPolicy {
 function asked(values: Values): { name: string; topicId: string; partitionIndexes: number[] }[] | null {
   if (!values.has('partitions')) return null
   const partitionIndexes = values.text('partitions', '').split(',').map(Number)
-  return [{ name: values.text('topic', 't'), topicId: ZERO_UUID, partitionIndexes }]
+  return [{ name: values.text('topic', 't'), topicId: values.text('topic-id', ZERO_UUID), partitionIndexes }]
 }
 
 function errorName(errorCode = 0): string {
   return errorCode === 0 ? 'ok' : (errorByCode(errorCode)?.name ?? String(errorCode))
 }
 
-function subscription(topics: string[]): Uint8Array {
-  return Buffer.concat([Uint8Array.of(0, 0), ...encodeMessage(ConsumerProtocolSubscription, 0, { topics })])
+function subscription(topics: string[], values: Values): Uint8Array {
+  const ownedPartitions = values.has('owned') ? [{ topic: 't', partitions: values.text('owned', '').split(',').map(Number) }] : []
+  const rackId = values.text('rack', '')
+  return Buffer.concat([Uint8Array.of(0, 3), ...encodeMessage(ConsumerProtocolSubscription, 3, { topics, ownedPartitions, rackId })])
 }
 
 function describeRecord(host: ScriptedHost, record: GroupRecord): string {

@@ -23,6 +23,11 @@ export abstract class ScriptedEffects<Record, Outside = never> {
   protected abstract write(effect: AppendEffect<Record, Outside>): void
   protected abstract outside(request: Outside): void
 
+  /** When each running timer fires, by key. */
+  get timers(): ReadonlyMap<string, number> {
+    return this.#timers
+  }
+
   perform(effects: Effects<Record, Outside>): void {
     for (const effect of effects) {
       if (effect.do === 'reply') this.#whenCommitted((errorCode) => (errorCode === 0 ? effect.send() : effect.refuse(errorCode)))

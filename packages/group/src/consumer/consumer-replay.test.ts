@@ -257,6 +257,29 @@ function checkOwners(group: ConsumerGroup): void {
   }
 }
 
+/** What the group counts while members change equals what its members have. */
+function checkCounts(group: ConsumerGroup): void {
+  const members = [...group.members.values()]
+  const regexes = new Set(members.flatMap(({ subscribedTopicRegex }) => subscribedTopicRegex || []))
+  assert.deepEqual(new Set(group.regexes.keys()), regexes)
+  assert.ok(regexes.isSupersetOf(group.resolvedRegexes), 'an expression goes with its last member')
+  const named = members.flatMap(({ subscribedTopicNames }) => [...subscribedTopicNames])
+  const matched = [...group.resolvedRegexes.values()].flatMap((resolved) => [...resolved.topics])
+  assert.deepEqual(new Set(group.subscribedTopics.keys()), new Set([...named, ...matched]))
+  assert.deepEqual(new Set(group.staticMembers.keys()), new Set(members.flatMap(({ instanceId }) => instanceId ?? [])))
+  assert.ok(new Set(group.members.keys()).isSupersetOf(group.target.members), 'only members have a target')
+}
+
+function checkHost(host: ScriptedHost, group: ConsumerGroup): void {
+  const members = [...group.members.values()]
+  for (const topicId of TOPICS.flatMap((topic) => host.topics.topic(topic)?.id ?? [])) {
+    const has = (partitions: ReadonlyMap<string, { has(partition: number): boolean }>): boolean => partitions.get(topicId)?.has(0) === true
+    assert.equal(group.owners.isFree(topicId, 0), !members.some((member) => has(member.assigned) || has(member.pendingRevocation)))
+    assert.equal(group.target.isAssigned(topicId, 0), group.target.members.values().some(has))
+  }
+  if (!host.isHolding) for (const { memberId } of members) assert.ok(host.timers.has(`session:1:g:${memberId}`), `${memberId} has no session`)
+}
+
 test('a loaded coordinator equals the one that wrote, and nothing has two owners', () => {
   let compared = 0
   let mixed = 0
@@ -272,6 +295,8 @@ test('a loaded coordinator equals the one that wrote, and nothing has two owners
         if (loaded?.type !== 'consumer') continue
         assert.deepEqual(persistentOf(loaded), persistentOf(group))
         checkOwners(group)
+        checkCounts(group)
+        checkHost(model.host, group)
         compared++
         if (group.classicMemberCount > 0 && group.classicMemberCount < group.members.size) mixed++
       }

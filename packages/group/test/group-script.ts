@@ -98,7 +98,12 @@ export class GroupScript {
         return host.perform(
           host.shard.fetchOffsets(
             host.nowMs,
-            { groupId: GROUP, memberId: values.has('id') ? values.text('id', '') : null, memberEpoch: values.number('epoch', -1), topics: asked(values) },
+            {
+              groupId: GROUP,
+              memberId: values.has('id') ? values.text('id', '') : null,
+              memberEpoch: values.number('epoch', -1),
+              topics: asked(values),
+            },
             name === 'stable',
             ({ topics = [], errorCode: failure }) => {
               if (failure !== undefined) this.#lines.push(`fetch ${errorName(failure)}`)
@@ -134,7 +139,9 @@ export class GroupScript {
         )
       case 'list': {
         const [statesFilter = [], typesFilter = []] = ['state', 'type'].map((key) => (values.has(key) ? [values.text(key, '')] : []))
-        return host.perform(host.shard.list(host.nowMs, { statesFilter, typesFilter }, (groups) => this.#lines.push(JSON.stringify(groups))))
+        return host.perform(
+          host.shard.list(host.nowMs, { statesFilter, typesFilter }, (groups) => this.#lines.push(JSON.stringify(groups))),
+        )
       }
       case 'delete-topic':
         return host.perform(host.shard.topicsDeleted(host.nowMs, new Map([[name, values.text('id', host.topics.topic(name)?.id ?? '')]])))
@@ -321,7 +328,9 @@ export class GroupScript {
 }
 
 function timerChanges(before: ReadonlyMap<string, number>, { timers, nowMs }: ScriptedHost): string[] {
-  const set = [...timers].filter(([key, atMs]) => key !== 'expiration' && before.get(key) !== atMs).map(([key, atMs]) => `${key} in ${atMs - nowMs}`)
+  const set = [...timers]
+    .filter(([key, atMs]) => key !== 'expiration' && before.get(key) !== atMs)
+    .map(([key, atMs]) => `${key} in ${atMs - nowMs}`)
   const cancelled = [...before].filter(([key, atMs]) => atMs > nowMs && !timers.has(key)).map(([key]) => `${key} off`)
   const changes = [...set, ...cancelled].map((text) => text.replace(`:1:${GROUP}:`, ' ').replace(`:${GROUP} `, ' '))
   return changes.length === 0 ? [] : [`(timers: ${changes.join(', ')})`]

@@ -51,3 +51,14 @@ describe('static voters', () => {
     assert.equal(parseStaticVoters('host:1', 'C'), `Invalid configuration value for ${key}. ${form}`)
   })
 })
+
+test('ids and ports of dynamic voters may have their lowest and highest values', () => {
+  const parsed = (address: string): string => {
+    const voters = parseDynamicVoters(`${address}:AAAAAAAAAAAAAAAAAAAABQ`, 'CONTROLLER')
+    return typeof voters === 'string' ? voters : `${voters[0]?.key.id} ${voters[0]?.endpoints[0]?.port}`
+  }
+  assert.deepEqual(['0@host:0', '1@:65535'].map(parsed), ['0 0', '1 65535'])
+  assert.match(parsed('@host:1'), /Invalid @ at beginning/)
+  assert.match(parsed('1@host:'), /Failed to parse port/)
+  assert.match(parsed('1@host:65536'), /Invalid port/)
+})

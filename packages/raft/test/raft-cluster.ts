@@ -357,12 +357,15 @@ const versions = transported(protocol.ApiVersionsResponse, {
 }).body
 
 /** Encodes and decodes a message with its highest version. */
-function transported<S extends MessageSchema>(schema: S, body: Input<S>): { readonly apiVersion: number; readonly body: Message<S> } {
+export function transported<S extends MessageSchema>(
+  schema: S,
+  body: Input<S>,
+): { readonly apiVersion: number; readonly body: Message<S> } {
   const apiVersion = parseVersions(schema.validVersions).highest
   return { apiVersion, body: decodeMessage(schema, apiVersion, Buffer.concat(encodeMessage(schema, apiVersion, body))) }
 }
 
-function received(request: Exclude<OutgoingRequest, { api: 'ApiVersions' }>): QuorumRequest {
+export function received(request: Exclude<OutgoingRequest, { api: 'ApiVersions' }>): QuorumRequest {
   switch (request.api) {
     case 'Vote':
       return { api: request.api, ...transported(protocol.VoteRequest, request.body) }

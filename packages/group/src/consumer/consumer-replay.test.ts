@@ -277,7 +277,8 @@ function checkHost(host: ScriptedHost, group: ConsumerGroup): void {
     assert.equal(group.owners.isFree(topicId, 0), !members.some((member) => has(member.assigned) || has(member.pendingRevocation)))
     assert.equal(group.target.isAssigned(topicId, 0), group.target.members.values().some(has))
   }
-  if (!host.isHolding) for (const { memberId } of members) assert.ok(host.timers.has(`session:1:g:${memberId}`), `${memberId} has no session`)
+  if (!host.isHolding)
+    for (const { memberId } of members) assert.ok(host.timers.has(`session:1:g:${memberId}`), `${memberId} has no session`)
 }
 
 test('a loaded coordinator equals the one that wrote, and nothing has two owners', () => {

@@ -29,8 +29,14 @@ test('the store equals a list of its records, of which the last committed one co
         }
         const { committed = [], pending = [] } = Object.groupBy(records, (record) => (record.producerId < 0 ? 'committed' : 'pending'))
         for (const each of KEYS) {
-          assert.equal(store.committed.get('g', each.topic, each.partition)?.offset, committed.findLast((record) => record.key === each)?.offset)
-          assert.equal(store.isPending('g', each.topic, each.partition), pending.some((record) => record.key === each))
+          assert.equal(
+            store.committed.get('g', each.topic, each.partition)?.offset,
+            committed.findLast((record) => record.key === each)?.offset,
+          )
+          assert.equal(
+            store.isPending('g', each.topic, each.partition),
+            pending.some((record) => record.key === each),
+          )
         }
         assert.equal(store.isPendingGroup('g'), pending.length > 0)
         assert.equal(store.committed.ofGroup('g') !== undefined, committed.length > 0)

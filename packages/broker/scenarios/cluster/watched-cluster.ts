@@ -95,7 +95,9 @@ export class WatchedCluster {
     }
     for (const state of this.partitions()) {
       const name = `${state.topic}-${state.partition}`
-      if (state.addingReplicas.length + state.removingReplicas.length > 0) return `${name} is being reassigned`
+      // As in Kafka, a reassignment that removes a replica which an earlier one still adds stays open until it is cancelled.
+      const isStuck = state.addingReplicas.some((id) => state.removingReplicas.includes(id))
+      if (!isStuck && state.addingReplicas.length + state.removingReplicas.length > 0) return `${name} is being reassigned`
       const endOffset = this.logOf(state.leader, state)?.logEndOffset
       for (const id of state.replicas) {
         const log = this.logOf(id, state)

@@ -23,8 +23,7 @@ export function completeReassignment(
   const newIsr = isr.filter(stays)
   const newReplicas = replicas.filter(stays)
   if (removing.length > 0 && (newIsr.length === 0 || newReplicas.length === 0)) return undefined
-  // A second reassignment may remove a replica that the first one still adds. Waiting for that one would never end.
-  if (!adding.filter(stays).every((replica) => newIsr.includes(replica))) return undefined
+  if (!adding.every((replica) => newIsr.includes(replica))) return undefined
   // If the number of replicas decreases, wait until all remaining ones are in sync. Otherwise the ISR would become smaller than necessary.
   if (adding.length < removing.length && !newReplicas.every((replica) => newIsr.includes(replica))) return undefined
   return { replicas: newReplicas, isr: newIsr }

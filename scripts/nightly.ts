@@ -9,6 +9,12 @@ const passed = await runSteps([
   ['invariants', node, ['scripts/mutate.ts', '--rules']],
   ...cores.map((core) => [`mutants of ${core}`, node, ['scripts/mutate.ts', core, '--limit', '0.1']] as const),
   ['simulator', node, ['scripts/sim.ts', '--seed', `${firstSeed}`, '--seeds', '20000', '--seconds', '7200', '--jobs', '2']],
+  [
+    'cluster simulator',
+    node,
+    ['scripts/sim.ts', 'cluster', '--seed', `${firstSeed + 20_000}`, '--seeds', '10000', '--seconds', '14400', '--jobs', '2'],
+  ],
+  ['known bugs', node, ['scripts/sim-bugs.ts']],
   ['interop', node, ['interop/src/main.ts', '--nightly']],
 ])
 if (!passed) process.exitCode = 1

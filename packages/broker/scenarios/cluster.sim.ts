@@ -33,7 +33,7 @@ const WORKLOADS: readonly Workload[] = [
   plainProducer('unclean'),
 ]
 
-/** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; README.md lists the choices and the checks. */
+/** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; cluster/README.md lists the choices and the checks. */
 async function run(seed: number, print?: (line: string) => void): Promise<void> {
   const prng = new Prng(seed).fork()
   const plan = choosePlan(prng)

@@ -1,12 +1,10 @@
-import { BrokerConfig } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { buildBatch, CreateTopicsRequest, CreateTopicsResponse, ProduceRequest, ProduceResponse, readBatches } from '@samsa/protocol'
 import type { Message } from '@samsa/protocol'
-import { simLogging, Simulation } from '@samsa/sim'
-import type { SimNode } from '@samsa/sim'
-import { RpcClient } from '@samsa/wire'
-import { startNode } from '../src/index.ts'
+import type { SimNode, Simulation } from '@samsa/sim'
+import type { RpcClient } from '@samsa/wire'
 import type { Node, NodeHooks } from '../src/index.ts'
+import { connectTo, simNodes } from './sim-nodes.ts'
 
 export interface SimCluster {
   readonly simulation: Simulation
@@ -21,71 +19,33 @@ export interface SimCluster {
   ready(): Promise<void>
 }
 
-/** A simulation with one broker and clients on other machines. */
+/** `simNodes` with a single node, on the machine `broker`. */
 export function simCluster(
   seed: number,
   overrides: Readonly<Record<string, string>> = {},
   print?: (line: string) => void,
   hooks: NodeHooks = {},
 ): SimCluster {
-  const simulation = new Simulation({ seed })
-  let node: Node | undefined
-  let life = 0
-  const config = new BrokerConfig(
-    new Map(
-      Object.entries({
-        'process.roles': 'broker,controller',
-        'node.id': '1',
-        'controller.listener.names': 'CONTROLLER',
-        listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093',
-        'controller.quorum.voters': '1@broker:9093',
-        'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-        'log.dirs': '/data/a,/data/b',
-        ...overrides,
-      }),
-    ),
+  const nodes = simNodes(
+    seed,
+    { 1: 'broker,controller' },
+    {
+      config: { 'log.dirs': '/data/a,/data/b', ...overrides },
+      hostOf: () => 'broker',
+      httpPort: 8080,
+      hooksOf: () => hooks,
+      ...(print && { print }),
+    },
   )
-  const broker = simulation.node('broker', async (world, machine) => {
-    life = machine.starts
-    node = startNode({ world, config, logging: simLogging(print), http: { host: 'broker', port: 8080 }, hooks })
-    await node.ready
-  })
-  let clients = 0
-  broker.start()
+  const connectFrom = (world: World): RpcClient => connectTo(world, 'broker', 9092, 2000)
   return {
-    simulation,
-    broker,
-    node() {
-      if (node === undefined) throw new Error('the broker has not started')
-      return node
-    },
-    connectFrom: connectTo,
-    async ready() {
-      const isReady = await simulation.until(() => broker.isRunning && life === broker.starts && node?.isReady === true, 60_000)
-      if (!isReady) throw new Error('the broker did not become ready')
-    },
-    async client(story) {
-      let isDone = false
-      const machine = simulation.node(`client${clients++}`, async (world) => {
-        await story(world, () => connectTo(world))
-        isDone = true
-      })
-      machine.start()
-      if (!(await simulation.until(() => isDone, 600_000))) throw new Error('the client did not end')
-    },
+    simulation: nodes.simulation,
+    broker: nodes.machine(1),
+    node: () => nodes.node(1),
+    connectFrom,
+    ready: () => nodes.ready(),
+    client: (story) => nodes.client((_connect, world) => story(world, () => connectFrom(world))),
   }
-}
-
-function connectTo(world: World): RpcClient {
-  return new RpcClient({
-    network: world.network,
-    clock: world.clock,
-    host: 'broker',
-    port: 9092,
-    clientId: 'test',
-    requestTimeoutMs: 2000,
-    connectTimeoutMs: 10_000,
-  })
 }
 
 export async function createTopic(

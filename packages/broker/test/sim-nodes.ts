@@ -16,6 +16,10 @@ export interface SimNodesOptions {
   readonly config?: Readonly<Record<string, string>>
   /** … and of single ones, by node id. */
   readonly configOf?: (nodeId: number) => Readonly<Record<string, string>>
+  /** The name of a node's machine, in place of `node1` and so on. */
+  readonly hostOf?: (nodeId: number) => string
+  /** The port of `/metrics` and `/health`; absent: they are not served. */
+  readonly httpPort?: number
   readonly hooksOf?: (nodeId: number) => NodeHooks
   /** These controllers are the first voters of a dynamic quorum (`--initial-controllers`); other controllers are formatted without any. */
   readonly initialControllers?: readonly number[]
@@ -50,7 +54,8 @@ const STORY_MS = 600_000
 export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, options: SimNodesOptions = {}): SimNodes {
   const simulation = new Simulation({ seed })
   const ids = Object.keys(roles).map(Number)
-  const voters = ids.filter((id) => roles[id]?.includes('controller')).map((id) => `${id}@node${id}:9093`)
+  const { hostOf = (id) => `node${id}`, httpPort } = options
+  const voters = ids.filter((id) => roles[id]?.includes('controller')).map((id) => `${id}@${hostOf(id)}:9093`)
   const quorum: Readonly<Record<string, string>> =
     options.initialControllers === undefined
       ? { 'controller.quorum.voters': voters.join(',') }
@@ -59,13 +64,15 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
   const nodes = new Map<number, { readonly node: Node; readonly life: number; readonly registry: MetricRegistry }>()
   for (const id of ids) {
     const config = new BrokerConfig(
-      new Map(Object.entries({ ...configOf(id, roles[id] ?? 'broker'), ...quorum, ...options.config, ...options.configOf?.(id) })),
+      new Map(
+        Object.entries({ ...configOf(id, hostOf(id), roles[id] ?? 'broker'), ...quorum, ...options.config, ...options.configOf?.(id) }),
+      ),
     )
-    const print = options.print && ((line: string): void => options.print?.(`node${id} ${line}`))
+    const print = options.print && ((line: string): void => options.print?.(ids.length > 1 ? `node${id} ${line}` : line))
     const failed = options.failed?.bind(undefined, id)
-    const machine = simulation.node(`node${id}`, async (world, { starts }) => {
+    const machine = simulation.node(hostOf(id), async (world, { starts }) => {
       // A replaced disk must not get the identity of the first one.
-      if (options.initialControllers !== undefined && starts === 1) formatDynamic(world, config, options.initialControllers)
+      if (options.initialControllers !== undefined && starts === 1) formatDynamic(world, config, options.initialControllers, hostOf)
       const registry = new MetricRegistry(world.clock.monotonicMs())
       const node = startNode({
         world,
@@ -73,7 +80,8 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
         config,
         logging: simLogging(print),
         newClusterId: CLUSTER_ID,
-        hostName: `node${id}`,
+        hostName: hostOf(id),
+        ...(httpPort !== undefined && { http: { host: hostOf(id), port: httpPort } }),
         hooks: options.hooksOf?.(id) ?? {},
         ...(failed && { onFatal: failed }),
       })
@@ -111,7 +119,7 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
     async client<Result>(story: Parameters<SimNodes['client']>[0]) {
       let result: { readonly value: Result } | undefined
       const client = simulation.node(`client${clients++}`, async (world) => {
-        result = { value: (await story((nodeId, port = 9092) => connectTo(world, nodeId, port), world)) as Result }
+        result = { value: (await story((nodeId, port = 9092) => connectTo(world, hostOf(nodeId), port), world)) as Result }
       })
       client.start()
       await simulation.until(() => result !== undefined, STORY_MS)
@@ -122,12 +130,17 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
 }
 
 /** `kafka-storage format --initial-controllers`, at the first start. */
-function formatDynamic(world: World, config: BrokerConfig, initialControllers: readonly number[]): void {
+function formatDynamic(
+  world: World,
+  config: BrokerConfig,
+  initialControllers: readonly number[],
+  hostOf: (nodeId: number) => string,
+): void {
   const { nodeId, metadataLogDir, isController } = config
   if (world.disk.stat(`${metadataLogDir}/meta.properties`) !== undefined) return
   const initialVoters = initialControllers.map((id) => ({
     key: { id, directoryId: directoryIdOf(id) },
-    endpoints: [{ listener: 'CONTROLLER', host: `node${id}`, port: 9093 }],
+    endpoints: [{ listener: 'CONTROLLER', host: hostOf(id), port: 9093 }],
     minKRaftVersion: 0,
     maxKRaftVersion: 1,
   }))
@@ -152,10 +165,10 @@ function directoryIdOf(id: number): string {
   return Buffer.alloc(16, id).toString('base64url')
 }
 
-function configOf(id: number, roles: Roles): Readonly<Record<string, string>> {
+function configOf(id: number, host: string, roles: Roles): Readonly<Record<string, string>> {
   const listeners = [
-    ...(roles.includes('broker') ? [`PLAINTEXT://node${id}:9092`] : []),
-    ...(roles.includes('controller') ? [`CONTROLLER://node${id}:9093`] : []),
+    ...(roles.includes('broker') ? [`PLAINTEXT://${host}:9092`] : []),
+    ...(roles.includes('controller') ? [`CONTROLLER://${host}:9093`] : []),
   ]
   return {
     'process.roles': roles,
@@ -173,7 +186,7 @@ function known<Value>(values: ReadonlyMap<number, Value>, nodeId: number): Value
   return value
 }
 
-function connectTo({ network, clock }: World, nodeId: number, port: number): RpcClient {
-  const limits = { requestTimeoutMs: 30_000, connectTimeoutMs: 10_000 }
-  return new RpcClient({ network, clock, host: `node${nodeId}`, port, clientId: 'test', ...limits })
+export function connectTo({ network, clock }: World, host: string, port: number, requestTimeoutMs = 30_000): RpcClient {
+  const limits = { requestTimeoutMs, connectTimeoutMs: 10_000 }
+  return new RpcClient({ network, clock, host, port, clientId: 'test', ...limits })
 }

@@ -298,3 +298,35 @@ test('compute runs jobs in order, over clones, with progress and errors', async 
   await simulation.run(1000)
   assert.deepEqual(seen, [0.5, [2, 4], 'nothing to double'])
 })
+
+test('a paused process gets its connections, bytes and timers when it resumes', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const server = simulation.node('server', (world) => echoServer(world))
+  const client = simulation.node('client', () => {})
+  server.start()
+  client.start()
+  await simulation.run(10)
+  let firedMs = -1
+  server.world.clock.after(5, () => (firedMs = simulation.nowMs))
+  server.pause()
+  const heard = dial(client.world, 'server', 'hello')
+  await simulation.run(990)
+  assert.deepEqual([heard.opened, heard.text, firedMs], [1, '', -1])
+  server.resume()
+  await simulation.run(10)
+  assert.deepEqual([heard.text, firedMs], ['hello', 1000])
+})
+
+test('the clocks and timers of a node drift together', async () => {
+  const simulation = new Simulation({ seed: 1, timerLatenessMs: 0 })
+  let times: number[] = []
+  const node = simulation.node('fast', async (world) => {
+    const startMs = world.clock.nowMs()
+    await sleep(world, 1000)
+    times = [simulation.nowMs, world.clock.monotonicMs(), world.clock.nowMs() - startMs]
+  })
+  node.clockRate = 1.25
+  node.start()
+  await simulation.run(2000)
+  assert.deepEqual(times, [800, 1000, 1000])
+})

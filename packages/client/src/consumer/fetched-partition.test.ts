@@ -118,3 +118,11 @@ test('messages in old formats are read too', () => {
   assert.equal(reader.endOffset, 9)
   assert.deepEqual(takeAll(reader), ['7older', '8new'])
 })
+
+test('the leader epoch advances with the offset over batches that the caller does not see', () => {
+  const hidden = { baseOffset: 1, partitionLeaderEpoch: 5, producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+  const batches = [batchOf(['a'], { partitionLeaderEpoch: 4 }), batchOf(['b'], hidden)]
+  const partition = fetched(batches, { committed: true, aborted: [{ producerId: 7, firstOffset: 1 }] })
+  assert.deepEqual(takeAll(partition), ['0a'])
+  assert.deepEqual([partition.nextOffset, partition.leaderEpoch], [2, 5])
+})

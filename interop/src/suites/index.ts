@@ -1,4 +1,6 @@
 import type { Suite } from '../harness/suite.ts'
+import { permissions } from './access/permissions.ts'
+import { securityJudge } from './access/security-judge.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -70,6 +72,8 @@ export const suites: readonly Suite[] = [
   mixedCluster,
   mixedGroups,
   ...protocolSuites,
+  permissions,
+  securityJudge,
   groupFrames,
   consumerGroupFrames,
   consumerGroupHandover,

@@ -43,6 +43,12 @@ async function list(terminal: Terminal, admin: Admin, _names: readonly string[],
 
 async function describe(terminal: Terminal, admin: Admin, names: readonly string[], options: GroupsOptions): Promise<void> {
   const described = (await admin.describeConsumerGroups(required(names))).all()
+  for (const { groupId, members } of described.values()) {
+    if (!members.some((member) => member.subscribedTopicRegex)) continue
+    terminal.err(
+      `${groupId} subscribes by regular expression. With ACLs it matches the topics that one member may describe: whichever sends its heartbeat first.\n`,
+    )
+  }
   if (options.members) {
     const rows = [...described.values()].flatMap((group) =>
       group.members.map((member) => [

@@ -1,3 +1,4 @@
+import { longHost } from '@samsa/auth'
 import type { AclBinding, AclBindingFilter, AclOperation, AclPatternType, AclResourceType } from '@samsa/client'
 import { hashOrder, stringHash } from '../java/hash-order.ts'
 import type { JoptChecks, JoptOptions } from '../options/jopt.ts'
@@ -152,7 +153,9 @@ function entriesOf(options: JoptOptions, operations: readonly (AclOperation | 'U
   const side = (kind: 'allow' | 'deny'): Entry[] => {
     const principals = principalsOf(options, `${kind}-principal`)
     const given = options.has(`${kind}-host`) ? options.values(`${kind}-host`).map((host) => host.trim()) : []
-    const hosts = given.length > 0 ? given : principals.length > 0 ? ['*'] : []
+    // Only the long form of an IPv6 address matches a client. Another tool may have stored the short one.
+    const forms = [...given.map(longHost), ...(options.has('remove') ? given : [])]
+    const hosts = given.length > 0 ? forms : principals.length > 0 ? ['*'] : []
     const permissionType = kind === 'allow' ? 'ALLOW' : 'DENY'
     return principals.flatMap((principal) =>
       operations.flatMap((operation) => hosts.map((host) => ({ principal, host, operation, permissionType }) as const)),

@@ -9,8 +9,10 @@ import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import { Disposables } from '@samsa/stdx'
 import { BufferPool, ReplyTurn } from '@samsa/wire'
 import type { FairTurns, ServerConnection } from '@samsa/wire'
+import { connectAccessControl } from './access-control.ts'
+import type { AccessControl } from './access-control.ts'
 import { NodeSasl } from './authentication/node-sasl.ts'
-import type { Authorization } from './authorization/authorization.ts'
+import { registeredFeatures } from './authorization/token-groups.ts'
 import { AutoTopicCreation } from './auto-topic-creation.ts'
 import { AwakeClock } from './awake-clock.ts'
 import { addBrokerGauges } from './broker-gauges.ts'
@@ -54,13 +56,12 @@ import { PartitionApplier } from './partitions/partition-applier.ts'
 import { reportStrayPartitions } from './partitions/stray-partitions.ts'
 import { TransactionVerification } from './partitions/transaction-verification.ts'
 import { ProducerIds } from './producer-ids.ts'
-import type { ClientQuotas } from './quotas/client-quotas.ts'
 import { Replication } from './replication/replication.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { NodeTls } from './tls/node-tls.ts'
 import { BrokerTopicMeters } from './topic-meters.ts'
 
-export interface BrokerOptions {
+export interface BrokerOptions extends AccessControl {
   readonly world: World
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
@@ -68,8 +69,6 @@ export interface BrokerOptions {
   readonly hostName: string
   /** The cluster id for a new cluster, if the directories are empty. */
   readonly newClusterId?: string | undefined
-  readonly authorization: Authorization | undefined
-  readonly quotas: ClientQuotas
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
@@ -168,7 +167,8 @@ export class Broker implements MetadataPublisher {
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
-    for (const publisher of [this.#options.authorization, this.#options.quotas, this]) if (publisher) opened.quorum.publishTo(publisher)
+    connectAccessControl(this.#options, this.#sasl, opened.quorum, channels.forwarding)
+    opened.quorum.publishTo(this)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()
     if (fixed.isBroker) await this.#startBroker(store, channels, clusterId)
@@ -288,7 +288,7 @@ export class Broker implements MetadataPublisher {
   #makeLifecycle(store: LogStore, channels: ControllerChannels, clusterId: string): BrokerLifecycle {
     const { world, logging, config } = this.#options
     const { static: fixed } = config
-    const features = supportedFeatures(fixed.get('unstable.feature.versions.enable'))
+    const features = registeredFeatures(fixed)
     return new BrokerLifecycle({
       clock: world.clock,
       log: logging.logger('kafka.server.BrokerLifecycleManager'),

@@ -48,6 +48,11 @@ export function isOnlyController(config: BrokerConfig, hostName: string): boolea
   return others.length === 0 && hosts.has(withoutDomain(server.host)) && ports.some((port) => port === 0 || port === server.port)
 }
 
+/** Whether this node uses the inter-broker listener of other nodes. A controller does to write its audit log. */
+export function connectsToBrokers(config: BrokerConfig): boolean {
+  return config.isBroker || Boolean(config.properties.get('audit.log.topic'))
+}
+
 /** A machine can have the names `kafka1` and `kafka1.example.org`. */
 function withoutDomain(host: string): string {
   return /^[\d.]+$|:/.test(host) ? host : (host.split('.')[0] ?? host)

@@ -1,19 +1,16 @@
-import { authorizerConfig, DynamicBrokerConfig } from '@samsa/config'
-import type { BrokerConfig } from '@samsa/config'
+import { DynamicBrokerConfig } from '@samsa/config'
+import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables } from '@samsa/stdx'
 import { FairTurns } from '@samsa/wire'
-import { Authorization } from './authorization/authorization.ts'
-import { authorizerProblem } from './authorization/authorizer-checks.ts'
+import { createAccessControl } from './access-control.ts'
 import { Broker } from './broker.ts'
 import type { HttpReply } from './http/http-connection.ts'
 import { HttpEndpoint } from './http/http-endpoint.ts'
-import { isOnlyController, NodeStartError } from './node-checks.ts'
+import { NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
-import { ClientQuotas } from './quotas/client-quotas.ts'
-import { addQuotaMetrics } from './quotas/quota-metrics.ts'
 import { NodeTls } from './tls/node-tls.ts'
 
 export interface NodeOptions {
@@ -31,6 +28,8 @@ export interface NodeOptions {
   readonly hostName?: string
   /** The id of a new cluster, if the directories are empty; random by default. */
   readonly newClusterId?: string
+  /** What config providers read for passwords in the dynamic configuration. */
+  readonly providers?: ProviderAccess
   readonly hooks?: NodeHooks
   /** Called after the metadata log or all log directories failed. The node has stopped, and the process should end. */
   readonly onFatal?: (error: Error) => void
@@ -101,19 +100,18 @@ class SingleNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
-    const problem = authorizerProblem(config, isOnlyController(config, this.#options.hostName ?? 'localhost'))
-    if (problem !== undefined) throw new NodeStartError(problem)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
-    const dynamic = new DynamicBrokerConfig(config)
-    const tls = this.#owned.own(new NodeTls({ world, config: dynamic, logging: this.#options.logging, registry: this.#registry }))
+    const dynamic = new DynamicBrokerConfig(config, this.#options.providers)
+    const shared = { world, config: dynamic, logging: this.#options.logging, registry: this.#registry }
+    const access = createAccessControl(shared, this.#options.hostName ?? 'localhost')
+    this.#owned.add(() => access.audit?.stop())
+    const tls = this.#owned.own(new NodeTls(shared))
     await this.#startHttp()
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
     failed.promise.catch(() => undefined)
     this.#giveUpStart = failed.reject
-    const quotas = new ClientQuotas(config, world.clock)
-    addQuotaMetrics(this.#registry, quotas)
     this.#broker = new Broker({
       world,
       config: dynamic,
@@ -122,10 +120,7 @@ class SingleNode implements Node {
       registry: this.#registry,
       hostName: this.#options.hostName ?? 'localhost',
       newClusterId: this.#options.newClusterId,
-      authorization: authorizerConfig(config).isEnabled
-        ? new Authorization({ world, config: dynamic, logging: this.#options.logging, registry: this.#registry })
-        : undefined,
-      quotas,
+      ...access,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,
       onFatal: (error) => {
@@ -135,6 +130,8 @@ class SingleNode implements Node {
       },
     })
     this.#owned.own(this.#broker)
+    // This broker may lead the audit topic.
+    this.#owned.add(() => access.audit?.flush())
     await Promise.race([this.#broker.start(), failed.promise])
     this.#isReady = true
   }

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import * as protocol from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
+import { permissionsReference } from '../src/authorization/reference.ts'
 import { code } from '../src/error-codes.ts'
+import { brokerHandlers } from '../src/handlers/broker-handlers.ts'
+import { controllerHandlers } from '../src/handlers/controller-handlers.ts'
 import { acl, createAcls, openAuthorizer } from './sim-acls.ts'
 import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
 import type { SimCluster } from './sim-cluster.ts'
@@ -100,4 +104,23 @@ test('a regular expression matches only topics that the member may describe, and
     const [open] = (await rpc.request(metadata, 12, { topics: null })).topics
     assert.deepEqual(assignment?.topicPartitions, [{ topicId: open?.topicId, partitions: [0] }])
   })
+})
+
+test('docs/reference/permissions.md is up to date', () => {
+  const written = readFileSync(new URL('../../../docs/reference/permissions.md', import.meta.url), 'utf8')
+  assert.equal(written, permissionsReference(), 'run node packages/broker/scripts/write-reference.ts')
+})
+
+test('only the APIs that Kafka serves to all clients declare no permission', () => {
+  const byName = Map.groupBy([...brokerHandlers, ...controllerHandlers], ({ name }) => name)
+  const free = [...byName].flatMap(([name, handlers]) => (handlers.every(({ needs }) => needs.length === 0) ? name : []))
+  assert.deepEqual(free, [
+    'SaslHandshake',
+    'ApiVersions',
+    'SaslAuthenticate',
+    'RenewDelegationToken',
+    'ExpireDelegationToken',
+    'GetTelemetrySubscriptions',
+    'PushTelemetry',
+  ])
 })

@@ -1,4 +1,5 @@
 import { SaslSettings } from '@samsa/auth'
+import { ConfigResourceType, definitionOf } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { ApiVersionsRequest, ApiVersionsResponse } from '@samsa/protocol'
 import { saslClient, saslLogin } from '@samsa/wire'
@@ -37,7 +38,12 @@ export function password(mechanism: string, user: string, secret = `${user}-secr
 /** Logs a new connection in with the properties of a client. */
 export async function logIn(rpc: RpcClient, world: World, properties: Properties): Promise<RpcClient> {
   const mechanism = properties['sasl.mechanism'] ?? ''
-  const settings = new SaslSettings({ mechanism, textOf: (key) => properties[key], sections: [], disk: world.disk })
+  const settings = new SaslSettings({
+    mechanism,
+    textOf: (key) => properties[key] ?? definitionOf(ConfigResourceType.BROKER)?.keys.get(key)?.defaultText ?? undefined,
+    sections: [],
+    disk: world.disk,
+  })
   await rpc.logIn(saslLogin(saslClient(world, settings), await rpc.request(API_VERSIONS, 0, {}), world.random))
   return rpc
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
-import type { BrokerConfig, LoadedConfig, Properties } from '@samsa/config'
+import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
 import { CommandError } from './terminal.ts'
 
@@ -23,6 +23,18 @@ const DEFAULTS: Properties = new Map([
   ['share.coordinator.state.topic.min.isr', '1'],
 ])
 
+/** The environment and the files of this process, for config providers. */
+export const providerAccess: ProviderAccess = {
+  environment: process.env,
+  readFile: (path: string) => {
+    try {
+      return readFileSync(path, 'utf8')
+    } catch {
+      return undefined
+    }
+  },
+}
+
 /**
  * Reads the file, if one is given, the environment and the overrides. A file that cannot be read is a CommandError. A broker uses
  * absolute paths of its log directories, the storage tool uses them as given. `defaults` override those of a node without a file.
@@ -33,18 +45,7 @@ export function readConfiguration(
   workingDirectory?: string,
   defaults: Properties = new Map(),
 ): LoadedConfig {
-  const sources = {
-    overrides,
-    workingDirectory,
-    environment: process.env,
-    readFile: (path: string) => {
-      try {
-        return readFileSync(path, 'utf8')
-      } catch {
-        return undefined
-      }
-    },
-  }
+  const sources = { overrides, workingDirectory, ...providerAccess }
   if (file === undefined) return loadBrokerConfig({ ...sources, defaults: new Map([...DEFAULTS, ...defaults]) })
   try {
     return loadBrokerConfig({ ...sources, propertiesText: readFileSync(file, 'utf8') })

@@ -10,6 +10,8 @@ export interface ProviderAccess {
 
 type Lookup = (path: string, key: string) => string | undefined
 
+/** Shorter values, such as a node id, also occur in messages by chance. */
+const MIN_SECRET_LENGTH = 4
 const PACKAGE_NAME = 'org.apache.kafka.common.config.provider.'
 
 /**
@@ -45,6 +47,14 @@ export function resolveVariables(
     resolved.set(name, replaced)
   }
   return { properties: resolved, problems }
+}
+
+/** Replaces provided values in an error message by the variables that they came from, since they may be secrets. */
+export function withoutProvidedValues(message: string, given: Properties, resolved: Properties): string {
+  return [...given].reduce((rest, [name, text]) => {
+    const value = resolved.get(name)?.trim() ?? ''
+    return value === text.trim() || value.length < MIN_SECRET_LENGTH ? rest : rest.replaceAll(value, () => text)
+  }, message)
 }
 
 function makeProvider(className: string, parameter: (name: string) => string | undefined, access: ProviderAccess): Lookup | undefined {

@@ -13,6 +13,8 @@ import { replicationKeys } from './keys/replication.ts'
 import { securityKeys } from './keys/security.ts'
 import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
+import { brokerSynonyms } from './synonyms.ts'
+import type { ConfigType } from './value.ts'
 
 const brokerKeys = {
   ...nodeKeys,
@@ -57,4 +59,15 @@ export function definitionOf(resourceType: number): Definition | undefined {
     default:
       return undefined
   }
+}
+
+/** The type of a broker key, also with a listener prefix; undefined if the key is unknown. */
+export function brokerKeyType(name: string): ConfigType | undefined {
+  const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
+  if (exact !== undefined) return exact.type
+  for (const synonym of brokerSynonyms(name, true)) {
+    const type = brokerDefinition.keys.get(synonym)?.type
+    if (type !== undefined) return type
+  }
+  return undefined
 }

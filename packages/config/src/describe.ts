@@ -4,9 +4,9 @@ import type { ConfigEntry, ConfigSynonym, DescribeOptions, Properties } from './
 import type { ConfigKey, Definition } from './definition.ts'
 import {
   brokerDefinition,
+  brokerKeyType,
   clientMetricsDefinition,
   dynamicBrokerDefinition,
-  dynamicQuotaDefinition,
   groupDefinition,
   topicDefinition,
 } from './definitions.ts'
@@ -16,7 +16,6 @@ import { brokerSynonyms, groupSynonyms, topicSynonyms } from './synonyms.ts'
 import { groupDefaults } from './topic-defaults.ts'
 import { topicOrder } from './topic-order.ts'
 import { configTypeCodes } from './value.ts'
-import type { ConfigType } from './value.ts'
 
 /** Describes the configuration of a broker (`perBroker`), or the dynamic configuration of the cluster. */
 export function describeBroker(dynamic: DynamicBrokerConfig, perBroker: boolean, options: DescribeOptions): readonly ConfigEntry[] {
@@ -122,16 +121,6 @@ function brokerValues(config: BrokerConfig): ReadonlyMap<string, string | null> 
   }
   for (const key of brokerDefinition.keys.values()) if (!key.internal) values.set(key.name, config.text(key.name))
   return values
-}
-
-function brokerKeyType(name: string): ConfigType | undefined {
-  const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
-  if (exact !== undefined) return exact.type
-  for (const synonym of brokerSynonyms(name, true)) {
-    const type = brokerDefinition.keys.get(synonym)?.type
-    if (type !== undefined) return type
-  }
-  return undefined
 }
 
 /**

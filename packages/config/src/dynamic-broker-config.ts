@@ -1,7 +1,9 @@
 import { BrokerConfig } from './broker-config.ts'
 import { ConfigException, ConfigProblems } from './config-exception.ts'
 import type { ConfigFailure, Properties } from './config-entry.ts'
-import { brokerDefinition, dynamicBrokerDefinition } from './definitions.ts'
+import { resolveVariables } from './config-providers.ts'
+import type { ProviderAccess } from './config-providers.ts'
+import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from './definitions.ts'
 import { reconfigurationProblem } from './reconfiguration.ts'
 import { brokerSynonyms, listenerKeyBase } from './synonyms.ts'
 
@@ -27,13 +29,16 @@ const clusterWideListenerKeys: readonly string[] = ['max.connections', 'max.conn
  */
 export class DynamicBrokerConfig {
   readonly static: BrokerConfig
+  readonly #providers: ProviderAccess
   #current: BrokerConfig
   #broker: Properties = new Map()
   #default: Properties = new Map()
   readonly #listeners: ((now: BrokerConfig, before: BrokerConfig) => void)[] = []
   readonly #checks: ((next: BrokerConfig) => string | undefined)[] = []
 
-  constructor(started: BrokerConfig) {
+  /** `providers` resolve variables in dynamic passwords. */
+  constructor(started: BrokerConfig, providers: ProviderAccess = {}) {
+    this.#providers = providers
     this.static = started
     this.#current = started
   }
@@ -101,7 +106,7 @@ export class DynamicBrokerConfig {
     if (problem !== undefined) throw new ConfigException(problem)
     if (!perBroker) refuse(perBrokerOnly(proposed), 'Cannot update these configs at default cluster level, broker id must be specified')
     const merged = new Map(this.static.properties)
-    for (const layer of perBroker ? [this.#default, proposed] : [proposed, this.#broker]) override(merged, layer)
+    for (const layer of perBroker ? [this.#default, proposed] : [proposed, this.#broker]) override(merged, this.#withSecrets(layer))
     const next = new BrokerConfig(merged)
     let refused = reconfigurationProblem(this.#current, next)
     for (const check of this.#checks) refused ??= check(next)
@@ -112,10 +117,19 @@ export class DynamicBrokerConfig {
     }
   }
 
+  /** Resolves variables with the providers of the static configuration. Only secrets are resolved, or DescribeConfigs could read any file. */
+  #withSecrets(layer: Properties): Properties {
+    const secrets = [...layer].filter(
+      ([name]) => (brokerKeyType(name) ?? 'PASSWORD') === 'PASSWORD' && !name.startsWith('config.providers'),
+    )
+    const providers = [...this.static.properties].filter(([name]) => name.startsWith('config.providers'))
+    return new Map([...layer, ...resolveVariables(new Map([...secrets, ...providers]), this.#providers).properties])
+  }
+
   #apply(): readonly string[] {
     const merged = new Map(this.static.properties)
-    override(merged, this.#default)
-    override(merged, this.#broker)
+    override(merged, this.#withSecrets(this.#default))
+    override(merged, this.#withSecrets(this.#broker))
     clampAssignmentIntervals(merged)
     try {
       const before = this.#current

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 import { environmentProperties } from './environment.ts'
 import { loadBrokerConfig } from './loading.ts'
 
@@ -134,4 +135,41 @@ test('values may refer to variables, files and directories', () => {
   assert.equal(loaded.config?.get('broker.rack'), 'r1-${env:SECRET}')
   assert.equal(loaded.config?.get('ssl.key.password'), 'one')
   assert.equal(loaded.config?.get('ssl.keystore.password'), 'two')
+})
+
+const withProvider = [
+  'process.roles=controller',
+  'node.id=1',
+  'listeners=CONTROLLER://:9093',
+  'controller.listener.names=CONTROLLER',
+  'controller.quorum.voters=1@localhost:9093',
+  'config.providers=env',
+  'config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+]
+
+test('errors and warnings show neither provided values nor lines of a key', () => {
+  const propertiesText = [...withProvider, 'num.partitions=${env:SECRET}', 'MIGHAgEAMBMGByqGSM49AgEGCCqGSM49hunter2'].join('\n')
+  const { problems, warnings } = loadBrokerConfig({ propertiesText, environment: { SECRET: 'hunter2' } })
+  assert.match(problems.join(), /^Invalid value \$\{env:SECRET\} for configuration num.partitions/)
+  assert.match(warnings.join(), /line of a PEM value/)
+  assert.doesNotMatch([...problems, ...warnings].join(), /hunter2/)
+})
+
+test('variables in dynamic values are resolved only for secrets', () => {
+  const { config } = loadBrokerConfig({ propertiesText: withProvider.join('\n') })
+  const dynamic = new DynamicBrokerConfig(config ?? assert.fail(), { environment: { SECRET: 'hunter2' } })
+  const keys = ['ssl.keystore.password', 'ssl.keystore.location'] as const
+  dynamic.setBrokerConfigs(new Map(keys.map((key) => [`listener.name.controller.${key}`, '${env:SECRET}'])))
+  assert.deepEqual(
+    keys.map((key) => dynamic.current.listenerGet('CONTROLLER', key)),
+    ['hunter2', '${env:SECRET}'],
+  )
+})
+
+test("the container image's variables configure the authorizer", () => {
+  const { properties, warnings } = loadBrokerConfig({
+    propertiesText: withProvider.join('\n'),
+    environment: { KAFKA_SUPER_USERS: 'User:a' },
+  })
+  assert.deepEqual([properties.get('super.users'), warnings], ['User:a', []])
 })

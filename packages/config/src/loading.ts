@@ -1,7 +1,7 @@
 import { nearestName } from '@samsa/stdx'
 import { authorizerKeys } from './authorizer-config.ts'
 import { BrokerConfig } from './broker-config.ts'
-import { resolveVariables } from './config-providers.ts'
+import { resolveVariables, withoutProvidedValues } from './config-providers.ts'
 import type { ProviderAccess } from './config-providers.ts'
 import type { Properties } from './config-entry.ts'
 import { brokerDefinition, dynamicQuotaDefinition, topicDefinition } from './definitions.ts'
@@ -48,7 +48,10 @@ export function loadBrokerConfig(sources: ConfigSources): LoadedConfig {
     else given.set(override.slice(0, equals), override.slice(equals + 1))
   }
   const resolved = resolveVariables(given, sources)
-  problems.push(...resolved.problems, ...BrokerConfig.problems(resolved.properties))
+  problems.push(
+    ...resolved.problems,
+    ...BrokerConfig.problems(resolved.properties).map((problem) => withoutProvidedValues(problem, given, resolved.properties)),
+  )
   return {
     properties: resolved.properties,
     config: problems.length === 0 ? new BrokerConfig(resolved.properties, sources.workingDirectory) : undefined,
@@ -108,12 +111,17 @@ export interface UnknownKey {
   readonly hint: string
 }
 
+/** Such a line may be a part of a private key. */
+const PEM_LINE = /^[A-Za-z\d+/]{24,}$/
+
 /** The keys that a broker does not have. */
 export function unknownKeys(properties: Properties): readonly UnknownKey[] {
   const unknown: UnknownKey[] = []
   for (const name of properties.keys()) {
     if (isBrokerKey(name) || isForPlugin(name, properties) || ownKeys.has(name)) continue
-    unknown.push({ name, hint: dynamicQuotaDefinition.keys.has(name) ? ': it can only be set while running' : hint(name) })
+    if (PEM_LINE.test(name))
+      unknown.push({ name: '(not shown)', hint: ': it looks like a line of a PEM value, whose previous line must end with \\' })
+    else unknown.push({ name, hint: dynamicQuotaDefinition.keys.has(name) ? ': it can only be set while running' : hint(name) })
   }
   return unknown
 }

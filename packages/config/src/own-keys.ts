@@ -1,5 +1,13 @@
 /** The keys of Samsa that Kafka does not have. */
 export const ownKeys: ReadonlyMap<string, string> = new Map([
+  ['audit.log.file', 'A file for the audit log (docs/authorization.md).'],
+  ['audit.log.file.max.bytes', 'The size at which the audit file replaces FILE.1; 0 means never. The default is 1 GiB.'],
+  ['audit.log.topic', 'A topic for the audit log. It is created if it does not exist.'],
+  ['audit.log.events', 'What the audit log records: any of denials, changes, logins and data. The default is all but data.'],
+  [
+    'sasl.oauthbearer.groups.claim.name',
+    'The claim with the groups of a token, to which ACLs for Group:NAME apply. All nodes must have this key.',
+  ],
   [
     'authorizer.node.principals',
     'Principals of other nodes, separated by semicolons, if they differ from the one that this node logs in with. They have ClusterAction on the controller listener unless an ACL denies it.',

@@ -8,6 +8,10 @@ export interface Access {
   has(operation: Operation, type: ResourceType, name: string): boolean
   /** Whether the operation is allowed on at least one resource of the type. */
   hasAny(operation: Operation, type: ResourceType): boolean
+  /** The groups in the sender's OIDC token. */
+  readonly groups?: readonly string[] | undefined
+  /** Adds a change that the request has made to the audit log. */
+  changed?(change: string): void
 }
 
 /** The access of all requests if there is no authorizer, and of those that a node sends to itself. */

@@ -2,6 +2,7 @@ import { Meter } from '@samsa/metrics'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Clock, Logger } from '@samsa/ports'
 import type { LoginAttempt, LoginObserver, Session } from '@samsa/wire'
+import type { AuditLog } from '../audit/audit-log.ts'
 
 const BEAN = 'kafka.server:type=socket-server-metrics'
 /** Strangers must not be able to fill the log. */
@@ -13,6 +14,7 @@ type MeterPair = Readonly<Record<'first' | 'again', Meter>>
 export class LoginMeters implements LoginObserver {
   readonly #clock: Clock
   readonly #log: Logger
+  readonly #audit: AuditLog | undefined
   readonly #successes: MeterPair
   readonly #failures: MeterPair
   #withoutReauthentication = 0
@@ -22,7 +24,8 @@ export class LoginMeters implements LoginObserver {
   #second = 0
   #linesInSecond = 0
 
-  constructor(listener: string, registry: MetricRegistry, clock: Clock, log: Logger) {
+  constructor(listener: string, registry: MetricRegistry, clock: Clock, log: Logger, audit?: AuditLog) {
+    this.#audit = audit
     this.#clock = clock
     this.#log = log
     const attribute = (name: string, read: () => number): void => registry.attribute(BEAN, name, read, { listener, networkProcessor: '0' })
@@ -44,6 +47,7 @@ export class LoginMeters implements LoginObserver {
   }
 
   succeeded({ session, mechanism, isReauthentication, durationMs }: LoginAttempt, canReauthenticate: boolean): void {
+    this.#audit?.login(session, mechanism)
     this.#successes[isReauthentication ? 'again' : 'first'].mark()
     if (isReauthentication) {
       this.#latencySumMs += durationMs
@@ -53,6 +57,7 @@ export class LoginMeters implements LoginObserver {
   }
 
   failed({ session, mechanism, isReauthentication }: LoginAttempt, reason: string): void {
+    this.#audit?.login(session, mechanism, reason)
     this.#failures[isReauthentication ? 'again' : 'first'].mark()
     const second = Math.floor(this.#clock.monotonicMs() / 1000)
     if (second !== this.#second) this.#linesInSecond = 0

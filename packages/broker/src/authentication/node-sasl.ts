@@ -6,8 +6,9 @@ import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import { LoginMemory, saslClient, saslLogin } from '@samsa/wire'
 import type { BuiltInClient, SaslListener, ServerMechanism } from '@samsa/wire'
+import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeLink } from '../network/node-connections.ts'
-import { NodeStartError } from '../node-checks.ts'
+import { connectsToBrokers, NodeStartError } from '../node-checks.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
 import { LoginMeters } from './login-meters.ts'
 import { serverMechanism } from './server-mechanisms.ts'
@@ -18,6 +19,7 @@ export interface NodeSaslOptions {
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
   readonly tls: NodeTls
+  readonly audit: AuditLog | undefined
   readonly image: () => MetadataImage
 }
 
@@ -47,7 +49,7 @@ export class NodeSasl {
       this.#listeners.set(name, {
         clock: world.clock,
         memory: new LoginMemory(),
-        observer: new LoginMeters(name, registry, world.clock, this.#log),
+        observer: new LoginMeters(name, registry, world.clock, this.#log, options.audit),
         maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
         failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),
         mechanisms: () => this.#mechanisms.offered.get(name) ?? new Map(),
@@ -113,7 +115,7 @@ export class NodeSasl {
       if (usesSasl(listenerName)) clients.set(listenerName, this.#configured(listenerName, mechanism, create))
     }
     addClient(config.controllerListenerNames[0] ?? '', config.get('sasl.mechanism.controller.protocol'))
-    if (config.isBroker) addClient(config.interBrokerListenerName, current.get('sasl.mechanism.inter.broker.protocol'))
+    if (connectsToBrokers(config)) addClient(config.interBrokerListenerName, current.get('sasl.mechanism.inter.broker.protocol'))
     return { offered, clients }
   }
 

@@ -1,7 +1,7 @@
 import { aclText, Authorizer, longHost, parseRange, principalText } from '@samsa/auth'
 import type { Access, Acl, Principal } from '@samsa/auth'
 import { authorizerConfig } from '@samsa/config'
-import type { BrokerConfig } from '@samsa/config'
+import type { AuthorizerState, BrokerConfig } from '@samsa/config'
 import { metadataVersionSupports } from '@samsa/metadata'
 import type { Manifest, MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
@@ -11,7 +11,8 @@ import { ClientDecisions } from './client-decisions.ts'
 import type { Client, Rules } from './client-decisions.ts'
 import { DecisionLog } from './decision-log.ts'
 import { RequestAccess } from './request-access.ts'
-import type { RequestName } from './request-access.ts'
+import type { DecisionListener, RequestName } from './request-access.ts'
+import { groupsOf, nodesWithoutGroups } from './token-groups.ts'
 
 export interface AuthorizationOptions {
   readonly world: World
@@ -23,24 +24,37 @@ export interface AuthorizationOptions {
 /** The authorizer of a node: follows the ACLs in the metadata log, and gives each request its `Access`. */
 export class Authorization implements MetadataPublisher {
   readonly name = 'authorizer'
+  /** Returns the user as which this node logs in on the controller listener, if that is known. */
+  ownUser: () => string | undefined = () => undefined
+  readonly #groupsClaim: string | undefined
   readonly #config: BrokerConfig
   readonly #log: Logger
   readonly #decisions: DecisionLog
   readonly #sessions = new WeakMap<Session, { readonly principal: Principal; readonly client: ClientDecisions }>()
   #rules: Rules
 
-  constructor({ world, config, logging, registry }: AuthorizationOptions) {
+  constructor({ world, config, logging, registry }: AuthorizationOptions, audit: DecisionListener | undefined) {
     this.#config = config.static
     const settings = authorizerConfig(config.static)
     const authorizer = new Authorizer(settings)
-    this.#rules = { authorizer, isLoaded: false, nodePrincipals: settings.nodePrincipals, usesGroups: false }
+    const isNode = (principal: string): boolean => {
+      const name = this.ownUser()
+      return settings.nodePrincipals.has(principal) || (name !== undefined && principal === principalText({ type: 'User', name }))
+    }
+    this.#groupsClaim = settings.groupsClaim
+    this.#rules = { authorizer, isLoaded: false, isNode, usesGroups: false }
     this.#log = logging.logger('kafka.authorizer.logger')
-    this.#decisions = new DecisionLog(this.#log, world.clock, registry)
+    this.#decisions = new DecisionLog(this.#log, world.clock, registry, audit)
     registry.gauge('samsa.server:type=Authorizer,name=AclCount', () => authorizer.aclCount)
   }
 
   get rules(): Rules {
     return this.#rules
+  }
+
+  get state(): AuthorizerState {
+    const { superUsers, allowsIfNoAcl } = this.#rules.authorizer.settings
+    return { superUsers: [...superUsers], allowsIfNoAcl, usesGroups: this.#rules.usesGroups }
   }
 
   /** The access of a request on a connection of this node. */
@@ -50,7 +64,8 @@ export class Authorization implements MetadataPublisher {
     // Each authentication replaces the principal of the session.
     if (known?.principal !== principal) {
       const isOnControllerListener = this.#config.controllerListenerNames.includes(listenerName)
-      const identity = { principal: principalText(principal), clientHost, listenerName, isOnControllerListener }
+      const groups = groupsOf(session.login, this.#groupsClaim)
+      const identity = { principal: principalText(principal), groups, clientHost, listenerName, isOnControllerListener }
       this.#sessions.set(session, (known = { principal, client: new ClientDecisions(this, identity) }))
     }
     return new RequestAccess(known.client, request, this.#decisions)
@@ -70,7 +85,17 @@ export class Authorization implements MetadataPublisher {
     }
     // The snapshot that a node starts with may be old. The log is read only when the quorum has a leader.
     const isLoaded = rules.isLoaded || manifest.from === 'log'
-    if (delta.changedAcls.size > 0 || isLoaded !== rules.isLoaded) this.#rules = { ...rules, isLoaded }
+    const usesGroups = image.cluster === delta.base.cluster ? rules.usesGroups : this.#allUseGroups(image)
+    if (delta.changedAcls.size > 0 || isLoaded !== rules.isLoaded || usesGroups !== rules.usesGroups)
+      this.#rules = { ...rules, isLoaded, usesGroups }
+  }
+
+  #allUseGroups(image: MetadataImage): boolean {
+    if (this.#groupsClaim === undefined) return false
+    const nodes = nodesWithoutGroups(image)
+    if (nodes.length > 0)
+      this.#log.warn('the groups of tokens are ignored, because some nodes lack sasl.oauthbearer.groups.claim.name', { nodes })
+    return nodes.length === 0
   }
 
   #warnAboutHost(acl: Acl, { features }: MetadataImage): void {

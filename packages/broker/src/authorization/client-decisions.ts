@@ -6,8 +6,8 @@ export interface Rules {
   readonly authorizer: Authorizer
   /** Whether the node has read the committed metadata log, so that it knows the ACLs. */
   readonly isLoaded: boolean
-  /** The principals with which the nodes of the cluster log in on the controller listener. */
-  readonly nodePrincipals: ReadonlySet<string>
+  /** Whether the nodes of the cluster log in with this principal on the controller listener. */
+  readonly isNode: (principal: string) => boolean
   /** Whether the groups of OIDC tokens count. */
   readonly usesGroups: boolean
 }
@@ -62,13 +62,13 @@ export class ClientDecisions {
   }
 
   #evaluate(operation: Operation, type: ResourceType, name: string): Decision {
-    const { authorizer, isLoaded, nodePrincipals } = this.#rules
+    const { authorizer, isLoaded, isNode } = this.#rules
     const { principal, isOnControllerListener } = this.identity
     const isKnown = isLoaded || authorizer.settings.superUsers.has(principal)
     const decision = isKnown ? authorizer.decide(this.#requester, operation, type, name) : notLoaded
     if (decision.isAllowed || typeof decision.rule !== 'string') return decision
     // Without a quorum no ACL can be loaded or created, so the requests that form it cannot depend on an ALLOW entry.
-    return operation === 'ClusterAction' && isOnControllerListener === true && nodePrincipals.has(principal) ? ofNode : decision
+    return operation === 'ClusterAction' && isOnControllerListener === true && isNode(principal) ? ofNode : decision
   }
 
   #refresh(): void {

@@ -7,17 +7,20 @@ import type { DecisionListener, RequestAccess } from './request-access.ts'
 
 /** One request can name thousands of forbidden resources. */
 const MAX_DENIALS_PER_SECOND = 100
+const MAX_NAME_LENGTH = 500
 
-/** Counts decisions and writes them to `kafka.authorizer.logger`: denials at the level INFO, others at DEBUG. */
+/** Counts decisions, passes them to the audit log, and writes them to `kafka.authorizer.logger`: denials at the level INFO, others at DEBUG. */
 export class DecisionLog implements DecisionListener {
   readonly #log: Logger
   readonly #clock: Clock
   readonly #allowed: Meter
   readonly #denied: Meter
+  readonly #audit: DecisionListener | undefined
   #secondEndsMs = -Infinity
   #denialsInSecond = 0
 
-  constructor(log: Logger, clock: Clock, registry: MetricRegistry) {
+  constructor(log: Logger, clock: Clock, registry: MetricRegistry, audit: DecisionListener | undefined) {
+    this.#audit = audit
     this.#log = log
     this.#clock = clock
     this.#allowed = registry.meter('samsa.server:type=Authorizer,name=AllowedPerSec')
@@ -27,18 +30,23 @@ export class DecisionLog implements DecisionListener {
   decided(request: RequestAccess, operation: Operation, type: ResourceType, name: string, decision: Decision): void {
     const meter = decision.isAllowed ? this.#allowed : this.#denied
     meter.count++
+    this.#audit?.decided(request, operation, type, name, decision)
     if (decision.isAllowed ? !this.#log.enabled('DEBUG') : !this.#mayLogDenial()) return
     const { principal, clientHost: host } = request.client.identity
     const fields = {
       principal,
       host,
       operation,
-      resource: `${type}:${name}`,
+      resource: `${type}:${name.slice(0, MAX_NAME_LENGTH)}`,
       api: apiByKey(request.apiKey)?.name,
       rule: ruleText(decision),
     }
     if (decision.isAllowed) this.#log.debug('operation allowed', fields)
     else this.#log.info('operation denied', fields)
+  }
+
+  changed(request: RequestAccess, change: string): void {
+    this.#audit?.changed(request, change)
   }
 
   #mayLogDenial(): boolean {

@@ -11,6 +11,7 @@ export interface RequestName {
 /** Receives the decisions about operations that requests asked for. */
 export interface DecisionListener {
   decided(request: RequestAccess, operation: Operation, type: ResourceType, name: string, decision: Decision): void
+  changed(request: RequestAccess, change: string): void
 }
 
 /** The access of one request on a node with an authorizer. */
@@ -29,6 +30,14 @@ export class RequestAccess implements Access {
     this.apiKey = apiKey
     this.clientId = clientId ?? ''
     this.#listener = listener
+  }
+
+  get groups(): readonly string[] | undefined {
+    return this.client.identity.groups
+  }
+
+  changed(change: string): void {
+    this.#listener.changed(this, change)
   }
 
   allows(operation: Operation, type: ResourceType, name: string, orOnCluster?: Operation): boolean {

@@ -44,6 +44,7 @@ import {
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerContext, ControllerOperations, ControllerResult } from '@samsa/metadata'
+import { alteredCredentials, audited, createdAcls, deletedAcls } from '../audit/audited-changes.ts'
 import { cluster, eachOf, found, ofConfigs } from '../authorization/needs.ts'
 import type { Needs } from '../authorization/needs.ts'
 import { code } from '../error-codes.ts'
@@ -143,12 +144,15 @@ export const alterClientQuotasApi = decision(
   (c, context, body) => c.alterClientQuotas(context, body),
   errors.alterClientQuotasError,
 )
-export const alterUserScramCredentialsApi = decision(
-  AlterUserScramCredentialsRequest,
-  AlterUserScramCredentialsResponse,
-  [cluster('Alter')],
-  (c, context, body) => c.alterUserScramCredentials(context, body),
-  errors.alterUserScramCredentialsError,
+export const alterUserScramCredentialsApi = audited(
+  alteredCredentials,
+  decision(
+    AlterUserScramCredentialsRequest,
+    AlterUserScramCredentialsResponse,
+    [cluster('Alter')],
+    (c, context, body) => c.alterUserScramCredentials(context, body),
+    errors.alterUserScramCredentialsError,
+  ),
 )
 export const brokerRegistrationApi = decision(
   BrokerRegistrationRequest,
@@ -219,7 +223,7 @@ export const controllerRegistrationApi = decision(
   [cluster('ClusterAction')],
   (c, context, body) => c.registerController(context, body),
 )
-export const createAclsApi = {
+export const createAclsApi = audited(createdAcls, {
   ...decision(
     CreateAclsRequest,
     CreateAclsResponse,
@@ -228,8 +232,8 @@ export const createAclsApi = {
     errors.createAclsError,
   ),
   unreadable: unknownAclElement.created,
-}
-export const deleteAclsApi = {
+})
+export const deleteAclsApi = audited(deletedAcls, {
   ...decision(
     DeleteAclsRequest,
     DeleteAclsResponse,
@@ -238,4 +242,4 @@ export const deleteAclsApi = {
     errors.deleteAclsError,
   ),
   unreadable: unknownAclElement.deleted,
-}
+})

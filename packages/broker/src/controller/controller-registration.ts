@@ -1,10 +1,11 @@
 import { securityProtocolId } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
-import { metadataVersionSupports, randomUuid, supportedFeatures } from '@samsa/metadata'
+import { metadataVersionSupports, randomUuid } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { ControllerRegistrationRequest } from '@samsa/protocol'
 import type { Logger, World } from '@samsa/ports'
 import type { Endpoint } from '@samsa/raft'
+import { registeredFeatures } from '../authorization/token-groups.ts'
 import { ownCaller } from './controller-channel.ts'
 import type { ControllerChannel } from './controller-channel.ts'
 import { controllerRegistrationApi } from './controller-decisions.ts'
@@ -45,7 +46,7 @@ export class ControllerRegistration implements MetadataPublisher {
         port,
         securityProtocol: securityProtocolId(config.listenerSecurityProtocolMap.get(listener) ?? 'PLAINTEXT'),
       })),
-      features: Array.from(supportedFeatures(config.get('unstable.feature.versions.enable')), ([name, { min, max }]) => ({
+      features: Array.from(registeredFeatures(config), ([name, { min, max }]) => ({
         name,
         minSupportedVersion: min,
         maxSupportedVersion: max,

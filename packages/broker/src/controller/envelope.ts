@@ -13,6 +13,12 @@ import type { ControllerCaller } from './controller-channel.ts'
 
 export const envelopeApi = { request: EnvelopeRequest, response: EnvelopeResponse }
 
+/** Kafka's principal with the groups of an OIDC token. Apache Kafka skips the tagged field, which is absent without groups. */
+export const PrincipalData = {
+  ...DefaultPrincipalData,
+  fields: { ...DefaultPrincipalData.fields, groups: { type: '[]string', versions: '0+', tag: 10_000, taggedVersions: '0+' } },
+} as const satisfies MessageSchema
+
 const SIZE_BYTES = 4
 /** The controller ignores the correlation id of a forwarded request. */
 const CORRELATION_ID = 0
@@ -37,8 +43,8 @@ export function unsealed<Response extends MessageSchema>(response: Response, api
 }
 
 /** Encodes `User:alice` as Kafka's DefaultKafkaPrincipalBuilder does: the version, then the data. */
-function principalBytes({ principal, isDelegated = false }: ControllerCaller): Uint8Array {
+function principalBytes({ principal, isDelegated = false, access }: ControllerCaller): Uint8Array {
   const colon = principal.indexOf(':')
   const data = { type: principal.slice(0, colon), name: principal.slice(colon + 1), tokenAuthenticated: isDelegated }
-  return Buffer.concat([Buffer.from([0, 0]), ...encodeMessage(DefaultPrincipalData, 0, data)])
+  return Buffer.concat([Buffer.from([0, 0]), ...encodeMessage(PrincipalData, 0, { ...data, groups: access.groups ?? [] })])
 }

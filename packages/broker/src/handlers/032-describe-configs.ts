@@ -1,5 +1,13 @@
 import type { Access } from '@samsa/auth'
-import { ConfigResourceType, ConfigSource, describeBroker, describeClientMetrics, describeGroup, describeTopic } from '@samsa/config'
+import {
+  AUTHORIZER_STATE_KEY,
+  ConfigResourceType,
+  ConfigSource,
+  describeBroker,
+  describeClientMetrics,
+  describeGroup,
+  describeTopic,
+} from '@samsa/config'
 import type { ConfigEntry, DescribeOptions, DynamicBrokerConfig, Properties } from '@samsa/config'
 import { configDenial, configKey } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
@@ -7,6 +15,7 @@ import type { LoggerLevels } from '@samsa/ports'
 import { DescribeConfigsRequest, DescribeConfigsResponse, errors } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
+import type { Authorization } from '../authorization/authorization.ts'
 import { ofConfigs } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
@@ -19,7 +28,7 @@ export const describeConfigs = apiHandler<BrokerParts, typeof DescribeConfigsReq
   response: DescribeConfigsResponse,
   needs: ofConfigs('DescribeConfigs'),
   handle(parts, request, call) {
-    const source = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, image: parts.metadata.image }
+    const source = { ...parts, image: parts.metadata.image }
     return answerInTurns(parts, call, describeResources(source, request, call.access))
   },
 })
@@ -30,6 +39,7 @@ export interface DescribeSource {
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
   readonly image: MetadataImage
+  readonly authorization: Authorization | undefined
 }
 
 const DESCRIBED_TYPES: ReadonlySet<number> = new Set([
@@ -83,7 +93,7 @@ function describe(source: DescribeSource, { resourceType, resourceName }: Resour
       return describeTopic(source.config, stored(source, resourceType, resourceName), options)
     }
     case ConfigResourceType.BROKER: {
-      if (resourceName === '') return describeBroker(source.config, false, options)
+      if (resourceName === '') return [...describeBroker(source.config, false, options), ...describeAuthorizer(source, options)]
       if (!isInteger(resourceName)) return invalid(`Broker id must be an integer, but it is: ${resourceName}`)
       if (Number(resourceName) !== source.nodeId) {
         return invalid(`Unexpected broker id, expected ${source.nodeId} or empty string, but received ${resourceName}`)
@@ -109,20 +119,19 @@ function describe(source: DescribeSource, { resourceType, resourceName }: Resour
   }
 }
 
+const UNTYPED = { isSensitive: false, synonyms: [], configType: 0, documentation: null }
+
+function describeAuthorizer({ authorization }: DescribeSource, { names }: DescribeOptions): ConfigEntry[] {
+  if (authorization === undefined || names?.includes(AUTHORIZER_STATE_KEY) !== true) return []
+  const value = JSON.stringify(authorization.state)
+  return [{ ...UNTYPED, name: AUTHORIZER_STATE_KEY, value, readOnly: true, configSource: ConfigSource.STATIC_BROKER_CONFIG }]
+}
+
 function describeLoggers(logging: LoggerLevels, options: DescribeOptions): ConfigEntry[] {
   const wanted = options.names === null || options.names === undefined ? undefined : new Set(options.names)
   return Array.from(logging.levels())
     .filter(([name]) => wanted === undefined || wanted.has(name))
-    .map(([name, value]) => ({
-      name,
-      value,
-      readOnly: false,
-      configSource: ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG,
-      isSensitive: false,
-      synonyms: [],
-      configType: 0,
-      documentation: null,
-    }))
+    .map(([name, value]) => ({ ...UNTYPED, name, value, readOnly: false, configSource: ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG }))
 }
 
 function stored(source: DescribeSource, type: number, name: string): Properties {

@@ -2,7 +2,6 @@ import { addressText, parsePrincipal, unrestricted } from '@samsa/auth'
 import {
   decodeMessage,
   decodeRequestHeader,
-  DefaultPrincipalData,
   encodeResponseFrame,
   EnvelopeRequest,
   EnvelopeResponse,
@@ -17,6 +16,7 @@ import type { ActiveController } from '../controller/active-controller.ts'
 import { serveForwarded } from '../controller/controller-channel.ts'
 import type { ControllerApi, ControllerCaller } from '../controller/controller-channel.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
+import { PrincipalData } from '../controller/envelope.ts'
 import { code } from '../error-codes.ts'
 import { throttleOf } from '../quotas/request-throttle.ts'
 
@@ -80,7 +80,7 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
     response: EnvelopeResponse,
     needs: [cluster('ClusterAction')],
     handle(parts, { requestData, requestPrincipal, clientHostAddress }, call) {
-      const { principal, isDelegated = false } = principalOf(requestPrincipal) ?? {}
+      const { principal, groups, isDelegated = false } = principalOf(requestPrincipal) ?? {}
       if (principal === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
       const clientHost = addressText(clientHostAddress)
       if (clientHost === undefined) return { errorCode: code.INVALID_REQUEST }
@@ -90,7 +90,7 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
         if (api === undefined) return { errorCode: code.INVALID_REQUEST }
         const { apiVersion } = head
         if (apiVersion < api.lowestVersion || apiVersion > api.highestVersion) return { errorCode: code.UNSUPPORTED_VERSION }
-        const access = parts.authorization?.accessFor({ principal, clientHost }, head) ?? unrestricted
+        const access = parts.authorization?.accessFor({ principal, groups, clientHost }, head) ?? unrestricted
         const clientId = head.clientId ?? ''
         const throttle = throttleOf(parts.quotas, parsePrincipal(principal)?.name ?? '', clientId)
         const caller = { apiVersion, principal, isDelegated, clientHost, clientId, access, throttle }
@@ -107,12 +107,12 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
   })
 }
 
-function principalOf(bytes: Uint8Array | null): Pick<ControllerCaller, 'principal' | 'isDelegated'> | undefined {
+function principalOf(bytes: Uint8Array | null): { principal: string; groups: string[]; isDelegated: boolean } | undefined {
   // The principal begins with a version.
   if (bytes === null || bytes.length < 2 || bytes[0] !== 0 || bytes[1] !== 0) return undefined
   try {
-    const { type, name, tokenAuthenticated } = decodeMessage(DefaultPrincipalData, 0, bytes, 2)
-    return { principal: `${type}:${name}`, isDelegated: tokenAuthenticated }
+    const { type, name, groups, tokenAuthenticated } = decodeMessage(PrincipalData, 0, bytes, 2)
+    return { principal: `${type}:${name}`, groups, isDelegated: tokenAuthenticated }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     return undefined

@@ -84,7 +84,10 @@ function preprocess(change: ResourceChange, context: PreprocessingContext): Chan
   return refused(code.INVALID_REQUEST, `Unknown resource type ${change.resourceType}`)
 }
 
-function preprocessBroker(change: ResourceChange, { nodeId, config, servesLoggers }: PreprocessingContext): ChangeOutcome | undefined {
+function preprocessBroker(
+  change: ResourceChange,
+  { nodeId, config, servesLoggers, access }: PreprocessingContext,
+): ChangeOutcome | undefined {
   const perBroker = change.resourceName !== ''
   if (perBroker) {
     if (!/^[+-]?\d+$/.test(change.resourceName)) {
@@ -94,6 +97,9 @@ function preprocessBroker(change: ResourceChange, { nodeId, config, servesLogger
       return refused(code.INVALID_REQUEST, `Unexpected broker id, expected ${nodeId}, but received ${change.resourceName}`)
     }
   }
+  // The validation reads files and secrets, so the permission is checked here as well as by the controller.
+  if (!access.allows('AlterConfigs', 'Cluster', CLUSTER_NAME))
+    return refused(code.CLUSTER_AUTHORIZATION_FAILED, errors.CLUSTER_AUTHORIZATION_FAILED.message)
   const failure = servesLoggers
     ? validateBrokerOperations(config, perBroker, change.operations)
     : // AlterConfigs replaces the whole configuration.

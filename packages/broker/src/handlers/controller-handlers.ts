@@ -83,7 +83,7 @@ const describeConfigs = apiHandler<ControllerParts, typeof DescribeConfigsReques
   response: DescribeConfigsResponse,
   needs: ofConfigs('DescribeConfigs'),
   handle(parts, request, call) {
-    const source = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, image: parts.controller.image }
+    const source = { ...parts, image: parts.controller.image }
     return answerInTurns(parts, call, describeResources(source, request, call.access))
   },
 })

@@ -4,7 +4,7 @@ import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { TlsSettingsError } from '@samsa/ports'
 import type { LoggerLevels, Network, Timer, TlsSession, World } from '@samsa/ports'
-import { NodeStartError } from '../node-checks.ts'
+import { connectsToBrokers, NodeStartError } from '../node-checks.ts'
 import { CertificateExpiry } from './certificate-expiry.ts'
 import { ListenerTls } from './listener-tls.ts'
 
@@ -55,6 +55,13 @@ export class NodeTls {
     return name === undefined ? undefined : { type: 'User', name }
   }
 
+  /** The user that this node's own certificate stands for on a listener. */
+  ownUser(listenerName: string): string | undefined {
+    const listener = this.#listeners.get(listenerName)
+    const subject = listener?.context.chain[0]?.subject
+    return subject === undefined ? undefined : listener?.userOf(subject)
+  }
+
   stop(): void {
     this.#timer?.cancel()
   }
@@ -82,5 +89,6 @@ export class NodeTls {
 /** A broker has no controller listener, but connects to the first one. */
 function tlsListenerNames(config: BrokerConfig): string[] {
   const names = new Set([...config.listeners.map(({ listenerName }) => listenerName), ...config.controllerListenerNames.slice(0, 1)])
+  if (connectsToBrokers(config)) names.add(config.interBrokerListenerName)
   return [...names].filter((name) => config.listenerSecurityProtocolMap.get(name)?.endsWith('SSL'))
 }

@@ -4,7 +4,7 @@ import type { Node } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
-import { DEFAULT_LISTENERS, listenersOn, readConfiguration } from '../configuration.ts'
+import { DEFAULT_LISTENERS, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
 import { portHolder } from '../start/port-holder.ts'
 import { choosePorts, portOf, takenPort } from '../start/ports.ts'
@@ -58,6 +58,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     config,
     logging,
     hostName: hostname(),
+    providers: providerAccess,
     registry: processRegistry(world.clock.monotonicMs()),
     onFatal: (error) => failed.resolve(error),
     ...(http === undefined ? {} : { http }),

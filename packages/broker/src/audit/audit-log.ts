@@ -1,0 +1,121 @@
+import { principalText, ruleText } from '@samsa/auth'
+import type { Decision, Operation, ResourceType } from '@samsa/auth'
+import type { AuditCategory, AuditConfig } from '@samsa/config'
+import type { MetricRegistry } from '@samsa/metrics'
+import type { LoggerLevels, World } from '@samsa/ports'
+import { apiByKey } from '@samsa/protocol'
+import type { Session } from '@samsa/wire'
+import type { DecisionListener, RequestAccess } from '../authorization/request-access.ts'
+import { auditFile } from './audit-file.ts'
+import { AuditQueue } from './audit-queue.ts'
+import type { AuditQueueOptions } from './audit-queue.ts'
+import { AuditTopic } from './audit-topic.ts'
+import type { AuditTopicOptions } from './audit-topic.ts'
+
+/** The categories of allowed operations. Descriptions and the requests between nodes are recorded only if they are denied. */
+const categories: Readonly<Partial<Record<Operation, AuditCategory>>> = {
+  Create: 'changes',
+  Delete: 'changes',
+  Alter: 'changes',
+  AlterConfigs: 'changes',
+  CreateTokens: 'changes',
+  Read: 'data',
+  Write: 'data',
+}
+
+/** Clients choose names and ids of up to 32 KiB. */
+const MAX_TEXT_LENGTH = 500
+const MAX_REMEMBERED = 1000
+const FLUSH_LIMIT_MS = 2000
+const FLUSH_CHECK_MS = 20
+
+/** Records who did what, as JSON objects in a file and a topic (docs/authorization.md). A request only adds to a queue and never waits. */
+export class AuditLog implements DecisionListener {
+  readonly #settings: AuditConfig
+  readonly #nodeId: number
+  readonly #queueOptions: AuditQueueOptions
+  readonly #queues: AuditQueue[] = []
+  /** The reads and writes that are recorded already, by connection. */
+  readonly #recorded = new WeakMap<RequestAccess['client'], Set<string>>()
+  #topic: AuditTopic | undefined
+
+  /** Throws a NodeStartError if the file is not writable. */
+  constructor(
+    settings: AuditConfig,
+    nodeId: number,
+    { world, logging, registry }: { world: World; logging: LoggerLevels; registry: MetricRegistry },
+  ) {
+    this.#settings = settings
+    this.#nodeId = nodeId
+    this.#queueOptions = {
+      clock: world.clock,
+      log: logging.logger('samsa.audit'),
+      registry,
+      gap: (count) => this.#text('dropped', { count }),
+    }
+    if (settings.file !== undefined)
+      this.#queues.push(new AuditQueue('file', auditFile(world, settings.file, settings.maxFileBytes), this.#queueOptions))
+  }
+
+  /** Adds the topic, if one is configured. Called before the node serves requests. */
+  connect(options: AuditTopicOptions): void {
+    if (this.#settings.topic === undefined) return
+    this.#topic = new AuditTopic(this.#settings.topic, options)
+    this.#queues.push(new AuditQueue('topic', this.#topic.write, this.#queueOptions))
+  }
+
+  decided(request: RequestAccess, operation: Operation, type: ResourceType, name: string, decision: Decision): void {
+    const category = decision.isAllowed ? categories[operation] : 'denials'
+    if (category === undefined || !this.#settings.categories.has(category)) return
+    const resource = `${type}:${name.slice(0, MAX_TEXT_LENGTH)}`
+    if (category === 'data' && !this.#isFirst(request, operation + resource)) return
+    this.#add(category, decision.isAllowed ? 'allowed' : 'denied', { ...fieldsOf(request), operation, resource, rule: ruleText(decision) })
+  }
+
+  changed(request: RequestAccess, change: string): void {
+    this.#add('changes', 'changed', { ...fieldsOf(request), change })
+  }
+
+  /** Records a SASL login; with a reason, one that failed. */
+  login(session: Session, mechanism: string | undefined, reason?: string): void {
+    const fields = { host: session.clientHost, listener: session.listenerName, mechanism: mechanism?.slice(0, MAX_TEXT_LENGTH) }
+    if (reason === undefined) this.#add('logins', 'login', { principal: principalText(session.principal), ...fields })
+    else this.#add('logins', 'login-failed', { ...fields, reason: reason.slice(0, MAX_TEXT_LENGTH) })
+  }
+
+  /** Resolves when the waiting events are written, and after two seconds at the latest. */
+  async flush(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < FLUSH_LIMIT_MS && this.#queues.some((queue) => queue.isWriting); waitedMs += FLUSH_CHECK_MS) {
+      await new Promise<void>((resolve) => this.#queueOptions.clock.after(FLUSH_CHECK_MS, resolve))
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.flush()
+    for (const queue of this.#queues) queue.stop()
+    this.#topic?.stop()
+  }
+
+  #isFirst({ client }: RequestAccess, key: string): boolean {
+    let recorded = this.#recorded.get(client)
+    if (recorded?.has(key) === true) return false
+    if (recorded === undefined || recorded.size >= MAX_REMEMBERED) this.#recorded.set(client, (recorded = new Set()))
+    recorded.add(key)
+    return true
+  }
+
+  #add(category: AuditCategory, event: string, fields: object): void {
+    if (!this.#settings.categories.has(category)) return
+    const text = this.#text(event, fields)
+    for (const queue of this.#queues) queue.add(text, category === 'changes')
+  }
+
+  #text(event: string, fields: object): string {
+    return JSON.stringify({ time: new Date(this.#queueOptions.clock.nowMs()).toISOString(), node: this.#nodeId, event, ...fields })
+  }
+}
+
+function fieldsOf({ client: { identity }, clientId, apiKey }: RequestAccess): object {
+  const { principal, clientHost: host, listenerName: listener } = identity
+  return { principal, host, listener, clientId: clientId.slice(0, MAX_TEXT_LENGTH), api: apiByKey(apiKey)?.name }
+}

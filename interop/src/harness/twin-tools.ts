@@ -128,7 +128,7 @@ async function runAll(context: SuiteContext, node: BrokerNode, by: 'apache' | 's
     for (let again = 0; again < 20 && by === 'apache' && options.until?.test(outcome.stdout) === false; again++)
       outcome = await runApache(context, name, args, options)
     // The broker learns of a change a moment after the controller has answered.
-    if (/--(create|delete|alter|execute|add-config|interval)\b/.test(line)) await sleep(150)
+    if (/--(create|delete|alter|execute|add|remove|interval)\b/.test(line)) await sleep(150)
     answers.push({ line, text: textOf(outcome, node, options) })
   }
   return answers

@@ -1,5 +1,6 @@
 import type { Suite } from '../harness/suite.ts'
 import { permissions } from './access/permissions.ts'
+import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
@@ -74,6 +75,7 @@ export const suites: readonly Suite[] = [
   ...protocolSuites,
   permissions,
   securityJudge,
+  quotaRates,
   groupFrames,
   consumerGroupFrames,
   consumerGroupHandover,

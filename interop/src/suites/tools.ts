@@ -1,6 +1,8 @@
+import type { Settings } from '../harness/nodes.ts'
 import type { Suite } from '../harness/suite.ts'
 import { clusterTwins, twins } from '../harness/twin-tools.ts'
 import type { TwinStep } from '../harness/twin-tools.ts'
+import { aclLines, aclSettings } from './tool-lines/acls.ts'
 import { adminLines } from './tool-lines/admin.ts'
 import { clusterLines, clusterMembers } from './tool-lines/cluster.ts'
 import { configLines } from './tool-lines/configs.ts'
@@ -14,12 +16,12 @@ import { topicLines } from './tool-lines/topics.ts'
 import { transactionLines } from './tool-lines/transactions.ts'
 import { usageLines } from './tool-lines/usage.ts'
 
-const suite = (name: string, steps: readonly TwinStep[]): Suite => ({
+const suite = (name: string, steps: readonly TwinStep[], settings: Settings = {}): Suite => ({
   name: `tools-${name}`,
   title: `Apache's tools beside ours: ${name}`,
   ownNode: true,
   async run(context) {
-    await twins(context, steps)
+    await twins(context, steps, { settings })
   },
 })
 
@@ -33,6 +35,7 @@ export const toolSuites: readonly Suite[] = [
   suite('transactions', transactionLines),
   suite('internals', internalLines),
   suite('admin', adminLines),
+  suite('acls', aclLines, aclSettings),
   suite('metadata-shell', metadataShellLines),
   suite('streams-reset', streamsResetLines),
   suite('other-groups', otherGroupLines),

@@ -113,7 +113,7 @@ export function requestOf(schema: MessageSchema, version: number, given: Values,
   const { resources = RESOURCES, ...rest } = given
   const values: Values = { ...common, ...rest }
   const has = (versions = 'none'): boolean => version >= parseVersions(versions).lowest && version <= parseVersions(versions).highest
-  const isName = (name: string, { entityType = '' }: FieldSchema): boolean => NAMED.has(entityType) || name === 'resourceName'
+  const isName = (name: string, { entityType }: FieldSchema): boolean => NAMED.has(entityType ?? '') || name === 'resourceName'
   const valueOf = (name: string, field: FieldSchema, resource: string): unknown => {
     if (name in values) return values[name] === null && !has(field.nullableVersions) ? undefined : values[name]
     const isList = field.type.startsWith('[]')

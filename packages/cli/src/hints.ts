@@ -14,9 +14,9 @@ const byName: { readonly [errorName: string]: string } = {
   REBALANCE_IN_PROGRESS: 'Try again when the rebalance is complete.',
   TRANSACTIONAL_ID_NOT_FOUND: 'samsa transactions list shows the existing transactional ids.',
   UNSUPPORTED_VERSION: 'The broker does not support this request, or only an older version of it.',
-  TOPIC_AUTHORIZATION_FAILED: 'kafka-acls --list shows the permissions.',
-  GROUP_AUTHORIZATION_FAILED: 'kafka-acls --list shows the permissions.',
-  CLUSTER_AUTHORIZATION_FAILED: 'kafka-acls --list shows the permissions.',
+  TOPIC_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
+  GROUP_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
+  CLUSTER_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
 }
 
 /** The next step for the user after a failure; undefined if the message already contains it. */

@@ -1,4 +1,5 @@
 import { Argument, Command, Option } from 'commander'
+import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
@@ -27,6 +28,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   consume(root, terminal, exit)
   groups(root, terminal, exit)
   transactions(root, terminal, exit)
+  access(root, terminal)
   tool(root, terminal)
   completion(root, terminal)
   return root

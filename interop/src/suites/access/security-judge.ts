@@ -8,7 +8,7 @@ import { mustRun, run } from '../../harness/children.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
 
 const folder = process.env['SECURITY_JUDGE'] ?? join(repositoryDir, '../shared/judges/security')
-const timeoutMs = 1_800_000
+const TIMEOUT_MS = 1_800_000
 /** Each row of the authorizer has about 170 decisions, each row of quotas 40 throttle times. */
 const NEW_ROWS = 1000
 const FIRST_SEED = 5000
@@ -46,7 +46,9 @@ function rowsOf(text: string): Row[] {
 async function compare({ log }: SuiteContext, adapter: string, rows: readonly Row[]): Promise<void> {
   const questions = rows.map((row) => ({ ...row, answers: undefined, any: undefined, steps: row.steps?.map((step) => step.slice(0, 4)) }))
   const stdin = questions.map((row) => JSON.stringify(row)).join('\n')
-  const ours = rowsOf((await mustRun(process.execPath, [join(interopDir, `judges/${adapter}.ts`)], { stdin, timeoutMs })).stdout)
+  const ours = rowsOf(
+    (await mustRun(process.execPath, [join(interopDir, `judges/${adapter}.ts`)], { stdin, timeoutMs: TIMEOUT_MS })).stdout,
+  )
   log.equal(
     `${adapter}: seeds that differ`,
     rows.filter((row, at) => !isDeepStrictEqual(row, ours[at])).map(({ seed }) => seed),
@@ -63,7 +65,7 @@ async function generated(program: string): Promise<Row[]> {
   const rows: Row[] = []
   for (let skipped = 0; skipped < 20; skipped++) {
     const seeds = [FIRST_SEED + skipped + rows.length, FIRST_SEED + skipped + NEW_ROWS - 1].map(String)
-    rows.push(...rowsOf((await run(join(folder, 'more.sh'), [program, ...seeds], { timeoutMs })).stdout))
+    rows.push(...rowsOf((await run(join(folder, 'more.sh'), [program, ...seeds], { timeoutMs: TIMEOUT_MS })).stdout))
     if (rows.length === NEW_ROWS) return rows
   }
   throw new Error(`${program} generated only ${rows.length} rows`)
@@ -78,7 +80,7 @@ async function checkTable({ node, log }: SuiteContext): Promise<void> {
   node.configure({ ...Object.fromEntries(settings), 'inter.broker.listener.name': undefined })
   await node.format()
   await node.start()
-  const outcome = await run(table, ['check', node.bootstrap, join(folder, 'open/permissions.json')], { timeoutMs })
+  const outcome = await run(table, ['check', node.bootstrap, join(folder, 'open/permissions.json')], { timeoutMs: TIMEOUT_MS })
   const lines = outcome.stdout.trim().split('\n')
   const summary = lines.pop() ?? ''
   const wrong = lines.filter((line) => !/^\d+ \w*(Share|Streams)/.test(line))

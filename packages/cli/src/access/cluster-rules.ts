@@ -1,0 +1,34 @@
+import { AclCode, operationCodes, parseAclName, resourceCodes } from '@samsa/auth'
+import type { Acl } from '@samsa/auth'
+import { configResourceKey } from '@samsa/client'
+import type { AclBinding, Admin } from '@samsa/client'
+import { AUTHORIZER_STATE_KEY } from '@samsa/config'
+import type { AuthorizerState } from '@samsa/config'
+
+/** The settings of a broker's authorizer. Undefined if it is one of Apache Kafka, or if the client may not describe its configuration. */
+export async function authorizerState(admin: Admin): Promise<AuthorizerState | undefined> {
+  const resource = { type: 'BROKER', name: '' } as const
+  const entries = (await admin.describeConfigs([resource], { configNames: [AUTHORIZER_STATE_KEY] })).get(configResourceKey(resource))
+  const text = entries instanceof Error ? undefined : entries?.[0]?.value
+  return typeof text === 'string' ? JSON.parse(text) : undefined
+}
+
+/** An ACL of the admin client with the codes of the protocol. */
+export function aclOf(binding: AclBinding): Acl {
+  return {
+    ...binding,
+    resourceType: codeOf(resourceCodes, binding.resourceType),
+    patternType: codeOf(AclCode, binding.patternType),
+    operation: binding.operation === 'ALL' ? AclCode.ALL : codeOf(operationCodes, binding.operation),
+    permissionType: codeOf(AclCode, binding.permissionType),
+  }
+}
+
+function codeOf(codes: Readonly<Record<string, number>>, text: string): number {
+  return codes[parseAclName(codes, text) ?? ''] ?? 0
+}
+
+/** `alice` is short for `User:alice`. */
+export function principalOf(text: string): string {
+  return /^[A-Z][A-Za-z]*:/.test(text) ? text : `User:${text}`
+}

@@ -1,0 +1,61 @@
+import type { Command } from 'commander'
+import { bootstrap, collect, outputOption } from '../options.ts'
+import type { Terminal } from '../terminal.ts'
+import type { ExplainOptions } from './explain.ts'
+import type { AccessOptions } from './grants.ts'
+import type { RoleBinding } from './roles.ts'
+
+const HELP = `
+Roles of topics, with the groups and transactional ids of the same pattern:
+  viewer   describe them
+  reader   consume
+  writer   produce
+  owner    everything, including create, configure and delete
+Roles of the cluster:
+  monitor  describe it and its configuration
+  admin    change it, including all ACLs and users
+  node     replicate and create topics, as a broker must
+
+Examples:
+  samsa access grant alice owner 'orders.*'
+  samsa access grant bob reader orders.paid --group billing
+  samsa access explain bob read topic:orders.paid`
+
+type RoleOptions = AccessOptions & Pick<RoleBinding, 'host' | 'group' | 'transactionalId'>
+
+/** Adds `samsa access`. */
+export function access(root: Command, terminal: Terminal): void {
+  const parent = root
+    .command('access')
+    .description('grant and revoke roles, and explain why an operation is allowed or denied')
+    .addHelpText('afterAll', HELP)
+  const verb = (name: string, description: string): Command =>
+    bootstrap(parent.command(name).description(description)).addOption(outputOption())
+  for (const [name, description] of [
+    ['grant', 'create the ACLs of a role'],
+    ['revoke', 'delete the ACLs of a role'],
+  ] as const) {
+    verb(name, description)
+      .argument('<user>', 'a user, or Group:NAME for a group of OIDC tokens')
+      .argument('<role>')
+      .argument('[topics]', "a topic, a prefix such as 'orders.*', or '*'")
+      .option('--group <pattern>', 'the consumer groups, if their pattern is not that of the topics')
+      .option('--transactional-id <pattern>', 'the transactional ids, if their pattern is not that of the topics')
+      .option('--host <address>', 'only from this address, or from a range such as 10.0.0.0/8', '*')
+      .action(async (principal: string, role: string, topics: string | undefined, options: RoleOptions) => {
+        await (await import('./grants.ts'))[name](terminal, { ...options, principal, role, topics }, options)
+      })
+  }
+  verb('list', 'show the roles, and the ACLs that belong to none')
+    .argument('[user]')
+    .action(async (user: string | undefined, options: AccessOptions) => await (await import('./grants.ts')).list(terminal, user, options))
+  verb('explain', 'show the rule that allows or denies an operation')
+    .argument('<user>')
+    .argument('<operation>', 'read, write, create, delete, alter, describe, describe-configs, …')
+    .argument('<resource>', 'topic:NAME, group:NAME, transactional-id:NAME or cluster')
+    .option('--host <address>', 'the address of the client')
+    .option('--member-of <group>', "a group in the user's OIDC token", collect, [])
+    .action(async (user: string, operation: string, resource: string, options: ExplainOptions) => {
+      await (await import('./explain.ts')).explain(terminal, user, operation, resource, options)
+    })
+}

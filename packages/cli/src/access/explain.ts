@@ -1,0 +1,87 @@
+import {
+  aclText,
+  Authorizer,
+  CLUSTER_NAME,
+  operationCodes,
+  parseAclName,
+  parseAddress,
+  Requester,
+  resourceCodes,
+  ruleText,
+} from '@samsa/auth'
+import type { ResourceType } from '@samsa/auth'
+import { Admin } from '@samsa/client'
+import { withCluster } from '../connection.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { aclOf, authorizerState, principalOf } from './cluster-rules.ts'
+import type { AccessOptions } from './grants.ts'
+
+export interface ExplainOptions extends AccessOptions {
+  readonly host?: string
+  /** The groups in the user's token. */
+  readonly memberOf: readonly string[]
+}
+
+/** `samsa access explain`: decides as a broker does, and prints the rule. */
+export async function explain(
+  terminal: Terminal,
+  user: string,
+  operationText: string,
+  resource: string,
+  options: ExplainOptions,
+): Promise<void> {
+  const { host, memberOf } = options
+  const operation = parsed('operation', operationCodes, operationText)
+  const { type, name } = parseResource(resource)
+  if (host !== undefined && parseAddress(host) === undefined) throw new CommandError(`--host ${host} is not an IP address`)
+  const [state, bindings] = await withCluster(options, (cluster) => {
+    const admin = new Admin(cluster)
+    return Promise.all([authorizerState(admin), admin.describeAcls({ resourceName: name, patternType: 'MATCH' })])
+  })
+  const acls = bindings.map(aclOf).filter((acl) => acl.resourceType === resourceCodes[type])
+  const requester = new Requester(principalOf(user), host ?? '', state?.usesGroups === true ? memberOf : [])
+  const authorizer = new Authorizer({ superUsers: new Set(state?.superUsers), allowsIfNoAcl: state?.allowsIfNoAcl ?? false }, acls)
+  const decision = authorizer.decide(requester, operation, type, name)
+  const others = acls.filter(
+    (acl) => acl !== decision.rule && [...requester.principals, ...requester.groupPrincipals].includes(acl.principal),
+  )
+  const notes = [
+    state === undefined && 'The broker does not report super.users and allow.everyone.if.no.acl.found. This assumes that they are not set.',
+    host === undefined &&
+      others.some((acl) => acl.host !== '*') &&
+      'Some ACLs apply only to certain addresses. Add --host to include them.',
+    memberOf.length > 0 && state?.usesGroups !== true && 'The cluster does not use the groups of tokens.',
+    state?.allowsIfNoAcl === true && !decision.isAllowed && 'allow.everyone.if.no.acl.found does not apply, because the resource has ACLs.',
+  ].filter((note) => note !== false)
+  const { principal } = requester
+  const result = {
+    principal,
+    operation,
+    resource: `${type}:${name}`,
+    allowed: decision.isAllowed,
+    rule: ruleText(decision),
+    otherAcls: others.map(aclText).sort(),
+    notes,
+  }
+  const lines = [
+    `${result.allowed ? 'ALLOWED' : 'DENIED'}: ${principal} ${operation} on ${result.resource}`,
+    `Rule: ${result.rule}`,
+    ...result.otherAcls.map((acl) => `Does not decide: ${acl}`),
+    ...notes,
+  ]
+  await terminal.out(`${options.output === 'json' ? JSON.stringify(result) : lines.join('\n')}\n`)
+}
+
+/** `group:billing`, `cluster`, or the name of a topic. */
+function parseResource(text: string): { type: ResourceType; name: string } {
+  if (text.toLowerCase() === 'cluster') return { type: 'Cluster', name: CLUSTER_NAME }
+  const colon = text.indexOf(':')
+  return { type: colon < 0 ? 'Topic' : parsed('resource type', resourceCodes, text.slice(0, colon)), name: text.slice(colon + 1) }
+}
+
+function parsed<Name extends string>(kind: string, codes: Readonly<Record<Name, number>>, text: string): Name {
+  const name = parseAclName(codes, text)
+  if (name === undefined) throw new CommandError(`Unknown ${kind} '${text}': use one of ${Object.keys(codes).join(', ')}`)
+  return name
+}

@@ -1,0 +1,132 @@
+import { CLUSTER_NAME } from '@samsa/auth'
+import type { AclBinding, AclOperation, AclResourceType } from '@samsa/client'
+import { CommandError } from '../terminal.ts'
+
+type Permission = readonly [AclResourceType, AclOperation]
+
+/** A role is a set of ALLOW entries. No two roles share one, so revoking a role never takes a part of another. */
+const ROLES: ReadonlyMap<string, readonly Permission[]> = new Map<string, readonly Permission[]>([
+  [
+    'viewer',
+    [
+      ['TOPIC', 'DESCRIBE'],
+      ['TOPIC', 'DESCRIBE_CONFIGS'],
+      ['GROUP', 'DESCRIBE'],
+    ],
+  ],
+  [
+    'reader',
+    [
+      ['TOPIC', 'READ'],
+      ['GROUP', 'READ'],
+    ],
+  ],
+  [
+    'writer',
+    [
+      ['TOPIC', 'WRITE'],
+      ['TRANSACTIONAL_ID', 'WRITE'],
+    ],
+  ],
+  [
+    'owner',
+    [
+      ['TOPIC', 'ALL'],
+      ['GROUP', 'ALL'],
+      ['TRANSACTIONAL_ID', 'ALL'],
+    ],
+  ],
+  [
+    'monitor',
+    [
+      ['CLUSTER', 'DESCRIBE'],
+      ['CLUSTER', 'DESCRIBE_CONFIGS'],
+    ],
+  ],
+  [
+    'admin',
+    [
+      ['CLUSTER', 'ALTER'],
+      ['CLUSTER', 'ALTER_CONFIGS'],
+    ],
+  ],
+  [
+    'node',
+    [
+      ['CLUSTER', 'CLUSTER_ACTION'],
+      ['CLUSTER', 'CREATE'],
+    ],
+  ],
+])
+
+/** A role of a principal. Patterns are a name, a prefix followed by `*`, or `*`. */
+export interface RoleBinding {
+  readonly principal: string
+  readonly role: string
+  readonly host: string
+  /** Undefined for the roles of the cluster. */
+  readonly topics: string | undefined
+  /** By default these have the pattern of the topics. */
+  readonly group?: string | undefined
+  readonly transactionalId?: string | undefined
+}
+
+/** An ACL without unknown elements, which is also a filter for itself. */
+export type RoleAcl = { readonly [Field in keyof AclBinding]: Exclude<AclBinding[Field], 'UNKNOWN'> }
+
+/** The ACLs that store a binding. Throws a CommandError if the role does not exist or the patterns do not suit it. */
+export function aclsOf({ principal, role, host, topics, group, transactionalId }: RoleBinding): RoleAcl[] {
+  const permissions = ROLES.get(role)
+  if (permissions === undefined) throw new CommandError(`Unknown role '${role}': use one of ${[...ROLES.keys()].join(', ')}`)
+  const covers = (type: AclResourceType): boolean => permissions.some(([each]) => each === type)
+  if (covers('TOPIC') && topics === undefined) throw new CommandError(`The role ${role} needs a topic, or a prefix such as 'orders.*'`)
+  const given = new Map<AclResourceType, string | undefined>([
+    ['TOPIC', topics],
+    ['GROUP', group],
+    ['TRANSACTIONAL_ID', transactionalId],
+  ])
+  for (const [type, text] of given) {
+    if (text !== undefined && !covers(type)) throw new CommandError(`The role ${role} has no permission for a ${type}: leave out '${text}'`)
+  }
+  return permissions.map(([resourceType, operation]) => {
+    const pattern = parsePattern(given.get(resourceType) ?? topics ?? CLUSTER_NAME)
+    return { resourceType, ...pattern, principal, host, operation, permissionType: 'ALLOW' }
+  })
+}
+
+/** Finds the roles whose ACLs all exist with one pattern. `rest` are the ACLs that belong to none. */
+export function bindingsOf(acls: readonly AclBinding[]): { bindings: RoleBinding[]; rest: AclBinding[] } {
+  const bindings: RoleBinding[] = []
+  const rest = new Set(acls)
+  const allowing = acls.filter(({ permissionType }) => permissionType === 'ALLOW')
+  for (const similar of Map.groupBy(allowing, (acl) =>
+    JSON.stringify([acl.principal, acl.host, acl.patternType, acl.resourceName]),
+  ).values()) {
+    for (const [role, permissions] of ROLES) {
+      const found = similar.filter((acl) =>
+        permissions.some(([type, operation]) => acl.resourceType === type && acl.operation === operation),
+      )
+      const [first] = found
+      if (first === undefined || found.length < permissions.length) continue
+      bindings.push({
+        principal: first.principal,
+        role,
+        host: first.host,
+        topics: first.resourceType === 'CLUSTER' ? undefined : patternText(first),
+      })
+      for (const acl of found) rest.delete(acl)
+    }
+  }
+  return { bindings, rest: [...rest] }
+}
+
+export function patternText({ resourceName, patternType }: AclBinding): string {
+  return patternType === 'PREFIXED' ? `${resourceName}*` : resourceName
+}
+
+function parsePattern(text: string): Pick<RoleAcl, 'resourceName' | 'patternType'> {
+  if (text === '' || text.slice(0, -1).includes('*'))
+    throw new CommandError(`Invalid pattern '${text}': use a name, a prefix followed by *, or *`)
+  const isPrefix = text !== '*' && text.endsWith('*')
+  return isPrefix ? { resourceName: text.slice(0, -1), patternType: 'PREFIXED' } : { resourceName: text, patternType: 'LITERAL' }
+}

@@ -31,6 +31,7 @@ test('each feature and record version begins at the same metadata.version as in 
     'directoryAssignment: false, 3.7-IV2 true',
     'eligibleLeaderReplicas: false, 4.0-IV1 true',
     'cordonedDirectories: false, 4.3-IV0 true',
+    'addressRanges: false, 4.4-IV1 true',
     'controllerUnregistration: false, 4.4-IV2 true',
     'registerBroker: 1, 3.4-IV0 2, 3.7-IV2 3, 4.3-IV0 4',
     'brokerRegistrationChange: 1, 3.7-IV2 2, 4.3-IV0 3',

@@ -1,4 +1,6 @@
 import { LogTruncationError } from '@samsa/client'
+import type { Consumer, ConsumerRecord } from '@samsa/client'
+import { CorruptBatchError } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import { valueOf } from './clients.ts'
 import type { ClientProcess, Clients, Contents, Workload } from './clients.ts'
@@ -76,7 +78,7 @@ export async function readToEnd(
   const positions: number[] = []
   while (!clients.isAtEnd(topic, (partition) => positions[partition])) {
     try {
-      for (const record of await consumer.poll({ timeoutMs: 500 })) {
+      for (const record of await poll(consumer)) {
         const { partition, offset } = record
         assert(seen[partition]?.has(offset) === false, () => `wrong read: a consumer got offset ${offset} of ${topic}-${partition} twice`)
         seen[partition].set(offset, valueOf(record))
@@ -87,5 +89,15 @@ export async function readToEnd(
       tolerate(error)
       await pause()
     }
+  }
+}
+
+/** A consumer keeps a corrupt batch until the application seeks. This one fetches it again, because the replica will be repaired. */
+export async function poll(consumer: Consumer): Promise<Iterable<ConsumerRecord>> {
+  try {
+    return await consumer.poll({ timeoutMs: 500 })
+  } catch (error) {
+    if (error instanceof CorruptBatchError) for (const each of consumer.assignment()) consumer.seek(each, await consumer.position(each))
+    throw error
   }
 }

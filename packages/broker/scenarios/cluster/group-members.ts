@@ -2,7 +2,7 @@ import type { ConsumerConfig, TopicPartition } from '@samsa/client'
 import { assert } from '@samsa/stdx'
 import { valueOf } from './clients.ts'
 import type { ClientProcess, Clients, Workload } from './clients.ts'
-import { emptyContents } from './consumers.ts'
+import { emptyContents, poll } from './consumers.ts'
 
 /** The members of a group read `ledger` and commit. A partition has one owner per epoch, a former owner cannot commit, and no record is skipped. */
 export function group(protocol: 'classic' | 'consumer'): Workload {
@@ -74,7 +74,7 @@ class Members {
       this.#committed[partition] = Math.max(offset, this.#committed[partition] ?? 0)
     }
     while (!this.#clients.isAtEnd('ledger', (partition) => this.#committed[partition])) {
-      for (const record of (await consumer.poll({ timeoutMs: 500 }).catch(tolerate)) ?? [])
+      for (const record of (await poll(consumer).catch(tolerate)) ?? [])
         this.processed[record.partition]?.set(record.offset, valueOf(record))
       await pause()
       for (const [partition, epoch] of owned) await commit(partition, epoch).catch(tolerate)

@@ -37,3 +37,12 @@ test('a replica gets the responses of the metadata log leader, and undefined fro
     connections.close()
   })
 })
+
+test('a request that is sent while its connection fails gets an answer too', async () => {
+  await simCluster(41).client(async (world) => {
+    const connections = new QuorumConnections(world, 2, 2000)
+    const ask = (done: (response: unknown) => void): void =>
+      connections.send({ id: 1, host: 'broker', port: 9999 }, { api: 'Vote', body: {} }, done)
+    assert.equal(await new Promise((resolve) => ask(() => ask(resolve))), undefined)
+  })
+})

@@ -70,7 +70,8 @@ export class NodeConnections {
         timeoutMs,
       )
     }
-    if (connection.versions === undefined) connection.waiting.push(send)
+    // The callback of a failed request may send the next one. That one fails too, because this connection will never get versions.
+    if (connection.versions === undefined && !connection.client.isClosed) connection.waiting.push(send)
     else send(undefined)
   }
 

@@ -2,7 +2,7 @@ import { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import { DEFAULT_LOG_CONFIG, openLogStore } from '@samsa/log'
 import type { LogConfig, LogStore, PartitionLog } from '@samsa/log'
 import type { World } from '@samsa/ports'
-import { BatchBuilder, buildEndTxnMarker } from '@samsa/protocol'
+import { BatchBuilder, buildEndTxnMarker, Refusal } from '@samsa/protocol'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { Scenario, SimNode } from '@samsa/sim'
 import { assert } from '@samsa/stdx'
@@ -78,7 +78,7 @@ class Writer {
           nowMs,
         })
       : undefined
-    const verified = guard === undefined || 'error' in guard ? {} : { verificationGuard: guard }
+    const verified = guard === undefined || guard instanceof Refusal ? {} : { verificationGuard: guard }
     const outcome = log.append(builder.build(), { origin: 'client', leaderEpoch: 0, nowMs, ...verified })
     const event = { offset, producerId: this.#id, isTransactional: this.#isTransactional, records }
     if ('duplicate' in outcome) {

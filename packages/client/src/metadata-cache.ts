@@ -1,3 +1,4 @@
+import { errorCodes } from '@samsa/protocol'
 import type { MetadataResponse } from '@samsa/protocol'
 import type { Clock } from '@samsa/ports'
 import type { BrokerAddress } from './bootstrap.ts'
@@ -71,7 +72,7 @@ export class MetadataCache {
       this.#refreshing.delete(topic.name)
       if (topic.errorCode !== 0) {
         // A topic that has no leader at the moment keeps its partition count; a deleted topic does not.
-        if (topic.errorCode !== LEADER_NOT_AVAILABLE) this.#delete(topic.name)
+        if (topic.errorCode !== errorCodes.LEADER_NOT_AVAILABLE) this.#delete(topic.name)
         continue
       }
       const before = this.#topics.get(topic.name)
@@ -151,4 +152,3 @@ export class MetadataCache {
   }
 }
 
-const LEADER_NOT_AVAILABLE = 5

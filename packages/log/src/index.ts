@@ -23,7 +23,6 @@ export type {
   ReadOutcome,
   ReadSuccess,
   RecordsSlice,
-  Refusal,
   RefusedBatch,
   VerificationGuard,
   VerifiedProducer,

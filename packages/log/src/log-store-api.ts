@@ -1,8 +1,9 @@
 import type { Clock, Compute, Disk, DiskError, LoggerLevels, Random } from '@samsa/ports'
+import type { Refusal } from '@samsa/protocol'
 import type { Compaction } from './cleaning/compaction-api.ts'
 import type { LogConfig } from './log-config.ts'
 import type { MetaProperties } from './files/meta-properties.ts'
-import type { PartitionLog, Refusal } from './partition-log-api.ts'
+import type { PartitionLog } from './partition-log-api.ts'
 
 /** The options of a log store; times are broker settings. */
 export interface LogStoreOptions {

@@ -1,4 +1,5 @@
 import type { FileRange } from '@samsa/ports'
+import type { Refusal } from '@samsa/protocol'
 import type { LogConfig } from './log-config.ts'
 import type { SearchOutcome } from './partition/log-reader.ts'
 import type { CheckedRecords } from './partition/records-check.ts'
@@ -32,13 +33,6 @@ export interface AppendedBatch {
   readonly sizeBytes: number
   /** `flush.messages` asks that the acknowledgement waits for `whenFlushed(lastOffset + 1)`. A flush has been started already. */
   readonly awaitsFlush: boolean
-}
-
-/** Why something was not done. */
-export interface Refusal {
-  /** A Kafka error code, never 0. */
-  readonly error: number
-  readonly message: string
 }
 
 export interface RefusedBatch {

@@ -1,6 +1,6 @@
 import type { AppendOutcome, LogConfig, VerificationGuard } from '../src/index.ts'
 import { logConfigOf } from '../src/index.ts'
-import { readBatches } from '@samsa/protocol'
+import { readBatches, Refusal } from '@samsa/protocol'
 import type { RecordBatch } from '@samsa/protocol'
 import { LogWorld } from './log-world.ts'
 import type { TestBatch } from './log-world.ts'
@@ -188,7 +188,7 @@ export class LogScript {
       nowMs: world.clock.timeMs,
     })
     if (guard === undefined) return 'not needed'
-    if ('error' in guard) return `error ${guard.error}: ${guard.message}`
+    if (guard instanceof Refusal) return `error ${guard.errorCode}: ${guard.errorMessage}`
     this.#guards.set(values.get('as') ?? '', guard)
     return 'to be verified'
   }
@@ -231,7 +231,7 @@ export class LogScript {
           nowMs,
         })
       : undefined
-    const verified = guard !== undefined && !('error' in guard) && !values.has('unverified') ? { verificationGuard: guard } : {}
+    const verified = guard !== undefined && !(guard instanceof Refusal) && !values.has('unverified') ? { verificationGuard: guard } : {}
     return outcomeText(world.append(batch, { leaderEpoch: number('leader', 0), ...verified }))
   }
 

@@ -38,7 +38,7 @@ export class StoreWorld {
 
   create(topic: string, partition: number, topicId: string): PartitionLog {
     const log = this.store.createLog(topic, partition, { topicId, config: this.config })
-    if (!('append' in log)) throw new Error(log.message)
+    if (!('append' in log)) throw new Error(String(log.errorMessage))
     return log
   }
 

@@ -4,7 +4,7 @@
  */
 import { exit } from 'node:process'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { buildEndTxnMarker } from '@samsa/protocol'
+import { buildEndTxnMarker, Refusal } from '@samsa/protocol'
 import { logConfigOf, openLogStore } from '../src/index.ts'
 import type { PartitionLog } from '../src/index.ts'
 import { buildTestBatch } from './log-world.ts'
@@ -34,7 +34,7 @@ function fill(log: PartitionLog): void {
       kind === 2
         ? log.maybeStartTransactionVerification({ producerId: 1002, producerEpoch: 0, sequence, supportsEpochBump: false, nowMs })
         : undefined
-    const verificationGuard = guard !== undefined && !('error' in guard) ? { verificationGuard: guard } : {}
+    const verificationGuard = guard !== undefined && !(guard instanceof Refusal) ? { verificationGuard: guard } : {}
     const outcome = log.append(batch, { origin: 'client', leaderEpoch: round < 600 ? 0 : 3, nowMs, ...verificationGuard })
     if (outcome.error !== 0) throw new Error(`round ${round}: ${JSON.stringify(outcome)}`)
     if (round % 30 === 29) {
@@ -51,7 +51,7 @@ function fill(log: PartitionLog): void {
 store.load({ configFor: () => config }, () => {
   for (let partition = 0; partition < 2; partition++) {
     const log = store.createLog('words', partition, { topicId: 'wordswordswordswordsAA', config })
-    if (!isLog(log)) throw new Error(log.message)
+    if (!isLog(log)) throw new Error(String(log.errorMessage))
     if (log.logEndOffset === 0) fill(log)
     console.log(`words-${partition}: ${log.logStartOffset} to ${log.logEndOffset}, ${log.segmentCount} segments`)
   }

@@ -160,6 +160,8 @@ export type { BatchOptions, HeaderInput, RecordInput } from './records/batch-bui
 export { batchHeader } from './records/batch-header.ts'
 export {
   HEADER_UP_TO_MAGIC,
+  MAGIC_AT,
+  MIN_LENGTH,
   LOG_OVERHEAD,
   NO_PARTITION_LEADER_EPOCH,
   NO_PRODUCER_EPOCH,

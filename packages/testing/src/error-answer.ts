@@ -1,4 +1,4 @@
-import { inVersions } from '@samsa/protocol'
+import { errorCodes, inVersions } from '@samsa/protocol'
 import type { FieldSchema, FieldSchemas, MessageSchema } from '@samsa/protocol'
 
 interface Struct {
@@ -7,8 +7,8 @@ interface Struct {
 
 /** Responses that have their error code at the top level, without partitions. */
 const SHALLOW: ReadonlySet<string> = new Set(['OffsetFetchResponse'])
-/** FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH and FETCH_SESSION_TOPIC_ID_ERROR concern the whole fetch session. */
-const SESSION_ERRORS: ReadonlySet<number> = new Set([70, 71, 106])
+/** Errors that concern the whole fetch session. */
+const SESSION_ERRORS: ReadonlySet<number> = new Set([errorCodes.FETCH_SESSION_ID_NOT_FOUND, errorCodes.INVALID_FETCH_SESSION_EPOCH, errorCodes.FETCH_SESSION_TOPIC_ID_ERROR])
 
 /**
  * Builds the response that contains `errorCode` in all error fields of this API: for each topic, partition or group in the request (matched by

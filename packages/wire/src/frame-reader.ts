@@ -1,3 +1,4 @@
+import { readInt32 } from '@samsa/protocol'
 import type { BufferPool } from './buffer-pool.ts'
 
 /**
@@ -136,7 +137,3 @@ export class FrameReader {
 }
 
 const always = (): boolean => true
-
-function readInt32(bytes: Uint8Array, at: number): number {
-  return ((bytes[at] ?? 0) << 24) | ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0)
-}

@@ -1,6 +1,6 @@
 import type { LogDirectoryState, LogStore, PartitionLog } from '@samsa/log'
 import type { Clock, Logger } from '@samsa/ports'
-import { batchHeader } from '@samsa/protocol'
+import { batchHeader, Refusal } from '@samsa/protocol'
 import { divergingEpoch } from '@samsa/replication'
 import { code } from '../error-codes.ts'
 import type { ReplicationThrottle } from '../replication/throttles.ts'
@@ -53,7 +53,7 @@ export class LogMoves {
       directoryId: directory.directoryId,
       future: true,
     })
-    if ('error' in created) return created.error
+    if (created instanceof Refusal) return created.errorCode
     this.#begin(partition, current, created)
     return 0
   }

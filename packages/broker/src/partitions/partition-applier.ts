@@ -4,6 +4,7 @@ import type { LogStore } from '@samsa/log'
 import { configKey, DIRECTORY_LOST, DIRECTORY_UNASSIGNED, ResourceType } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage, PartitionRegistration, TopicImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
+import { Refusal } from '@samsa/protocol'
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -193,8 +194,8 @@ export class PartitionApplier {
       leaderEpoch: partition.registration.leaderEpoch,
       ...(isPlaced ? { directoryId: place } : {}),
     })
-    if ('error' in created) {
-      log.error('cannot open the log of a replica', { partition: partition.name, error: created.message })
+    if (created instanceof Refusal) {
+      log.error('cannot open the log of a replica', { partition: partition.name, error: created.errorMessage })
       // The controller moves a leadership only if it knows that the directory of the replica is offline.
       if (wanted === DIRECTORY_UNASSIGNED) assigned(partition, DIRECTORY_LOST)
       return

@@ -2,6 +2,7 @@ import type { DynamicBrokerConfig } from '@samsa/config'
 import type { PartitionLog, VerificationGuard } from '@samsa/log'
 import type { Histogram, Meter, MetricRegistry } from '@samsa/metrics'
 import type { Clock } from '@samsa/ports'
+import { Refusal } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import type { AddPartitionsResult, Transactions } from '../coordinator/transactions.ts'
 import { code } from '../error-codes.ts'
@@ -106,8 +107,8 @@ export class TransactionVerification {
         nowMs: clock.nowMs(),
       })
       if (guard === undefined) continue
-      if ('error' in guard) {
-        verdicts.set(partition, guard.error)
+      if (guard instanceof Refusal) {
+        verdicts.set(partition, guard.errorCode)
         continue
       }
       verdicts.set(partition, guard)

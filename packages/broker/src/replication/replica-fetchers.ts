@@ -1,7 +1,7 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, World } from '@samsa/ports'
-import { errorByCode } from '@samsa/protocol'
+import { errorByCode, javaHashCode } from '@samsa/protocol'
 import type { FetcherNews, FollowedPartition } from '@samsa/replication'
 import type { TurnParts } from '../in-turns.ts'
 import { addressOn } from '../metadata-view.ts'
@@ -96,7 +96,7 @@ export class ReplicaFetchers {
     const { turnParts, log, config, metadata, brokerEpoch } = this.#options
     const { static: fixed } = config
     const leaderId = registration.leader
-    const fetcherId = (hashOf(topic) + index) % config.current.get('num.replica.fetchers')
+    const fetcherId = ((javaHashCode(topic) >>> 0) + index) % config.current.get('num.replica.fetchers')
     const key = `${leaderId}:${fetcherId}`
     const known = this.#connections.get(key)
     if (known !== undefined) return known
@@ -145,10 +145,4 @@ export class ReplicaFetchers {
     this.#followed.delete(partition)
     this.#failed.add(partition)
   }
-}
-
-function hashOf(topic: string): number {
-  let hash = 0
-  for (let at = 0; at < topic.length; at++) hash = (hash * 31 + topic.charCodeAt(at)) % 0x7fffffff
-  return hash
 }

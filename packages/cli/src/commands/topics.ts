@@ -1,3 +1,4 @@
+import { errorCodes } from '@samsa/protocol'
 import { ownValue } from '@samsa/stdx'
 import { Admin, KafkaClientError, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry, ConfigResource, TopicDescription } from '@samsa/client'
@@ -19,8 +20,6 @@ export interface TopicsOptions extends ConnectionOptions {
   readonly output: string
 }
 
-const TOPIC_ALREADY_EXISTS = 36
-const UNKNOWN_TOPIC_OR_PARTITION = 3
 
 type Verb = (terminal: Terminal, admin: Admin, names: readonly string[], options: TopicsOptions) => Promise<void>
 
@@ -57,7 +56,7 @@ async function create(terminal: Terminal, admin: Admin, names: readonly string[]
         created.all()
         await report('created', 'topic', name)
       } catch (error) {
-        if (options.ifNotExists && error instanceof KafkaClientError && error.code === TOPIC_ALREADY_EXISTS) continue
+        if (options.ifNotExists && error instanceof KafkaClientError && error.code === errorCodes.TOPIC_ALREADY_EXISTS) continue
         throw error
       }
     }
@@ -113,7 +112,7 @@ async function remove(terminal: Terminal, admin: Admin, names: readonly string[]
         ;(await admin.deleteTopics([name])).all()
         await report('deleted', 'topic', name)
       } catch (error) {
-        if (options.ifExists && error instanceof KafkaClientError && error.code === UNKNOWN_TOPIC_OR_PARTITION) continue
+        if (options.ifExists && error instanceof KafkaClientError && error.code === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) continue
         throw error
       }
     }

@@ -1,3 +1,4 @@
+import { errorCodes } from '@samsa/protocol'
 import { backoffMs, pause } from '../backoff.ts'
 import { asError, KafkaClientError } from '../kafka-client-error.ts'
 import { isTransportError, timedOut } from '../retry.ts'
@@ -27,8 +28,8 @@ export interface KeyedOperation<K, T> {
   readonly relocatingCodes?: ReadonlySet<number>
 }
 
-/** NOT_LEADER_OR_FOLLOWER, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, FENCED and UNKNOWN_LEADER_EPOCH, KAFKA_STORAGE_ERROR, UNKNOWN_TOPIC_ID. */
-const RELOCATING = new Set([3, 5, 6, 15, 16, 56, 74, 75, 100])
+/** After these errors the leader or coordinator is looked up again. */
+const RELOCATING: ReadonlySet<number> = new Set([errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.LEADER_NOT_AVAILABLE, errorCodes.NOT_LEADER_OR_FOLLOWER, errorCodes.COORDINATOR_NOT_AVAILABLE, errorCodes.NOT_COORDINATOR, errorCodes.KAFKA_STORAGE_ERROR, errorCodes.FENCED_LEADER_EPOCH, errorCodes.UNKNOWN_LEADER_EPOCH, errorCodes.UNKNOWN_TOPIC_ID])
 
 /** Kafka's AdminApiDriver: looks up the node of each key, sends the requests, and retries keys with retriable errors until each has its outcome or the timeout has passed. */
 export async function drive<K, T>(

@@ -1,3 +1,5 @@
+import { errorCodes } from '@samsa/protocol'
+
 /** One partition of a fetch request. */
 export interface SessionPartition {
   readonly key: string
@@ -22,7 +24,6 @@ export interface SessionRequest {
 const INITIAL_EPOCH = 0
 const FINAL_EPOCH = -1
 const INT32_MAX = 0x7fffffff
-const FETCH_SESSION_ID_NOT_FOUND = 70
 
 /**
  * Kafka's FetchSessionHandler: the client side of a fetch session with one broker (KIP-227). Requests only contain changes; responses only contain partitions with news.
@@ -86,7 +87,7 @@ export class FetchSession {
 
   /** The response contained an error for the whole request. */
   refused(errorCode: number): void {
-    if (errorCode === FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = 0
+    if (errorCode === errorCodes.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = 0
     this.#epoch = INITIAL_EPOCH
   }
 

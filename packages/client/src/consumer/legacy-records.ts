@@ -1,6 +1,5 @@
-import { batchSizeAt, buildBatch, readLegacyMessages } from '@samsa/protocol'
+import { batchSizeAt, buildBatch, MAGIC_AT, readLegacyMessages } from '@samsa/protocol'
 
-const MAGIC_AT = 16
 
 /**
  * Converts records in the message formats 0 and 1 (before Kafka 0.11) to batches in the current format. Other records are unchanged.

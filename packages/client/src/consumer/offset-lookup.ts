@@ -1,4 +1,4 @@
-import { ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import { errorCodes, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { isRetriable } from '../retry.ts'
@@ -43,7 +43,7 @@ export async function lookUpOnce(cluster: Cluster, queries: readonly OffsetQuery
       for (const query of asked) {
         const leaderId = metadata.partitions[query.partition]?.leaderId ?? -1
         if (leaderId < 0) {
-          failed.set(partitionKey(topic, query.partition), new KafkaClientError(LEADER_NOT_AVAILABLE))
+          failed.set(partitionKey(topic, query.partition), new KafkaClientError(errorCodes.LEADER_NOT_AVAILABLE))
           cluster.forget(topic)
         } else byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), query])
       }
@@ -107,4 +107,3 @@ export async function lookUpOffsets(
   )
 }
 
-const LEADER_NOT_AVAILABLE = 5

@@ -1,4 +1,4 @@
-import { BatchReader, FetchRequest, FetchResponse, RecordBatch, errorByCode } from '@samsa/protocol'
+import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
 import { backoffMs, pause } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
@@ -36,7 +36,6 @@ interface Assigned {
 
 const FETCH = { request: FetchRequest, response: FetchResponse }
 const TOPIC_ID_VERSION = 13
-const OFFSET_OUT_OF_RANGE = 1
 
 /** Reads the given partitions without a group. It sends one fetch per leader at a time. */
 export class PartitionReader {
@@ -162,7 +161,7 @@ export class PartitionReader {
       const error = errorByCode(answer.errorCode)
       const place = `${asked.topic}-${asked.partition}`
       const text =
-        answer.errorCode === OFFSET_OUT_OF_RANGE ? `Offset ${asked.offset} of ${place} is out of range` : `${place}: ${error.message}`
+        answer.errorCode === errorCodes.OFFSET_OUT_OF_RANGE ? `Offset ${asked.offset} of ${place} is out of range` : `${place}: ${error.message}`
       throw new KafkaClientError(answer.errorCode, text)
     }
     const batches: RecordBatch[] = []

@@ -1,4 +1,4 @@
-import { FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
+import { errorCodes, FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { RpcApi } from '@samsa/wire'
 import type { BrokerConnection } from '../broker-connection.ts'
@@ -84,7 +84,7 @@ export class GroupCoordinator {
       const isBatched = (connection.versionFor(FindCoordinatorRequest) ?? 0) >= BATCHED_VERSION
       const response = await connection.call(FIND, isBatched ? { keyType: GROUP, coordinatorKeys: [key] } : { key, keyType: GROUP })
       const found = isBatched ? response.coordinators[0] : response
-      if (found === undefined) throw new KafkaClientError(COORDINATOR_NOT_AVAILABLE)
+      if (found === undefined) throw new KafkaClientError(errorCodes.COORDINATOR_NOT_AVAILABLE)
       if (found.errorCode !== 0) throw new KafkaClientError(found.errorCode, found.errorMessage)
       this.#cluster.learnNode(found.nodeId, { host: found.host, port: found.port })
       this.#nodeId = found.nodeId
@@ -100,4 +100,3 @@ export class GroupCoordinator {
   }
 }
 
-const COORDINATOR_NOT_AVAILABLE = 15

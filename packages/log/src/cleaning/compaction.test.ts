@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { Refusal } from '@samsa/protocol'
 import { readCommitted, stateOf } from '@samsa/sim'
 import type { VisibleRecord } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
@@ -151,7 +152,7 @@ class Model {
         compression,
         ...(producerId < 0 ? {} : { producerId, producerEpoch: 0, baseSequence: sequence, isTransactional }),
       },
-      guard === undefined || 'error' in guard ? {} : { verificationGuard: guard },
+      guard === undefined || guard instanceof Refusal ? {} : { verificationGuard: guard },
     )
     assert.equal(outcome.error, 0, 'reason' in outcome ? outcome.reason : '')
     this.sequences.set(producerId, sequence + records.length)

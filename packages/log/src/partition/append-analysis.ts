@@ -1,11 +1,10 @@
-import { batchHeader, errorCodes, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { batchHeader, RECORD_BATCH_OVERHEAD, Refusal } from '@samsa/protocol'
 import { endMarkerOf } from './batch-records.ts'
-import type { AppendOptions, AppendOrigin, Refusal } from '../partition-log-api.ts'
+import type { AppendOptions, AppendOrigin } from '../partition-log-api.ts'
 import type { CompletedTransaction, ProducerAppend } from '../producers/producer-append.ts'
 import type { BatchMetadata } from '../producers/producer-entry.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 
-const { CORRUPT_MESSAGE, INVALID_PRODUCER_EPOCH, INVALID_RECORD, INVALID_TXN_STATE, MESSAGE_TOO_LARGE } = errorCodes
 
 export interface AppendSummary {
   readonly firstOffset: number
@@ -36,19 +35,13 @@ export function analyzeBatches(
     if (at + sizeBytes > bytes.length) break
     const epoch = batchHeader.leaderEpoch(bytes, at)
     if (origin === 'raftLeader' && epoch !== leaderEpoch) {
-      return {
-        error: INVALID_RECORD,
-        message: `Append from Raft leader did not set the batch epoch correctly, expected ${leaderEpoch} but the batch has ${epoch}`,
-      }
+      return new Refusal('INVALID_RECORD', `Append from Raft leader did not set the batch epoch correctly, expected ${leaderEpoch} but the batch has ${epoch}`)
     }
     const baseOffset = batchHeader.baseOffset(bytes, at)
     // A former leader may send batches of a newer epoch than the one this replica follows: they are not for now.
     if (origin === 'replication' && epoch > leaderEpoch) break
     if (origin !== 'replication' && sizeBytes > maxMessageBytes) {
-      return {
-        error: MESSAGE_TOO_LARGE,
-        message: `The record batch size in the append to ${topicPartition} is ${sizeBytes} bytes which exceeds the maximum configured value of ${maxMessageBytes}).`,
-      }
+      return new Refusal('MESSAGE_TOO_LARGE', `The record batch size in the append to ${topicPartition} is ${sizeBytes} bytes which exceeds the maximum configured value of ${maxMessageBytes}).`)
     }
     if (batchHeader.crc(bytes, at) !== batchHeader.computeCrc(bytes, at)) return corrupt(bytes, at, topicPartition)
     if (at === 0) firstOffset = baseOffset
@@ -64,7 +57,7 @@ export function analyzeBatches(
 
 function corrupt(bytes: Uint8Array, at: number, topicPartition: string): Refusal {
   const stored = at + RECORD_BATCH_OVERHEAD <= bytes.length ? batchHeader.crc(bytes, at) : 0
-  return { error: CORRUPT_MESSAGE, message: `Record is corrupt (stored crc = ${stored}) in topic partition ${topicPartition}.` }
+  return new Refusal('CORRUPT_MESSAGE', `Record is corrupt (stored crc = ${stored}) in topic partition ${topicPartition}.`)
 }
 
 export interface ProducerUpdates {
@@ -105,7 +98,7 @@ export function analyzeProducers(
     }
     const outcome = appendOne(bytes, at, append, options)
     if (outcome === undefined) continue
-    if ('error' in outcome) return outcome
+    if (outcome instanceof Refusal) return outcome
     completed.push(outcome)
   }
   return appends === undefined ? NOTHING : { appends: [...appends.values()], completed }
@@ -131,11 +124,11 @@ function checkTransaction(
   const known = state.producers.get(producerId)
   if (known !== undefined && epoch < known.producerEpoch) {
     const message = `Epoch of producer ${producerId} is ${epoch}, which is smaller than the last seen epoch ${known.producerEpoch}`
-    return { error: INVALID_PRODUCER_EPOCH, message }
+    return new Refusal('INVALID_PRODUCER_EPOCH', message)
   }
   if (!isVerificationEnabled() || batchHeader.isControl(bytes, at)) return undefined
   if (verificationGuard !== undefined && state.verificationGuard(producerId) === verificationGuard) return undefined
-  return { error: INVALID_TXN_STATE, message: 'Record was not part of an ongoing transaction' }
+  return new Refusal('INVALID_TXN_STATE', 'Record was not part of an ongoing transaction')
 }
 
 function appendOne(

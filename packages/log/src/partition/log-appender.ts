@@ -1,5 +1,5 @@
 import { DiskError } from '@samsa/ports'
-import { batchHeader, errorCodes, validateBriefly, validateProducedBatch } from '@samsa/protocol'
+import { batchHeader, errorCodes, Refusal, validateBriefly, validateProducedBatch } from '@samsa/protocol'
 import type { ProduceValidation } from '@samsa/protocol'
 import { analyzeBatches, analyzeProducers } from './append-analysis.ts'
 import type { AppendSummary, ProducerUpdates } from './append-analysis.ts'
@@ -90,7 +90,7 @@ export class LogAppender {
     const { log, name, logStartOffset } = this.#options
     const { maxMessageBytes } = log.config
     const summary = analyzeBatches(bytes, options.origin, options.leaderEpoch, maxMessageBytes, name)
-    if ('error' in summary) return this.#refuse(summary.error, summary.message)
+    if (summary instanceof Refusal) return this.#refuse(summary.errorCode, summary.errorMessage ?? '')
     const { firstOffset, lastOffset, validBytes } = summary
     if (validBytes === 0) return this.#appended(log.logEndOffset, log.logEndOffset - 1, -1, false, 0)
     if (!summary.monotonic) return this.#refuse(INVALID_RECORD, `Out of order offsets found in append to ${name}`)
@@ -114,7 +114,7 @@ export class LogAppender {
       )
     }
     const updates = analyzeProducers(bytes, producers, options, isVerificationEnabled)
-    if ('error' in updates) return this.#refuse(updates.error, updates.message)
+    if (updates instanceof Refusal) return this.#refuse(updates.errorCode, updates.errorMessage ?? '')
     if ('duplicate' in updates) {
       const { lastOffset, offsetDelta, timestampMs } = updates.duplicate
       return this.#appended(lastOffset - offsetDelta, lastOffset, timestampMs, true, 0)

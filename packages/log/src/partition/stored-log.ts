@@ -1,6 +1,6 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Clock, Logger } from '@samsa/ports'
-import { errorCodes, ZERO_UUID } from '@samsa/protocol'
+import { errorCodes, Refusal, ZERO_UUID } from '@samsa/protocol'
 import type { LastOfProducer } from '../cleaning/batch-filter.ts'
 import type { CleanedSegmentState } from '../cleaning/cleaned-segment.ts'
 import { SegmentSwap } from '../cleaning/segment-swap.ts'
@@ -25,7 +25,6 @@ import type {
   ReadOptions,
   ReadOutcome,
   VerificationGuard,
-  Refusal,
   VerifiedProducer,
 } from '../partition-log-api.ts'
 import { writePartitionTopicId } from '../files/partition-metadata.ts'
@@ -35,7 +34,7 @@ import type { CheckedRecords } from './records-check.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
-const { CORRUPT_MESSAGE, INCONSISTENT_TOPIC_ID, INVALID_PRODUCER_EPOCH, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE } = errorCodes
+const { CORRUPT_MESSAGE, INCONSISTENT_TOPIC_ID, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE } = errorCodes
 
 export interface StoredLogOptions {
   readonly topic: string
@@ -400,7 +399,7 @@ export class StoredLog implements PartitionLog {
     const known = this.#producers.producers.get(producerId)
     if (known !== undefined && producerEpoch < known.producerEpoch) {
       const message = `Epoch of producer ${producerId} is ${producerEpoch}, which is smaller than the last seen epoch ${known.producerEpoch}`
-      return { error: INVALID_PRODUCER_EPOCH, message }
+      return new Refusal('INVALID_PRODUCER_EPOCH', message)
     }
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return undefined
     return this.#producers.startVerification(producerId, sequence, producerEpoch, supportsEpochBump, nowMs)

@@ -1,4 +1,4 @@
-import { batchHeader } from '@samsa/protocol'
+import { batchHeader, Refusal } from '@samsa/protocol'
 import { endMarkerOf } from '../partition/batch-records.ts'
 import { scanBatches } from '../recovery/batch-scan.ts'
 import type { ProducerState } from './producer-state.ts'
@@ -19,7 +19,7 @@ export function replayBatch(state: ProducerState, bytes: Uint8Array, at: number,
       if (marker !== undefined) {
         const completed = append.appendMarker(marker, batchHeader.producerEpoch(bytes, at), baseOffset, 0)
         state.apply(append)
-        if (completed !== undefined && !('error' in completed)) {
+        if (completed !== undefined && !(completed instanceof Refusal)) {
           if (completed.aborted && segment !== undefined) {
             segment.transactionIndex.append({ ...completed, lastStableOffset: state.stableOffsetAfter(completed) })
           }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { Refusal } from '@samsa/protocol'
 import { LogWorld } from '../../test/log-world.ts'
 
 type Step =
@@ -72,7 +73,7 @@ class History {
     const guard = isTransactional
       ? log.maybeStartTransactionVerification({ producerId, producerEpoch, sequence, supportsEpochBump: false, nowMs: clock.timeMs })
       : undefined
-    assert.ok(guard === undefined || !('error' in guard))
+    assert.ok(guard === undefined || !(guard instanceof Refusal))
     const values = Array.from({ length: count }, (_, index) => `${producerId}:${sequence + index}`)
     const outcome = this.world.append(
       { values, producerId, producerEpoch, baseSequence: sequence, isTransactional },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { Refusal } from '@samsa/protocol'
 import { LogWorld } from '../../test/log-world.ts'
 
 const int16 = (value: number): Buffer => {
@@ -24,7 +25,7 @@ test("a sealed segment's index files have the bytes that Apache Kafka writes", (
   const startMs = clock.timeMs
   const transaction = { producerId: 9, producerEpoch: 2, isTransactional: true }
   const guard = log.maybeStartTransactionVerification({ ...transaction, sequence: 0, supportsEpochBump: false, nowMs: startMs })
-  assert.ok(guard !== undefined && !('error' in guard))
+  assert.ok(guard !== undefined && !(guard instanceof Refusal))
   world.append({ values: ['a', 'b'] })
   const firstBytes = log.sizeInBytes
   world.append({ values: ['c'], timestampMs: startMs + 5, baseSequence: 0, ...transaction }, { verificationGuard: guard })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { Refusal } from '@samsa/protocol'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
@@ -386,7 +387,7 @@ describe('log store', () => {
     const world = new StoreWorld(['/a'])
     world.create('words', 0, TOPIC_ID)
     const outcome = world.store.createLog('words', 0, { topicId: 'otherotherotherotherAA', config: world.config })
-    assert.ok('message' in outcome && outcome.error === 103)
+    assert.ok(outcome instanceof Refusal && outcome.errorCode === 103)
   })
 })
 

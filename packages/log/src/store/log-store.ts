@@ -1,6 +1,6 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Logger, Timer } from '@samsa/ports'
-import { errorCodes, ZERO_UUID } from '@samsa/protocol'
+import { errorCodes, Refusal, ZERO_UUID } from '@samsa/protocol'
 import { StoreCompaction } from '../cleaning/store-compaction.ts'
 import { DELETE_FOLDER_SUFFIX, folderName, FUTURE_FOLDER_SUFFIX, markedFolderName, STRAY_FOLDER_SUFFIX } from '../files/file-name.ts'
 import { REMOVAL_JOB } from '../files/file-removal.ts'
@@ -9,7 +9,7 @@ import { adviceOn } from '../files/meta-properties.ts'
 import { FirstFiles } from './first-files.ts'
 import { LogDirectory } from './log-directory.ts'
 import type { CreateLogOptions, LoadOptions, LogDirectoryState, LogDirectoryUsage, LogStore, LogStoreOptions } from '../log-store-api.ts'
-import type { PartitionLog, Refusal } from '../partition-log-api.ts'
+import type { PartitionLog } from '../partition-log-api.ts'
 import { openStoredLog } from '../partition/partition-opener.ts'
 import type { LogSurroundings } from '../partition/partition-opener.ts'
 import { OpenFiles } from '../files/segment-files.ts'
@@ -21,7 +21,7 @@ import { runLoading } from '../recovery/loading.ts'
 import { StoreLoader } from './store-loader.ts'
 import { StoreTasks } from './store-tasks.ts'
 
-const { KAFKA_STORAGE_ERROR, INCONSISTENT_TOPIC_ID, LOG_DIR_NOT_FOUND } = errorCodes
+const { KAFKA_STORAGE_ERROR } = errorCodes
 
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
 /** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
@@ -172,7 +172,7 @@ class DirectoryLogStore implements LogStore {
     const existing = (isFuture ? this.#future : this.#current).get(name)
     if (existing !== undefined) return this.#checkExisting(existing, options)
     const directory = this.#directoryFor(options, isFuture ? this.#current.get(name)?.directory : undefined)
-    if ('error' in directory && !(directory instanceof LogDirectory)) return directory
+    if (directory instanceof Refusal) return directory
     const { disk } = this.#options.world
     const unique = isFuture ? markedFolderName(topic, partition, this.#options.world.random.bytes(16), FUTURE_FOLDER_SUFFIX) : name
     const place: LogPlace = {
@@ -207,7 +207,7 @@ class DirectoryLogStore implements LogStore {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       this.#fail(directory, error)
-      return { error: KAFKA_STORAGE_ERROR, message: `Error while creating log for ${name} in dir ${directory.path}` }
+      return new Refusal('KAFKA_STORAGE_ERROR', `Error while creating log for ${name} in dir ${directory.path}`)
     }
   }
 
@@ -216,22 +216,19 @@ class DirectoryLogStore implements LogStore {
       if (topicId !== ZERO_UUID) log.assignTopicId(topicId)
       return log
     }
-    return {
-      error: INCONSISTENT_TOPIC_ID,
-      message: `Tried to assign topic ID ${topicId} to log for topic partition ${nameOf(log)}, but log already contained topic ID ${log.topicId}`,
-    }
+    return new Refusal('INCONSISTENT_TOPIC_ID', `Tried to assign topic ID ${topicId} to log for topic partition ${nameOf(log)}, but log already contained topic ID ${log.topicId}`)
   }
 
   /** The wanted directory, or the online one with the fewest logs. */
   #directoryFor({ directoryId }: CreateLogOptions, except: string | undefined): LogDirectory | Refusal {
     if (directoryId !== undefined && directoryId !== ZERO_UUID) {
       const wanted = this.directories.find((directory) => directory.directoryId === directoryId)
-      if (wanted === undefined) return { error: LOG_DIR_NOT_FOUND, message: `This broker has no log directory with the id ${directoryId}` }
-      return wanted.isOffline ? { error: KAFKA_STORAGE_ERROR, message: `Log directory ${wanted.path} is offline` } : wanted
+      if (wanted === undefined) return new Refusal('LOG_DIR_NOT_FOUND', `This broker has no log directory with the id ${directoryId}`)
+      return wanted.isOffline ? new Refusal('KAFKA_STORAGE_ERROR', `Log directory ${wanted.path} is offline`) : wanted
     }
     const online = this.directories.filter(({ isOffline, path }) => !isOffline && path !== except)
     const [only] = online
-    if (only === undefined) return { error: KAFKA_STORAGE_ERROR, message: 'No log directory is online' }
+    if (only === undefined) return new Refusal('KAFKA_STORAGE_ERROR', 'No log directory is online')
     if (online.length === 1) return only
     const cordoned = this.#options.cordoned?.()
     const free = online.filter(({ path }) => cordoned?.has(path) !== true)

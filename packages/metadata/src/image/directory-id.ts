@@ -1,5 +1,7 @@
+import { ZERO_UUID } from '@samsa/protocol'
+
 /** The reserved directory ids of KIP-858. */
-export const DIRECTORY_MIGRATING = 'AAAAAAAAAAAAAAAAAAAAAA'
+export const DIRECTORY_MIGRATING = ZERO_UUID
 export const DIRECTORY_UNASSIGNED = 'AAAAAAAAAAAAAAAAAAAAAQ'
 export const DIRECTORY_LOST = 'AAAAAAAAAAAAAAAAAAAAAg'
 

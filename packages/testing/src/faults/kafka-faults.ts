@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import type { Clock } from '@samsa/ports'
-import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
+import { errorCodes, InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
 import type { Groups } from '../groups.ts'
 import type { Replicas } from '../replicas.ts'
 import type { TestNodes } from '../test-nodes.ts'
@@ -118,5 +118,5 @@ export class KafkaFaults extends RequestFaults {
   }
 }
 
-/** Errors that are retried: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR and CONCURRENT_TRANSACTIONS. */
-const CONCURRENT: ReadonlySet<number> = new Set([14, 15, 16, 51])
+/** Errors that are retried. */
+const CONCURRENT: ReadonlySet<number> = new Set([errorCodes.COORDINATOR_LOAD_IN_PROGRESS, errorCodes.COORDINATOR_NOT_AVAILABLE, errorCodes.NOT_COORDINATOR, errorCodes.CONCURRENT_TRANSACTIONS])

@@ -1,18 +1,7 @@
-import { createRequire } from 'node:module'
 import type { KafkaClientError } from '@samsa/client'
-import type { ErrorName, KafkaError as ProtocolError } from '@samsa/protocol'
+import type { ErrorName } from '@samsa/protocol'
 import { JavaError, executionException } from '../java/java-error.ts'
-
-const require = createRequire(import.meta.url)
-
-/** The protocol's table of errors, loaded when it is first used: the help of a tool does not need it. */
-function errorByCode(code: number): ProtocolError {
-  const protocol: typeof import('@samsa/protocol') = require('@samsa/protocol')
-  return protocol.errorByCode(code)
-}
-
-const REQUEST_TIMED_OUT = 7
-const INVALID_CONFIG = 40
+import { protocol } from '../lazy-protocol.ts'
 
 /** An error of the protocol as its Java exception. */
 export class KafkaError extends JavaError {
@@ -24,15 +13,15 @@ export class KafkaError extends JavaError {
   }
 
   get retriable(): boolean {
-    return errorByCode(this.code).retriable
+    return protocol().errorByCode(this.code).retriable
   }
 }
 
 /** The exception for an error code, with the broker's message if there is one. */
-export function kafkaError(code: number, message?: string | null): KafkaError {
-  const error = errorByCode(code)
+export function kafkaError(code: number | ErrorName, message?: string | null): KafkaError {
+  const error = typeof code === 'number' ? protocol().errorByCode(code) : protocol().errors[code]
   return new KafkaError(
-    code,
+    error.code,
     error.exception ?? 'UnknownServerException',
     message === null || message === undefined ? error.message : message,
   )
@@ -67,12 +56,10 @@ const apiName = (name: string): string => name.replaceAll(/([a-z])([A-Z])/g, '$1
 export function asJavaError(error: unknown, call?: string): JavaError {
   if (error instanceof JavaError) return error
   if (error instanceof Error && error.name === 'SslAuthenticationError')
-    return new KafkaError(INVALID_CONFIG, 'SslAuthenticationException', error.message)
+    return new KafkaError(protocol().errorCodes.INVALID_CONFIG, 'SslAuthenticationException', error.message)
   if (isClientError(error)) return kafkaError(error.code, unsupportedApi(error) ?? error.message)
   if (error instanceof Error && (error.name === 'KafkaTimeoutError' || error.name === 'UnreachableError'))
-    return new KafkaError(
-      REQUEST_TIMED_OUT,
-      'TimeoutException',
+    return kafkaError('REQUEST_TIMED_OUT',
       call === undefined ? error.message : `Timed out waiting for a node assignment. Call: ${call}`,
     )
   return new JavaError('org.apache.kafka.common.KafkaException', error instanceof Error ? error.message : String(error))

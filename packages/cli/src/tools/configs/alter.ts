@@ -11,8 +11,6 @@ import type { ToolIo } from '../tool-io.ts'
 import { isInt } from './checks.ts'
 import type { Entities } from './entities.ts'
 
-const INVALID_CONFIG = 40
-const UNSUPPORTED_VERSION = 35
 const USER_QUOTAS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate']
 const IP_QUOTAS = ['connection_creation_rate']
 const QUOTA_TYPES: Readonly<Record<string, QuotaEntityType>> = { users: 'user', clients: 'client-id', ips: 'ip' }
@@ -63,11 +61,11 @@ async function alterResource(
 ): Promise<void> {
   await awaited(
     alterConfigs(access, resource, name, changesOf(added, deleted)).catch((error: unknown) => {
-      if (!(error instanceof KafkaError) || error.code !== UNSUPPORTED_VERSION) throw error
+      if (!(error instanceof KafkaError) || error.simpleName !== 'UnsupportedVersionException') throw error
       const text =
         'The INCREMENTAL_ALTER_CONFIGS API is not supported by the cluster. The API is supported starting from version 2.3.0.' +
         ' You may want to use an older version of this tool to interact with your cluster, or upgrade your brokers to version 2.3.0 or newer to avoid this error.'
-      throw kafkaError(UNSUPPORTED_VERSION, text)
+      throw kafkaError('UNSUPPORTED_VERSION', text)
     }),
   )
 }
@@ -75,7 +73,7 @@ async function alterResource(
 async function alterLoggers(access: Access, name: string, added: ReadonlyMap<string, string>, deleted: readonly string[]): Promise<void> {
   const valid = new Set((await awaited(describeConfigs(access, 'BROKER_LOGGER', name))).map((each) => each.name))
   const invalid = [...deleted, ...added.keys()].filter((logger) => !valid.has(logger))
-  if (invalid.length > 0) throw kafkaError(INVALID_CONFIG, `Invalid broker logger(s): ${invalid.join(',')}`)
+  if (invalid.length > 0) throw kafkaError('INVALID_CONFIG', `Invalid broker logger(s): ${invalid.join(',')}`)
   await awaited(alterConfigs(access, 'BROKER_LOGGER', name, changesOf(added, deleted)))
 }
 
@@ -154,7 +152,7 @@ async function alterEntityQuotas(
   )
   const set = new Set(current[0]?.values.map(([key]) => key))
   const invalid = deleted.filter((key) => !set.has(key))
-  if (invalid.length > 0) throw kafkaError(INVALID_CONFIG, `Invalid config(s): ${invalid.join(',')}`)
+  if (invalid.length > 0) throw kafkaError('INVALID_CONFIG', `Invalid config(s): ${invalid.join(',')}`)
   const additions = [...added].map(([key, text]) => {
     const value = Number(text)
     if (text.trim() === '' || Number.isNaN(value)) throw illegalArgument(`Cannot parse quota configuration value for ${key}: ${text}`)

@@ -92,7 +92,7 @@ async function exists(access: Access, type: string, name: string): Promise<boole
   switch (type) {
     case 'topics': {
       const invalid = invalidTopicName(name)
-      if (invalid !== undefined) throw kafkaError(17, invalid)
+      if (invalid !== undefined) throw kafkaError('INVALID_TOPIC_EXCEPTION', invalid)
       return (await awaited(listTopics(access))).some((topic) => topic.name === name)
     }
     case 'brokers':
@@ -143,7 +143,7 @@ function validateName(type: string, entity: string): void {
   if (entity === '') return
   if (type === 'topics') {
     const invalid = invalidTopicName(entity)
-    if (invalid !== undefined) throw kafkaError(17, invalid)
+    if (invalid !== undefined) throw kafkaError('INVALID_TOPIC_EXCEPTION', invalid)
   }
   if ((type === 'brokers' || type === 'broker-loggers') && !isInt(entity))
     throw illegalArgument(`The entity name for ${type} must be a valid integer broker id, found: ${entity}`)

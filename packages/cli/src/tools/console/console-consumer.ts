@@ -1,5 +1,5 @@
 import type { Consumer, ConsumerRecord } from '@samsa/client'
-import { asJavaError, KafkaError } from '../cluster/kafka-error.ts'
+import { asJavaError, kafkaError } from '../cluster/kafka-error.ts'
 import { consumerOf } from '../cluster/clients.ts'
 import { logLine } from '../java/log-line.ts'
 import { JavaError, stackTrace } from '../java/java-error.ts'
@@ -88,7 +88,7 @@ async function nextRecords(io: ToolIo, consumer: Consumer, timeoutMs: number): P
     while (!io.interrupted.aborted) {
       const records = [...(await consumer.poll({ timeoutMs: Math.min(timeoutMs, POLL_MS), signal: io.interrupted }))]
       if (records.length > 0) return records
-      if (io.clock.nowMs() - startMs > timeoutMs) throw new KafkaError(7, 'TimeoutException', 'null')
+      if (io.clock.nowMs() - startMs > timeoutMs) throw kafkaError('REQUEST_TIMED_OUT', 'null')
     }
   } catch (error) {
     if (io.interrupted.aborted) return undefined

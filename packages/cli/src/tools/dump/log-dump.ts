@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path'
+import { MAGIC_AT } from '@samsa/protocol'
 import type { Record, RecordBatch } from '@samsa/protocol'
 import { JavaError } from '../java/java-error.ts'
 import { ProgressLine } from '../text/progress-line.ts'
@@ -20,7 +21,6 @@ export interface LogDumpOptions {
 export type OffsetGaps = Map<string, Map<number, number>>
 
 const BASE_OFFSET_BYTES = 8 + 4
-const MAGIC_AT = 16
 const FLUSH_AT = 256 * 1024
 
 /** Prints the batches of a segment or snapshot, and with some options their records. */

@@ -1,14 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { RecordBatch } from '@samsa/protocol'
+import { HEADER_UP_TO_MAGIC, MIN_LENGTH, RecordBatch } from '@samsa/protocol'
 import { JavaError } from '../java/java-error.ts'
 import { fileError } from '../text/property-file.ts'
 
 const WINDOW_BYTES = 4 * 1024 * 1024
 const LOG_OVERHEAD = 12
-/** Offset, length, epoch and magic. */
-const UP_TO_MAGIC = 17
-/** The smallest record of the oldest format. */
-const LEAST_RECORD_BYTES = 14
 
 /** A segment's file. It is read in parts, so it can be larger than the memory. */
 export class SegmentFile {
@@ -32,12 +28,12 @@ export class SegmentFile {
   /** The batches between two positions, up to the first incomplete one. A batch is a view that is only valid until the next one is read. */
   *batches(start = 0, end = this.sizeBytes): Generator<{ readonly batch: RecordBatch; readonly position: number }, void, undefined> {
     const limit = Math.min(end, this.sizeBytes)
-    for (let position = start; position < limit - UP_TO_MAGIC;) {
-      const length = this.#bytes(position, UP_TO_MAGIC).readInt32BE(8)
-      if (length < LEAST_RECORD_BYTES) {
+    for (let position = start; position < limit - HEADER_UP_TO_MAGIC;) {
+      const length = this.#bytes(position, HEADER_UP_TO_MAGIC).readInt32BE(8)
+      if (length < MIN_LENGTH) {
         throw new JavaError(
           'org.apache.kafka.common.errors.CorruptRecordException',
-          `Found record size ${length} smaller than minimum record overhead (${LEAST_RECORD_BYTES}) in file ${this.#path}.`,
+          `Found record size ${length} smaller than minimum record overhead (${MIN_LENGTH}) in file ${this.#path}.`,
         )
       }
       const bytes = LOG_OVERHEAD + length

@@ -40,9 +40,9 @@ export async function requireUsable(tool: Repositioning, partitions: readonly To
   })
   const existing = new Set(topics.flatMap((topic) => topic.partitions.map((each) => partitionKey(topic.name, each.partition))))
   const missing = partitions.map(keyOf).filter((key) => !existing.has(key))
-  if (missing.length > 0) throw kafkaError(3, `The partitions "${missing.join(',')}" do not exist`)
+  if (missing.length > 0) throw kafkaError('UNKNOWN_TOPIC_OR_PARTITION', `The partitions "${missing.join(',')}" do not exist`)
   const leaderless = [...(await withoutLeader(tool, partitions))]
-  if (leaderless.length > 0) throw kafkaError(5, `The partitions "${leaderless.join(',')}" have no leader`)
+  if (leaderless.length > 0) throw kafkaError('LEADER_NOT_AVAILABLE', `The partitions "${leaderless.join(',')}" have no leader`)
 }
 
 /** An offset outside of the log becomes the log's nearest end, with a warning. */

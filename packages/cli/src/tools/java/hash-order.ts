@@ -1,9 +1,6 @@
-import { createRequire } from 'node:module'
+import { protocol } from '../lazy-protocol.ts'
 
-const require = createRequire(import.meta.url)
 
-/** Loaded when it is first used: the help of a tool does not need it. */
-const protocol = (): typeof import('@samsa/protocol') => require('@samsa/protocol')
 
 /** `String.hashCode`. */
 export const stringHash = (text: string): number => protocol().javaHashCode(text)

@@ -5,6 +5,7 @@ import type { Access } from '../cluster/cluster-access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { JavaError, stackTrace } from '../java/java-error.ts'
 import { uuidProblem } from '../java/uuid.ts'
+import { protocol } from '../lazy-protocol.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
 import { TERSE } from '../plain-tool.ts'
@@ -14,7 +15,6 @@ import { ToolExit } from '../tool-failure.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
 import { quorumParser } from './options.ts'
 
-const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'
 const terse = (message: string): JavaError => new JavaError(TERSE, message)
 
 /** `kafka-metadata-quorum`. */
@@ -160,7 +160,7 @@ async function describeStatus(io: ToolIo, admin: Admin): Promise<void> {
 
 function replicasText(quorum: QuorumInfo, replicas: readonly QuorumReplica[]): string {
   const texts = replicas.map(({ replicaId, replicaDirectoryId }) => {
-    const directory = replicaDirectoryId === ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
+    const directory = replicaDirectoryId === protocol().ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
     const endpoints = (quorum.nodes.get(replicaId) ?? []).map(
       ({ name, host, port }) => `"${name}://${host.includes(':') ? `[${host}]` : host}:${port}"`,
     )

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
@@ -26,13 +26,8 @@ const DEFAULTS: Properties = new Map([
 /** The environment and the files of this process, for config providers. */
 export const providerAccess: ProviderAccess = {
   environment: process.env,
-  readFile: (path: string) => {
-    try {
-      return readFileSync(path, 'utf8')
-    } catch {
-      return undefined
-    }
-  },
+  readFile: (path) => unlessFailed(() => readFileSync(path, 'utf8')),
+  realPath: (path) => unlessFailed(() => realpathSync.native(path)),
 }
 
 /**
@@ -60,6 +55,14 @@ export function validConfiguration(file: string, workingDirectory = '.', overrid
   if (config === undefined)
     throw new CommandError(`The configuration in ${file} is invalid:${problems.map((each) => `\n  ${each}`).join('')}`)
   return config
+}
+
+function unlessFailed(read: () => string): string | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
 }
 
 /** The defaults of a node on other ports. */

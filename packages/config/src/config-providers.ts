@@ -1,3 +1,4 @@
+import { ownValue } from '@samsa/stdx'
 import type { Properties } from './config-entry.ts'
 import { parseProperties } from './properties-file.ts'
 
@@ -6,6 +7,8 @@ export interface ProviderAccess {
   readonly environment?: Readonly<Record<string, string | undefined>>
   /** Returns the text of a file; undefined if it cannot be read. */
   readonly readFile?: (path: string) => string | undefined
+  /** Returns the absolute path without symbolic links; undefined if it does not exist. */
+  readonly realPath?: (path: string) => string | undefined
 }
 
 type Lookup = (path: string, key: string) => string | undefined
@@ -58,24 +61,29 @@ export function withoutProvidedValues(message: string, given: Properties, resolv
 }
 
 function makeProvider(className: string, parameter: (name: string) => string | undefined, access: ProviderAccess): Lookup | undefined {
-  const isAllowed = (path: string): boolean => {
-    const allowed = parameter('allowed.paths')
-    if (allowed === undefined) return true
-    return !path.split('/').includes('..') && allowed.split(',').some((root) => path === root.trim() || path.startsWith(`${root.trim()}/`))
-  }
+  const read = (path: string): string | undefined => readAllowed(path, parameter('allowed.paths') ?? '', access)
   switch (className) {
     case `${PACKAGE_NAME}EnvVarConfigProvider`: {
       const pattern = new RegExp(`^(?:${parameter('allowlist.pattern') ?? '.*'})$`)
-      return (path, key) => (path === '' && pattern.test(key) ? access.environment?.[key] : undefined)
+      return (path, key) => (path === '' && pattern.test(key) ? ownValue(access.environment ?? {}, key) : undefined)
     }
     case `${PACKAGE_NAME}FileConfigProvider`:
       return (path, key) => {
-        const text = path !== '' && isAllowed(path) ? access.readFile?.(path) : undefined
+        const text = path !== '' ? read(path) : undefined
         return text === undefined ? undefined : parseProperties(text).get(key)
       }
     case `${PACKAGE_NAME}DirectoryConfigProvider`:
-      return (path, key) => (path !== '' && isAllowed(path) && !key.includes('/') ? access.readFile?.(`${path}/${key}`) : undefined)
+      return (path, key) => (path !== '' && !key.includes('/') ? read(`${path}/${key}`) : undefined)
     default:
       return undefined
   }
+}
+
+/** Reads a file if `allowed.paths` is empty or covers it. Symbolic links are resolved before the check (KAFKA-20700). */
+function readAllowed(path: string, allowedPaths: string, { readFile, realPath }: ProviderAccess): string | undefined {
+  if (allowedPaths === '') return readFile?.(path)
+  const real = realPath?.(path)
+  if (real === undefined) return undefined
+  const roots = allowedPaths.split(',').flatMap((root) => (root.trim() === '' ? [] : (realPath?.(root.trim()) ?? [])))
+  return roots.some((root) => root === '/' || `${real}/`.startsWith(`${root}/`)) ? readFile?.(real) : undefined
 }

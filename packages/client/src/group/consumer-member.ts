@@ -283,8 +283,7 @@ export class ConsumerMember implements GroupMember {
   }
 }
 
-/** A Uuid as the Java client formats it: 16 bytes in base64url. It does not start with a dash, which would be inconvenient on a command line. */
+/** A Uuid as the Java client formats it: 16 bytes in base64url. It has no dash, which would be inconvenient on a command line (KAFKA-20072). */
 function newMemberId(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes).toString('base64url')
-  return text.startsWith('-') ? `A${text.slice(1)}` : text
+  return Buffer.from(bytes).toString('base64url').replaceAll('-', '_')
 }

@@ -5,7 +5,7 @@ import scanForRecovery, { SCAN_JOB } from './recovery-scan.ts'
 import type { ScanInput, ScanOutput } from './recovery-scan.ts'
 
 /** The longest uninterrupted work on the event loop. */
-const TURN_MS = 4
+const TURN_MS = 2
 
 /** Loading yields `undefined` to pause, or a scan request to receive its result. */
 export type Loading<T> = Generator<ScanInput | undefined, T, ScanOutput | undefined>

@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto'
 import type { AlterConfigOp } from '@samsa/client'
 import type { Access } from '../cluster/cluster-access.ts'
 import { alterConfigs, describeConfigs, listConfigResources } from '../cluster/configs.ts'
 import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { randomUuid } from '../java/uuid.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
 
@@ -10,7 +10,7 @@ import type { ToolIo } from '../tool-io.ts'
 export const clientMetricsVerbs = { alter, delete: remove, describe, list } as const
 
 async function alter(io: ToolIo, access: Access, options: JoptOptions): Promise<void> {
-  const name = options.value('name') ?? uuid()
+  const name = options.value('name') ?? randomUuid()
   const wanted: [string, string][] = []
   if (options.has('interval')) wanted.push(['interval.ms', options.text('interval')])
   if (options.has('metrics')) wanted.push(['metrics', options.values('metrics').join(',')])
@@ -51,9 +51,4 @@ async function describe(io: ToolIo, access: Access, options: JoptOptions): Promi
 
 async function list(io: ToolIo, access: Access): Promise<void> {
   io.out(`${(await listConfigResources(access, 'CLIENT_METRICS')).join('\n')}\n`)
-}
-
-/** As Kafka writes a random UUID. */
-function uuid(): string {
-  return Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64url')
 }

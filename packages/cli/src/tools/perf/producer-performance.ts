@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Producer } from '@samsa/client'
@@ -6,6 +5,7 @@ import { producerOf } from '../cluster/clients.ts'
 import { closingOf, roomUnlessInterrupted, unlessInterrupted } from '../../interruption.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { illegalArgument, stackTrace } from '../java/java-error.ts'
+import { randomUuid } from '../java/uuid.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
 import { argparseHelp } from '../options/argparse-help.ts'
@@ -150,7 +150,7 @@ function planOf(io: ToolIo, given: Arguments): Plan {
   if (servers !== undefined) all.set('bootstrap.servers', servers)
   const transactional = transactionMs !== undefined || given.value('transactionalId') !== undefined || all.has('transactional.id')
   if (transactional)
-    all.set('transactional.id', given.value('transactionalId') ?? all.get('transactional.id') ?? `performance-producer-${uuid()}`)
+    all.set('transactional.id', given.value('transactionalId') ?? all.get('transactional.id') ?? `performance-producer-${randomUuid()}`)
   return {
     topic: given.text('topic'),
     records,
@@ -187,9 +187,4 @@ function propertiesOf(given: readonly string[], file: string | undefined): Map<s
   }
   if (!properties.has('client.id')) properties.set('client.id', 'perf-producer-client')
   return properties
-}
-
-/** As Kafka writes a random UUID. */
-function uuid(): string {
-  return Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64url')
 }

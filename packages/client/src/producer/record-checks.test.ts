@@ -73,6 +73,7 @@ test('records in the format of other clients throw an error with the right call'
   const kafkajs: { topic: string; value: string } = JSON.parse('{ "topic": "t", "messages": [{ "value": "v" }] }')
   assert.throws(() => checkSend('send', kafkajs, 1000), /without `messages`: use sendBatch\(topic, messages\).*@samsa\/kafkajs/)
   assert.throws(() => checkSend('send', JSON.parse('{ "messages": [] }'), 1000), /use sendAll\(messages\)/)
+  assert.throws(() => checkSend('send', JSON.parse('[]'), 1000), /use sendAll\(records\)/)
   assert.throws(() => checkSend('send', JSON.parse('"t"'), 1000), /send\(\) expects a record such as/)
   assert.throws(() => checkMany('sendBatch', undefined, { topicMessages: [] }), /sendBatch\(\) expects a topic and its records/)
   assert.throws(() => checkMany('sendAll', { topic: 't', messages: [] }), /sendAll\(\) expects a list of records/)

@@ -26,6 +26,7 @@ export function checkRecord(record: BatchRecord<unknown, unknown>): void {
 
 /** Usually the record has the format of another client. */
 function noValue(record: object): string {
+  if (Array.isArray(record)) return 'A record must be an object, not a list: use sendAll(records) to send several'
   if (!('messages' in record)) return 'The record has no value: set `value`, or `value: null` for a tombstone'
   if ('topic' in record)
     return 'send() expects one record, { topic, key, value }, without `messages`: use sendBatch(topic, messages) for several records of a topic, or @samsa/kafkajs for the API of kafkajs'

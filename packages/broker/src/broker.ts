@@ -360,7 +360,7 @@ export class Broker implements MetadataPublisher {
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
     const groups = new GroupCoordinator({ ...shared, clock: this.#awake, log: groupLog })
     this.#owned.add(() => this.#turn.run(() => groups.stop()))
-    const markers = new MarkerWriter({ clock: world.clock, log: replicaLog, partitions: this.#partitions, groups })
+    const markers = new MarkerWriter({ turnParts, log: replicaLog, partitions: this.#partitions, groups })
     const producerIds = new ProducerIds(channels.forwarding, nodeId, brokerEpoch)
     const transactionLog = logging.logger('kafka.coordinator.transaction.TransactionCoordinator')
     const remoteMarkers = this.#owned.own(new RemoteMarkers(this.#betweenBrokers))

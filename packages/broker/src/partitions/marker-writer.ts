@@ -1,7 +1,9 @@
-import type { Clock, Logger } from '@samsa/ports'
+import type { Logger } from '@samsa/ports'
 import { OFFSETS_TOPIC } from '../coordinator/group-coordinator.ts'
 import type { GroupCoordinator } from '../coordinator/group-coordinator.ts'
 import { code } from '../error-codes.ts'
+import { inTurns } from '../in-turns.ts'
+import type { TurnParts } from '../in-turns.ts'
 import { endMarkerBatch } from './end-marker.ts'
 import type { EndMarker } from './end-marker.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
@@ -21,7 +23,7 @@ export interface MarkerResult {
 }
 
 export interface MarkerWriterOptions {
-  readonly clock: Clock
+  readonly turnParts: TurnParts
   readonly log: Logger
   readonly partitions: HostedPartitions
   readonly groups: GroupCoordinator
@@ -37,29 +39,35 @@ export class MarkerWriter {
 
   /**
    * Calls `done` when all markers are committed or refused, possibly before this returns. It gets a list of results for each marker, in
-   * their order.
+   * their order. Markers for many partitions are written in several turns.
    */
   write(markers: readonly EndMarkers[], done: (results: readonly (readonly MarkerResult[])[]) => void): void {
+    inTurns(this.#options.turnParts, this.#writeAll(markers, done), () => {})
+  }
+
+  *#writeAll(markers: readonly EndMarkers[], done: (results: MarkerResult[][]) => void): Generator<void, void> {
+    const results: MarkerResult[][] = []
     // One more than the number of partitions, so that `done` is not called before all markers were written.
     let missing = 1
     const complete = (): void => {
       missing--
       if (missing === 0) done(results)
     }
-    const results: MarkerResult[][] = markers.map(() => [])
-    markers.forEach((marker, at) => {
+    for (const marker of markers) {
+      const list: MarkerResult[] = []
+      results.push(list)
       for (const [topic, partitions] of marker.topics) {
         for (const partition of partitions) {
           missing++
-          const place = results[at]?.push({ topic, partition, errorCode: -1 }) ?? 0
+          const at = list.push({ topic, partition, errorCode: -1 }) - 1
           this.#writeOne(marker, topic, partition, (errorCode) => {
-            const list = results[at]
-            if (list !== undefined) list[place - 1] = { topic, partition, errorCode }
+            list[at] = { topic, partition, errorCode }
             complete()
           })
+          yield
         }
       }
-    })
+    }
     complete()
   }
 
@@ -67,13 +75,13 @@ export class MarkerWriter {
     const { partitions, groups } = this.#options
     const partition = partitions.get(topic, index)
     if (partition?.log === undefined || partition.log.isOffline) done(code.UNKNOWN_TOPIC_OR_PARTITION)
-    else if (topic === OFFSETS_TOPIC) groups.endTransaction(index, marker, (errorCode) => done(toldToTransactions(errorCode)))
+    else if (topic === OFFSETS_TOPIC) groups.endTransaction(index, marker, (errorCode) => done(asLeaderError(errorCode)))
     else this.#append(marker, partition, done)
   }
 
   #append(marker: EndMarkers, { leader, leaderEpoch, name }: Partition, done: (errorCode: number) => void): void {
-    const { clock, log } = this.#options
-    const nowMs = clock.nowMs()
+    const { turnParts, log } = this.#options
+    const nowMs = turnParts.world.clock.nowMs()
     const options = { origin: 'coordinator', leaderEpoch, nowMs, transactionVersion: marker.transactionVersion } as const
     const outcome = leader.append(endMarkerBatch(marker, nowMs), options)
     if ('baseOffset' in outcome) {
@@ -86,7 +94,7 @@ export class MarkerWriter {
 }
 
 /** Converts errors of the group coordinator. The transaction coordinator only expects those of partition leaders. */
-function toldToTransactions(errorCode: number): number {
+function asLeaderError(errorCode: number): number {
   const isUnready =
     errorCode === code.COORDINATOR_NOT_AVAILABLE || errorCode === code.COORDINATOR_LOAD_IN_PROGRESS || errorCode === code.NOT_COORDINATOR
   return isUnready ? code.NOT_LEADER_OR_FOLLOWER : errorCode

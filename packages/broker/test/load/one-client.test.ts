@@ -15,6 +15,7 @@ import {
   OffsetCommitRequest,
   OffsetFetchRequest,
   ProduceRequest,
+  WriteTxnMarkersRequest,
 } from '@samsa/protocol'
 import { connected, frameOf, QuietClient, RunningNode } from './running-node.ts'
 
@@ -42,6 +43,7 @@ before(async () => {
   client = await connected(node.port)
   const topics = [
     { name: 'small', numPartitions: 1, replicationFactor: 1 },
+    { name: 'compacted', numPartitions: 1, replicationFactor: 1, configs: [{ name: 'cleanup.policy', value: 'compact' }] },
     { name: 'large', numPartitions: PARTITIONS, replicationFactor: 1 },
   ]
   await answerTo(frameOf(CreateTopicsRequest, 7, { topics, timeoutMs: 60_000 }))
@@ -143,6 +145,9 @@ const requests = {
   configurations: frameOf(DescribeConfigsRequest, 4, {
     resources: partitions.map(() => ({ resourceType: TOPIC, resourceName: 'large', configurationKeys: null })),
   }),
+  'transaction markers': frameOf(WriteTxnMarkersRequest, 1, {
+    markers: [1, 2, 3, 4].map((producerId) => ({ producerId, topics: [{ name: 'large', partitionIndexes: partitions }] })),
+  }),
   'delete records': frameOf(DeleteRecordsRequest, 2, {
     timeoutMs: 30_000,
     topics: [{ name: 'large', partitions: partitions.map((partitionIndex) => ({ partitionIndex, offset: -1 })) }],
@@ -161,6 +166,13 @@ for (const [name, frame] of Object.entries(lists)) {
     await assertQuick(async () => await answerTo(frame))
   })
 }
+
+test('a large batch whose records are all refused', options, async () => {
+  const keyless = buildBatch({}, Array.from({ length: 100_000 }, () => ({ timestamp: 0 })))
+  const topicData = [{ name: 'compacted', partitionData: [{ index: 0, records: keyless }] }]
+  const frame = frameOf(ProduceRequest, 9, { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData })
+  await assertQuick(async () => await answerTo(frame))
+})
 
 test('more elements than any request needs', options, async () => {
   const partitionIndexes = Array.from({ length: 1_000_000 }, () => 0)

@@ -85,7 +85,7 @@ test('after a verification only the lowest sequence that was verified may come f
     const { state } = world()
     verify(state)
     const batch = buildTestBatch({ values: ['value'], producerId: 1, producerEpoch: epoch, baseSequence: sequence }, NOW_MS)
-    return state.prepare(1, 'client').appendData(batch, 0, 0)?.error
+    return state.prepare(1, 'client').appendData(batch, 0, 0)?.errorCode
   }
   const twice = (state: ProducerState): void => {
     const guard = state.startVerification(1, 5, 0, false, NOW_MS)

@@ -2,13 +2,14 @@
 // Plants small faults in the sources, one at a time, and runs the tests of their package. A fault that no test notices is listed: it survived.
 // `--sample 80` takes 80 faults of each package; the same seed takes the same ones, also after changes elsewhere. With `--limit 0.1` the exit
 // code is 1 if more than a tenth survive. `scripts/mutate/explained.json` lists survivors that change nothing that can be observed.
-// With `--rules` the faults are those of `scripts/mutate/rules.ts`, which break the invariants in the READMEs: all must be found.
+// With `--rules` the faults are those of `scripts/mutate/*rules.ts`, which break the invariants in the READMEs: all must be found.
 // The sources on the disk are never changed: the process that runs the tests gets the fault as it loads the module.
 import { hash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 
 import { root } from './command.ts'
+import { libraryRules } from './mutate/library-rules.ts'
 import { mutantsOf } from './mutate/mutants.ts'
 import type { Mutant } from './mutate/mutants.ts'
 import { ruleFaults } from './mutate/rule-faults.ts'
@@ -39,7 +40,7 @@ type Explained = Readonly<Record<string, string>>
 const explained: Explained = JSON.parse(readFileSync(`${root}scripts/mutate/explained.json`, 'utf8'))
 
 const sources = loadSources()
-const asked = values.rules && positionals.length === 0 ? Object.keys(rules).map((name) => `packages/${name}`) : positionals
+const asked = values.rules && positionals.length === 0 ? ['packages'] : positionals
 const chosen = [...sources.values()].filter(
   ({ path, isTest, package: home }) =>
     home !== undefined && !isTest && asked.some((wanted) => path === wanted || path.startsWith(`${wanted.replace(/\/$/, '')}/`)),
@@ -114,7 +115,8 @@ async function examine(tally: Tally, mutants: readonly Mutant[]): Promise<void> 
 }
 
 function brokenRules(name: string): readonly Mutant[] {
-  const found = ruleFaults(name, readFileSync(`${root}packages/${name}/README.md`, 'utf8'), rules[name] ?? [], sources)
+  const readmes = globSync(`packages/${name}/{,src/*/}README.md`, { cwd: root }).map((path) => readFileSync(root + path, 'utf8'))
+  const found = ruleFaults(name, readmes.join('\n'), [...(libraryRules[name] ?? []), ...(rules[name] ?? [])], sources)
   problems.push(...found.problems)
   return found.faults
 }

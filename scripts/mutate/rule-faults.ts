@@ -2,13 +2,11 @@ import type { Source } from '../tidy/sources.ts'
 import type { Mutant } from './mutants.ts'
 import type { Rule } from './rules.ts'
 
-/** The items of the list under "Invariants" in a README, each on one line. */
+/** The items of the lists under "Invariants" in READMEs, each on one line. */
 export function invariantsOf(readme: string): string[] {
-  const [, section = ''] = readme.split(/^## Invariants$/m)
-  const list = section.split(/^## /m)[0] ?? ''
-  return list
-    .split(/^(?:-|\d+\.) /m)
-    .slice(1)
+  const [, ...sections] = readme.split(/^## Invariants$/m)
+  return sections
+    .flatMap((section) => (section.split(/^##? /m)[0] ?? '').split(/^(?:-|\d+\.) /m).slice(1))
     .map((item) => item.replace(/\s+/g, ' ').trim())
 }
 

@@ -151,4 +151,3 @@ export class MetadataCache {
     this.#topics.delete(topic)
   }
 }
-

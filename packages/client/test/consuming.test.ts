@@ -159,3 +159,19 @@ test('a custom assignor assigns the partitions', async () => {
     await consumer.close()
   })
 })
+
+test('buffered records are not returned during a pause or after a seek', async () => {
+  await story(1, async (kafka) => {
+    await fill(kafka, 't', 1, 10)
+    await using consumer = kafka.consumer({ ...SETTINGS, maxPollRecords: 2 })
+    const partition = { topic: 't', partition: 0 }
+    const polled = async (): Promise<number[]> => Array.from(await consumer.poll({ timeoutMs: 5000 }), ({ offset }) => offset)
+    consumer.assign([{ ...partition, offset: 0 }])
+    assert.deepEqual(await polled(), [0, 1])
+    consumer.pause([partition])
+    assert.deepEqual(await polled(), [])
+    consumer.resume([partition])
+    consumer.seek(partition, 7)
+    assert.deepEqual(await polled(), [7, 8])
+  })
+})

@@ -8,7 +8,11 @@ interface Struct {
 /** Responses that have their error code at the top level, without partitions. */
 const SHALLOW: ReadonlySet<string> = new Set(['OffsetFetchResponse'])
 /** Errors that concern the whole fetch session. */
-const SESSION_ERRORS: ReadonlySet<number> = new Set([errorCodes.FETCH_SESSION_ID_NOT_FOUND, errorCodes.INVALID_FETCH_SESSION_EPOCH, errorCodes.FETCH_SESSION_TOPIC_ID_ERROR])
+const SESSION_ERRORS: ReadonlySet<number> = new Set([
+  errorCodes.FETCH_SESSION_ID_NOT_FOUND,
+  errorCodes.INVALID_FETCH_SESSION_EPOCH,
+  errorCodes.FETCH_SESSION_TOPIC_ID_ERROR,
+])
 
 /**
  * Builds the response that contains `errorCode` in all error fields of this API: for each topic, partition or group in the request (matched by

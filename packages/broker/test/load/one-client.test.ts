@@ -168,7 +168,10 @@ for (const [name, frame] of Object.entries(lists)) {
 }
 
 test('a large batch whose records are all refused', options, async () => {
-  const keyless = buildBatch({}, Array.from({ length: 100_000 }, () => ({ timestamp: 0 })))
+  const keyless = buildBatch(
+    {},
+    Array.from({ length: 100_000 }, () => ({ timestamp: 0 })),
+  )
   const topicData = [{ name: 'compacted', partitionData: [{ index: 0, records: keyless }] }]
   const frame = frameOf(ProduceRequest, 9, { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData })
   await assertQuick(async () => await answerTo(frame))

@@ -20,7 +20,6 @@ export interface TopicsOptions extends ConnectionOptions {
   readonly output: string
 }
 
-
 type Verb = (terminal: Terminal, admin: Admin, names: readonly string[], options: TopicsOptions) => Promise<void>
 
 export const topicVerbs: { readonly [verb: string]: Verb } = { list, create, describe, alter, delete: remove }

@@ -29,7 +29,17 @@ export interface KeyedOperation<K, T> {
 }
 
 /** After these errors the leader or coordinator is looked up again. */
-const RELOCATING: ReadonlySet<number> = new Set([errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.LEADER_NOT_AVAILABLE, errorCodes.NOT_LEADER_OR_FOLLOWER, errorCodes.COORDINATOR_NOT_AVAILABLE, errorCodes.NOT_COORDINATOR, errorCodes.KAFKA_STORAGE_ERROR, errorCodes.FENCED_LEADER_EPOCH, errorCodes.UNKNOWN_LEADER_EPOCH, errorCodes.UNKNOWN_TOPIC_ID])
+const RELOCATING: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.LEADER_NOT_AVAILABLE,
+  errorCodes.NOT_LEADER_OR_FOLLOWER,
+  errorCodes.COORDINATOR_NOT_AVAILABLE,
+  errorCodes.NOT_COORDINATOR,
+  errorCodes.KAFKA_STORAGE_ERROR,
+  errorCodes.FENCED_LEADER_EPOCH,
+  errorCodes.UNKNOWN_LEADER_EPOCH,
+  errorCodes.UNKNOWN_TOPIC_ID,
+])
 
 /** Kafka's AdminApiDriver: looks up the node of each key, sends the requests, and retries keys with retriable errors until each has its outcome or the timeout has passed. */
 export async function drive<K, T>(

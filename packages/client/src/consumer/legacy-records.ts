@@ -1,6 +1,5 @@
 import { batchSizeAt, buildBatch, MAGIC_AT, readLegacyMessages } from '@samsa/protocol'
 
-
 /**
  * Converts records in the message formats 0 and 1 (before Kafka 0.11) to batches in the current format. Other records are unchanged.
  * Brokers up to 3.x may have such logs. Throws if a message is malformed.

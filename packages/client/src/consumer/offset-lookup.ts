@@ -106,4 +106,3 @@ export async function lookUpOffsets(
     options,
   )
 }
-

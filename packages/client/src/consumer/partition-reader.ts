@@ -161,7 +161,9 @@ export class PartitionReader {
       const error = errorByCode(answer.errorCode)
       const place = `${asked.topic}-${asked.partition}`
       const text =
-        answer.errorCode === errorCodes.OFFSET_OUT_OF_RANGE ? `Offset ${asked.offset} of ${place} is out of range` : `${place}: ${error.message}`
+        answer.errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+          ? `Offset ${asked.offset} of ${place} is out of range`
+          : `${place}: ${error.message}`
       throw new KafkaClientError(answer.errorCode, text)
     }
     const batches: RecordBatch[] = []

@@ -5,7 +5,6 @@ import type { CompletedTransaction, ProducerAppend } from '../producers/producer
 import type { BatchMetadata } from '../producers/producer-entry.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 
-
 export interface AppendSummary {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -35,13 +34,19 @@ export function analyzeBatches(
     if (at + sizeBytes > bytes.length) break
     const epoch = batchHeader.leaderEpoch(bytes, at)
     if (origin === 'raftLeader' && epoch !== leaderEpoch) {
-      return new Refusal('INVALID_RECORD', `Append from Raft leader did not set the batch epoch correctly, expected ${leaderEpoch} but the batch has ${epoch}`)
+      return new Refusal(
+        'INVALID_RECORD',
+        `Append from Raft leader did not set the batch epoch correctly, expected ${leaderEpoch} but the batch has ${epoch}`,
+      )
     }
     const baseOffset = batchHeader.baseOffset(bytes, at)
     // A former leader may send batches of a newer epoch than the one this replica follows: they are not for now.
     if (origin === 'replication' && epoch > leaderEpoch) break
     if (origin !== 'replication' && sizeBytes > maxMessageBytes) {
-      return new Refusal('MESSAGE_TOO_LARGE', `The record batch size in the append to ${topicPartition} is ${sizeBytes} bytes which exceeds the maximum configured value of ${maxMessageBytes}).`)
+      return new Refusal(
+        'MESSAGE_TOO_LARGE',
+        `The record batch size in the append to ${topicPartition} is ${sizeBytes} bytes which exceeds the maximum configured value of ${maxMessageBytes}).`,
+      )
     }
     if (batchHeader.crc(bytes, at) !== batchHeader.computeCrc(bytes, at)) return corrupt(bytes, at, topicPartition)
     if (at === 0) firstOffset = baseOffset

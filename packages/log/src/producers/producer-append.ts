@@ -2,7 +2,6 @@ import { batchHeader, Refusal } from '@samsa/protocol'
 import type { AppendOrigin } from '../partition-log-api.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 
-
 export interface CompletedTransaction {
   readonly producerId: number
   readonly firstOffset: number
@@ -69,7 +68,10 @@ export class ProducerAppend {
     if (this.updated.transactionStart >= 0 && !transactional) {
       // While replaying, the log is taken as it is.
       if (this.#origin === 'replication') return undefined
-      return new Refusal('INVALID_TXN_STATE', `Expected transactional write from producer ${this.producerId} at offset ${firstOffset} in partition ${this.#topicPartition}`)
+      return new Refusal(
+        'INVALID_TXN_STATE',
+        `Expected transactional write from producer ${this.producerId} at offset ${firstOffset} in partition ${this.#topicPartition}`,
+      )
     }
     if (this.updated.transactionStart < 0 && transactional) {
       this.updated.transactionStart = firstOffset
@@ -102,8 +104,11 @@ export class ProducerAppend {
     // KIP-890: the same marker again, after the first one was written but its answer lost.
     if (strict && epoch === current && (this.updated.transactionStart < 0 || epoch === 32767)) return undefined
     if (this.#origin === 'replication') return undefined
-    return new Refusal('INVALID_PRODUCER_EPOCH', `Epoch of producer ${this.producerId} at offset ${offset} in ${this.#topicPartition} is ${epoch}, ` +
-        `which is ${strict ? '<=' : '<'} the last seen epoch ${current} (TV${transactionVersion})`)
+    return new Refusal(
+      'INVALID_PRODUCER_EPOCH',
+      `Epoch of producer ${this.producerId} at offset ${offset} in ${this.#topicPartition} is ${epoch}, ` +
+        `which is ${strict ? '<=' : '<'} the last seen epoch ${current} (TV${transactionVersion})`,
+    )
   }
 
   #checkSequence(epoch: number, first: number, offset: number): Refusal | undefined {
@@ -142,8 +147,11 @@ export class ProducerAppend {
 
   #checkCoordinatorEpoch(marker: EndMarker, offset: number): Refusal | undefined {
     if (this.updated.coordinatorEpoch <= marker.coordinatorEpoch || this.#origin === 'replication') return undefined
-    return new Refusal('TRANSACTION_COORDINATOR_FENCED', `Invalid coordinator epoch for producerId ${this.producerId} at offset ${offset} in partition ${this.#topicPartition}: ` +
-        `${marker.coordinatorEpoch} (zombie), ${this.updated.coordinatorEpoch} (current)`)
+    return new Refusal(
+      'TRANSACTION_COORDINATOR_FENCED',
+      `Invalid coordinator epoch for producerId ${this.producerId} at offset ${offset} in partition ${this.#topicPartition}: ` +
+        `${marker.coordinatorEpoch} (zombie), ${this.updated.coordinatorEpoch} (current)`,
+    )
   }
 }
 

@@ -1,6 +1,6 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Logger, Timer } from '@samsa/ports'
-import { errorCodes, Refusal, ZERO_UUID } from '@samsa/protocol'
+import { Refusal, ZERO_UUID } from '@samsa/protocol'
 import { StoreCompaction } from '../cleaning/store-compaction.ts'
 import { DELETE_FOLDER_SUFFIX, folderName, FUTURE_FOLDER_SUFFIX, markedFolderName, STRAY_FOLDER_SUFFIX } from '../files/file-name.ts'
 import { REMOVAL_JOB } from '../files/file-removal.ts'
@@ -21,7 +21,6 @@ import { runLoading } from '../recovery/loading.ts'
 import { StoreLoader } from './store-loader.ts'
 import { StoreTasks } from './store-tasks.ts'
 
-const { KAFKA_STORAGE_ERROR } = errorCodes
 
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
 /** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
@@ -216,7 +215,10 @@ class DirectoryLogStore implements LogStore {
       if (topicId !== ZERO_UUID) log.assignTopicId(topicId)
       return log
     }
-    return new Refusal('INCONSISTENT_TOPIC_ID', `Tried to assign topic ID ${topicId} to log for topic partition ${nameOf(log)}, but log already contained topic ID ${log.topicId}`)
+    return new Refusal(
+      'INCONSISTENT_TOPIC_ID',
+      `Tried to assign topic ID ${topicId} to log for topic partition ${nameOf(log)}, but log already contained topic ID ${log.topicId}`,
+    )
   }
 
   /** The wanted directory, or the online one with the fewest logs. */

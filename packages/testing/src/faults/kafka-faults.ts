@@ -119,4 +119,9 @@ export class KafkaFaults extends RequestFaults {
 }
 
 /** Errors that are retried. */
-const CONCURRENT: ReadonlySet<number> = new Set([errorCodes.COORDINATOR_LOAD_IN_PROGRESS, errorCodes.COORDINATOR_NOT_AVAILABLE, errorCodes.NOT_COORDINATOR, errorCodes.CONCURRENT_TRANSACTIONS])
+const CONCURRENT: ReadonlySet<number> = new Set([
+  errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
+  errorCodes.COORDINATOR_NOT_AVAILABLE,
+  errorCodes.NOT_COORDINATOR,
+  errorCodes.CONCURRENT_TRANSACTIONS,
+])

@@ -59,9 +59,7 @@ export function asJavaError(error: unknown, call?: string): JavaError {
     return new KafkaError(protocol().errorCodes.INVALID_CONFIG, 'SslAuthenticationException', error.message)
   if (isClientError(error)) return kafkaError(error.code, unsupportedApi(error) ?? error.message)
   if (error instanceof Error && (error.name === 'KafkaTimeoutError' || error.name === 'UnreachableError'))
-    return kafkaError('REQUEST_TIMED_OUT',
-      call === undefined ? error.message : `Timed out waiting for a node assignment. Call: ${call}`,
-    )
+    return kafkaError('REQUEST_TIMED_OUT', call === undefined ? error.message : `Timed out waiting for a node assignment. Call: ${call}`)
   return new JavaError('org.apache.kafka.common.KafkaException', error instanceof Error ? error.message : String(error))
 }
 

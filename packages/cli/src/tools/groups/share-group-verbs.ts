@@ -66,7 +66,9 @@ async function described({ admin, timeoutMs }: GroupTool, groupIds: readonly str
 
 async function deleteGroups(tool: GroupTool): Promise<void> {
   const { io, admin, timeoutMs } = tool
-  const { doomed, failed } = await deletable(tool, 'Share', (groupId) => kafkaError('GROUP_ID_NOT_FOUND', `Group '${groupId}' is not a share group.`))
+  const { doomed, failed } = await deletable(tool, 'Share', (groupId) =>
+    kafkaError('GROUP_ID_NOT_FOUND', `Group '${groupId}' is not a share group.`),
+  )
   const deleted: string[] = []
   for (const [groupId, outcome] of doomed.length === 0 ? [] : await java(admin.deleteShareGroups(doomed, { timeoutMs }))) {
     if (outcome instanceof Error) failed.set(groupId, asJavaError(outcome))

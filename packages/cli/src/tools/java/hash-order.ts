@@ -1,7 +1,5 @@
 import { protocol } from '../lazy-protocol.ts'
 
-
-
 /** `String.hashCode`. */
 export const stringHash = (text: string): number => protocol().javaHashCode(text)
 

@@ -1,0 +1,181 @@
+import type { Rule } from './rules.ts'
+
+const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbers'
+
+/** The invariants of the packages around the broker and its cores, in the form of rules.ts. */
+export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
+  stdx: [{ line: 'No dependency', heldBy: NO_CLOCK }],
+  ports: [
+    { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
+    { line: '`Disk` is synchronous', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
+    { line: 'Memory is borrowed', heldBy: 'wire: server-connection.test.ts; node-runtime: network.test.ts' },
+    { line: 'exactly once per connection', heldBy: 'node-runtime: network.test.ts' },
+    { line: '`Disk.lock`', heldBy: 'node-runtime: disk.test.ts' },
+  ],
+  protocol: [
+    { line: "A schema is Kafka's", faults: [{ file: 'messages/012-heartbeat.ts', code: 'generationId:', broken: 'generation:' }] },
+    {
+      line: 'The interpreter is the oracle',
+      faults: [{ file: 'codec/compiler-encode.ts', code: "field.presence === 'absent' && !field.ignorable", broken: 'false' }],
+    },
+    {
+      line: 'Malformed input raises',
+      faults: [{ file: 'codec/limits.ts', code: 'MAX_TAGGED_FIELDS = 10_000', broken: 'MAX_TAGGED_FIELDS = 20_000' }],
+    },
+    { line: 'One type per message', faults: [{ file: 'schema/plan.ts', code: 'field.ignorable === true', broken: 'true' }] },
+    { line: 'never overwritten', faults: [{ file: 'codec/writer.ts', code: 'slab.chunks > 0 || ', broken: '' }] },
+    { line: 'Nothing is copied unless', heldBy: 'records/produce-validation.test.ts' },
+    { line: 'never throw on any input', heldBy: 'records/produce-validation.test.ts; interop: fuzz' },
+    {
+      line: 'outside the CRC',
+      faults: [{ file: 'records/record-batch.ts', code: 'this.buffer.writeUInt32BE(this.computeCrc(), this.start + CRC_AT)', broken: '' }],
+    },
+    { line: 'saturated at', faults: [{ file: 'codec/big-endian.ts', code: 'if (high >= 0x200000) return INT64_MAX', broken: '' }] },
+  ],
+  config: [
+    { line: 'Pure:', heldBy: NO_CLOCK },
+    {
+      line: 'has all errors',
+      faults: [{ file: 'broker-config.ts', code: 'ConfigProblems(problems)', broken: 'ConfigProblems(problems.slice(0, 1))' }],
+    },
+    { line: '`ConfigFailure`', heldBy: 'alter.test.ts' },
+    { line: 'their exact text', heldBy: 'value.test.ts' },
+  ],
+  metrics: [
+    { line: 'Recording only changes', heldBy: 'registry.test.ts' },
+    { line: 'reads no clock', heldBy: NO_CLOCK },
+    {
+      line: 'Gauges are read',
+      faults: [
+        {
+          file: 'registry.ts',
+          code: 'if (!Number.isNaN(value)) into.add(name, kind, objectName',
+          broken: 'into.add(name, kind, objectName',
+        },
+      ],
+    },
+  ],
+  replication: [
+    {
+      line: 'the larger ISR counts',
+      faults: [{ file: 'partition-replicas.ts', code: "this.#change?.kind === 'expand' &&", broken: 'false &&' }],
+    },
+    {
+      line: 'With fewer than',
+      faults: [{ file: 'partition-replicas.ts', code: 'if (this.isUnderMinIsr(minInSyncReplicas)) return undefined', broken: '' }],
+    },
+    {
+      line: 'A replica joins the ISR',
+      faults: [
+        { file: 'partition-replicas.ts', code: 'logEndOffset < highWatermark || ', broken: '' },
+        { file: 'partition-replicas.ts', code: 'logEndOffset < this.#epochStartOffset || ', broken: '' },
+        { file: 'partition-replicas.ts', code: 'brokerEpoch === broker.epoch', broken: 'true' },
+      ],
+    },
+    {
+      line: 'truncates before it',
+      faults: [{ file: 'followed-partition.ts', code: 'this.log.truncateTo(Math.min(offset, this.log.logEndOffset))', broken: '' }],
+    },
+    { line: '`flush.messages`', faults: [{ file: 'followed-partition.ts', code: 'this.awaitsFlush = true', broken: '{}' }] },
+  ],
+  wire: [
+    {
+      line: 'complete in one read',
+      faults: [
+        {
+          file: 'frame-reader.ts',
+          code: 'chunk.subarray(at, at + frameBytes)',
+          broken: 'Buffer.from(chunk.subarray(at, at + frameBytes))',
+        },
+      ],
+    },
+    {
+      line: 'one request at a time',
+      faults: [{ file: 'server-connection.ts', code: 'this.#current === undefined && !this.#congested', broken: '!this.#congested' }],
+    },
+    { line: 'may use 2 ms', faults: [{ file: 'server-connection.ts', code: 'return this.#usedMs >= SHARE_MS ||', broken: 'return' }] },
+    {
+      line: '`queued.max.request.bytes`',
+      faults: [{ file: 'server-connection.ts', code: 'budget.reserve(this, frameBytes)', broken: 'budget.reserve(this, 0)' }],
+    },
+    { line: 'written together', faults: [{ file: 'server-connection.ts', code: '!this.#environment.turn.active', broken: 'true' }] },
+    { line: 'a late `respond`', faults: [{ file: 'server-connection.ts', code: 'released?.()', broken: '' }] },
+    {
+      line: '`RpcClient`',
+      faults: [
+        { file: 'rpc-client.ts', code: ' || correlationId !== first.correlationId', broken: '' },
+        { file: 'rpc-client.ts', code: 'memory.copy(frame)', broken: 'frame' },
+      ],
+    },
+  ],
+  'node-runtime': [
+    { line: 'read into one buffer', heldBy: 'network.test.ts' },
+    { line: 'All writes of one turn', heldBy: 'network.test.ts' },
+    { line: 'Timers do not wait', faults: [{ file: 'clock.ts', code: 'if (pending.has(timer)) timer.fire()', broken: '{}' }] },
+    { line: 'A file write returns', heldBy: 'disk.test.ts' },
+    { line: 'A log line is written', heldBy: 'logging.test.ts' },
+    { line: 'No native library', heldBy: 'isal.test.ts, system-codecs.test.ts' },
+  ],
+  sim: [
+    { line: 'The same seed', heldBy: 'simulation.test.ts' },
+    { line: 'A write is never lost', heldBy: 'disk/memory-disk.test.ts' },
+    { line: 'An exception of a node', heldBy: 'simulation.test.ts' },
+  ],
+  client: [
+    { line: 'exactly one outcome', heldBy: 'test/producer.test.ts' },
+    {
+      line: 'An invalid record is never',
+      faults: [
+        { file: 'producer/record-checks.ts', code: 'if (headers !== undefined && headers !== null) checkHeaders(headers)', broken: '' },
+      ],
+    },
+    {
+      line: 'keep their order',
+      faults: [
+        { file: 'producer/partition-queue.ts', code: 'this.inFlight > 0 ? Infinity : this.notBeforeMs', broken: 'this.notBeforeMs' },
+      ],
+    },
+    {
+      line: 'no record is written twice',
+      faults: [{ file: 'producer/partition-queue.ts', code: 'if (batch.identity !== undefined) return', broken: '' }],
+    },
+    { line: '`buffer.memory`', faults: [{ file: 'producer/room-queue.ts', code: 'this.#usedBytes += bytes', broken: '' }] },
+    { line: '`TransactionCore`', heldBy: 'transaction/transaction-script.test.ts' },
+    { line: 'reads the system clock', heldBy: NO_CLOCK },
+    { line: 'has its own connections', heldBy: 'test/consuming.test.ts' },
+    { line: 'Rebalances happen while', heldBy: 'test/groups.test.ts' },
+    {
+      line: 'A position is',
+      faults: [
+        {
+          file: 'consumer/run/done-offsets.ts',
+          code: 'this.#done.add(offset)',
+          broken: 'for (const each of this.#pending) this.#done.add(each)',
+        },
+      ],
+    },
+    {
+      line: 'After a revocation',
+      faults: [
+        { file: 'consumer/fetcher.ts', code: 'fetched.version !== state.version', broken: 'false' },
+        { file: 'consumer/fetcher.ts', code: '!state.isReadable', broken: 'false' },
+      ],
+    },
+    { line: 'The commits of one consumer', faults: [{ file: 'consumer/commits.ts', code: 'this.#queue.then(work)', broken: 'work()' }] },
+    { line: 'Memory for fetched', faults: [{ file: 'consumer/fetcher.ts', code: 'if (freeBytes <= 0) return', broken: '' }] },
+    { line: 'only accessed through', heldBy: NO_CLOCK },
+  ],
+  kafkajs: [
+    { line: 'are those of kafkajs', heldBy: 'test/surface.test.ts; interop: kafkajs-specs' },
+    { line: 'The native client sends', heldBy: 'scripts/tidy.ts: layers' },
+    { line: 'members of the same group', heldBy: 'test/walk.test.ts' },
+    { line: '`wire-tap.ts`', heldBy: 'test/events.test.ts' },
+  ],
+  testing: [
+    { line: 'It is the real broker', heldBy: 'test/kafkajs.test.ts' },
+    { line: 'ends at once', heldBy: 'test/kafka.test.ts' },
+    { line: 'no code for faults', heldBy: 'scripts/tidy.ts: layers' },
+    { line: 'nothing keeps the process alive', heldBy: 'test/closing.test.ts' },
+    { line: '`instanceof`', heldBy: 'scripts/pack-check.ts: Jest' },
+  ],
+}

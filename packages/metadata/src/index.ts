@@ -1,6 +1,5 @@
 export type { ControllerOperations } from './controller/operations.ts'
 export type {
-  ApiError,
   ConfigSchema,
   ConfigValidator,
   ControllerContext,

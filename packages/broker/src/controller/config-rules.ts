@@ -8,9 +8,8 @@ import {
 } from '@samsa/config'
 import type { BrokerConfig, ConfigFailure } from '@samsa/config'
 import { ResourceType } from '@samsa/metadata'
-import type { ApiError, ConfigSchema, ConfigValidator } from '@samsa/metadata'
-import { errors } from '@samsa/protocol'
-import { code } from '../error-codes.ts'
+import type { ConfigSchema, ConfigValidator } from '@samsa/metadata'
+import { Refusal } from '@samsa/protocol'
 import { topicNameProblem } from '../topic-name.ts'
 
 type Values = ReadonlyMap<string, string>
@@ -85,22 +84,22 @@ export function configValidator(current: () => BrokerConfig): ConfigValidator {
 
 const TYPE_NAMES: Readonly<Record<number, string>> = { [ResourceType.BROKER_LOGGER]: 'BROKER_LOGGER' }
 
-function topicName(name: string): ApiError | undefined {
+function topicName(name: string): Refusal | undefined {
   if (name === '') return invalid('Default topic resources are not allowed.')
   const problem = topicNameProblem(name)
-  return problem === undefined ? undefined : { code: code.INVALID_TOPIC_EXCEPTION, message: problem }
+  return problem === undefined ? undefined : new Refusal('INVALID_TOPIC_EXCEPTION', problem)
 }
 
-function brokerName(name: string): ApiError | undefined {
+function brokerName(name: string): Refusal | undefined {
   if (name === '') return undefined
   if (!/^[+-]?\d+$/.test(name) || Math.abs(Number(name)) > 0x7fffffff) return invalid('Unable to parse broker name as a base 10 number.')
   return Number(name) < 0 ? invalid('Invalid negative broker ID.') : undefined
 }
 
-function invalid(message: string): ApiError {
-  return { code: code.INVALID_REQUEST, message }
+function invalid(message: string): Refusal {
+  return new Refusal('INVALID_REQUEST', message)
 }
 
-function failure(found: ConfigFailure | undefined): ApiError | undefined {
-  return found === undefined ? undefined : { code: errors[found.error].code, message: found.message }
+function failure(found: ConfigFailure | undefined): Refusal | undefined {
+  return found === undefined ? undefined : new Refusal(found.error, found.message)
 }

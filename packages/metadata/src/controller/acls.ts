@@ -1,12 +1,13 @@
 import { AclCode, aclKey, CLUSTER_NAME, GROUP_PREFIX, matchesFilter, operationCodes, parseRange, resourceCodes } from '@samsa/auth'
 import type { Acl, AclFilter } from '@samsa/auth'
+import { Refusal } from '@samsa/protocol'
 import type { CreateAclsRequest, CreateAclsResponse, DeleteAclsRequest, DeleteAclsResponse, Input } from '@samsa/protocol'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { makeRecord } from '../records/make-record.ts'
 import { randomUuid } from '../records/random-uuid.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerResult } from './types.ts'
+import type { ControllerResult } from './types.ts'
 
 const { ANY, ALL, MATCH, LITERAL, PREFIXED, DENY, ALLOW } = AclCode
 /** The codes that exist, including those that only filters may have. */
@@ -15,15 +16,15 @@ const patternTypes: readonly number[] = [ANY, MATCH, LITERAL, PREFIXED]
 const operations: readonly number[] = [ANY, ALL, ...Object.values(operationCodes)]
 const permissionTypes: readonly number[] = [ANY, DENY, ALLOW]
 
-const noAuthorizer = apiError(ErrorCode.SECURITY_DISABLED, 'No Authorizer is configured.')
+const noAuthorizer = new Refusal('SECURITY_DISABLED', 'No Authorizer is configured.')
 
 /** CreateAcls (30): writes the valid ACLs in one atomic batch. One that exists already is a success without a record. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): ControllerResult<Input<typeof CreateAclsResponse>> {
-  const failAll = (error: ApiError) => ({ records: [], atomic: true, response: { results: creations.map(() => errorFields(error)) } })
+  const failAll = (error: Refusal) => ({ records: [], atomic: true, response: { results: creations.map(() => errorFields(error)) } })
   if (!state.options.authorizerPresent) return failAll(noAuthorizer)
   const acls = creations.map(({ resourcePatternType: patternType, ...rest }): Acl => ({ ...rest, patternType }))
   // Kafka's handler throws an exception in this case.
-  if (acls.some(hasFilterCode)) return failAll(apiError(ErrorCode.UNKNOWN_SERVER_ERROR))
+  if (acls.some(hasFilterCode)) return failAll(new Refusal('UNKNOWN_SERVER_ERROR'))
   const created = new Map<string, Acl>()
   const results = acls.map((acl) => {
     const refusal = refuseAcl(state, acl)
@@ -39,7 +40,7 @@ export function createAcls(state: ControllerState, { creations }: CreateAclsRequ
 
 /** DeleteAcls (31): removes the ACLs that match any valid filter, in one atomic batch. */
 export function deleteAcls(state: ControllerState, { filters }: DeleteAclsRequest): ControllerResult<Input<typeof DeleteAclsResponse>> {
-  const failAll = (error: ApiError) => ({ records: [], atomic: true, response: { filterResults: filters.map(() => errorFields(error)) } })
+  const failAll = (error: Refusal) => ({ records: [], atomic: true, response: { filterResults: filters.map(() => errorFields(error)) } })
   if (!state.options.authorizerPresent) return failAll(noAuthorizer)
   const all = [...state.image.acls.values()]
   // Tools send one filter for each ACL, and there may be thousands.
@@ -64,7 +65,7 @@ function hasFilterCode({ resourceType, patternType, operation, permissionType }:
   return patternType === MATCH || [resourceType, patternType, operation, permissionType].includes(ANY)
 }
 
-function refuseAcl(state: ControllerState, acl: Acl): ApiError | undefined {
+function refuseAcl(state: ControllerState, acl: Acl): Refusal | undefined {
   const { resourceType, resourceName, principal } = acl
   if (resourceType === resourceCodes.Cluster && resourceName !== CLUSTER_NAME) {
     return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`)
@@ -85,22 +86,22 @@ function refuseAcl(state: ControllerState, acl: Acl): ApiError | undefined {
   return refuseHost(state, acl.host)
 }
 
-function refuseHost(state: ControllerState, host: string): ApiError | undefined {
+function refuseHost(state: ControllerState, host: string): Refusal | undefined {
   if (host === '') return invalid('Host pattern cannot be null or empty')
   if (!host.includes('/')) return undefined
   if (!metadataVersionSupports.addressRanges(state.metadataVersion)) {
-    return apiError(ErrorCode.UNSUPPORTED_VERSION, 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.')
+    return new Refusal('UNSUPPORTED_VERSION', 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.')
   }
   return parseRange(host) === undefined
     ? invalid(`Invalid CIDR notation '${host}': expected a range such as 10.0.0.0/8 or fd00::/16`)
     : undefined
 }
 
-function refuseFilter({ resourceTypeFilter, patternTypeFilter, operation, permissionType }: AclFilter): ApiError | undefined {
+function refuseFilter({ resourceTypeFilter, patternTypeFilter, operation, permissionType }: AclFilter): Refusal | undefined {
   if (!resourceTypes.includes(resourceTypeFilter) || !patternTypes.includes(patternTypeFilter)) return invalid('Unknown patternFilter.')
   return operations.includes(operation) && permissionTypes.includes(permissionType) ? undefined : invalid('Unknown entryFilter.')
 }
 
-function invalid(message: string): ApiError {
-  return apiError(ErrorCode.INVALID_REQUEST, message)
+function invalid(message: string): Refusal {
+  return new Refusal('INVALID_REQUEST', message)
 }

@@ -26,7 +26,7 @@ export function alterPartition(
   request: AlterPartitionRequest,
 ): ControllerResult<Response> {
   const stale = staleEpoch(state, request.brokerId, request.brokerEpoch)
-  if (stale !== undefined) return { records: [], atomic: false, response: { errorCode: stale.code } }
+  if (stale !== undefined) return { records: [], atomic: false, response: { errorCode: stale.errorCode } }
   const records: MetadataRecord[] = []
   const topics = request.topics.map(({ topicId, partitions }) => {
     const topic = state.topicById(topicId)

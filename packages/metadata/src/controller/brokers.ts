@@ -1,3 +1,4 @@
+import { Refusal } from '@samsa/protocol'
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
@@ -17,7 +18,7 @@ import { metadataVersionSupports, recordVersions } from '../features/metadata-ve
 import { isReservedDirectory } from '../image/directory-id.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields } from './api-error.ts'
+import { ErrorCode, errorFields } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import {
   cleanUpIncarnation,
@@ -29,14 +30,14 @@ import {
   unfenceBroker,
   unregisterBroker,
 } from './leader-changes.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 /** The error if the broker epoch of a request is not the registered one; undefined if it is. */
-export function staleEpoch(state: ControllerState, brokerId: number, brokerEpoch: number): ApiError | undefined {
+export function staleEpoch(state: ControllerState, brokerId: number, brokerEpoch: number): Refusal | undefined {
   const broker = state.broker(brokerId)
-  if (broker === undefined) return apiError(ErrorCode.STALE_BROKER_EPOCH, `No broker registration found for broker id ${brokerId}`)
+  if (broker === undefined) return new Refusal('STALE_BROKER_EPOCH', `No broker registration found for broker id ${brokerId}`)
   if (broker.epoch === brokerEpoch) return undefined
-  return apiError(ErrorCode.STALE_BROKER_EPOCH, `Expected broker epoch ${broker.epoch}, but got broker epoch ${brokerEpoch}`)
+  return new Refusal('STALE_BROKER_EPOCH', `Expected broker epoch ${broker.epoch}, but got broker epoch ${brokerEpoch}`)
 }
 
 /**
@@ -50,7 +51,7 @@ export function registerBroker(
   nextOffset: number,
 ): ControllerResult<Input<typeof BrokerRegistrationResponse>> {
   const refusal = refuseRegistration(state, context, request) ?? unsupportedFeature(state, request)
-  if (refusal !== undefined) return { records: [], atomic: false, response: { errorCode: refusal.code } }
+  if (refusal !== undefined) return { records: [], atomic: false, response: { errorCode: refusal.errorCode } }
   const { brokerId, incarnationId } = request
   const existing = state.broker(brokerId)
   const amends = existing?.incarnationId === incarnationId
@@ -80,37 +81,37 @@ export function registerBroker(
   return { records, atomic: false, response: { errorCode: ErrorCode.NONE, brokerEpoch } }
 }
 
-function refuseRegistration(state: ControllerState, context: ControllerContext, request: BrokerRegistrationRequest): ApiError | undefined {
+function refuseRegistration(state: ControllerState, context: ControllerContext, request: BrokerRegistrationRequest): Refusal | undefined {
   const { brokerId, clusterId, incarnationId, logDirs } = request
-  if (clusterId !== state.options.clusterId) return apiError(ErrorCode.INCONSISTENT_CLUSTER_ID)
+  if (clusterId !== state.options.clusterId) return new Refusal('INCONSISTENT_CLUSTER_ID')
   const existing = state.broker(brokerId)
   if (
     existing !== undefined &&
     existing.incarnationId !== incarnationId &&
     state.heartbeats.hasValidSession(brokerId, existing.epoch, context.nowMs)
   )
-    return apiError(ErrorCode.DUPLICATE_BROKER_REGISTRATION)
-  if (request.isMigratingZkBroker) return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED)
+    return new Refusal('DUPLICATE_BROKER_REGISTRATION')
+  if (request.isMigratingZkBroker) return new Refusal('BROKER_ID_NOT_REGISTERED')
   if (metadataVersionSupports.directoryAssignment(state.metadataVersion)) {
     const others = [...state.image.cluster.brokers.values()].filter((broker) => broker.id !== brokerId)
     const taken = logDirs.some((directory) => others.some((broker) => broker.directories.includes(directory)))
     const repeated = new Set(logDirs).size !== logDirs.length
-    if (logDirs.length === 0 || repeated || taken || logDirs.some(isReservedDirectory)) return apiError(ErrorCode.INVALID_REGISTRATION)
+    if (logDirs.length === 0 || repeated || taken || logDirs.some(isReservedDirectory)) return new Refusal('INVALID_REGISTRATION')
   }
   return undefined
 }
 
-function unsupportedFeature(state: ControllerState, request: BrokerRegistrationRequest): ApiError | undefined {
+function unsupportedFeature(state: ControllerState, request: BrokerRegistrationRequest): Refusal | undefined {
   const finalized = new Map(state.image.features.finalizedVersions)
   finalized.set(METADATA_VERSION_FEATURE, state.metadataVersion)
   finalized.set(KRAFT_VERSION_FEATURE, state.options.kraftVersion())
   for (const feature of request.features) {
     const level = finalized.get(feature.name) ?? 0
-    if (level < feature.minSupportedVersion || level > feature.maxSupportedVersion) return apiError(ErrorCode.UNSUPPORTED_VERSION)
+    if (level < feature.minSupportedVersion || level > feature.maxSupportedVersion) return new Refusal('UNSUPPORTED_VERSION')
     finalized.delete(feature.name)
   }
-  if (finalized.has(METADATA_VERSION_FEATURE)) return apiError(ErrorCode.INVALID_REGISTRATION)
-  return [...finalized.values()].some((level) => level !== 0) ? apiError(ErrorCode.UNSUPPORTED_VERSION) : undefined
+  if (finalized.has(METADATA_VERSION_FEATURE)) return new Refusal('INVALID_REGISTRATION')
+  return [...finalized.values()].some((level) => level !== 0) ? new Refusal('UNSUPPORTED_VERSION') : undefined
 }
 
 /**
@@ -180,7 +181,7 @@ export function unregister(
 ): ControllerResult<Input<typeof UnregisterBrokerResponse>> {
   const broker = state.broker(request.brokerId)
   if (broker === undefined) {
-    const error = apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ID ${request.brokerId} is not currently registered`)
+    const error = new Refusal('BROKER_ID_NOT_REGISTERED', `Broker ID ${request.brokerId} is not currently registered`)
     return { records: [], atomic: false, response: errorFields(error) }
   }
   return {
@@ -196,7 +197,7 @@ export function registerController(
 ): ControllerResult<Input<typeof ControllerRegistrationResponse>> {
   if (!metadataVersionSupports.controllerRegistration(state.metadataVersion)) {
     const text = 'The current MetadataVersion is too old to support controller registrations.'
-    return { records: [], atomic: true, response: errorFields(apiError(ErrorCode.UNSUPPORTED_VERSION, text)) }
+    return { records: [], atomic: true, response: errorFields(new Refusal('UNSUPPORTED_VERSION', text)) }
   }
   const record = makeRecord('RegisterControllerRecord', 0, {
     controllerId: request.controllerId,
@@ -219,15 +220,15 @@ export function unregisterController(
   return { records: [record], atomic: true, response: { errorCode: ErrorCode.NONE, errorMessage: null } }
 }
 
-function refuseUnregistration(state: ControllerState, controllerId: number): ApiError | undefined {
+function refuseUnregistration(state: ControllerState, controllerId: number): Refusal | undefined {
   if (controllerId === state.options.nodeId) {
-    return apiError(ErrorCode.INVALID_REQUEST, 'Controller cannot unregister itself while it is active.')
+    return new Refusal('INVALID_REQUEST', 'Controller cannot unregister itself while it is active.')
   }
   if (!metadataVersionSupports.controllerUnregistration(state.metadataVersion)) {
-    return apiError(ErrorCode.UNSUPPORTED_VERSION, 'The current MetadataVersion is too old to support controller unregistration.')
+    return new Refusal('UNSUPPORTED_VERSION', 'The current MetadataVersion is too old to support controller unregistration.')
   }
   if (!state.image.cluster.controllers.has(controllerId)) {
-    return apiError(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, `Controller ID ${controllerId} is not currently registered.`)
+    return new Refusal('CONTROLLER_ID_NOT_REGISTERED', `Controller ID ${controllerId} is not currently registered.`)
   }
   return undefined
 }

@@ -1,11 +1,12 @@
+import { Refusal } from '@samsa/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse, Input } from '@samsa/protocol'
 import { quotaKey } from '../image/keys.ts'
 import type { QuotaEntity } from '../image/metadata-image.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, noError } from './api-error.ts'
+import { errorFields, noError } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerResult } from './types.ts'
+import type { ControllerResult } from './types.ts'
 
 type Entry = AlterClientQuotasRequest['entries'][number]
 
@@ -24,13 +25,13 @@ export function alterClientQuotas(
   request: AlterClientQuotasRequest,
 ): ControllerResult<Input<typeof AlterClientQuotasResponse>> {
   const records: MetadataRecord[] = []
-  const seen = new Map<string, { error: ApiError; readonly entity: QuotaEntity }>()
+  const seen = new Map<string, { error: Refusal; readonly entity: QuotaEntity }>()
   for (const entry of request.entries) {
     const entity: QuotaEntity = new Map(entry.entity.map(({ entityType, entityName }) => [entityType, entityName]))
     const key = quotaKey(entity)
     const repeated = seen.get(key)
     if (repeated !== undefined) {
-      repeated.error = apiError(ErrorCode.INVALID_REQUEST, duplicate(entity))
+      repeated.error = new Refusal('INVALID_REQUEST', duplicate(entity))
       continue
     }
     const altered = alterEntity(state, entity, key, entry)
@@ -49,10 +50,10 @@ function entityFields(entity: QuotaEntity): { readonly entityType: string; reado
   return Array.from(entity, ([entityType, entityName]) => ({ entityType, entityName }))
 }
 
-type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: ApiError }
+type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
 
 function alterEntity(state: ControllerState, entity: QuotaEntity, key: string, entry: Entry): Altered {
-  const invalid = (message: string) => ({ error: apiError(ErrorCode.INVALID_REQUEST, message) })
+  const invalid = (message: string) => ({ error: new Refusal('INVALID_REQUEST', message) })
   const operations = new Map<string, number | null>()
   for (const op of entry.ops) {
     // As in Kafka, a repeated key is reported as a duplicate entity.

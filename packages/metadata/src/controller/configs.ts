@@ -1,3 +1,4 @@
+import { Refusal } from '@samsa/protocol'
 import type {
   AlterConfigsRequest,
   AlterConfigsResponse,
@@ -10,10 +11,10 @@ import { configKey, ResourceType } from '../image/keys.ts'
 import type { ConfigResource } from '../image/metadata-image.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
 import { configDenial } from './config-access.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 const MIN_ISR = 'min.insync.replicas'
 const CORDONED_LOG_DIRS = 'cordoned.log.dirs'
@@ -26,7 +27,7 @@ export interface ConfigOperation {
   readonly value: string | null
 }
 
-type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: ApiError }
+type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
 
 /** Changes single keys of a resource. `isNew`: the same request creates the resource, so it does not have to exist. */
 export function alterResource(
@@ -44,7 +45,7 @@ export function alterResource(
     if (operation > 1) {
       if (!state.options.configSchema.isList(resource.type, key)) {
         const text = `Can't ${operationNames[operation] ?? 'UNKNOWN'} to key ${key} because its type is not LIST.`
-        return { error: apiError(ErrorCode.INVALID_CONFIG, text) }
+        return { error: new Refusal('INVALID_CONFIG', text) }
       }
       after = alteredList(before ?? state.options.configSchema.defaultValue(resource.type, key), operation, value ?? '')
     }
@@ -101,7 +102,7 @@ function validated(
   if (invalid !== undefined) return { error: invalid }
   // The policy does not see keys that are deleted only because they are not in the request (KAFKA-14195).
   const violation = state.options.policies?.alterConfig?.(resource, changes)
-  if (violation !== undefined) return { error: apiError(ErrorCode.POLICY_VIOLATION, violation) }
+  if (violation !== undefined) return { error: new Refusal('POLICY_VIOLATION', violation) }
   const records: MetadataRecord[] = [...changes].map(([key, value]) => configRecord(resource, key, value))
   for (const key of deleted) records.push(configRecord(resource, key, null))
   return { records }
@@ -113,8 +114,8 @@ function refuseChange(
   resource: ConfigResource,
   key: string,
   value: string | null,
-): ApiError | undefined {
-  const refuse = (message: string) => apiError(ErrorCode.INVALID_CONFIG, message)
+): Refusal | undefined {
+  const refuse = (message: string) => new Refusal('INVALID_CONFIG', message)
   const isBroker = resource.type === ResourceType.BROKER
   if (isBroker && key === MIN_ISR && state.elrEnabled) {
     if (resource.name !== '') return refuse(`Broker-level ${MIN_ISR} cannot be altered while ELR is enabled.`)
@@ -144,15 +145,15 @@ function refuseChange(
 }
 
 /** The error if the topic or broker does not exist. Groups and client metrics do not have to exist. */
-function refuseAbsent(state: ControllerState, resource: ConfigResource): ApiError | undefined {
+function refuseAbsent(state: ControllerState, resource: ConfigResource): Refusal | undefined {
   const { type, name } = resource
   if (type === ResourceType.BROKER && name !== '') {
     const id = Number(name)
     if (state.broker(id) !== undefined || state.options.voterIds().includes(id) || state.image.cluster.controllers.has(id)) return undefined
-    return apiError(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} found.`)
+    return new Refusal('BROKER_ID_NOT_REGISTERED', `No node with id ${name} found.`)
   }
   if (type === ResourceType.TOPIC && state.topic(name) === undefined)
-    return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`)
+    return new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${name}' does not exist.`)
   return undefined
 }
 
@@ -197,17 +198,17 @@ function alterEach<Asked extends AskedResource>(
   const known: readonly number[] = Object.values(ResourceType)
   const counts = new Map<string, number>()
   const keyOf = (asked: Asked) => configKey({ type: asked.resourceType, name: asked.resourceName })
-  const answer = ({ resourceType, resourceName }: Asked, error: ApiError) =>
+  const answer = ({ resourceType, resourceName }: Asked, error: Refusal) =>
     responses.push({ ...errorFields(error), resourceType, resourceName })
   for (const asked of resources) counts.set(keyOf(asked), (counts.get(keyOf(asked)) ?? 0) + 1)
   const seen = new Set<string>()
   for (const asked of resources) {
     const { resourceType: type, resourceName: name } = asked
-    if (!known.includes(type)) answer(asked, apiError(ErrorCode.UNSUPPORTED_VERSION, `Unknown resource type ${type}.`))
+    if (!known.includes(type)) answer(asked, new Refusal('UNSUPPORTED_VERSION', `Unknown resource type ${type}.`))
     else if ((counts.get(keyOf(asked)) ?? 0) > 1) {
-      if (!seen.has(keyOf(asked))) answer(asked, apiError(ErrorCode.INVALID_REQUEST, 'Duplicate resource.'))
+      if (!seen.has(keyOf(asked))) answer(asked, new Refusal('INVALID_REQUEST', 'Duplicate resource.'))
     } else if (type === ResourceType.BROKER_LOGGER)
-      answer(asked, apiError(ErrorCode.INVALID_REQUEST, 'Unexpected resource type BROKER_LOGGER.'))
+      answer(asked, new Refusal('INVALID_REQUEST', 'Unexpected resource type BROKER_LOGGER.'))
     else {
       const denial = access && configDenial(access, 'AlterConfigs', { type, name })
       const altered = denial === undefined ? alter({ type, name }, asked) : { error: denial }

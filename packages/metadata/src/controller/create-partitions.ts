@@ -1,11 +1,12 @@
-import type { CreatePartitionsRequest, CreatePartitionsResponse, Input } from '@samsa/protocol'
+import { Refusal } from '@samsa/protocol'
+import type { CreatePartitionsRequest, CreatePartitionsResponse, ErrorName, Input } from '@samsa/protocol'
 import { partitionRecord } from '../image/partition-record.ts'
 import { placeReplicas } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
+import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import { newPartition, refuseAssignment } from './new-partition.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 const MAX_PARTITIONS_PER_REQUEST = 10_000
 
@@ -29,7 +30,7 @@ export function createPartitions(
   )
   for (const { name } of denied) results.push({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
   if (partitionsAdded(state, topics) > MAX_PARTITIONS_PER_REQUEST)
-    return failAll(request, apiError(ErrorCode.POLICY_VIOLATION, 'Excessively large number of additional partitions per request.'))
+    return failAll(request, new Refusal('POLICY_VIOLATION', 'Excessively large number of additional partitions per request.'))
   const records: MetadataRecord[] = []
   for (const topic of topics) {
     const added = addPartitions(state, context, topic)
@@ -48,28 +49,26 @@ function partitionsAdded(state: ControllerState, topics: readonly Topic[]): numb
   return added.reduce((sum, each) => sum + each, 0)
 }
 
-function failAll({ topics }: CreatePartitionsRequest, error: ApiError): ControllerResult<Response> {
+function failAll({ topics }: CreatePartitionsRequest, error: Refusal): ControllerResult<Response> {
   const results = topics.map(({ name }) => ({ name, ...errorFields(error) }))
   return { records: [], atomic: true, response: { results } }
 }
 
-type Added = { readonly records: readonly MetadataRecord[] } | { readonly error: ApiError }
+type Added = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
 
 function addPartitions(state: ControllerState, context: ControllerContext, asked: Topic): Added {
-  const refuse = (code: number, message: string | null) => ({ error: apiError(code, message) })
+  const refuse = (name: ErrorName, message: string | null) => ({ error: new Refusal(name, message) })
   const topic = state.topic(asked.name)
-  if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null)
+  if (topic === undefined) return refuse('UNKNOWN_TOPIC_OR_PARTITION', null)
   const present = topic.partitions.length
-  if (asked.count === present) return refuse(ErrorCode.INVALID_PARTITIONS, `Topic already has ${present} partition(s).`)
+  if (asked.count === present) return refuse('INVALID_PARTITIONS', `Topic already has ${present} partition(s).`)
   if (asked.count < present)
-    return refuse(
-      ErrorCode.INVALID_PARTITIONS,
+    return refuse('INVALID_PARTITIONS',
       `The topic ${asked.name} currently has ${present} partition(s); ${asked.count} would not be an increase.`,
     )
   const additional = asked.count - present
   if (asked.assignments !== null && asked.assignments.length !== additional)
-    return refuse(
-      ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+    return refuse('INVALID_REPLICA_ASSIGNMENT',
       `Attempted to add ${additional} additional partition(s), but only ${asked.assignments.length} assignment(s) were specified.`,
     )
   if (context.admitsMutations?.(additional) === false) return { error: quotaExceeded }
@@ -88,17 +87,17 @@ function addPartitions(state: ControllerState, context: ControllerContext, asked
   return { records }
 }
 
-function placed(state: ControllerState, count: number, replicationFactor: number): number[][] | { readonly error: ApiError } {
+function placed(state: ControllerState, count: number, replicationFactor: number): number[][] | { readonly error: Refusal } {
   const placements = placeReplicas(state.usableBrokers(), count, replicationFactor, state.random)
-  return typeof placements === 'string' ? { error: apiError(ErrorCode.INVALID_REPLICATION_FACTOR, placements) } : placements
+  return typeof placements === 'string' ? { error: new Refusal('INVALID_REPLICATION_FACTOR', placements) } : placements
 }
 
-function allFenced(replicationFactor: number): { readonly error: ApiError } {
+function allFenced(replicationFactor: number): { readonly error: Refusal } {
   const message = `Unable to replicate the partition ${replicationFactor} time(s): All brokers are currently fenced or in controlled shutdown.`
-  return { error: apiError(ErrorCode.INVALID_REPLICATION_FACTOR, message) }
+  return { error: new Refusal('INVALID_REPLICATION_FACTOR', message) }
 }
 
-function assignedFenced(partitionId: number): { readonly error: ApiError } {
+function assignedFenced(partitionId: number): { readonly error: Refusal } {
   const message = `All brokers specified in the manual partition assignment for partition ${partitionId} are fenced or in controlled shutdown.`
-  return { error: apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) }
+  return { error: new Refusal('INVALID_REPLICA_ASSIGNMENT', message) }
 }

@@ -1,5 +1,6 @@
 import { unrestricted } from '@samsa/auth'
-import type { CreateTopicsRequest, CreateTopicsResponse, Input } from '@samsa/protocol'
+import { Refusal } from '@samsa/protocol'
+import type { CreateTopicsRequest, CreateTopicsResponse, ErrorName, Input } from '@samsa/protocol'
 import { ResourceType } from '../image/keys.ts'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
 import { partitionRecord } from '../image/partition-record.ts'
@@ -7,12 +8,12 @@ import { placeReplicas } from '../placement/striped-replica-placer.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { randomUuid } from '../records/random-uuid.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
+import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
 import { alterResource, withClearElr } from './configs.ts'
 import type { ControllerState } from './controller-state.ts'
 import { newPartition, refuseAssignment } from './new-partition.ts'
 import { invalidTopicName } from './topic-name.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 type CreatableTopic = CreateTopicsRequest['topics'][number]
 type Response = Input<typeof CreateTopicsResponse>
@@ -32,7 +33,7 @@ export function createTopics(state: ControllerState, context: ControllerContext,
     ({ name }) => (access.allows('Create', 'Topic', name, 'Create') ? 'topics' : 'denied'),
   )
   if (partitionsAsked(state, topics) > MAX_PARTITIONS_PER_REQUEST)
-    return failAll(request, apiError(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.'))
+    return failAll(request, new Refusal('POLICY_VIOLATION', 'Excessively large number of partitions per request.'))
   const records: MetadataRecord[] = []
   const results: TopicResult[] = []
   for (const topic of topics) {
@@ -56,7 +57,7 @@ export function createTopics(state: ControllerState, context: ControllerContext,
   return { records: request.validateOnly ? [] : records, atomic: true, response: { topics: results } }
 }
 
-function failAll(request: CreateTopicsRequest, error: ApiError): ControllerResult<Response> {
+function failAll(request: CreateTopicsRequest, error: Refusal): ControllerResult<Response> {
   const topics = request.topics.map(({ name }) => ({ name, ...errorFields(error) }))
   return { records: [], atomic: true, response: { topics } }
 }
@@ -71,7 +72,7 @@ function partitionsAsked(state: ControllerState, topics: readonly CreatableTopic
   return total
 }
 
-type Created = { readonly records: readonly MetadataRecord[]; readonly result: TopicResult } | { readonly error: ApiError }
+type Created = { readonly records: readonly MetadataRecord[]; readonly result: TopicResult } | { readonly error: Refusal }
 
 function createTopic(state: ControllerState, context: ControllerContext, topic: CreatableTopic): Created {
   const { name } = topic
@@ -79,7 +80,7 @@ function createTopic(state: ControllerState, context: ControllerContext, topic: 
   if (refusal !== undefined) return { error: refusal }
   const nullConfigs = topic.configs.filter(({ value }) => value === null).map((config) => config.name)
   if (nullConfigs.length > 0)
-    return { error: apiError(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${nullConfigs.join(',')}`) }
+    return { error: new Refusal('INVALID_CONFIG', `Null value not supported for topic configs: ${nullConfigs.join(',')}`) }
   const configs = new Map(topic.configs.map((config) => [config.name, config.value ?? '']))
   const configRecords: MetadataRecord[] = []
   if (configs.size > 0) {
@@ -105,37 +106,36 @@ function createTopic(state: ControllerState, context: ControllerContext, topic: 
   return { records, result: { ...topicResult(state, name, configs, partitions.partitions), topicId, numPartitions } }
 }
 
-function refuseName(state: ControllerState, name: string): ApiError | undefined {
+function refuseName(state: ControllerState, name: string): Refusal | undefined {
   // If a name has several errors, this order gives the one that Kafka returns.
-  if (state.topic(name) !== undefined) return apiError(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`)
+  if (state.topic(name) !== undefined) return new Refusal('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   const colliding = state.collidingTopic(name)
   if (colliding !== undefined)
-    return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${colliding}`)
+    return new Refusal('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${colliding}`)
   const invalid = invalidTopicName(name)
-  return invalid === undefined ? undefined : apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, invalid)
+  return invalid === undefined ? undefined : new Refusal('INVALID_TOPIC_EXCEPTION', invalid)
 }
 
-type Partitions = { readonly partitions: readonly PartitionRegistration[] } | { readonly error: ApiError }
+type Partitions = { readonly partitions: readonly PartitionRegistration[] } | { readonly error: Refusal }
 
 function assigned(state: ControllerState, topic: CreatableTopic, configs: ReadonlyMap<string, string>): Partitions {
-  const refuse = (code: number, message: string) => ({ error: apiError(code, message) })
+  const refuse = (name: ErrorName, message: string) => ({ error: new Refusal(name, message) })
   if (topic.replicationFactor !== -1)
-    return refuse(ErrorCode.INVALID_REQUEST, 'A manual partition assignment was specified, but replication factor was not set to -1.')
+    return refuse('INVALID_REQUEST', 'A manual partition assignment was specified, but replication factor was not set to -1.')
   if (topic.numPartitions !== -1)
-    return refuse(ErrorCode.INVALID_REQUEST, 'A manual partition assignment was specified, but numPartitions was not set to -1.')
+    return refuse('INVALID_REQUEST', 'A manual partition assignment was specified, but numPartitions was not set to -1.')
   const partitions: PartitionRegistration[] = []
   const assignments = new Map<number, readonly number[]>()
   let replicationFactor: number | undefined
   for (const { partitionIndex, brokerIds } of topic.assignments) {
     if (assignments.has(partitionIndex))
-      return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `Found multiple manual partition assignments for partition ${partitionIndex}`)
+      return refuse('INVALID_REPLICA_ASSIGNMENT', `Found multiple manual partition assignments for partition ${partitionIndex}`)
     const refusal = refuseAssignment(state, brokerIds, replicationFactor)
     if (refusal !== undefined) return { error: refusal }
     replicationFactor = brokerIds.length
     const isr = brokerIds.filter((id) => state.isActive(id))
     if (isr.length === 0)
-      return refuse(
-        ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+      return refuse('INVALID_REPLICA_ASSIGNMENT',
         `All brokers specified in the manual partition assignment for partition ${partitionIndex} are fenced or in controlled shutdown.`,
       )
     assignments.set(partitionIndex, brokerIds)
@@ -143,22 +143,22 @@ function assigned(state: ControllerState, topic: CreatableTopic, configs: Readon
   }
   for (let index = 0; index < assignments.size; index++) {
     if (!assignments.has(index))
-      return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, 'partitions should be a consecutive 0-based integer sequence')
+      return refuse('INVALID_REPLICA_ASSIGNMENT', 'partitions should be a consecutive 0-based integer sequence')
   }
   const violation = policyViolation(state, topic.name, { assignments }, configs)
   return violation === undefined ? { partitions } : { error: violation }
 }
 
 function placed(state: ControllerState, topic: CreatableTopic, configs: ReadonlyMap<string, string>): Partitions {
-  const refuse = (code: number, message: string) => ({ error: apiError(code, message) })
+  const refuse = (name: ErrorName, message: string) => ({ error: new Refusal(name, message) })
   if (topic.replicationFactor < -1 || topic.replicationFactor === 0)
-    return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, 'Replication factor must be larger than 0, or -1 to use the default value.')
+    return refuse('INVALID_REPLICATION_FACTOR', 'Replication factor must be larger than 0, or -1 to use the default value.')
   if (topic.numPartitions < -1 || topic.numPartitions === 0)
-    return refuse(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.')
+    return refuse('INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.')
   const numPartitions = topic.numPartitions === -1 ? state.options.defaultNumPartitions : topic.numPartitions
   const replicationFactor = topic.replicationFactor === -1 ? state.options.defaultReplicationFactor : topic.replicationFactor
   const unable = (why: string) =>
-    refuse(ErrorCode.INVALID_REPLICATION_FACTOR, `Unable to replicate the partition ${replicationFactor} time(s): ${why}`)
+    refuse('INVALID_REPLICATION_FACTOR', `Unable to replicate the partition ${replicationFactor} time(s): ${why}`)
   const placements = placeReplicas(state.usableBrokers(), numPartitions, replicationFactor, state.random)
   if (typeof placements === 'string') return unable(placements)
   const partitions: PartitionRegistration[] = []
@@ -176,10 +176,10 @@ function policyViolation(
   name: string,
   asked: { numPartitions?: number; replicationFactor?: number; assignments?: ReadonlyMap<number, readonly number[]> },
   configs: ReadonlyMap<string, string>,
-): ApiError | undefined {
+): Refusal | undefined {
   const { numPartitions, replicationFactor, assignments } = asked
   const message = state.options.policies?.createTopic?.({ name, numPartitions, replicationFactor, assignments, configs })
-  return message === undefined ? undefined : apiError(ErrorCode.POLICY_VIOLATION, message)
+  return message === undefined ? undefined : new Refusal('POLICY_VIOLATION', message)
 }
 
 function topicResult(

@@ -1,16 +1,16 @@
 import { unrestricted } from '@samsa/auth'
-import { ZERO_UUID } from '@samsa/protocol'
+import { Refusal, ZERO_UUID } from '@samsa/protocol'
 import type { DeleteTopicsRequest, DeleteTopicsResponse, Input } from '@samsa/protocol'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge } from './api-error.ts'
+import { errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceeded, tooLarge, withStandardText } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 type Response = Input<typeof DeleteTopicsResponse>
 type Result = NonNullable<Response['responses']>[number]
 
-const denied = apiError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+const denied = withStandardText('TOPIC_AUTHORIZATION_FAILED')
 
 /** DeleteTopics (20): by name up to version 5, by name or id from version 6 on. Deletes all valid topics in one atomic batch. */
 export function deleteTopics(state: ControllerState, context: ControllerContext, request: DeleteTopicsRequest): ControllerResult<Response> {
@@ -21,13 +21,13 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
   if (!state.options.deleteTopicEnable) {
     const error =
       context.apiVersion < 3
-        ? apiError(ErrorCode.INVALID_REQUEST, 'This version does not support topic deletion.')
-        : apiError(ErrorCode.TOPIC_DELETION_DISABLED)
+        ? new Refusal('INVALID_REQUEST', 'This version does not support topic deletion.')
+        : withStandardText('TOPIC_DELETION_DISABLED')
     return failAll(asked, error)
   }
   const results: Result[] = []
-  const answer = (name: string | null, topicId: string, error: ApiError) => results.push({ name, topicId, ...errorFields(error) })
-  const invalid = (message: string) => apiError(ErrorCode.INVALID_REQUEST, message)
+  const answer = (name: string | null, topicId: string, error: Refusal) => results.push({ name, topicId, ...errorFields(error) })
+  const invalid = (message: string) => new Refusal('INVALID_REQUEST', message)
   const names = new Map<string, number>()
   const ids = new Map<string, number>()
   for (const { name, id } of asked) {
@@ -44,7 +44,7 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
   for (const [id, count] of ids) {
     if (count > 1) continue
     const topic = state.topicById(id)
-    if (topic === undefined) answer(null, id, apiError(ErrorCode.UNKNOWN_TOPIC_ID))
+    if (topic === undefined) answer(null, id, withStandardText('UNKNOWN_TOPIC_ID'))
     else if (may('Delete', topic.name)) chosen.set(id, topic.name)
     else answer(may('Describe', topic.name) ? topic.name : null, id, denied)
   }
@@ -53,7 +53,7 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
     const topic = state.topic(name)
     // A client that may not describe a topic must not learn whether it exists.
     if (!may('Describe', name)) answer(name, ZERO_UUID, denied)
-    else if (topic === undefined) answer(name, ZERO_UUID, apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+    else if (topic === undefined) answer(name, ZERO_UUID, withStandardText('UNKNOWN_TOPIC_OR_PARTITION'))
     else if (!may('Delete', name)) answer(name, ZERO_UUID, denied)
     else if (ids.has(topic.id)) {
       chosen.delete(topic.id)
@@ -70,7 +70,7 @@ export function deleteTopics(state: ControllerState, context: ControllerContext,
   return { records, atomic: true, response: { responses: results } }
 }
 
-function failAll(asked: readonly { readonly name: string | null; readonly id: string }[], error: ApiError): ControllerResult<Response> {
+function failAll(asked: readonly { readonly name: string | null; readonly id: string }[], error: Refusal): ControllerResult<Response> {
   const responses = asked.map(({ name, id }) => ({ name, topicId: id, ...errorFields(error) }))
   return { records: [], atomic: true, response: { responses } }
 }

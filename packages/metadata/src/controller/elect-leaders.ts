@@ -1,11 +1,12 @@
+import { Refusal } from '@samsa/protocol'
 import type { ElectLeadersRequest, ElectLeadersResponse, Input } from '@samsa/protocol'
 import { NO_LEADER, preferredReplica } from '../image/partition-registration.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
+import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge, withStandardText } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import { partitionContext, partitionsWhere } from './leader-changes.ts'
 import { changePartition } from './partition-change.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 type Response = Input<typeof ElectLeadersResponse>
 type TopicAnswer = NonNullable<Response['replicaElectionResults']>[number]
@@ -18,7 +19,7 @@ export const MAX_ELECTIONS = 1000
 export function electLeaders(state: ControllerState, context: ControllerContext, request: ElectLeadersRequest): ControllerResult<Response> {
   const electionType = context.apiVersion === 0 ? 0 : request.electionType
   if (electionType !== 0 && electionType !== UNCLEAN)
-    return failAll(request, apiError(ErrorCode.INVALID_REQUEST, `Unknown election type ${electionType}`))
+    return failAll(request, new Refusal('INVALID_REQUEST', `Unknown election type ${electionType}`))
   const records: MetadataRecord[] = []
   const everywhere = request.topicPartitions === null
   const asked =
@@ -35,25 +36,25 @@ export function electLeaders(state: ControllerState, context: ControllerContext,
   return { records, atomic: false, response: { errorCode: ErrorCode.NONE, replicaElectionResults } }
 }
 
-function failAll(request: ElectLeadersRequest, error: ApiError): ControllerResult<Response> {
+function failAll(request: ElectLeadersRequest, error: Refusal): ControllerResult<Response> {
   const replicaElectionResults = (request.topicPartitions ?? []).map(({ topic, partitions }) => ({
     topic,
     partitionResult: partitions.map((partitionId) => ({ partitionId, ...errorFields(error) })),
   }))
-  return { records: [], atomic: false, response: { errorCode: error.code, replicaElectionResults } }
+  return { records: [], atomic: false, response: { errorCode: error.errorCode, replicaElectionResults } }
 }
 
-function electLeader(state: ControllerState, name: string, partitionId: number, electionType: number, records: MetadataRecord[]): ApiError {
+function electLeader(state: ControllerState, name: string, partitionId: number, electionType: number, records: MetadataRecord[]): Refusal {
   const topic = state.topic(name)
-  if (topic === undefined) return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${name}`)
+  if (topic === undefined) return new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`)
   const partition = topic.partitions[partitionId]
-  if (partition === undefined) return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such partition as ${name}-${partitionId}`)
+  if (partition === undefined) return new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `No such partition as ${name}-${partitionId}`)
   const isUnclean = electionType === UNCLEAN
   if (isUnclean ? partition.leader !== NO_LEADER : partition.leader === preferredReplica(partition))
-    return apiError(ErrorCode.ELECTION_NOT_NEEDED)
+    return withStandardText('ELECTION_NOT_NEEDED')
   const ref = { topic, partitionId, partition }
   const record = changePartition(partition, partitionContext(state, ref), { election: isUnclean ? 'unclean' : 'preferred' })
-  if (record === undefined) return apiError(isUnclean ? ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE)
+  if (record === undefined) return withStandardText(isUnclean ? 'ELIGIBLE_LEADERS_NOT_AVAILABLE' : 'PREFERRED_LEADER_NOT_AVAILABLE')
   records.push(record)
   return noError
 }

@@ -1,3 +1,4 @@
+import { Refusal } from '@samsa/protocol'
 import type { Input, UpdateFeaturesRequest, UpdateFeaturesResponse } from '@samsa/protocol'
 import { featureOf, KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE, supportedFeatures, unmetDependency } from '../features/feature.ts'
 import { latestTestingLevel, metadataVersionOf, metadataVersionSupports, recordsDiffer } from '../features/metadata-version.ts'
@@ -5,9 +6,9 @@ import { ResourceType } from '../image/keys.ts'
 import type { VersionRange } from '../image/metadata-image.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode } from './api-error.ts'
+import { ErrorCode } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerContext, ControllerResult } from './types.ts'
+import type { ControllerContext, ControllerResult } from './types.ts'
 
 const ELR_FEATURE = 'eligible.leader.replicas.version'
 const MIN_ISR = 'min.insync.replicas'
@@ -30,8 +31,8 @@ export function updateFeatures(
       context.apiVersion === 0 ? (update.allowDowngrade ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE) : update.upgradeType
     const updated = updateFeature(state, update.feature, update.maxVersionLevel, upgradeType, proposed)
     if ('error' in updated) {
-      const message = `The update failed for all features since the following feature had an error: ${updated.error.message}`
-      return { records: [], atomic: false, response: { errorCode: updated.error.code, errorMessage: message } }
+      const message = `The update failed for all features since the following feature had an error: ${updated.error.errorMessage}`
+      return { records: [], atomic: false, response: { errorCode: updated.error.errorCode, errorMessage: message } }
     }
     records.push(...updated.records)
     if (update.feature === KRAFT_VERSION_FEATURE && update.maxVersionLevel > state.options.kraftVersion())
@@ -45,7 +46,7 @@ export function updateFeatures(
   return { records, atomic: true, response, ...(kraftVersion === undefined ? {} : { kraftVersion }) }
 }
 
-type Updated = { readonly records: readonly MetadataRecord[] } | { readonly error: ApiError }
+type Updated = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
 
 function updateFeature(
   state: ControllerState,
@@ -55,7 +56,7 @@ function updateFeature(
   proposed: ReadonlyMap<string, number>,
 ): Updated {
   const invalid = (why: string) => ({
-    error: apiError(ErrorCode.INVALID_UPDATE_VERSION, `Invalid update version ${level} for feature ${name}. ${why}`),
+    error: new Refusal('INVALID_UPDATE_VERSION', `Invalid update version ${level} for feature ${name}. ${why}`),
   })
   if (upgradeType < UpgradeType.UPGRADE || upgradeType > UpgradeType.UNSAFE_DOWNGRADE)
     return invalid('The controller does not support the given upgrade type.')
@@ -70,7 +71,7 @@ function updateFeature(
   if (name === KRAFT_VERSION_FEATURE) {
     if (level < current) return invalid("Can't downgrade the version of this feature.")
     const refusal = level > current ? state.options.refuseKRaftVersion(level) : undefined
-    if (refusal !== undefined) return { error: apiError(ErrorCode.INVALID_UPDATE_VERSION, refusal) }
+    if (refusal !== undefined) return { error: new Refusal('INVALID_UPDATE_VERSION', refusal) }
     // The quorum writes kraft.version and the voters as control records. The NoOpRecord after them shows when they are committed.
     return { records: level === current && upgradeType !== UpgradeType.UPGRADE ? [] : [makeRecord('NoOpRecord', 0, {})] }
   }
@@ -90,7 +91,7 @@ function currentLevel(state: ControllerState, name: string): number {
 function updateMetadataVersion(current: number, level: number, upgradeType: number): Updated {
   if (metadataVersionOf(level) === undefined) {
     const message = `Invalid metadata.version ${level}. Valid versions are from 7 to ${latestTestingLevel}.`
-    return { error: apiError(ErrorCode.INVALID_UPDATE_VERSION, message) }
+    return { error: new Refusal('INVALID_UPDATE_VERSION', message) }
   }
   if (level < current && recordsDiffer(current, level)) {
     const why =
@@ -98,7 +99,7 @@ function updateMetadataVersion(current: number, level: number, upgradeType: numb
         ? 'Unsafe metadata downgrade is not supported in this version.'
         : 'Refusing to perform the requested downgrade because it might delete metadata information.'
     const message = `Unsupported metadata.version downgrade from ${current} to ${level}. ${why}`
-    return { error: apiError(ErrorCode.INVALID_UPDATE_VERSION, message) }
+    return { error: new Refusal('INVALID_UPDATE_VERSION', message) }
   }
   return { records: [makeRecord('FeatureLevelRecord', 0, { name: METADATA_VERSION_FEATURE, featureLevel: level })] }
 }

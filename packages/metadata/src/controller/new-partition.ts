@@ -1,16 +1,15 @@
+import { Refusal } from '@samsa/protocol'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
-import { apiError, ErrorCode } from './api-error.ts'
 import { isCordoned } from './controller-state.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError } from './types.ts'
 
 /** The error of a manual assignment; undefined if it is valid. `replicationFactor`: that of the previous partitions. */
 export function refuseAssignment(
   state: ControllerState,
   replicas: readonly number[],
   replicationFactor: number | undefined,
-): ApiError | undefined {
-  const refuse = (message: string) => apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+): Refusal | undefined {
+  const refuse = (message: string) => new Refusal('INVALID_REPLICA_ASSIGNMENT', message)
   if (replicas.length === 0) return refuse('The manual partition assignment includes an empty replica list.')
   let previous: number | undefined
   for (const id of [...replicas].sort((a, b) => a - b)) {

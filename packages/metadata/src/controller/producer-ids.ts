@@ -14,7 +14,7 @@ export function allocateProducerIds(
 ): ControllerResult<Input<typeof AllocateProducerIdsResponse>> {
   const { brokerId, brokerEpoch } = request
   const stale = staleEpoch(state, brokerId, brokerEpoch)
-  if (stale !== undefined) return { records: [], atomic: false, response: { errorCode: stale.code } }
+  if (stale !== undefined) return { records: [], atomic: false, response: { errorCode: stale.errorCode } }
   const producerIdStart = Math.max(0, state.image.nextProducerId)
   // Kafka's limit is 2^63. Here it is the largest integer that a number can represent.
   if (producerIdStart > Number.MAX_SAFE_INTEGER - BLOCK_SIZE)

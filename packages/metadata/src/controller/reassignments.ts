@@ -1,3 +1,4 @@
+import { Refusal } from '@samsa/protocol'
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
@@ -8,14 +9,14 @@ import type {
 import type { TopicImage } from '../image/metadata-image.ts'
 import { isReassigning } from '../image/partition-registration.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, noError } from './api-error.ts'
+import { ErrorCode, errorFields, noError } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import { partitionContext } from './leader-changes.ts'
 import type { PartitionRef } from './leader-changes.ts'
 import { changePartition } from './partition-change.ts'
 import { refuseAssignment } from './new-partition.ts'
 import { planReassignment, revertReassignment } from './reassignment.ts'
-import type { ApiError, ControllerResult } from './types.ts'
+import type { ControllerResult } from './types.ts'
 
 /** AlterPartitionReassignments (45): starts a reassignment of a partition, or cancels it if `replicas` is null. */
 export function alterPartitionReassignments(
@@ -36,7 +37,7 @@ export function alterPartitionReassignments(
   return { records, atomic: true, response }
 }
 
-type Outcome = { readonly record: MetadataRecord | undefined } | { readonly error: ApiError }
+type Outcome = { readonly record: MetadataRecord | undefined } | { readonly error: Refusal }
 
 function reassign(
   state: ControllerState,
@@ -46,22 +47,22 @@ function reassign(
   allowReplicationFactorChange: boolean,
 ): Outcome {
   const topic = state.topic(name)
-  if (topic === undefined) return { error: apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`) }
+  if (topic === undefined) return { error: new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find a topic named ${name}.`) }
   const partition = topic.partitions[partitionId]
   if (partition === undefined)
-    return { error: apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${partitionId}.`) }
+    return { error: new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find partition ${name}:${partitionId}.`) }
   const ref = { topic, partitionId, partition }
   return replicas === null ? cancel(state, ref) : change(state, ref, replicas, allowReplicationFactorChange)
 }
 
 function cancel(state: ControllerState, ref: PartitionRef): Outcome {
   const { topic, partitionId, partition } = ref
-  if (!isReassigning(partition)) return { error: apiError(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, null) }
+  if (!isReassigning(partition)) return { error: new Refusal('NO_REASSIGNMENT_IN_PROGRESS', null) }
   const { replicas, isr, unclean } = revertReassignment(partition)
   const mayBeUnclean = state.uncleanElectionEnabled(topic.name)
   if (unclean && !mayBeUnclean) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partitionId} because it would require an unclean leader election.`
-    return { error: apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) }
+    return { error: new Refusal('INVALID_REPLICA_ASSIGNMENT', message) }
   }
   const election = mayBeUnclean ? 'unclean' : 'online'
   return { record: changePartition(partition, partitionContext(state, ref), { replicas, isr, removing: [], adding: [], election }) }
@@ -76,7 +77,7 @@ function change(state: ControllerState, ref: PartitionRef, target: readonly numb
   const before = isReassigning(partition) ? all.size : partition.replicas.length
   if (!allowReplicationFactorChange && before !== target.length) {
     const message = `The replication factor is changed from ${before} to ${target.length}`
-    return { error: apiError(ErrorCode.INVALID_REPLICATION_FACTOR, message) }
+    return { error: new Refusal('INVALID_REPLICATION_FACTOR', message) }
   }
   const { replicas, adding, removing } = planReassignment(partition.replicas, target)
   return {

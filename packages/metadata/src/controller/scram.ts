@@ -1,24 +1,25 @@
 import { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, scramKeys } from '@samsa/auth'
+import { Refusal } from '@samsa/protocol'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, Input } from '@samsa/protocol'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { scramKey } from '../image/keys.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { apiError, ErrorCode, errorFields, noError } from './api-error.ts'
+import { ErrorCode, errorFields, noError } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
-import type { ApiError, ControllerResult } from './types.ts'
+import type { ControllerResult } from './types.ts'
 
 /** AlterUserScramCredentials (51). A request may change each user only once. */
 export function alterUserScramCredentials(
   state: ControllerState,
   request: AlterUserScramCredentialsRequest,
 ): ControllerResult<Input<typeof AlterUserScramCredentialsResponse>> {
-  const outcomes = new Map<string, { readonly error: ApiError; readonly record?: MetadataRecord }>()
-  const decide = (user: string, refusal: ApiError | undefined, record: () => MetadataRecord) => {
+  const outcomes = new Map<string, { readonly error: Refusal; readonly record?: MetadataRecord }>()
+  const decide = (user: string, refusal: Refusal | undefined, record: () => MetadataRecord) => {
     const before = outcomes.get(user)
-    if (before !== undefined && before.error.code !== ErrorCode.NONE) return
+    if (before !== undefined && before.error.errorCode !== ErrorCode.NONE) return
     if (before !== undefined)
-      outcomes.set(user, { error: apiError(ErrorCode.DUPLICATE_RESOURCE, 'A user credential cannot be altered twice in the same request') })
+      outcomes.set(user, { error: new Refusal('DUPLICATE_RESOURCE', 'A user credential cannot be altered twice in the same request') })
     else outcomes.set(user, refusal === undefined ? { error: noError, record: record() } : { error: refusal })
   }
   for (const { name, mechanism } of request.deletions) {
@@ -35,23 +36,23 @@ export function alterUserScramCredentials(
   return { records, atomic: true, response: { results } }
 }
 
-function refuseName(state: ControllerState, name: string, mechanism: number): ApiError | undefined {
+function refuseName(state: ControllerState, name: string, mechanism: number): Refusal | undefined {
   if (!metadataVersionSupports.scram(state.metadataVersion))
-    return apiError(ErrorCode.UNSUPPORTED_VERSION, 'The current metadata.version does not support SCRAM')
-  if (name === '') return apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Username must not be empty')
+    return new Refusal('UNSUPPORTED_VERSION', 'The current metadata.version does not support SCRAM')
+  if (name === '') return new Refusal('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty')
   if (mechanism === 1 || mechanism === 2) return undefined
-  return apiError(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism')
+  return new Refusal('UNSUPPORTED_SASL_MECHANISM', 'Unknown SCRAM mechanism')
 }
 
-function refuseDeletion(state: ControllerState, name: string, mechanism: number): ApiError | undefined {
+function refuseDeletion(state: ControllerState, name: string, mechanism: number): Refusal | undefined {
   const refusal = refuseName(state, name, mechanism)
   if (refusal !== undefined || state.image.scram.has(scramKey(mechanism, name))) return refusal
-  return apiError(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist')
+  return new Refusal('RESOURCE_NOT_FOUND', 'Attempt to delete a user credential that does not exist')
 }
 
-function refuseUpsertion(state: ControllerState, name: string, mechanism: number, iterations: number): ApiError | undefined {
+function refuseUpsertion(state: ControllerState, name: string, mechanism: number, iterations: number): Refusal | undefined {
   const refusal = refuseName(state, name, mechanism)
   if (refusal !== undefined) return refusal
-  if (iterations < MIN_SCRAM_ITERATIONS) return apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations')
-  return iterations > MAX_SCRAM_ITERATIONS ? apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations') : undefined
+  if (iterations < MIN_SCRAM_ITERATIONS) return new Refusal('UNACCEPTABLE_CREDENTIAL', 'Too few iterations')
+  return iterations > MAX_SCRAM_ITERATIONS ? new Refusal('UNACCEPTABLE_CREDENTIAL', 'Too many iterations') : undefined
 }

@@ -1,5 +1,6 @@
 import type { Access, Digests } from '@samsa/auth'
 import type { Random } from '@samsa/ports'
+import type { Refusal } from '@samsa/protocol'
 import type { ConfigResource } from '../image/metadata-image.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 
@@ -31,12 +32,6 @@ export interface ControllerContext {
   readonly access?: Access
   /** Counts partitions that are created or deleted. Returns false if the client's quota does not allow it (KIP-599). */
   readonly admitsMutations?: ((partitions: number) => boolean) | undefined
-}
-
-export interface ApiError {
-  readonly code: number
-  /** null: the response has no message. */
-  readonly message: string | null
 }
 
 /** What the controller needs to know about configuration keys. For the types see `ResourceType`. */
@@ -82,7 +77,7 @@ export interface ConfigValidator {
     resource: ConfigResource,
     proposed: ReadonlyMap<string, string | null>,
     existing: ReadonlyMap<string, string>,
-  ): ApiError | undefined
+  ): Refusal | undefined
 }
 
 /**

@@ -1,10 +1,11 @@
 import type { Random } from '@samsa/ports'
+import { Refusal } from '@samsa/protocol'
 import { Prng } from '@samsa/stdx'
 import { emptyImage } from '../image/empty-image.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { Controller } from '../controller/controller.ts'
-import type { ApiError, ControllerOptions, ControllerResult } from '../controller/types.ts'
+import type { ControllerOptions, ControllerResult } from '../controller/types.ts'
 
 /** Random numbers from a seed, for tests. */
 export function seededRandom(seed: number): Random {
@@ -118,7 +119,7 @@ export function uuidOf(number: number): string {
   return bytes.toString('base64url')
 }
 
-function unknownKey(proposed: ReadonlyMap<string, string | null>): ApiError | undefined {
+function unknownKey(proposed: ReadonlyMap<string, string | null>): Refusal | undefined {
   const unknown = [...proposed.keys()].find((key) => !topicDefaults.has(key))
-  return unknown === undefined ? undefined : { code: 40, message: `Unknown topic config name: ${unknown}` }
+  return unknown === undefined ? undefined : new Refusal('INVALID_CONFIG', `Unknown topic config name: ${unknown}`)
 }

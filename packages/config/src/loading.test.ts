@@ -105,7 +105,6 @@ test('keys without an effect are reported', () => {
   const loaded = loadBrokerConfig({ propertiesText: file, overrides: ['num.io.threads=4', 'ssl.keystore.location=/k'] })
   assert.deepEqual(loaded.notes, [
     'num.io.threads is accepted but has no effect yet (Samsa runs on one event loop)',
-    'ssl.keystore.location is accepted but has no effect yet (TLS, SASL and authorization are not supported)',
   ])
 })
 

@@ -31,3 +31,16 @@ test('a leader forgets the offsets of its followers if it has missed a leader ep
   replicas.assign({ ...metadata, isr: [1, 2], leaderEpoch: 3, partitionEpoch: 3 }, 5, 0)
   assert.equal(replicas.highWatermark(5, 1, 0), -1)
 })
+
+test("a follower joins the ISR only at the high watermark, within the leader's epoch, and with its current broker epoch", () => {
+  const joins = (fetchOffset: number, highWatermark: number, brokerEpoch: number): boolean => {
+    const replicas = leaderWith([1])
+    const follower = present(replicas.follower(2), 'the follower')
+    replicas.fetched(follower, { fetchOffset, logStartOffset: 0, brokerEpoch }, 9, 0)
+    return replicas.expand(follower, highWatermark) !== undefined
+  }
+  assert.ok(joins(5, 5, 7))
+  assert.ok(!joins(5, 6, 7))
+  assert.ok(!joins(4, 4, 7))
+  assert.ok(!joins(5, 5, 8))
+})

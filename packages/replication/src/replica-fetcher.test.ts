@@ -118,3 +118,17 @@ test('a fenced partition is left until the metadata changes', () => {
   assert.deepEqual(answer(fetcher, 0, { 'a-0': { errorCode: errorCodes.FENCED_LEADER_EPOCH } }), ['a-0 failed'])
   assert.equal(fetcher.size, 0)
 })
+
+test('a follower awaits a flush only if flush.messages requires one', () => {
+  for (const flushMessages of [1, 100]) {
+    const fetcher = fetcherOf()
+    const { log } = new ReplicatedPartition([1]).replica(1)
+    log.updateConfig({ ...log.config, flushMessages })
+    fetcher.follow({ ...placeOf('a-0'), leaderEpoch: 0, log })
+    fetcher.next(0)
+    const responses = [{ topicId: TOPIC_IDS.a, partitions: [{ partitionIndex: 0, records: record }] }]
+    const response = decodeMessage(FetchResponse, VERSION, Buffer.concat(encodeMessage(FetchResponse, VERSION, { responses })))
+    const [news] = fetcher.fetched(response, 0, 0)
+    assert.equal(news?.partition.awaitsFlush, flushMessages === 1)
+  }
+})

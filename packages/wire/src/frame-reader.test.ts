@@ -41,10 +41,10 @@ test('a frame within one chunk is not copied', () => {
   const seen: Uint8Array[] = []
   new FrameReader(1000, new BufferPool(), (frame) => seen.push(frame)).push(chunk)
   assert.deepEqual(
-    seen.map((frame) => [frame.buffer === chunk.buffer, frame.byteLength]),
+    seen.map((frame) => [frame.buffer === chunk.buffer, frame.byteOffset - chunk.byteOffset, frame.byteLength]),
     [
-      [true, 3],
-      [true, 2],
+      [true, 4, 3],
+      [true, 11, 2],
     ],
   )
 })

@@ -382,3 +382,13 @@ test('a response counts as sent when the kernel has taken it', () => {
     [[0, 7]],
   )
 })
+
+test('a response after the close only releases its memory', () => {
+  const { connection, answerLater, pipe } = server()
+  answerLater()
+  connection.data(request(1))
+  connection.close()
+  let releases = 0
+  connection.respond([new Uint8Array(8)], () => releases++)
+  assert.deepEqual([releases, pipe.writes], [1, []])
+})

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Connection, World } from '@samsa/ports'
-import { ApiVersionsRequest, ApiVersionsResponse, encodeResponseFrame } from '@samsa/protocol'
+import { ApiVersionsRequest, ApiVersionsResponse, encodeResponseFrame, SaslAuthenticateRequest, SaslAuthenticateResponse } from '@samsa/protocol'
 import { Simulation } from '@samsa/sim'
 import { RpcClient, RpcError } from '../src/index.ts'
 
@@ -87,6 +87,20 @@ test('requests in flight fail when the peer closes the connection', async () => 
     (connection) => connection.destroy(),
     async (rpc) => {
       await assert.rejects(rpc.request(api, 0, {}), (error) => error instanceof RpcError && error.reason === 'closed')
+    },
+  )
+})
+
+test('the bytes of a response do not change when later ones arrive', async () => {
+  const withBytes = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse }
+  await talk(
+    (connection, chunk) => {
+      for (const id of correlationIds(chunk)) connection.write(encodeResponseFrame(withBytes.response, 0, id, { authBytes: Uint8Array.of(id) }))
+    },
+    async (rpc) => {
+      const answers = []
+      for (let count = 0; count < 3; count++) answers.push(await rpc.request(withBytes, 0, {}))
+      assert.deepEqual(answers.map(({ authBytes }) => authBytes[0]), [0, 1, 2])
     },
   )
 })

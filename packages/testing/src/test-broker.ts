@@ -1,4 +1,5 @@
 import { HOST, MAIN_LISTENER } from './kafka-options.ts'
+import { checkOptions } from './names.ts'
 import type { TestNode } from './test-node.ts'
 import type { TestNodes } from './test-nodes.ts'
 
@@ -54,6 +55,7 @@ export class TestBroker {
   }
 
   async restart(options: { readonly crash?: boolean } = {}): Promise<void> {
+    checkOptions('restart', options, ['crash'])
     await (options.crash === true ? this.crash() : this.stop())
     await this.start()
   }

@@ -10,6 +10,7 @@ import { Groups } from './groups.ts'
 import type { WaitOptions } from './groups.ts'
 import { checkKafkaOptions, HOST, listenerNames, MAIN_LISTENER } from './kafka-options.ts'
 import type { KafkaOptions, TopicOptions } from './kafka-options.ts'
+import { checkOptions } from './names.ts'
 import { OwnedClients } from './owned-clients.ts'
 import { Replicas } from './replicas.ts'
 import { Rpc } from './rpc.ts'
@@ -163,6 +164,7 @@ export class TestKafka implements AsyncDisposable {
   }
 
   async restart(options: { readonly crash?: boolean } = {}): Promise<void> {
+    checkOptions('restart', options, ['crash'])
     if (options.crash === true) await this.crash()
     else await this.stop()
     await this.start()

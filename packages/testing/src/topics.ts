@@ -21,7 +21,7 @@ import type { RecordInput } from '@samsa/protocol'
 import { present } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
-import { checkOptions, nameHint } from './names.ts'
+import { checkName, checkOptions, nameHint } from './names.ts'
 import type { Rpc } from './rpc.ts'
 
 /** A record to produce. Text is a record with this value. An absent key or value is null. */
@@ -226,6 +226,7 @@ export class Topics {
   /** Returns all records of the topic. */
   async records(topic: string, options: RecordsOptions = {}): Promise<StoredRecord[]> {
     checkOptions('records', options, ['partition', 'isolation', 'atLeast', 'timeoutMs'])
+    if (options.isolation !== undefined) checkName('isolation level', options.isolation, ['read_committed', 'read_uncommitted'])
     // A caller that waits for records can also wait for the topic.
     const facts = await this.facts(topic, options.atLeast === undefined ? {} : { timeoutMs: options.timeoutMs ?? LEADERS_MS })
     if (options.partition !== undefined) checkPartition(facts, options.partition)

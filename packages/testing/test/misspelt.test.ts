@@ -39,6 +39,8 @@ test('misspelt settings, options and faults throw an error that suggests the rig
   await assert.rejects(kafka.produce('orders', { value: 'a', partition: 7 }), /There is no partition 7 of orders: it has 1/)
   await assert.rejects(kafka.records('orders', { partition: 1 }), /There is no partition 1 of orders/)
   assert.throws(() => kafka.clock.advance(untyped({ day: 1 })), /a duration has no option day \(did you mean days\?\)/)
+  await assert.rejects(kafka.records('orders', untyped({ isolation: 'read_commited' })), /did you mean read_committed/)
+  await assert.rejects(kafka.restart(untyped({ crashed: true })), /restart has no option crashed/)
   const { faults } = kafka
   assert.throws(() => faults.drop(untyped('produce')), /There is no API produce \(did you mean Produce\?\)/)
   assert.throws(() => faults.drop(untyped(['Fetch', 'Commit']), { next: 2 }), /There is no API Commit/)

@@ -107,6 +107,10 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
   ],
   raft: [
     {
+      line: 'One change of the voters',
+      faults: [{ file: 'requests/voter-change-checks.ts', code: 'leader.changeAt(nowMs) !== undefined', broken: 'false' }],
+    },
+    {
       line: 'Nothing is committed before a majority has it on disk',
       faults: [
         { file: 'roles/leader.ts', code: 'ends[Math.floor(ends.length / 2)]', broken: 'ends[0]' },
@@ -207,8 +211,8 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'group-deletion.ts',
-          code: 'decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? results : refused(errorCode), refused))',
-          broken: 'decision.reply(to, results, refused)\n  decision.append(records, () => {})',
+          code: 'decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? results : refused(errorCode), refused)',
+          broken: 'decision.reply(to, results, refused)\n  decision.append(records, () => {}',
         },
         {
           file: 'consumer/heartbeat.ts',
@@ -373,6 +377,12 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     { line: "Kafka's answer is right in every corner case", heldBy: 'interop: coordinator-frames, transaction-frames, transactions' },
   ],
   broker: [
+    {
+      line: 'A partition with a single replica',
+      faults: [
+        { file: 'partitions/partition-leader.ts', code: 'registration.replicas.length > 1', broken: 'registration.replicas.length > 0' },
+      ],
+    },
     { line: 'come from the `World`', heldBy: NO_CLOCK },
     {
       line: 'Produce and fetch are synchronous from frame to response',
@@ -391,7 +401,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
-      line: 'Only the controller changes metadata',
+      line: 'Only the active controller changes metadata',
       faults: [{ file: 'partitions/partition-applier.ts', code: 'if (partition !== undefined) this.#remove(partition)', broken: '' }],
     },
     { line: 'All writes to a partition that this node leads go through', heldBy: 'scripts/tidy.ts: owners' },
@@ -400,7 +410,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'partitions/partition-leader.ts',
-          code: 'if (outcome.awaitsFlush || (outcome.duplicate && endOffset > log.highWatermark)) this.#commitOnceFlushed(log, endOffset)\n    else',
+          code: 'if (outcome.awaitsFlush || (outcome.duplicate && endOffset > this.#safeEndOffset)) this.#commitOnceFlushed(log, endOffset)\n    else',
           broken: '',
         },
         {

@@ -5,7 +5,7 @@ import { compileCache, root } from '../command.ts'
 import type { Source } from '../tidy/sources.ts'
 import type { Mutant } from './mutants.ts'
 
-/** What a trial's process gets. */
+/** The input of a trial's process. */
 export interface TrialInput {
   readonly tests: readonly string[]
   readonly fault?: Pick<Mutant, 'path' | 'start' | 'end' | 'after'> | undefined
@@ -29,7 +29,7 @@ export function testsOf(path: string, sources: ReadonlyMap<string, Source>): str
   }
   const home = sources.get(path)?.package
   const reached = new Set([path])
-  // A set hands out what is added while it is walked: nearest importers first.
+  // Iteration over a set includes items added meanwhile, so the nearest importers come first.
   for (const each of reached) for (const importer of importers.get(each) ?? []) reached.add(importer)
   return [...reached].filter((each) => each.endsWith('.test.ts') && sources.get(each)?.package === home)
 }

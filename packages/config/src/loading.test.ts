@@ -103,9 +103,7 @@ test('all invalid values are reported, with the allowed values', () => {
 
 test('keys without an effect are reported', () => {
   const loaded = loadBrokerConfig({ propertiesText: file, overrides: ['num.io.threads=4', 'ssl.keystore.location=/k'] })
-  assert.deepEqual(loaded.notes, [
-    'num.io.threads is accepted but has no effect yet (Samsa runs on one event loop)',
-  ])
+  assert.deepEqual(loaded.notes, ['num.io.threads is accepted but has no effect yet (Samsa runs on one event loop)'])
 })
 
 test('values may refer to variables, files and directories', () => {

@@ -34,7 +34,7 @@ export function deleteGroups(scope: Scope, offsets: OffsetStore, groupIds: reado
   })
 }
 
-/** Offsets that nobody needs any more, and groups that have neither members nor offsets. */
+/** Deletes expired offsets, and groups that have neither members nor offsets. */
 export function expireGroups({ decision, settings, counters, groups, timers }: Scope, offsets: OffsetStore): void {
   const records: GroupRecord[] = []
   for (const group of groups.all.values()) {

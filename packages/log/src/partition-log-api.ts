@@ -13,7 +13,7 @@ export interface AppendOptions {
   readonly leaderEpoch: number
   /** Wall clock: log-append time, timestamp bounds, segment age. */
   readonly nowMs: number
-  /** What `verificationGuard` gave out before the coordinator was asked (KIP-890). Only for transactional batches. */
+  /** The guard that was issued before the coordinator was asked (KIP-890). Only for transactional batches. */
   readonly verificationGuard?: VerificationGuard
   /** transaction.version of the request: 2 makes markers need a bumped epoch (KIP-890). 0 or 1 otherwise. */
   readonly transactionVersion?: number
@@ -21,7 +21,7 @@ export interface AppendOptions {
 
 export interface AppendedBatch {
   readonly error: 0
-  /** Of a duplicate: the offsets of the first time. */
+  /** For a duplicate, the offset of the original batch. */
   readonly baseOffset: number
   readonly lastOffset: number
   /** -1 unless `message.timestamp.type=LogAppendTime`. */
@@ -76,7 +76,7 @@ export interface ReadSuccess {
 }
 
 export interface ReadFailure {
-  /** OFFSET_OUT_OF_RANGE (1), CORRUPT_MESSAGE (2) where bytes that are no batch lie in the way, or KAFKA_STORAGE_ERROR (56). */
+  /** OFFSET_OUT_OF_RANGE (1), CORRUPT_MESSAGE (2) if the segment is damaged, or KAFKA_STORAGE_ERROR (56). */
   readonly error: number
   readonly logStartOffset: number
   readonly highWatermark: number
@@ -108,7 +108,7 @@ export interface RecordsSlice {
   retain(): () => void
 }
 
-/** Answers of ListOffsets: -1 stands for "none" in each field (`timestampMs` -1 also where Kafka gives no time). */
+/** A result of ListOffsets. -1 means "none" in each field (`timestampMs` -1 also where Kafka gives no time). */
 export interface OffsetAtTime {
   readonly timestampMs: number
   readonly offset: number
@@ -167,7 +167,7 @@ export interface PartitionLog {
   readonly highWatermark: number
   /** Upper bound of `read_committed`: min(high watermark, first open transaction). */
   readonly lastStableOffset: number
-  /** All below it is on the device. */
+  /** All offsets below it are durable. */
   readonly recoveryPoint: number
   readonly sizeInBytes: number
   readonly segmentCount: number
@@ -188,8 +188,8 @@ export interface PartitionLog {
    */
   append(records: Uint8Array | readonly Uint8Array[], options: AppendOptions): AppendOutcome
   /**
-   * The same for the batch of a client, as long as it takes no more than a few milliseconds: a few bytes can hold gigabytes. Undefined if it would take longer; then nothing has
-   * changed, and `LongWork` checks the records for `appendChecked`.
+   * Like `append` for a client's batch, within a few milliseconds. If that is not enough, it returns undefined and changes nothing; `LongWork`
+   * then validates the records for `appendChecked`.
    */
   appendBriefly(records: Uint8Array, options: AppendOptions): AppendOutcome | undefined
   appendChecked(checked: CheckedRecords, options: AppendOptions): AppendOutcome
@@ -200,8 +200,9 @@ export interface PartitionLog {
 
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome
   /**
-   * The first record from `fromOffset` on with a timestamp at or after `timestampMs`, or the first one with the latest timestamp; undefined if there is none. Looks inside
-   * (compressed) batches; `LongWork.search` goes on where that takes long. Not limited by the high watermark: the caller compares.
+   * The first record from `fromOffset` on with a timestamp at or after `timestampMs`, or the first one with the latest timestamp; undefined if
+   * there is none. Looks inside
+   * (compressed) batches; `LongWork.search` continues if that takes long. Not limited by the high watermark: the caller compares.
    */
   search(timestampMs: number | 'latest', fromOffset?: number): SearchOutcome
   /** `latest` gives the log end: the caller limits it by isolation. Undefined where Kafka answers offset -1. */
@@ -229,7 +230,7 @@ export interface PartitionLog {
 
   /** fdatasync of all that was written before the call; many callers share one. `done(false)`: the disk failed. */
   flush(done?: (durable: boolean) => void): void
-  /** The same before returning, for rare paths (metadata log of a single voter, tests). False: the disk failed. */
+  /** Flushes synchronously, for rare paths (metadata log of a single voter, tests). False: the disk failed. */
   flushNow(): boolean
   /** Calls back once everything below `offset` is on the device: at once if it is, otherwise with the flush that reaches it. Starts one if needed. */
   whenFlushed(offset: number, done: (durable: boolean) => void): void

@@ -3,7 +3,7 @@ import { batchHeader, errorCodes } from '@samsa/protocol'
 import type { FetchRequest, FetchResponse, Input } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 
-/** What a follower does to its log. */
+/** The log operations that a follower needs. */
 export type FollowerLog = Pick<
   PartitionLog,
   | 'logStartOffset'
@@ -33,10 +33,7 @@ type RequestedPartition = NonNullable<NonNullable<Input<typeof FetchRequest>['to
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number]
 type EpochEnd = FetchedPartition['divergingEpoch']
 
-/**
- * What an answer of the leader led to. `retry`: ask again after a pause. `outOfRange`: first ask where the leader's log ends. `failed`: only new metadata,
- * or a disk that works again, helps.
- */
+/** The result of a fetch. `retry`: fetch again after a pause. `outOfRange`: first request the leader's end offset. `failed`: wait for new metadata or a working disk. */
 export type FetchOutcome = 'fetched' | 'truncated' | 'outOfRange' | 'retry' | 'failed'
 
 const { CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, INVALID_RECORD, OFFSET_OUT_OF_RANGE } = errorCodes
@@ -52,7 +49,7 @@ export class FollowedPartition {
   fetchOffset: number
   /** What the fetch session of the leader holds; undefined if it does not hold the partition as it is now. */
   requested: RequestedPartition | undefined
-  /** The next question to the leader. */
+  /** The next request to the leader. */
   asksFor: 'records' | 'leaderEnd' | 'leaderStart' = 'records'
   /** Not before that time. */
   retryAtMs = -Infinity
@@ -63,7 +60,7 @@ export class FollowedPartition {
   #lastFetchedEpoch: number
   readonly #isThrottled: (() => boolean) | undefined
 
-  /** What no epoch vouches for is only certain up to the high watermark. */
+  /** Records without a leader epoch are trusted only up to the high watermark. */
   constructor({ topic, topicId, index, leaderEpoch, log, isThrottled }: FollowedPartitionOptions) {
     this.topic = topic
     this.topicId = topicId
@@ -76,7 +73,7 @@ export class FollowedPartition {
     this.#lastFetchedEpoch = log.latestEpoch
   }
 
-  /** The leader's session holds something else than what is to be asked for. */
+  /** Whether the next fetch differs from the state in the leader's session. */
   get isChanged(): boolean {
     const { requested } = this
     if (requested === undefined) return true
@@ -105,7 +102,7 @@ export class FollowedPartition {
     return this.requested
   }
 
-  /** Takes what the leader answered to `requested`. `nowMs` is the wall clock's time. */
+  /** Handles the leader's response to `requested`. `nowMs` is the wall clock's time. */
   fetched(answer: FetchedPartition, nowMs: number): FetchOutcome {
     switch (answer.errorCode) {
       case 0:
@@ -121,10 +118,7 @@ export class FollowedPartition {
     }
   }
 
-  /**
-   * The answer to `leaderEnd`. A leader that ends earlier was elected uncleanly: what it does not have is given up. Otherwise the question is whether it
-   * still has what comes next here.
-   */
+  /** Handles the response to `leaderEnd`. A leader with a shorter log was elected uncleanly, so this log is truncated. Otherwise its start offset is requested next. */
   leaderEndsAt(offset: number): void {
     if (offset < this.log.logEndOffset) this.#truncate(offset)
     else this.asksFor = 'leaderStart'
@@ -167,7 +161,7 @@ export class FollowedPartition {
   }
 
   /**
-   * Where the two logs part, as far as one answer shows (KIP-101, KIP-279). If this replica has no record of the leader's epoch, it keeps what it has of
+   * Where the two logs diverge, as far as one answer shows (KIP-101, KIP-279). If this replica has no record of the leader's epoch, it keeps what it has of
    * earlier ones, and the next answer shows more.
    */
   #commonEnd({ epoch, endOffset }: EpochEnd): number {

@@ -17,7 +17,7 @@ export interface BrokerStatus {
   readonly inControlledShutdown: boolean
 }
 
-/** What the leaders of all partitions of a broker know of the cluster. */
+/** The cluster state that all partition leaders of a broker share. */
 export interface ClusterView {
   readonly brokerId: number
   /** `replica.lag.time.max.ms` */
@@ -93,7 +93,7 @@ export class PartitionReplicas {
 
   /**
    * How far the high watermark may go: to the least end of the replicas in sync, at most to `endOffset`. Undefined if fewer than `min.insync.replicas`
-   * are in sync: then it stands still (KIP-966). A change under way counts with the larger ISR, since it may hold already (KIP-497). A replica that
+   * are in sync: then it does not move (KIP-966). A change under way counts with the larger ISR, since it may hold already (KIP-497). A replica that
    * has caught up and is about to join counts too, or the high watermark would run away from it.
    */
   highWatermark(endOffset: number, minInSyncReplicas: number, nowMs: number): number | undefined {
@@ -107,14 +107,14 @@ export class PartitionReplicas {
     return lowest
   }
 
-  /** More replicas than there are cannot be asked for. */
+  /** The minimum is capped at the number of replicas. */
   isUnderMinIsr(minInSyncReplicas: number): boolean {
     return this.#isr.length < Math.min(minInSyncReplicas, this.#followers.length + 1)
   }
 
   /**
    * The ISR with a follower that may join: it has reached the high watermark and this epoch's beginning (what lies between may be committed),
-   * and its broker is alive in the life in which it fetched.
+   * and its broker is alive with the broker epoch with which it fetched.
    */
   expand(follower: RemoteReplica, highWatermark: number): IsrChange | undefined {
     const { brokerId, logEndOffset } = follower

@@ -18,12 +18,12 @@ type FetchBody = Pick<
   'maxWaitMs' | 'minBytes' | 'maxBytes' | 'sessionId' | 'sessionEpoch' | 'topics' | 'forgottenTopicsData'
 >
 
-/** A question to the leader. The host adds who asks. */
+/** A request to the leader. The host adds the replica's identity. */
 export type FetcherRequest =
   | { readonly api: 'Fetch'; readonly body: FetchBody }
   | { readonly api: 'ListOffsets'; readonly body: Pick<Input<typeof ListOffsetsRequest>, 'topics'> }
 
-/** What one partition of an answer led to. */
+/** The result of a fetch for one partition. */
 export interface FetcherNews {
   readonly partition: FollowedPartition
   readonly outcome: FetchOutcome
@@ -90,7 +90,7 @@ export class ReplicaFetcher {
     topic[partition.index] = partition
     this.#partitions.add(partition)
     this.#changed.add(partition)
-    // There is news of the leader: it may be back.
+    // New metadata names this leader, so it may be reachable again.
     this.#retryAtMs = -Infinity
     this.#addedMs = undefined
   }
@@ -132,7 +132,7 @@ export class ReplicaFetcher {
     this.#session.failed()
   }
 
-  /** Takes an answer partition by partition, so that the host can do other work in between. Partitions that were followed anew meanwhile are left out. */
+  /** Takes an answer partition by partition, so that the host can do other work in between. Partitions that were followed again meanwhile are left out. */
   *fetched(response: FetchResponse, nowMs: number, wallMs: number): Generator<FetcherNews, void> {
     if (response.errorCode !== 0) {
       this.#session.failed(response.errorCode)
@@ -243,7 +243,7 @@ export class ReplicaFetcher {
     return [...topics.values()]
   }
 
-  /** One question for all partitions that are lost; those whose leader's end is known wait for the others. */
+  /** One request for all partitions that are out of range. Those that know the leader's end offset wait for the others. */
   #listOffsets(): FetcherRequest {
     const asksFor = [...this.#lost].some((partition) => partition.asksFor === 'leaderEnd') ? 'leaderEnd' : 'leaderStart'
     const timestamp = asksFor === 'leaderEnd' ? LATEST : EARLIEST

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Connection, World } from '@samsa/ports'
-import { ApiVersionsRequest, ApiVersionsResponse, encodeResponseFrame, SaslAuthenticateRequest, SaslAuthenticateResponse } from '@samsa/protocol'
+import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
+  encodeResponseFrame,
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+} from '@samsa/protocol'
 import { Simulation } from '@samsa/sim'
 import { RpcClient, RpcError } from '../src/index.ts'
 
@@ -95,12 +101,16 @@ test('the bytes of a response do not change when later ones arrive', async () =>
   const withBytes = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse }
   await talk(
     (connection, chunk) => {
-      for (const id of correlationIds(chunk)) connection.write(encodeResponseFrame(withBytes.response, 0, id, { authBytes: Uint8Array.of(id) }))
+      for (const id of correlationIds(chunk))
+        connection.write(encodeResponseFrame(withBytes.response, 0, id, { authBytes: Uint8Array.of(id) }))
     },
     async (rpc) => {
       const answers = []
       for (let count = 0; count < 3; count++) answers.push(await rpc.request(withBytes, 0, {}))
-      assert.deepEqual(answers.map(({ authBytes }) => authBytes[0]), [0, 1, 2])
+      assert.deepEqual(
+        answers.map(({ authBytes }) => authBytes[0]),
+        [0, 1, 2],
+      )
     },
   )
 })

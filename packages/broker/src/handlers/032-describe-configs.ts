@@ -74,7 +74,8 @@ export function* describeResources(
       includeDocumentation: request.includeDocumentation,
     }
     const denial = configDenial(access, 'DescribeConfigs', { type: resourceType, name: resourceName })
-    const described = denial === undefined ? describe(source, resource, options) : { errorCode: denial.errorCode, errorMessage: denial.errorMessage }
+    const described =
+      denial === undefined ? describe(source, resource, options) : { errorCode: denial.errorCode, errorMessage: denial.errorMessage }
     if ('errorCode' in described) results.push({ ...described, resourceType, resourceName })
     else results.push({ errorCode: 0, resourceType, resourceName, configs: described.map(resultOf) })
     yield

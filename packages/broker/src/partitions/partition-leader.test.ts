@@ -34,6 +34,7 @@ test('without flush.messages a batch is committed when it is written', async () 
     const told: string[] = []
     write(scene, told, 'a')
     assert.deepEqual(told, ['a: 0 at 1'])
+    assert.equal(scene.partition.leader.replicas, undefined, 'a single replica needs no replication state')
   })
 })
 

@@ -30,7 +30,7 @@ export interface ConsumerHeartbeat {
   readonly to: Answer<HeartbeatBody>
 }
 
-/** ConsumerGroupHeartbeat: joins, goes on, changes its subscription, or leaves. */
+/** ConsumerGroupHeartbeat: a member joins, renews its session, changes its subscription, or leaves. */
 export function heartbeatConsumerGroup(scope: Scope, heartbeat: ConsumerHeartbeat): void {
   const { request, to } = heartbeat
   const problem = requestProblem(request, heartbeat.apiVersion, scope.settings.consumer.assignors)
@@ -68,7 +68,7 @@ function beat(scope: Scope, heartbeat: ConsumerHeartbeat): Refusal | undefined {
 
   const { sessionTimeoutMs, heartbeatIntervalMs } = settings.consumer.timesOf(groupId)
   timers.set(decision, { on: 'session', groupId, memberId }, sessionTimeoutMs)
-  // Who asks for everything, as after an error, hears everything.
+  // A full request, as sent after an error, gets the full assignment.
   const isFull =
     request.rebalanceTimeoutMs !== -1 && (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) && owned !== null
   const isTold = mayJoin || isFull || !samePartitionEpochs(before.assigned, next.assigned)
@@ -81,13 +81,13 @@ function beat(scope: Scope, heartbeat: ConsumerHeartbeat): Refusal | undefined {
   return undefined
 }
 
-/** Whether the assignor that most members prefer is another one now: the target is to be made anew. */
+/** Whether the assignor that most members prefer has changed, which requires a new target assignment. */
 function hasAssignorChanged({ settings }: Scope, { group, before, after }: MemberChange): boolean {
   const [byDefault] = settings.consumer.assignors
   return (group.preferredAssignor() ?? byDefault) !== (group.preferredAssignor(before, after) ?? byDefault)
 }
 
-/** What the request says, in place of what was known; the member itself where it says nothing new. */
+/** Applies the request's fields to the member. Returns the same member if nothing changes. */
 function withRequest(member: ConsumerMember, { request, clientId, clientHost }: ConsumerHeartbeat): ConsumerMember {
   const names = request.subscribedTopicNames
   const after: ConsumerMember = {
@@ -113,7 +113,7 @@ function leave(scope: Scope, request: ConsumerGroupHeartbeatRequest, to: Answer<
     instanceId === null ? (group.members.get(memberId) ?? unknownMember(group, memberId)) : staticMemberBy(group, instanceId, memberId)
   if (member instanceof Refusal) return member
   if (instanceId !== null && memberEpoch === LEAVE_STATIC_EPOCH) {
-    // Its partitions wait for its return, as if it had had them from the beginning.
+    // Its partitions are kept for its return, with their assignment epochs reset.
     const away = {
       ...member,
       memberEpoch: LEAVE_STATIC_EPOCH,
@@ -129,7 +129,7 @@ function leave(scope: Scope, request: ConsumerGroupHeartbeatRequest, to: Answer<
   return undefined
 }
 
-/** A group for who cannot create it. */
+/** Looks up the group for a request that cannot create it. */
 function knownGroup({ groups }: Scope, groupId: string): ConsumerGroup | Refusal {
   const group = groups.get(groupId)
   if (group === undefined) return new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)

@@ -25,12 +25,12 @@ interface Commit {
   readonly topics: readonly CommitTopic[]
   /** -1: by the group's state. */
   readonly expireTimestamp: number
-  /** Whose transaction it is part of. */
+  /** The producer of the transaction, if any. */
   readonly producer?: BatchProducer
   readonly to: Answer<CommitBody>
 }
 
-/** Writes offsets that may be committed; those with too much metadata are refused, each for itself. */
+/** Writes offsets that may be committed; those with too much metadata are refused individually. */
 export function storeOffsets(scope: Scope, { groupId, topics, expireTimestamp, producer, to }: Commit): void {
   const { decision, settings, counters } = scope
   const records: GroupRecord[] = []
@@ -66,7 +66,7 @@ export function storeOffsets(scope: Scope, { groupId, topics, expireTimestamp, p
   )
 }
 
-/** The first error that the partitions of a commit come to, 0 if it may be. */
+/** The first error of any partition of a commit, or 0. */
 export function partitionError(verdict: CommitVerdict, topics: readonly CommitTopic[]): number {
   if (typeof verdict === 'number') return verdict
   for (const { topicId, partitions } of topics) {

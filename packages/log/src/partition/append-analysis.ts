@@ -40,7 +40,7 @@ export function analyzeBatches(
       )
     }
     const baseOffset = batchHeader.baseOffset(bytes, at)
-    // A former leader may send batches of a newer epoch than the one this replica follows: they are not for now.
+    // A former leader may send batches of a newer epoch than the one this replica follows. They are not appended yet.
     if (origin === 'replication' && epoch > leaderEpoch) break
     if (origin !== 'replication' && sizeBytes > maxMessageBytes) {
       return new Refusal(

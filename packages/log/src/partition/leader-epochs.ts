@@ -47,7 +47,7 @@ export class LeaderEpochs {
     return undefined
   }
 
-  /** The file may not be on the device as it reads: the next `settle` writes it again. */
+  /** Marks the file as possibly not durable, so that the next `settle` writes it again. */
   doubt(): void {
     if (this.#entries.length > 0) this.#unsynced = true
   }
@@ -202,7 +202,7 @@ export class LeaderEpochs {
     }
   }
 
-  /** Where the disk is well, the next change or flush writes all of it again. */
+  /** After a temporary failure, the next change or flush rewrites the file. */
   #failed(error: DiskError): void {
     this.#unsynced = true
     this.#changed = true

@@ -50,11 +50,11 @@ export interface StoredLogOptions {
   readonly isVerificationEnabled: () => boolean
   readonly onFailed: (error: DiskError) => void
   readonly onFlush: (log: PartitionLog, durationMs: number) => void
-  /** Something was removed from its end. */
+  /** Called after a truncation. */
   readonly onCut: (log: StoredLog) => void
 }
 
-/** A partition's log over its segments, producers and epochs. All that changes it goes through here, in one turn each. */
+/** A partition's log with its segments, producers and epochs (Kafka's UnifiedLog). Every change goes through this class and takes one turn. */
 export class StoredLog implements PartitionLog {
   readonly topic: string
   readonly partition: number
@@ -225,7 +225,7 @@ export class StoredLog implements PartitionLog {
       }
       case 'latest':
         return { timestampMs: -1, offset: this.logEndOffset, leaderEpoch: this.latestEpoch }
-      // Tiered storage has its own issue: nothing is uploaded, and Kafka says so with -1.
+      // There is no tiered storage, so nothing is uploaded. Kafka reports that as -1.
       case 'latestTiered':
       case 'earliestPendingUpload':
         return { timestampMs: -1, offset: -1, leaderEpoch: -1 }
@@ -405,7 +405,7 @@ export class StoredLog implements PartitionLog {
     return this.#producers.startVerification(producerId, sequence, producerEpoch, supportsEpochBump, nowMs)
   }
 
-  /** The producers whose last data lies in `[fromOffset, toOffset)`, or of whom only a marker is known: what compaction must keep of them. */
+  /** The producers whose last data is in `[fromOffset, toOffset)`, or that have only a marker. Compaction must keep their last batches. */
   lastOfProducers(fromOffset: number, toOffset: number): Map<number, LastOfProducer> {
     const found = new Map<number, LastOfProducer>()
     for (const { producerId, producerEpoch, lastBatch } of this.#producers.producers.values()) {
@@ -445,7 +445,7 @@ export class StoredLog implements PartitionLog {
     })
   }
 
-  /** Second half: what is not on the device yet gets there, files are closed. False: the disk failed. */
+  /** The second half of a clean stop: syncs and closes the files. Returns false if the disk failed. */
   close(): boolean {
     this.settle()
     const closed = this.flushQueue.flushNow()
@@ -462,7 +462,7 @@ export class StoredLog implements PartitionLog {
     for (const segment of this.log.segments.all()) segment.file.close()
   }
 
-  /** Reports a failed disk to the store, which stops every log of the directory. Passing faults change nothing. */
+  /** Reports a failed disk to the store, which stops every log of the directory. Temporary faults change nothing. */
   fail(error: DiskError): void {
     if (this.#isStopped) return
     if (!isPassing(error)) this.stop()

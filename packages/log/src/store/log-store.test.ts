@@ -91,7 +91,7 @@ describe('log store', () => {
     })
   }
 
-  test('what the system refuses for the moment is refused alone: the log goes on, and nothing acknowledged is lost', () => {
+  test('a temporary disk error fails only its operation: the log continues, and nothing acknowledged is lost', () => {
     let refused = 0
     for (let seed = 1; seed <= 150; seed++) {
       const world = new StoreWorld(['/a'], { flushMessages: 1, segmentBytes: 400 })
@@ -111,7 +111,7 @@ describe('log store', () => {
         world.volume.fault = () => (prng.below(8) === 0 ? 'ENOMEM' : undefined)
         if (!appendOne()) refused++
         world.volume.fault = undefined
-        if (prng.below(3) === 0) assert.ok(appendOne(), `seed ${seed}: the log does not go on`)
+        if (prng.below(3) === 0) assert.ok(appendOne(), `seed ${seed}: the log does not continue`)
       }
       assert.equal(log.isOffline, false)
       assert.deepEqual(world.failures, [])

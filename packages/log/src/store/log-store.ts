@@ -21,7 +21,6 @@ import { runLoading } from '../recovery/loading.ts'
 import { StoreLoader } from './store-loader.ts'
 import { StoreTasks } from './store-tasks.ts'
 
-
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
 /** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
 const MANY_LOGS = 64

@@ -1,6 +1,6 @@
 import type { Clock } from '@samsa/ports'
 
-/** Longer than this at a time, and clients would notice. */
+/** The longest uninterrupted work on the event loop. */
 const TURN_MS = 2
 
 /** Runs the steps in turns of a few milliseconds, then calls `done`, never in the present turn. */

@@ -86,7 +86,7 @@ test('a log is created in the requested directory, and otherwise in one that is 
   const store = world.open()
   const created = [directoryId, ZERO_UUID, ZERO_UUID, TOPIC_ID].map((wanted, partition) => {
     const log = store.createLog('words', partition, { topicId: TOPIC_ID, config: world.config, directoryId: wanted })
-    return 'append' in log ? log.directory : log.message
+    return 'append' in log ? log.directory : String(log.errorMessage)
   })
   assert.deepEqual(created, ['/a', '/b', '/b', `This broker has no log directory with the id ${TOPIC_ID}`])
   assert.equal(store.directoryById(directoryId)?.path, '/a')

@@ -11,7 +11,9 @@ export function configDenial(
   operation: 'DescribeConfigs' | 'AlterConfigs',
   { type, name }: ConfigResource,
 ): Refusal | undefined {
-  if (type === ResourceType.TOPIC) return access.allows(operation, 'Topic', name) ? undefined : withStandardText('TOPIC_AUTHORIZATION_FAILED')
-  if (type === ResourceType.GROUP) return access.allows(operation, 'Group', name) ? undefined : withStandardText('GROUP_AUTHORIZATION_FAILED')
+  if (type === ResourceType.TOPIC)
+    return access.allows(operation, 'Topic', name) ? undefined : withStandardText('TOPIC_AUTHORIZATION_FAILED')
+  if (type === ResourceType.GROUP)
+    return access.allows(operation, 'Group', name) ? undefined : withStandardText('GROUP_AUTHORIZATION_FAILED')
   return access.allows(operation, 'Cluster', CLUSTER_NAME) ? undefined : withStandardText('CLUSTER_AUTHORIZATION_FAILED')
 }

@@ -207,8 +207,7 @@ function alterEach<Asked extends AskedResource>(
     if (!known.includes(type)) answer(asked, new Refusal('UNSUPPORTED_VERSION', `Unknown resource type ${type}.`))
     else if ((counts.get(keyOf(asked)) ?? 0) > 1) {
       if (!seen.has(keyOf(asked))) answer(asked, new Refusal('INVALID_REQUEST', 'Duplicate resource.'))
-    } else if (type === ResourceType.BROKER_LOGGER)
-      answer(asked, new Refusal('INVALID_REQUEST', 'Unexpected resource type BROKER_LOGGER.'))
+    } else if (type === ResourceType.BROKER_LOGGER) answer(asked, new Refusal('INVALID_REQUEST', 'Unexpected resource type BROKER_LOGGER.'))
     else {
       const denial = access && configDenial(access, 'AlterConfigs', { type, name })
       const altered = denial === undefined ? alter({ type, name }, asked) : { error: denial }

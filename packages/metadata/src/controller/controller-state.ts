@@ -20,7 +20,7 @@ const noConfigs: ReadonlyMap<string, string> = new Map()
  */
 export class ControllerState {
   readonly options: ControllerOptions
-  /** Begins anew with every reign of this controller. */
+  /** Reset each time this controller becomes active. */
   heartbeats: BrokerHeartbeats
   /** The offset of each broker's RegisterBrokerRecord. The broker must have read it before it is unfenced. */
   readonly registrationOffsets = new Map<number, number>()

@@ -30,7 +30,7 @@ import { alterUserScramCredentials } from './scram.ts'
 import type { ControllerContext, ControllerOptions } from './types.ts'
 
 const UNCLEAN_ELECTION_INTERVAL_MS = 5 * 60_000
-/** Until elections go on that were too many for one turn. */
+/** The delay before elections continue if there were too many for one turn. */
 const NEXT_ELECTIONS_MS = 10
 
 /**

@@ -63,12 +63,14 @@ function addPartitions(state: ControllerState, context: ControllerContext, asked
   const present = topic.partitions.length
   if (asked.count === present) return refuse('INVALID_PARTITIONS', `Topic already has ${present} partition(s).`)
   if (asked.count < present)
-    return refuse('INVALID_PARTITIONS',
+    return refuse(
+      'INVALID_PARTITIONS',
       `The topic ${asked.name} currently has ${present} partition(s); ${asked.count} would not be an increase.`,
     )
   const additional = asked.count - present
   if (asked.assignments !== null && asked.assignments.length !== additional)
-    return refuse('INVALID_REPLICA_ASSIGNMENT',
+    return refuse(
+      'INVALID_REPLICA_ASSIGNMENT',
       `Attempted to add ${additional} additional partition(s), but only ${asked.assignments.length} assignment(s) were specified.`,
     )
   if (context.admitsMutations?.(additional) === false) return { error: quotaExceeded }

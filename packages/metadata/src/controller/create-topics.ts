@@ -110,8 +110,7 @@ function refuseName(state: ControllerState, name: string): Refusal | undefined {
   // If a name has several errors, this order gives the one that Kafka returns.
   if (state.topic(name) !== undefined) return new Refusal('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   const colliding = state.collidingTopic(name)
-  if (colliding !== undefined)
-    return new Refusal('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${colliding}`)
+  if (colliding !== undefined) return new Refusal('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${colliding}`)
   const invalid = invalidTopicName(name)
   return invalid === undefined ? undefined : new Refusal('INVALID_TOPIC_EXCEPTION', invalid)
 }
@@ -135,15 +134,15 @@ function assigned(state: ControllerState, topic: CreatableTopic, configs: Readon
     replicationFactor = brokerIds.length
     const isr = brokerIds.filter((id) => state.isActive(id))
     if (isr.length === 0)
-      return refuse('INVALID_REPLICA_ASSIGNMENT',
+      return refuse(
+        'INVALID_REPLICA_ASSIGNMENT',
         `All brokers specified in the manual partition assignment for partition ${partitionIndex} are fenced or in controlled shutdown.`,
       )
     assignments.set(partitionIndex, brokerIds)
     partitions[partitionIndex] = newPartition(state, brokerIds, isr)
   }
   for (let index = 0; index < assignments.size; index++) {
-    if (!assignments.has(index))
-      return refuse('INVALID_REPLICA_ASSIGNMENT', 'partitions should be a consecutive 0-based integer sequence')
+    if (!assignments.has(index)) return refuse('INVALID_REPLICA_ASSIGNMENT', 'partitions should be a consecutive 0-based integer sequence')
   }
   const violation = policyViolation(state, topic.name, { assignments }, configs)
   return violation === undefined ? { partitions } : { error: violation }

@@ -18,7 +18,7 @@ interface Movement {
   readonly destinations: readonly number[]
 }
 
-/** Slows the replication that `targets` bring about, and that of what is moving already. */
+/** Throttles the replication for `targets` and for reassignments in progress. */
 export async function throttleReplication(
   io: Pick<ToolIo, 'out'>,
   admin: Admin,

@@ -52,7 +52,7 @@ export async function runStorage(
   return code
 }
 
-/** The storage tool's surroundings but for where it prints and reads its configuration. */
+/** The storage tool's environment, without its output and configuration. */
 export function storageWorld(): Omit<StorageToolWorld, 'out' | 'err' | 'loadConfig' | 'program'> {
   const world = createNodeWorld()
   return {

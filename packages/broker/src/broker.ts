@@ -108,7 +108,7 @@ export class Broker implements MetadataPublisher {
   readonly #awake: AwakeClock
   readonly #topicMeters: BrokerTopicMeters
   readonly #waitingFetches: WaitingFetches
-  readonly #sasl: NodeSasl
+  readonly sasl: NodeSasl
   readonly #servers: BrokerServers
   #clusterId: string | undefined
   #quorum: QuorumHost | undefined
@@ -132,8 +132,8 @@ export class Broker implements MetadataPublisher {
       this.#waitingFetches.drop(connection)
       this.#probes?.closed(connection)
     }
-    this.#sasl = new NodeSasl({ ...options, image: () => this.#metadata.image })
-    this.#servers = new BrokerServers({ ...options, sasl: this.#sasl, pool: this.#pool, turn: this.#turn, closed })
+    this.sasl = new NodeSasl({ ...options, image: () => this.#metadata.image })
+    this.#servers = new BrokerServers({ ...options, sasl: this.sasl, pool: this.#pool, turn: this.#turn, closed })
   }
 
   get state(): BrokerState {
@@ -162,12 +162,12 @@ export class Broker implements MetadataPublisher {
     await this.#servers.bind()
     const advertise = this.#advertised
     const fatal = (error: Error): void => this.#fatal(error)
-    const link = this.#sasl.link(fixed.controllerListenerNames[0] ?? '')
+    const link = this.sasl.link(fixed.controllerListenerNames[0] ?? '')
     const opened = openQuorum({ ...this.#options, link, awake: this.#awake, store, clusterId, advertise, fatal }, this.#owned)
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum)
-    connectAccessControl(this.#options, this.#sasl, opened.quorum, channels.forwarding)
+    connectAccessControl(this.#options, this.sasl, opened.quorum, channels.forwarding)
     opened.quorum.publishTo(this)
     if (opened.controller !== undefined) this.#serveController(opened.controller, opened, channels.registration)
     opened.start()
@@ -416,7 +416,7 @@ export class Broker implements MetadataPublisher {
   get #betweenBrokers(): RemoteMarkersOptions {
     const { config } = this.#options
     const { nodeId, interBrokerListenerName: listenerName } = config.static
-    const link = this.#sasl.link(listenerName)
+    const link = this.sasl.link(listenerName)
     return { link, nodeId, metadata: this.#metadata, listenerName, requestTimeoutMs: config.static.get('request.timeout.ms') }
   }
 

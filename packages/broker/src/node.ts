@@ -5,9 +5,11 @@ import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables } from '@samsa/stdx'
 import { FairTurns } from '@samsa/wire'
 import { createAccessControl } from './access-control.ts'
+import type { Authorization } from './authorization/authorization.ts'
 import { Broker } from './broker.ts'
-import type { HttpReply } from './http/http-connection.ts'
+import type { HttpRoute } from './http/http-connection.ts'
 import { HttpEndpoint } from './http/http-endpoint.ts'
+import { guarded, httpSecurityListener } from './http/http-guard.ts'
 import { NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
@@ -48,6 +50,7 @@ export interface Node {
   stop(): Promise<void>
 }
 
+const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
 const METRICS_TICK_MS = 5000
 /** How long `stop` waits for a start to complete. */
 const START_GRACE_MS = 5000
@@ -107,7 +110,7 @@ class SingleNode implements Node {
     const access = createAccessControl(shared, this.#options.hostName ?? 'localhost')
     this.#owned.add(() => access.audit?.stop())
     const tls = this.#owned.own(new NodeTls(shared))
-    await this.#startHttp()
+    await this.#startHttp(tls, access.authorization)
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
     failed.promise.catch(() => undefined)
@@ -136,23 +139,23 @@ class SingleNode implements Node {
     this.#isReady = true
   }
 
-  async #startHttp(): Promise<void> {
+  async #startHttp(tls: NodeTls, authorization: Authorization | undefined): Promise<void> {
     const { http, world, logging, config } = this.#options
     if (http === undefined) return
     const health = (): string => JSON.stringify({ live: true, ready: this.#isReady, state: this.#broker?.state ?? 'STARTING' })
+    const metrics: HttpRoute = () => ({ status: 200, contentType: PROMETHEUS_TEXT, body: this.#registry.exposeInParts() })
+    const listener = httpSecurityListener(config)
+    const guard = { clock: world.clock, tls, sasl: () => this.#broker?.sasl, authorization }
     this.#http = new HttpEndpoint({
-      network: world.network,
+      network: listener === undefined ? world.network : tls.networkOf(listener.listenerName),
       clock: world.clock,
       turns: this.#turns,
       maxIdleMs: config.get('connections.max.idle.ms'),
       host: http.host,
       port: http.port,
       log: logging.logger('samsa.http'),
-      routes: new Map<string, () => HttpReply>([
-        [
-          '/metrics',
-          () => ({ status: 200, contentType: 'text/plain; version=0.0.4; charset=utf-8', body: this.#registry.exposeInParts() }),
-        ],
+      routes: new Map<string, HttpRoute>([
+        ['/metrics', listener === undefined ? metrics : guarded({ ...guard, listener }, metrics)],
         ['/health', () => ({ status: 200, contentType: 'application/json', body: health() })],
         ['/health/live', () => ({ status: 200, contentType: 'application/json', body: health() })],
         ['/health/ready', () => ({ status: this.#isReady ? 200 : 503, contentType: 'application/json', body: health() })],

@@ -17,6 +17,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'host:port for /metrics, /health, /health/live and /health/ready; empty disables them. The default is 127.0.0.1:9404, if that is free.',
   ],
   [
+    'http.security.listener.name',
+    'The listener whose TLS, logins and ACLs /metrics takes; none leaves it open. The default is a plaintext listener if there is one, otherwise the first listener for clients.',
+  ],
+  [
     'metadata.log.start.empty',
     'true starts a node although its metadata log is lost or damaged, with the records that are left or as an empty cluster. Partitions that are not in these records are renamed. Without it the node does not start.',
   ],

@@ -57,14 +57,15 @@ let acceptedCount = 0
 /** The number of descriptors that are reserved for files: open segments, syncs, jobs in workers. */
 const KEPT_FOR_FILES = 5120
 
-function accept(accepted: Socket, { tls }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
+function accept(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
   const limit = descriptorLimit()
   if (acceptedCount >= limit - Math.min(limit / 2, KEPT_FOR_FILES)) {
     accepted.destroy()
     handlers.crowded?.(acceptedCount)
     return
   }
-  const connection = tls === undefined ? plainConnection(accepted, readMode) : new AcceptedTlsConnection(counted(accepted), tls)
+  const connection =
+    tls === undefined ? plainConnection(accepted, readMode) : new AcceptedTlsConnection(counted(accepted), tls, allowsPlaintext)
   connection.handler = handlers.accepted(connection)
   connection.start()
 }

@@ -30,6 +30,8 @@ export interface ListenAddress {
   readonly backlog?: number
   /** Returns the context for the next handshake. */
   readonly tls?: () => TlsContext
+  /** With `tls`: a client that begins without a handshake is also served. Its connection has no `tls`. */
+  readonly allowsPlaintext?: boolean
 }
 
 export interface RemoteAddress {

@@ -5,13 +5,14 @@ import type { MetadataImage } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import { LoginMemory, saslClient, saslLogin } from '@samsa/wire'
-import type { BuiltInClient, SaslListener, ServerMechanism } from '@samsa/wire'
+import type { BuiltInClient, SaslListener } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import { connectsToBrokers, NodeStartError } from '../node-checks.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
 import { LoginMeters } from './login-meters.ts'
 import { serverMechanism } from './server-mechanisms.ts'
+import type { OfferedMechanism } from './server-mechanisms.ts'
 
 export interface NodeSaslOptions {
   readonly world: World
@@ -23,9 +24,13 @@ export interface NodeSaslOptions {
   readonly image: () => MetadataImage
 }
 
+export interface NodeSaslListener extends SaslListener {
+  mechanisms(): ReadonlyMap<string, OfferedMechanism>
+}
+
 /** Both maps are by listener name. */
 interface Mechanisms {
-  readonly offered: ReadonlyMap<string, ReadonlyMap<string, ServerMechanism>>
+  readonly offered: ReadonlyMap<string, ReadonlyMap<string, OfferedMechanism>>
   /** For this node's logins to other nodes. */
   readonly clients: ReadonlyMap<string, BuiltInClient>
 }
@@ -36,7 +41,7 @@ const ERROR_INTERVAL_MS = 10_000
 export class NodeSasl {
   readonly #options: NodeSaslOptions
   readonly #log: Logger
-  readonly #listeners = new Map<string, SaslListener>()
+  readonly #listeners = new Map<string, NodeSaslListener>()
   #mechanisms: Mechanisms
 
   /** Throws a NodeStartError if a setting is wrong. */
@@ -61,7 +66,7 @@ export class NodeSasl {
   }
 
   /** Undefined if the listener does not use SASL. */
-  listener(name: string): SaslListener | undefined {
+  listener(name: string): NodeSaslListener | undefined {
     return this.#listeners.get(name)
   }
 
@@ -102,7 +107,7 @@ export class NodeSasl {
     const { world, image } = this.#options
     const { static: config, current } = this.#options.config
     const usesSasl = (name: string): boolean => config.listenerSecurityProtocolMap.get(name.toUpperCase())?.startsWith('SASL_') === true
-    const offered = new Map<string, ReadonlyMap<string, ServerMechanism>>()
+    const offered = new Map<string, ReadonlyMap<string, OfferedMechanism>>()
     for (const listenerName of config.listeners.map((each) => each.listenerName).filter(usesSasl)) {
       const names = current.listenerGet(listenerName, 'sasl.enabled.mechanisms')
       if (names.length === 0) throw new NodeStartError(`Listener ${listenerName}: sasl.enabled.mechanisms is empty`)

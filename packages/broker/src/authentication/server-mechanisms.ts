@@ -1,10 +1,19 @@
-import { OAuthBearerServer, plainServer, SaslConfigError, scramMechanisms, ScramServer } from '@samsa/auth'
-import type { SaslServer, SaslSettings, ScramMechanism } from '@samsa/auth'
+import {
+  oauthBearerMessage,
+  OAuthBearerServer,
+  plainMessage,
+  plainServer,
+  SaslConfigError,
+  scramMechanisms,
+  ScramServer,
+} from '@samsa/auth'
+import type { Login, SaslSettings, ScramMechanism } from '@samsa/auth'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
 import type { Logger, World } from '@samsa/ports'
 import { digests, gssapiServers, scramNonce, unknownMechanism } from '@samsa/wire'
 import type { ServerMechanism } from '@samsa/wire'
+import { PasswordChecks } from './password-checks.ts'
 import { ScramAccounts } from './scram-accounts.ts'
 import { tokenValidator } from './token-validation.ts'
 
@@ -17,37 +26,54 @@ export interface MechanismParts {
   readonly settings: SaslSettings
 }
 
+export type HttpCredential = { readonly user: string; readonly password: string } | { readonly token: string }
+
+export interface OfferedMechanism extends ServerMechanism {
+  /** Checks the credential of an HTTP request. Rejects or resolves with undefined unless it is valid for this mechanism. */
+  verify?(credential: HttpCredential): Promise<Login | undefined>
+}
+
+type Servers = Omit<OfferedMechanism, 'maxSessionMs'>
+
 const HANDLER_KEY = 'sasl.server.callback.handler.class'
 
 /** A mechanism of a listener. Throws a SaslConfigError. */
-export function serverMechanism(parts: MechanismParts): ServerMechanism {
-  return { maxSessionMs: parts.settings.number('connections.max.reauth.ms'), begin: serversOf(parts) }
+export function serverMechanism(parts: MechanismParts): OfferedMechanism {
+  return { maxSessionMs: parts.settings.number('connections.max.reauth.ms'), ...serversOf(parts) }
 }
 
-function serversOf(parts: MechanismParts): () => SaslServer {
-  const { world, settings, log } = parts
+function serversOf(parts: MechanismParts): Servers {
+  const { world, settings } = parts
   const { mechanism } = settings
   if (mechanism === 'PLAIN') return plainServers(parts)
-  if (mechanism === 'GSSAPI') return gssapiServers(world, settings)
-  if (mechanism === 'OAUTHBEARER') {
-    const server = new OAuthBearerServer(tokenValidator(world, settings, log))
-    return () => server
-  }
+  if (mechanism === 'GSSAPI') return { begin: gssapiServers(world, settings) }
+  if (mechanism === 'OAUTHBEARER') return oauthServers(parts)
   const scram = scramMechanisms.find(({ name }) => name === mechanism)
   if (scram !== undefined) return scramServers(parts, scram)
   throw unknownMechanism('sasl.enabled.mechanisms', mechanism)
 }
 
-function plainServers({ settings, config }: MechanismParts): () => SaslServer {
+function oauthServers({ world, settings, log }: MechanismParts): Servers {
+  const server = new OAuthBearerServer(tokenValidator(world, settings, log))
+  return {
+    begin: () => server,
+    verify: async (given) => ('token' in given ? (await server.step(oauthBearerMessage(given.token))).login : undefined),
+  }
+}
+
+function plainServers({ settings, config }: MechanismParts): Servers {
   settings.builtInClass(HANDLER_KEY, ['PlainServerCallbackHandler'])
   if (settings.jaas === undefined && !config.properties.keys().some((key) => key.includes('sasl.plain.user.'))) {
     throw new SaslConfigError('sasl.plain.user.NAME', 'PLAIN has no users: set this key, or listener.name.LISTENER.plain.sasl.jaas.config')
   }
   const server = plainServer(digests, (user) => settings.text(`sasl.plain.user.${user}`, `user_${user}`))
-  return () => server
+  return {
+    begin: () => server,
+    verify: async (given) => ('user' in given ? (await server.step(plainMessage(given.user, given.password))).login : undefined),
+  }
 }
 
-function scramServers({ world, config, image, listenerName, settings }: MechanismParts, mechanism: ScramMechanism): () => SaslServer {
+function scramServers({ world, config, image, listenerName, settings }: MechanismParts, mechanism: ScramMechanism): Servers {
   settings.builtInClass(HANDLER_KEY, ['ScramServerCallbackHandler'])
   const isOfQuorum =
     config.controllerListenerNames.includes(listenerName) && mechanism.name === config.get('sasl.mechanism.controller.protocol')
@@ -60,11 +86,14 @@ function scramServers({ world, config, image, listenerName, settings }: Mechanis
     tokenSecretKey: config.get('delegation.token.secret.key') || undefined,
     fallback: isOfQuorum && user !== undefined && password !== undefined ? { user, password } : undefined,
   })
-  return () =>
-    new ScramServer({
-      digests,
-      algorithm: mechanism.algorithm,
-      nonce: scramNonce(world.random),
-      accountOf: (name, isToken) => (isToken ? accounts.ofToken(name) : accounts.ofUser(name)),
-    })
+  const accountOf = (name: string, isToken: boolean) => (isToken ? accounts.ofToken(name) : accounts.ofUser(name))
+  const passwords = new PasswordChecks()
+  return {
+    begin: () => new ScramServer({ digests, algorithm: mechanism.algorithm, nonce: scramNonce(world.random), accountOf }),
+    async verify(given) {
+      if (!('user' in given)) return undefined
+      const account = accounts.ofUser(given.user)
+      return account && (await passwords.matches(mechanism, account.verifier, given.password)) ? account.login : undefined
+    },
+  }
 }

@@ -3,14 +3,22 @@ import { SHARE_MS } from '@samsa/wire'
 import type { FairTurns, TurnTaker } from '@samsa/wire'
 
 export interface HttpReply {
-  readonly status: 200 | 503
+  readonly status: 200 | 401 | 403 | 404 | 503
   readonly contentType: string
   /** An iterator creates the parts of the body while the client reads them, some in each turn. Parts may be empty. */
   readonly body: string | Iterator<string, void>
 }
 
+export interface HttpRequest {
+  readonly connection: Connection
+  /** The value of the header field. */
+  readonly authorization: string | undefined
+}
+
+export type HttpRoute = (request: HttpRequest) => HttpReply | Promise<HttpReply>
+
 /** The functions that create the responses, by path without the query. */
-export type HttpRoutes = ReadonlyMap<string, () => HttpReply>
+export type HttpRoutes = ReadonlyMap<string, HttpRoute>
 
 export interface HttpConnectionOptions {
   readonly routes: HttpRoutes
@@ -21,9 +29,12 @@ export interface HttpConnectionOptions {
 
 const MAX_HEAD_BYTES = 8 * 1024
 const HEAD_END = '\r\n\r\n'
+const NOT_FOUND: HttpReply = { status: 404, contentType: 'text/plain', body: 'not found\n' }
 const STATUS_TEXT: Readonly<Record<number, string>> = {
   200: 'OK',
   400: 'Bad Request',
+  401: 'Unauthorized',
+  403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
   431: 'Request Header Fields Too Large',
@@ -39,6 +50,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
   /** Whether the connection is closed after the current response. */
   #isLast = false
   #awaitsTurn = false
+  #awaitsReply = false
   #isCongested = false
   #isEnded = false
   #progressMs: number
@@ -96,7 +108,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
   }
 
   #goOn(hadShare: boolean): void {
-    if (this.#isEnded || this.#isCongested || this.#awaitsTurn) return
+    if (this.#isEnded || this.#isCongested || this.#awaitsTurn || this.#awaitsReply) return
     if (this.#parts !== undefined || this.#received.includes(HEAD_END)) {
       this.#awaitsTurn = true
       this.#connection.pause()
@@ -116,7 +128,22 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     const isNew = version !== 'HTTP/1.0'
     this.#isLast = isNew ? connectionField.includes('close') : !connectionField.includes('keep-alive')
     const route = this.#options.routes.get(target.split('?')[0] ?? target)
-    const { status, contentType, body } = route?.() ?? { status: 404, contentType: 'text/plain', body: 'not found\n' }
+    const authorization = fields
+      .find((field) => /^authorization:/i.test(field))
+      ?.slice('authorization:'.length)
+      .trim()
+    const reply = route?.({ connection: this.#connection, authorization }) ?? NOT_FOUND
+    if (!(reply instanceof Promise)) return this.#send(reply, method, isNew)
+    this.#awaitsReply = true
+    const sendLater = (ready: HttpReply): void => {
+      this.#awaitsReply = false
+      if (!this.#isEnded) this.#send(ready, method, isNew)
+      this.#goOn(true)
+    }
+    reply.then(sendLater).catch(() => this.destroy())
+  }
+
+  #send({ status, contentType, body }: HttpReply, method: 'GET' | 'HEAD', isNew: boolean): void {
     if (typeof body === 'string') {
       const bytes = Buffer.from(body)
       this.#write([this.#head(status, contentType, `Content-Length: ${bytes.byteLength}`), ...(method === 'GET' ? [bytes] : [])])
@@ -157,6 +184,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     const fields = [
       `Content-Type: ${contentType}`,
       ...(length === undefined ? [] : [length]),
+      ...(status === 401 ? ['WWW-Authenticate: Basic realm="Samsa", charset="UTF-8"'] : []),
       `Connection: ${this.#isLast ? 'close' : 'keep-alive'}`,
     ]
     return Buffer.from(`HTTP/1.1 ${status} ${STATUS_TEXT[status] ?? ''}\r\n${fields.join('\r\n')}${HEAD_END}`, 'latin1')

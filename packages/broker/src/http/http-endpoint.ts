@@ -43,7 +43,8 @@ export class HttpEndpoint {
   start(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#listener = this.#options.network.listen(
-        { host: this.#options.host, port: this.#options.port },
+        // Health checks have no certificates. The other routes check for TLS themselves.
+        { host: this.#options.host, port: this.#options.port, allowsPlaintext: true },
         {
           listening: (port) => {
             this.#port = port

@@ -17,6 +17,8 @@ import { NodeTlsContext } from './tls-context.ts'
 
 /** The default of `socket.connection.setup.timeout.max.ms`, after which Kafka's clients give up. */
 const HANDSHAKE_TIMEOUT_MS = 30_000
+/** The content type of a client's first record (RFC 8446, 5.1). */
+const HANDSHAKE_RECORD = 22
 
 /** All listeners share the event loop, and so one queue. */
 const handshakes = new HandshakeQueue(nodeClock)
@@ -33,6 +35,7 @@ export class AcceptedTlsConnection implements Connection {
   readonly localHost: string
   readonly localPort: number
   readonly #context: () => TlsContext
+  readonly #allowsPlaintext: boolean
   /** The TCP socket, and from the start of the handshake the TLS socket around it. */
   #socket: Socket
   /** Does all the work after the handshake. */
@@ -42,7 +45,8 @@ export class AcceptedTlsConnection implements Connection {
   #error: NetworkError | undefined
   #timeout: Timer | undefined
 
-  constructor(socket: Socket, context: () => TlsContext) {
+  constructor(socket: Socket, context: () => TlsContext, allowsPlaintext: boolean) {
+    this.#allowsPlaintext = allowsPlaintext
     this.#socket = socket
     this.#context = context
     this.remoteHost = plainAddress(socket.remoteAddress) ?? ''
@@ -95,6 +99,7 @@ export class AcceptedTlsConnection implements Connection {
   readonly #readable = (): void => {
     this.#socket.off('readable', this.#readable)
     if (this.#socket.readableLength === 0) return this.destroy()
+    if (this.#allowsPlaintext && !beginsWithHandshake(this.#socket)) return this.#open(this.#socket)
     this.#state = 'waiting'
     if (!this.#isPaused) handshakes.add(this.#handshake)
   }
@@ -121,13 +126,14 @@ export class AcceptedTlsConnection implements Connection {
     })
   }
 
-  #open(socket: TLSSocket): void {
+  #open(socket: Socket): void {
     this.#timeout?.cancel()
     const secured = new NodeConnection(socket, { host: this.remoteHost, port: this.remotePort, connected: true })
     this.#secured = secured
     secured.handler = this.handler
     socket.on('data', (chunk: Buffer) => secured.deliver(chunk))
     if (this.#isPaused) secured.pause()
+    else socket.resume()
     this.handler.opened?.()
   }
 
@@ -143,6 +149,12 @@ export class AcceptedTlsConnection implements Connection {
     handshakes.remove(this.#handshake)
     this.handler.closed(this.#error)
   }
+}
+
+function beginsWithHandshake(socket: Socket): boolean {
+  const bytes: Buffer = socket.read()
+  socket.unshift(bytes)
+  return bytes[0] === HANDSHAKE_RECORD
 }
 
 /** Throws unless the client's certificate is trusted, or may be missing. Node leaves this check to the owner of the socket. */

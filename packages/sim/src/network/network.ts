@@ -23,6 +23,7 @@ interface SimListener {
   readonly handlers: ListenHandlers
   readonly port: number
   readonly tls: ListenAddress['tls']
+  readonly allowsPlaintext: boolean
 }
 
 /**
@@ -103,7 +104,7 @@ export class SimNetwork {
   listen(process: SimProcess, address: ListenAddress, handlers: ListenHandlers): Listener {
     const port = address.port === 0 ? this.#freePort() : address.port
     const key = `${process.node.name}:${port}`
-    const listener = { process, handlers, port, tls: address.tls }
+    const listener = { process, handlers, port, tls: address.tls, allowsPlaintext: address.allowsPlaintext === true }
     let closed = false
     process.later(0, 'listen', () => {
       if (closed) return
@@ -267,7 +268,7 @@ export class SimNetwork {
       if (!server.owner.alive) return
       server.handler = listener.handlers.accepted(server)
       if (client.tlsContext !== undefined) this.#secure(client, server, listener)
-      else if (listener.tls !== undefined) server.destroy()
+      else if (listener.tls !== undefined && !listener.allowsPlaintext) server.destroy()
     })
     this.#queue.after(this.#latency(listener.process.node, client.owner.node), () => {
       client.owner.whenRunning(() => {

@@ -1,0 +1,87 @@
+import { ANONYMOUS, CLUSTER_NAME } from '@samsa/auth'
+import type { Login } from '@samsa/auth'
+import type { BrokerConfig, Endpoint } from '@samsa/config'
+import type { Clock } from '@samsa/ports'
+import type { Session } from '@samsa/wire'
+import type { NodeSasl } from '../authentication/node-sasl.ts'
+import type { HttpCredential } from '../authentication/server-mechanisms.ts'
+import type { Authorization } from '../authorization/authorization.ts'
+import { NodeStartError } from '../node-checks.ts'
+import type { NodeTls } from '../tls/node-tls.ts'
+import type { HttpReply, HttpRequest, HttpRoute } from './http-connection.ts'
+
+export interface HttpGuardParts {
+  readonly clock: Clock
+  readonly listener: Endpoint
+  readonly tls: NodeTls
+  /** Undefined at the very start of the node. */
+  readonly sasl: () => NodeSasl | undefined
+  readonly authorization: Authorization | undefined
+}
+
+const KEY = 'http.security.listener.name'
+
+/**
+ * The listener whose TLS, logins and ACLs the HTTP endpoint takes; undefined if it is open. By default it is the first listener for
+ * clients, or a plaintext one, since that shows the same to everyone. Throws a NodeStartError for an unknown name.
+ */
+export function httpSecurityListener(config: BrokerConfig): Endpoint | undefined {
+  const name = config.properties.get(KEY)?.trim().toUpperCase()
+  if (name === 'NONE') return undefined
+  if (name === undefined) {
+    const all = config.isBroker ? config.brokerListeners : config.controllerListeners
+    const ofClients = all.filter(({ listenerName }) => all.length === 1 || listenerName !== config.interBrokerListenerName)
+    return all.find(({ securityProtocol }) => securityProtocol === 'PLAINTEXT') ?? ofClients[0]
+  }
+  const named = config.listeners.find(({ listenerName }) => listenerName === name)
+  if (named === undefined) throw new NodeStartError(`Invalid value ${name} for configuration ${KEY}: expected a name in listeners, or none`)
+  return named
+}
+
+/** Serves a route only to clients that could connect to the listener and describe the cluster. */
+export function guarded(parts: HttpGuardParts, route: HttpRoute): HttpRoute {
+  const { listenerName, securityProtocol } = parts.listener
+  return async (request) => {
+    const { tls, remoteHost, remotePort } = request.connection
+    if (securityProtocol.endsWith('SSL') && tls === undefined) return refusal(403, 'this path needs https')
+    const principal = securityProtocol === 'SSL' && tls !== undefined ? parts.tls.principalOf(listenerName, tls) : ANONYMOUS
+    if (principal === undefined) return refusal(403, 'no rule of ssl.principal.mapping.rules applies to the certificate')
+    const client = { clientHost: remoteHost, clientSoftwareName: 'unknown', clientSoftwareVersion: 'unknown' }
+    const session: Session = { connectionId: `http-${remoteHost}:${remotePort}`, listenerName, securityProtocol, principal, ...client }
+    if (securityProtocol.startsWith('SASL_')) {
+      const login = await logIn(parts, session, request)
+      if (login === undefined) return refusal(401, `this path needs a password (Basic) or a token (Bearer) of the listener ${listenerName}`)
+      session.login = login
+      session.principal = { type: 'User', name: login.user }
+    }
+    const access = parts.authorization?.accessOf(session, { apiKey: -1, clientId: 'http' })
+    if (access?.allows('Describe', 'Cluster', CLUSTER_NAME) === false) return refusal(403, 'this path needs Describe on the cluster')
+    return await route(request)
+  }
+}
+
+/** A failure is counted, logged and delayed like one of SASL. */
+async function logIn({ sasl, clock }: HttpGuardParts, session: Session, request: HttpRequest): Promise<Login | undefined> {
+  const listener = sasl()?.listener(session.listenerName)
+  const credential = credentialOf(request)
+  if (listener === undefined || credential === undefined) return undefined
+  for (const mechanism of listener.mechanisms().values()) {
+    const login = await mechanism.verify?.(credential).catch(() => undefined)
+    if (login !== undefined) return login
+  }
+  listener.observer.failed({ session, mechanism: 'HTTP', isReauthentication: false, durationMs: 0 }, 'invalid credentials')
+  await new Promise<void>((resolve) => clock.after(listener.failureDelayMs, resolve))
+  return undefined
+}
+
+/** RFC 7617 and RFC 6750. */
+function credentialOf({ authorization = '' }: HttpRequest): HttpCredential | undefined {
+  const [, scheme = '', value = ''] = /^(basic|bearer) +(\S+)$/i.exec(authorization) ?? []
+  if (scheme.toLowerCase() === 'bearer') return { token: value }
+  const [, user, password = ''] = /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
+  return user === undefined ? undefined : { user, password }
+}
+
+function refusal(status: 401 | 403, reason: string): HttpReply {
+  return { status, contentType: 'text/plain', body: `${reason}\n` }
+}

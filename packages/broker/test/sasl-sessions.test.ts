@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { plainMessage } from '@samsa/auth'
 import type { World } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
+import { digests } from '@samsa/wire'
 import type { RpcClient } from '@samsa/wire'
 import { API_VERSIONS, logIn, password, pause, saslNodes } from './sasl-nodes.ts'
 
@@ -10,6 +11,7 @@ const HANDSHAKE = { request: protocol.SaslHandshakeRequest, response: protocol.S
 const AUTHENTICATE = { request: protocol.SaslAuthenticateRequest, response: protocol.SaslAuthenticateResponse }
 const METADATA = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
 const ALTER = { request: protocol.IncrementalAlterConfigsRequest, response: protocol.IncrementalAlterConfigsResponse }
+const ALTER_SCRAM = { request: protocol.AlterUserScramCredentialsRequest, response: protocol.AlterUserScramCredentialsResponse }
 const CLOSED = { reason: 'closed' }
 
 const nodes = saslNodes({
@@ -89,8 +91,26 @@ story('strangers have little memory and time, and take none from other clients',
   assert.match((await plain(connect(), 'alice', 'x'.repeat(100_000))).errorMessage ?? '', /Invalid username/, 'the memory is free again')
 })
 
-story("a node's own SCRAM user needs a stored credential on a broker's listener", async (connect, world) => {
-  await assert.rejects(logIn(connect(), world, password('SCRAM-SHA-256', 'node')), /invalid credentials/)
+test("only the controller listener accepts the node's own SCRAM password, also beside a stored one", () =>
+  nodes.client(async (connect, world) => {
+    const asNode = (port: number, secret?: string) => logIn(connect(1, port), world, password('SCRAM-SHA-256', 'node', secret))
+    await assert.rejects(asNode(9092), /invalid credentials/)
+    const salt = Buffer.from('salt')
+    const saltedPassword = digests.pbkdf2('sha256', Buffer.from('stored'), salt, 5000)
+    await (
+      await asNode(9093)
+    ).request(ALTER_SCRAM, 0, { upsertions: [{ name: 'node', mechanism: 1, iterations: 5000, salt, saltedPassword }] })
+    await Promise.all([asNode(9093), asNode(9093, 'stored'), asNode(9092, 'stored')])
+    await assert.rejects(asNode(9092), /invalid credentials/)
+    await assert.rejects(asNode(9093, 'wrong'), /invalid credentials/)
+  }))
+
+test('a single node starts with JAAS modules that lack its own credentials', async () => {
+  const modules = ['plaintext.plain', 'controller.scram-sha-256'].map((scope) => [
+    `listener.name.${scope}.sasl.jaas.config`,
+    'Module required;',
+  ])
+  await saslNodes({ ...Object.fromEntries(modules), 'sasl.password': '' }).ready()
 })
 
 story('sasl.jaas.config changes while the node runs; keys that Kafka cannot update do not', async (connect, world) => {

@@ -8,6 +8,8 @@ import type { ScramVerifier } from './scram.ts'
 /** A user or a delegation token, and the login that its password allows. */
 export interface ScramAccount {
   readonly verifier: ScramVerifier
+  /** Another valid password, with the same salt and iterations. */
+  readonly alternative?: ScramVerifier
   readonly login: Login
 }
 
@@ -69,11 +71,14 @@ export class ScramServer implements SaslServer {
       throw new LoginRefusal(`the final SCRAM message has a wrong nonce${hint}`)
     }
     // The account may have been removed since the first message.
-    const { verifier, login } = this.#account(first.name, first.isToken)
+    const { verifier, alternative = verifier, login } = this.#account(first.name, first.isToken)
     const signed = Buffer.from(`${first.transcript},${withoutProof}`)
-    const clientKey = xor(Buffer.from(proof, 'base64'), digests.hmac(algorithm, verifier.storedKey, signed))
-    if (!isSameDigest(digests.hash(algorithm, clientKey), verifier.storedKey)) throw new LoginRefusal(`wrong password for ${first.name}`)
-    return { challenge: Buffer.from(`v=${base64(digests.hmac(algorithm, verifier.serverKey, signed))}`), login }
+    const proven = [verifier, alternative].find(({ storedKey }) => {
+      const clientKey = xor(Buffer.from(proof, 'base64'), digests.hmac(algorithm, storedKey, signed))
+      return isSameDigest(digests.hash(algorithm, clientKey), storedKey)
+    })
+    if (proven === undefined) throw new LoginRefusal(`wrong password for ${first.name}`)
+    return { challenge: Buffer.from(`v=${base64(digests.hmac(algorithm, proven.serverKey, signed))}`), login }
   }
 
   #account(name: string, isToken: boolean): ScramAccount {

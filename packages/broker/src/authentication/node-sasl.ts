@@ -116,12 +116,23 @@ export class NodeSasl {
     }
     const clients = new Map<string, BuiltInClient>()
     const addClient = (listenerName: string, mechanism: string): void => {
-      const create = (settings: SaslSettings) => saslClient(world, settings)
+      const create = (settings: SaslSettings) => this.#client(listenerName, settings)
       if (usesSasl(listenerName)) clients.set(listenerName, this.#configured(listenerName, mechanism, create))
     }
     addClient(config.controllerListenerNames[0] ?? '', config.get('sasl.mechanism.controller.protocol'))
     if (connectsToBrokers(config)) addClient(config.interBrokerListenerName, current.get('sasl.mechanism.inter.broker.protocol'))
     return { offered, clients }
+  }
+
+  /** As in Kafka, a JAAS module may lack the node's own credentials: a single node never uses them. */
+  #client(listener: string, settings: SaslSettings): BuiltInClient {
+    try {
+      return saslClient(this.#options.world, settings)
+    } catch (error) {
+      if (!(error instanceof SaslConfigError) || settings.jaas === undefined) throw error
+      this.#log.warn('This node will not be able to log in to other nodes', { listener, problem: error.message })
+      return { mechanism: settings.mechanism, username: () => undefined, authenticate: () => Promise.reject(error) }
+    }
   }
 
   #configured<Made>(listenerName: string, mechanism: string, create: (settings: SaslSettings) => Made): Made {

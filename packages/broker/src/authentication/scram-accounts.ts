@@ -11,26 +11,28 @@ export interface ScramAccountsOptions {
   readonly image: () => MetadataImage
   /** `delegation.token.secret.key` */
   readonly tokenSecretKey: string | undefined
-  /** A user that is accepted while the metadata has no credential for it. Controllers must log in to each other before they have metadata. */
-  readonly fallback: { readonly user: string; readonly password: string } | undefined
+  /** Accepted beside the stored credential. Controllers log in to each other while their metadata is missing or old. */
+  readonly own: { readonly user: string; readonly password: string } | undefined
 }
 
 /** The users and delegation tokens that can log in with one SCRAM mechanism. */
 export class ScramAccounts {
   readonly #options: ScramAccountsOptions
-  readonly #fallback: ScramVerifier | undefined
+  #own: ScramVerifier | undefined
   /** Computed at the first login with a token, since it takes about 2 ms. */
   readonly #ofTokens = new WeakMap<DelegationToken, ScramVerifier>()
 
   constructor(options: ScramAccountsOptions) {
     this.#options = options
-    this.#fallback = options.fallback && this.#verifier(options.fallback.password, options.world.random.bytes(16))
   }
 
   ofUser(user: string): ScramAccount | undefined {
-    const { image, mechanism, fallback } = this.#options
-    const verifier = image().scram.get(scramKey(mechanism.type, user)) ?? (user === fallback?.user ? this.#fallback : undefined)
-    return verifier && { verifier, login: { user } }
+    const { world, image, mechanism, own } = this.#options
+    const stored = image().scram.get(scramKey(mechanism.type, user))
+    if (own === undefined || user !== own.user) return stored && { verifier: stored, login: { user } }
+    const salt = stored?.salt ?? this.#own?.salt ?? world.random.bytes(16)
+    if (this.#own?.salt !== salt) this.#own = this.#verifier(own.password, salt, stored?.iterations)
+    return { verifier: stored ?? this.#own, alternative: this.#own, login: { user } }
   }
 
   ofToken(tokenId: string): ScramAccount | undefined {
@@ -49,9 +51,8 @@ export class ScramAccounts {
     return { verifier, login: { user: owner.name, expiresAtMs: token.expirationTimestampMs, isDelegated: true } }
   }
 
-  #verifier(password: string, salt: Uint8Array): ScramVerifier {
+  #verifier(password: string, salt: Uint8Array, iterations = MIN_SCRAM_ITERATIONS): ScramVerifier {
     const { algorithm } = this.#options.mechanism
-    const iterations = MIN_SCRAM_ITERATIONS
     const { storedKey, serverKey } = scramKeys(digests, algorithm, digests.pbkdf2(algorithm, Buffer.from(password), salt, iterations))
     return { salt, iterations, storedKey, serverKey }
   }

@@ -84,7 +84,7 @@ function scramServers({ world, config, image, listenerName, settings }: Mechanis
     mechanism,
     image,
     tokenSecretKey: config.get('delegation.token.secret.key') || undefined,
-    fallback: isOfQuorum && user !== undefined && password !== undefined ? { user, password } : undefined,
+    own: isOfQuorum && user !== undefined && password !== undefined ? { user, password } : undefined,
   })
   const accountOf = (name: string, isToken: boolean) => (isToken ? accounts.ofToken(name) : accounts.ofUser(name))
   const passwords = new PasswordChecks()

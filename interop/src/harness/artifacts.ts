@@ -96,6 +96,9 @@ export const franzProgram = (): Promise<string> => goProgram('franz', '.')
 /** The same for transactions. */
 export const franzTransactions = (): Promise<string> => goProgram('franz-transactions', 'transactions')
 
+/** The same for logins. */
+export const franzLogin = (): Promise<string> => goProgram('franz-login', 'login')
+
 /** Members of groups by franz-go and sarama, built through the Go module proxy. */
 export const goMember = async (): Promise<string> => {
   const program = join(cacheDir, 'member')

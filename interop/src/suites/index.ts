@@ -33,6 +33,10 @@ import { kafkaJs } from './kafkajs.ts'
 import { kafkaJsPrograms } from './kafkajs-programs.ts'
 import { kafkaJsSpecs } from './kafkajs-specs.ts'
 import { kcatSuite } from './kcat.ts'
+import { loginCluster } from './login-cluster.ts'
+import { loginFrames } from './login-frames.ts'
+import { loginStorm } from './login-storm.ts'
+import { logins } from './logins.ts'
 import { mixedCluster } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformatic } from './platformatic.ts'
@@ -88,6 +92,10 @@ export const suites: readonly Suite[] = [
   streamsEos,
   frames,
   tls,
+  loginFrames,
+  logins,
+  loginCluster,
+  loginStorm,
   files,
   compaction,
   compactionLarge,

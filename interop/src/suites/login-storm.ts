@@ -1,0 +1,81 @@
+// Thousands of strangers at once, beside a client that has logged in.
+import { readFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { plainMessage } from '@samsa/auth'
+import { encodeRequestFrame, MetadataRequest, SaslAuthenticateRequest, SaslHandshakeRequest } from '@samsa/protocol'
+import { sleep } from '../harness/children.ts'
+import { freePort } from '../harness/nodes.ts'
+import type { Suite } from '../harness/suite.ts'
+import { Connection } from '../wire/connection.ts'
+import { SCRAM_USERS } from './logins/site.ts'
+
+const STRANGERS = 2000
+const ROUNDS = 3
+const MAX_GROWTH_MIB = 48
+const HEAD = { correlationId: 1, clientId: 'stranger' }
+
+function login(mechanism: string, ...messages: (string | Uint8Array)[]): Buffer {
+  const frames = messages.flatMap((message) => encodeRequestFrame(SaslAuthenticateRequest, 2, HEAD, { authBytes: Buffer.from(message) }))
+  return Buffer.concat([...encodeRequestFrame(SaslHandshakeRequest, 1, HEAD, { mechanism }), ...frames])
+}
+
+const REFUSED = {
+  'a request before the login': Buffer.concat(encodeRequestFrame(MetadataRequest, 9, HEAD, {})),
+  'a wrong password': login('PLAIN', plainMessage('alice', 'wrong')),
+  'an old SCRAM message': login('SCRAM-SHA-256', 'n,,n=alice,r=abc', 'c=biws,r=abcdef,p=AAAA'),
+  'an oversized token': login('PLAIN', new Uint8Array(600_000)).subarray(0, 20_000),
+}
+const UNFINISHED = {
+  'half a login': login('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
+  'a part of a large token': login('PLAIN', new Uint8Array(500_000)).subarray(0, 20_000),
+}
+
+/** Opens all connections, then sends on all at once. Returns how many of them the node has closed. */
+async function storm(port: number, bytes: Buffer, limitMs: number): Promise<number> {
+  const connections: Connection[] = []
+  while (connections.length < STRANGERS) connections.push(await Connection.open(port))
+  for (const connection of connections) connection.write(bytes)
+  const closed = (): number => connections.filter((connection) => connection.closed).length
+  for (let waitedMs = 0; waitedMs < limitMs && closed() < STRANGERS; waitedMs += 20) await sleep(20)
+  const count = closed()
+  for (const connection of connections) connection.end()
+  return count
+}
+
+export const loginStorm: Suite = {
+  name: 'login-storm',
+  title: 'thousands of failing and unfinished logins at once: refused, flat memory, the latency of another client',
+  ownNode: true,
+  async run({ target, node, log }) {
+    if (target === 'kafka') return
+    const port = await freePort()
+    const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress},LOGIN://127.0.0.1:${port}`
+    node.configure({
+      listeners,
+      'advertised.listeners': listeners,
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+      'sasl.plain.user.alice': 'secret',
+      'socket.listen.backlog.size': `${STRANGERS}`,
+    })
+    await node.format(['--standalone', ...SCRAM_USERS])
+    await node.start()
+    await using neighbour = new Worker(new URL(import.meta.resolve('./logins/neighbour.ts')), { workerData: `127.0.0.1:${port}` })
+    const latency = async (): Promise<string> => {
+      neighbour.postMessage('report')
+      return String(await once(neighbour, 'message'))
+    }
+    await latency()
+    await sleep(2000)
+    log.note(`quiet: ${await latency()}`)
+    const residentMib: number[] = []
+    for (let round = 1; round <= ROUNDS; round++) {
+      for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 20_000), STRANGERS)
+      for (const bytes of Object.values(UNFINISHED)) await storm(port, bytes, 200)
+      residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
+      log.note(`round ${round}: ${residentMib.at(-1)} MiB, ${await latency()}`)
+    }
+    log.check('the memory is flat', Math.max(...residentMib) - (residentMib[0] ?? 0) < MAX_GROWTH_MIB, residentMib.join())
+  },
+}

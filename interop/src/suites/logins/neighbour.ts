@@ -1,0 +1,24 @@
+// A thread with a producer that has logged in. It answers each message with its latencies since the last one.
+import { createHistogram } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parentPort, workerData } from 'node:worker_threads'
+import { Kafka } from '@samsa/client'
+
+const WARM_UP_RECORDS = 1000
+const sasl = { mechanism: 'PLAIN', username: 'alice', password: 'secret' } as const
+const producer = new Kafka({ bootstrapServers: String(workerData), sasl }).producer({ lingerMs: 0 })
+const record = { topic: 'neighbour', value: 'v' }
+for (let sent = 0; sent < WARM_UP_RECORDS; sent++) await producer.send(record)
+
+const nanoseconds = createHistogram()
+parentPort?.on('message', () => {
+  parentPort?.postMessage([50, 99, 100].map((rank) => `p${rank} ${(nanoseconds.percentile(rank) / 1e6).toFixed(2)} ms`).join(', '))
+  nanoseconds.reset()
+})
+// Until the suite terminates the thread.
+for (;;) {
+  const began = process.hrtime.bigint()
+  await producer.send(record)
+  nanoseconds.record(process.hrtime.bigint() - began)
+  await sleep(1)
+}

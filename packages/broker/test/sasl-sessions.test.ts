@@ -73,7 +73,7 @@ story('a session ends unless the same user logs in again with the same mechanism
   await kept.request(METADATA, 9, {})
   assert.match((await plain(otherUser, 'bob')).errorMessage ?? '', /Cannot change principals/)
   await otherMechanism.request(HANDSHAKE, 1, { mechanism: 'SCRAM-SHA-256' })
-  assert.match((await otherMechanism.request(AUTHENTICATE, 2, {})).errorMessage ?? '', /not supported for re-authentication/)
+  await assert.rejects(otherMechanism.request(AUTHENTICATE, 2, {}), CLOSED)
   for (const rpc of [expired, otherUser, otherMechanism]) await assert.rejects(rpc.request(METADATA, 9, {}), CLOSED)
 })
 

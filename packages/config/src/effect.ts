@@ -6,7 +6,6 @@ export type Effect = 'live' | 'restart' | `none yet: ${string}`
 const reasons: Readonly<Record<Pending, string>> = {
   'share groups': 'share groups are not supported',
   'streams groups': 'streams groups are not supported',
-  security: 'TLS, SASL and authorization are not supported',
   quotas: 'quotas are stored but not enforced',
   'tiered storage': 'tiered storage is not supported',
   'client telemetry': 'client telemetry is not supported',

@@ -11,7 +11,6 @@ export type UpdateMode = 'per-broker' | 'cluster-wide'
 export type Pending =
   | 'share groups'
   | 'streams groups'
-  | 'security'
   | 'quotas'
   | 'tiered storage'
   | 'client telemetry'

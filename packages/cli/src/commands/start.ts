@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { startNode } from '@samsa/broker'
+import { httpSecurityListener, startNode } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
@@ -80,7 +80,8 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
-  if (screen !== undefined) await showPage(terminal, screen, node, { listeners, directories: config.logDirs, http })
+  const isHttps = http !== undefined && httpSecurityListener(config)?.securityProtocol.endsWith('SSL') === true
+  if (screen !== undefined) await showPage(terminal, screen, node, { listeners, directories: config.logDirs, http, isHttps })
   if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, COLLECT_AFTER_MS).unref()
   const fatal = await Promise.race([failed.promise, interruption(terminal)])
@@ -118,7 +119,12 @@ async function showPage(
   terminal: Terminal,
   screen: TerminalLog,
   node: Node,
-  facts: { readonly listeners: readonly string[]; readonly directories: readonly string[]; readonly http: HttpAddress | undefined },
+  facts: {
+    readonly listeners: readonly string[]
+    readonly directories: readonly string[]
+    readonly http: HttpAddress | undefined
+    readonly isHttps: boolean
+  },
 ): Promise<void> {
   const { http, ...others } = facts
   const isServed = http !== undefined && node.httpPort !== undefined

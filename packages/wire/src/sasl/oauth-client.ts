@@ -21,6 +21,8 @@ export function oauthBearerClient(world: World, settings: SaslSettings, retrieve
   return {
     mechanism: 'OAUTHBEARER',
     username() {
+      // A single controller never logs in, but must recognize the other nodes.
+      if (tokens.last === undefined) tokens.get().catch(() => undefined)
       const subject = decodeJwt(tokens.last?.value ?? '').claims[settings.required('sasl.oauthbearer.sub.claim.name')]
       return typeof subject === 'string' ? subject : undefined
     },

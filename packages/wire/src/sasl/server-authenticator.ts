@@ -265,12 +265,12 @@ export class ServerAuthenticator implements Authenticator {
   }
 }
 
-/** As in Kafka, the handshake for another mechanism succeeds, and the first message fails. */
-function mechanismChange(from: string, to: string): LoginRefusal {
-  return LoginRefusal.openly(`SASL mechanism '${to}' requested by client is not supported for re-authentication of mechanism '${from}'`)
+/** As in Kafka, the handshake for another mechanism succeeds, and the next message closes the connection. */
+function mechanismChange(from: string, to: string): Error {
+  return new Error(`a session of ${from} cannot continue with ${to}`)
 }
 
-function refusing(refusal: LoginRefusal): SaslServer {
+function refusing(refusal: Error): SaslServer {
   return {
     step() {
       throw refusal

@@ -32,6 +32,10 @@ export class OffsetCheckpoint {
   #closed = false
   #next: readonly PartitionOffset[] | undefined
   #lastWritten = ''
+  /** The content of the file, followed by those that are being written or wait for it. */
+  #versions: OffsetsByPartition[] = [new Map()]
+  /** Counts the calls of `writeNow`, each of which cancels a write in the background. */
+  #generation = 0
 
   constructor(disk: Disk, path: string, onError: (error: DiskError) => void) {
     this.#disk = disk
@@ -39,10 +43,21 @@ export class OffsetCheckpoint {
     this.#onError = onError
   }
 
+  /** Notes the content that the file had at the start. */
+  loaded(offsets: OffsetsByPartition): void {
+    this.#versions = [offsets]
+  }
+
+  /** Whether a start after a crash could read a higher offset for the partition (`topic-0`). */
+  mayExceed(name: string, offset: number): boolean {
+    return this.#versions.some((version) => (version.get(name) ?? 0) > offset)
+  }
+
   write(offsets: readonly PartitionOffset[]): void {
     if (this.#closed) return
     if (this.#busy) {
       this.#next = offsets
+      this.#versions[2] = byPartition(offsets)
       return
     }
     const lines = linesOf(offsets)
@@ -50,13 +65,17 @@ export class OffsetCheckpoint {
     if (content === this.#lastWritten && content !== '') return
     this.#busy = true
     this.#lastWritten = content
+    this.#versions[1] = byPartition(offsets)
+    const generation = this.#generation
     try {
       writeCheckpoint(
         this.#disk,
         this.#path,
         lines,
-        () => !this.#closed,
-        (error) => this.#written(error),
+        () => !this.#closed && generation === this.#generation,
+        (error) => {
+          if (generation === this.#generation) this.#written(error)
+        },
       )
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
@@ -71,15 +90,20 @@ export class OffsetCheckpoint {
       this.#lastWritten = ''
       return this.#onError(error)
     }
+    this.#versions = this.#versions.slice(1, 2)
     const next = this.#next
     this.#next = undefined
     if (next !== undefined) this.write(next)
   }
 
-  /** The last write, durable on return; overtakes one that is under way. */
+  /** Durable on return; overtakes one that is under way. */
   writeNow(offsets: readonly PartitionOffset[]): void {
-    this.close()
+    this.#generation++
+    this.#busy = false
+    this.#next = undefined
+    this.#lastWritten = ''
     writeCheckpointNow(this.#disk, this.#path, linesOf(offsets))
+    this.#versions = [byPartition(offsets)]
   }
 
   close(): void {
@@ -89,4 +113,8 @@ export class OffsetCheckpoint {
 
 function linesOf(offsets: readonly PartitionOffset[]): string[] {
   return offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`)
+}
+
+function byPartition(offsets: readonly PartitionOffset[]): OffsetsByPartition {
+  return new Map(offsets.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
 }

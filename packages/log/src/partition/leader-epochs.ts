@@ -95,6 +95,11 @@ export class LeaderEpochs {
     return { leaderEpoch: this.#entries[higher - 1]?.epoch ?? epoch, endOffset }
   }
 
+  /** The epoch of the record at `offset`; -1 before the first entry. */
+  epochFor(offset: number): number {
+    return this.#entries.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? -1
+  }
+
   /** The log now ends at `endOffset`. */
   truncateFromEnd(endOffset: number): void {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset)

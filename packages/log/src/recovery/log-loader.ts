@@ -277,7 +277,11 @@ function* recoverSegment(options: LoaderOptions, segment: Segment): Loading<numb
 
 function noteEpoch(epochs: LeaderEpochs, bytes: Uint8Array, at: number): void {
   const epoch = batchHeader.leaderEpoch(bytes, at)
-  if (epoch >= 0 && epoch > (epochs.latest?.epoch ?? -1)) epochs.assign(epoch, batchHeader.baseOffset(bytes, at))
+  const baseOffset = batchHeader.baseOffset(bytes, at)
+  const stored = epochs.epochFor(batchHeader.lastOffset(bytes, at))
+  // The checkpoint is written in the background, so it may still have the epochs of batches that were truncated.
+  if (epoch >= 0 && stored >= 0 && stored !== epoch) epochs.truncateFromEnd(baseOffset)
+  if (epoch > (epochs.latest?.epoch ?? -1)) epochs.assign(epoch, baseOffset)
 }
 
 function dropSegments({ log, producerState }: LoaderOptions, segments: readonly Segment[]): void {

@@ -87,6 +87,9 @@ export class LogDirectory implements LogDirectoryState {
     this.logStartOffsets = this.#read(LOG_START_FILE)
     this.highWatermarks = this.#read(HIGH_WATERMARK_FILE)
     this.cleanerOffsets = this.#read(CLEANER_FILE)
+    this.#checkpoints.recovery.loaded(this.recoveryPoints)
+    this.#checkpoints.logStart.loaded(this.logStartOffsets)
+    this.#checkpoints.highWatermark.loaded(this.highWatermarks)
     // Kafka makes it at every start, compacted topics or not.
     const cleaner = `${this.path}/${CLEANER_FILE}`
     if (this.#disk.stat(cleaner) === undefined) this.#disk.writeFile(cleaner, new Uint8Array(0))
@@ -94,7 +97,24 @@ export class LogDirectory implements LogDirectoryState {
   }
 
   checkpointRecovery(logs: readonly StoredLog[]): void {
-    this.#checkpoints.recovery.write(logs.map(({ topic, partition, log }) => ({ topic, partition, offset: log.crashRecoveryPoint })))
+    this.#checkpoints.recovery.write(crashRecoveryLines(logs))
+  }
+
+  /**
+   * Call it when a log is new here or was truncated. Checkpoints may still have higher offsets under its name. After a crash these would delete its
+   * records, commit them, or exempt them from recovery, so they are replaced before anything is appended. `all`: the logs of this directory.
+   */
+  lowerCheckpoints(log: StoredLog, all: () => readonly StoredLog[]): void {
+    const { recovery, logStart, highWatermark } = this.#checkpoints
+    const name = `${log.topic}-${log.partition}`
+    const checks = [
+      [recovery, log.logEndOffset, crashRecoveryLines],
+      [logStart, log.logStartOffset, logStartLines],
+      [highWatermark, log.highWatermark, highWatermarkLines],
+    ] as const
+    const stale = checks.filter(([checkpoint, offset]) => checkpoint.mayExceed(name, offset))
+    for (const [checkpoint, , linesOf] of stale) checkpoint.writeNow(linesOf(all()))
+    if (stale.length > 0) this.#disk.syncDirectory(this.path)
   }
 
   checkpointLogStarts(logs: readonly StoredLog[]): void {
@@ -136,6 +156,10 @@ export class LogDirectory implements LogDirectoryState {
     this.#logger.warn('Ignoring a checkpoint that cannot be read', { directory: this.path, file: name, reason: offsets })
     return new Map()
   }
+}
+
+function crashRecoveryLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
+  return logs.map(({ topic, partition, log }) => ({ topic, partition, offset: log.crashRecoveryPoint }))
 }
 
 function recoveryLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {

@@ -78,7 +78,10 @@ class DirectoryLogStore implements LogStore {
         if (directory !== undefined) this.#fail(directory, error)
       },
       onFlush: options.onFlush ?? (() => {}),
-      onCut: (log) => this.compaction.wasCut(log),
+      onCut: (log) => {
+        this.compaction.wasCut(log)
+        this.#lowerCheckpoints(log)
+      },
     }
     this.#firstFiles = new FirstFiles(clock, disk)
     this.compaction = new StoreCompaction({
@@ -199,6 +202,7 @@ class DirectoryLogStore implements LogStore {
       const log = step.value
       ;(isFuture ? this.#future : this.#current).set(name, log)
       if (isFuture) this.#current.get(name)?.cleaning?.abort()
+      this.#lowerCheckpoints(log)
       this.#firstFiles.add(log)
       this.#logger.info('Created log', { partition: name, directory: directory.path })
       return log
@@ -268,6 +272,7 @@ class DirectoryLogStore implements LogStore {
       future.place.isFuture = false
       this.#future.delete(name)
       this.#current.set(name, future)
+      this.#lowerCheckpoints(future)
       this.#logger.info('Replaced the current log with the future one', { partition: name, directory: future.directory })
     })
   }
@@ -386,6 +391,12 @@ class DirectoryLogStore implements LogStore {
       }
       directory.release()
     }
+  }
+
+  #lowerCheckpoints(log: StoredLog): void {
+    if (log.isFuture) return
+    const all = (): StoredLog[] => [...this.#current.values()].filter(({ directory }) => directory === log.directory)
+    this.directories.find(({ path }) => path === log.directory)?.lowerCheckpoints(log, all)
   }
 
   *#storedLogs(): Generator<StoredLog, void> {

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+
+test('a log that is created again does not get the offsets of the deleted one after a kill', () => {
+  const world = new StoreWorld(['/a'])
+  const old = world.create('words', 0, TOPIC_ID)
+  for (let count = 0; count < 5; count++) append(world, old, 'old')
+  old.deleteRecordsBefore(4)
+  world.close(1)
+  world.open()
+  world.store.deleteLog('words', 0)
+  append(world, world.create('words', 0, TOPIC_ID), 'new')
+  world.kill()
+  const log = world.open().log('words', 0)
+  assert.deepEqual([log?.logStartOffset, log?.highWatermark, log?.logEndOffset], [0, 0, 1])
+})
+
+test('a truncation lowers the stored recovery point, also while a checkpoint is being written', () => {
+  const world = new StoreWorld(['/a'])
+  const log = world.create('words', 0, TOPIC_ID)
+  for (let count = 0; count < 5; count++) append(world, log, 'flushed')
+  log.flushNow()
+  world.store.checkpoint()
+  log.truncateTo(0)
+  world.pass(1)
+  assert.equal(world.text('/a/recovery-point-offset-checkpoint'), '0\n1\nwords 0 0\n')
+})
+
+test('recovery drops an epoch that was truncated shortly before a kill', () => {
+  const world = new StoreWorld(['/a'])
+  const log = world.create('words', 0, TOPIC_ID)
+  append(world, log, 'common', 1)
+  append(world, log, 'diverged', 3)
+  log.flushNow()
+  log.truncateTo(1)
+  append(world, log, 'of the leader', 1)
+  world.kill()
+  assert.equal(world.open().log('words', 0)?.latestEpoch, 1)
+})

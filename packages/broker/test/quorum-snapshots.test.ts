@@ -12,10 +12,16 @@ const config = {
 }
 
 test('a restarted voter that has only a snapshot refuses a candidate with a shorter log', async () => {
-  const cluster = simNodes(1, controllers, { config, notStarted: [3] })
-  await cluster.simulation.run(10_000)
-  cluster.machine(3).start()
-  await cluster.simulation.run(10_000)
+  const cluster = simNodes(1, controllers, { config })
+  const { simulation } = cluster
+  await simulation.run(5000)
+  // Node 3 misses the new registration of node 1, and gets a snapshot in place of the log.
+  simulation.network.partition(['node3'], ['node1', 'node2'])
+  cluster.machine(1).kill()
+  cluster.machine(1).start()
+  await simulation.run(10_000)
+  simulation.network.heal()
+  await simulation.run(5000)
   for (const id of cluster.ids) cluster.machine(id).kill()
   cluster.machine(3).start()
   await cluster.ready(3)

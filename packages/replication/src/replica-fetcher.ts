@@ -143,8 +143,11 @@ export class ReplicaFetcher {
     for (const { topicId, partitions } of response.responses) {
       for (const answer of partitions) {
         const partition = this.partition(topicId, answer.partitionIndex)
-        if (partition?.requested === undefined || this.#changed.has(partition)) continue
-        yield this.#take(partition, answer, nowMs, wallMs)
+        if (partition === undefined) continue
+        const isOutdated = this.#changed.has(partition)
+        // The high watermark of these answers is not used, and a session returns it again only when it changes.
+        if (answer.errorCode === 0 && (isOutdated || answer.divergingEpoch.epoch >= 0)) this.#session.failed()
+        if (partition.requested !== undefined && !isOutdated) yield this.#take(partition, answer, nowMs, wallMs)
       }
     }
   }

@@ -22,10 +22,14 @@ export class FaultSchedule {
   /** The nodes that have not recovered from a fault yet. */
   readonly #harmed = new Map<number, Harm>()
   readonly #cuts = new Set<() => void>()
+  /** The leader that most faults of this seed hit, so that one election follows another; -1 while there is none. */
+  readonly #target: () => number
 
   constructor(cluster: WatchedCluster, prng: Prng) {
     this.cluster = cluster
     this.prng = prng
+    const { quorum } = cluster
+    this.#target = prng.chance(0.3) ? () => quorum.leader.id : () => quorum.image.topics.byName.get('ledger')?.partitions[0]?.leader ?? -1
   }
 
   /** Resolves when the last of `count` faults has ended. */
@@ -34,9 +38,7 @@ export class FaultSchedule {
     const { simulation } = cluster
     let active = 0
     for (let round = 0; round < count; round++) {
-      const pauseMs = prng.between(1, prng.pick([50, 800, 2500]))
-      this.nextAtMs = simulation.nowMs + pauseMs
-      await simulation.run(pauseMs)
+      await this.#pause()
       cluster.checkReplicas()
       const [name, begin] = present(prng.pick(faults), 'a seed has faults')
       const nodeId = this.#victim()
@@ -93,10 +95,23 @@ export class FaultSchedule {
     }
   }
 
-  /** Prefers leaders, so that one election follows another. */
+  /** Waits for a random time, or until just after an election, when the new leader and its followers do not agree yet. */
+  async #pause(): Promise<void> {
+    const {
+      prng,
+      cluster: { simulation },
+    } = this
+    const before = this.#target()
+    const awaitsElection = prng.chance(0.5)
+    const pauseMs = prng.between(1, awaitsElection ? 2500 : prng.pick([50, 800]))
+    this.nextAtMs = simulation.nowMs + pauseMs
+    const isElected = await simulation.until(() => awaitsElection && this.#target() !== before && this.#target() >= 0, pauseMs)
+    await simulation.run(isElected ? prng.between(0, prng.pick([10, 150])) : this.nextAtMs - simulation.nowMs)
+  }
+
   #victim(): number {
     const { cluster, prng } = this
-    const leaderId = prng.chance(0.35) ? cluster.quorum.leader.id : (prng.pick(cluster.partitions())?.leader ?? -1)
+    const leaderId = prng.chance(0.7) ? this.#target() : (prng.pick(cluster.partitions())?.leader ?? -1)
     return leaderId >= 0 && prng.chance(0.7) ? leaderId : prng.between(1, cluster.nodes.ids.length)
   }
 }

@@ -3,6 +3,8 @@ import type { PartitionLog } from '@samsa/log'
 import type { MetadataImage } from '@samsa/metadata'
 import { readBatches } from '@samsa/protocol'
 import type { RecordBatch } from '@samsa/protocol'
+import { divergingEpoch } from '@samsa/replication'
+import type { EpochEnd } from '@samsa/replication'
 import { readCommitted, stateOf } from '@samsa/sim'
 import { assert } from '@samsa/stdx'
 import type { Partition } from '../../src/partitions/partition.ts'
@@ -13,6 +15,8 @@ interface History {
   readonly batches: Map<number, string>
   /** The highest high watermark. */
   endOffset: number
+  /** The end of the last of `batches`, with its leader epoch. */
+  last: EpochEnd
   /** By leader epoch. */
   readonly leaders: Map<number, number>
 }
@@ -44,23 +48,26 @@ export class ReplicaWatch {
     if (topic === 'unclean') return
     if (isReadable && topic !== 'compacted') this.#compare(nodeId, name, log, history)
     history.endOffset = Math.max(history.endOffset, log.highWatermark)
-    if (log.logEndOffset >= history.endOffset) return
+    const { last } = history
+    const diverges = last.endOffset > logStartOffset && divergingEpoch(log, last.endOffset, last.epoch) !== undefined
+    if (logEndOffset >= history.endOffset && !diverges) return
     // The controller may elect any member of the ISR or the ELR at any time (KIP-966).
     const { isr = [], elr = [] } = image.topics.byId.get(partition.topicId)?.partitions[partition.index] ?? {}
     assert(
       !isr.includes(nodeId) && !elr.includes(nodeId),
       () =>
-        `electable replica lacks records: ${name} ends at ${log.logEndOffset} on node ${nodeId} (ISR ${isr.join()}, ELR ${elr.join()}), ${history.endOffset} are committed`,
+        `electable replica lacks records: ${name} ends at ${logEndOffset} in epoch ${log.latestEpoch} on node ${nodeId} (ISR ${isr.join()}, ELR ${elr.join()}), ${history.endOffset} are committed`,
     )
   }
 
   #historyOf({ topicId, index }: Partition): History {
     let topic = this.#histories.get(topicId)
     if (topic === undefined) this.#histories.set(topicId, (topic = []))
-    return (topic[index] ??= { batches: new Map(), endOffset: 0, leaders: new Map() })
+    return (topic[index] ??= { batches: new Map(), endOffset: 0, last: { epoch: -1, endOffset: 0 }, leaders: new Map() })
   }
 
-  #compare(nodeId: number, name: string, log: PartitionLog, { batches }: History): void {
+  #compare(nodeId: number, name: string, log: PartitionLog, history: History): void {
+    const { batches } = history
     const from = Math.max(this.#comparedOffsets.get(log) ?? 0, log.logStartOffset)
     if (from >= log.highWatermark) return
     for (const batch of committedBatches(log, from)) {
@@ -69,6 +76,7 @@ export class ReplicaWatch {
       assert(batch.isCrcValid, () => `logs differ: node ${nodeId} has a corrupt batch in ${name}, ${found}`)
       assert(known === found, () => `logs differ: node ${nodeId} has committed ${found} in ${name}, another had ${known}`)
       batches.set(batch.baseOffset, found)
+      if (batch.nextOffset > history.last.endOffset) history.last = { epoch: batch.partitionLeaderEpoch, endOffset: batch.nextOffset }
       this.#comparedOffsets.set(log, batch.nextOffset)
     }
   }

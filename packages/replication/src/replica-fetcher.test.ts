@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { buildBatch, decodeMessage, encodeMessage, errorCodes, FetchResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { ReplicatedPartition } from '../test/replicated-partition.ts'
+import type { EpochEnd } from './diverging-epoch.ts'
 import { ReplicaFetcher } from './replica-fetcher.ts'
 import type { FetcherRequest } from './replica-fetcher.ts'
 
@@ -10,7 +11,7 @@ const VERSION = 17
 const BACKOFF_MS = 1000
 const TOPIC_IDS = { a: 'AAAAAAAAAAAAAAAAAAAAAg', b: 'AAAAAAAAAAAAAAAAAAAAAw' } as const
 type Topic = keyof typeof TOPIC_IDS
-type Answers = Readonly<Record<string, { readonly errorCode?: number; readonly records?: Uint8Array }>>
+type Answers = Readonly<Record<string, { readonly errorCode?: number; readonly records?: Uint8Array; readonly divergingEpoch?: EpochEnd }>>
 
 /** Partitions `a-0`, `a-1`, `b-0` of one leader. */
 function fetcherOf(...names: readonly string[]): ReplicaFetcher {
@@ -97,7 +98,7 @@ test('a partition that is followed again does not take the answer to an earlier 
   fetcher.next(0)
   follow(fetcher, 'a-0', 1)
   assert.deepEqual(answer(fetcher, 0, { 'a-0': { records: record } }), [])
-  assert.equal(shown(fetcher.next(0)), 'session 7/1: a-0@0')
+  assert.equal(shown(fetcher.next(0)), 'full: a-0@0')
 })
 
 test('a session that the leader has lost is replaced by a full fetch at once; other failures pause', () => {
@@ -131,4 +132,11 @@ test('a follower awaits a flush only if flush.messages requires one', () => {
     const [news] = fetcher.fetched(response, 0, 0)
     assert.equal(news?.partition.awaitsFlush, flushMessages === 1)
   }
+})
+
+test('a truncation begins a new session, so that the leader returns its high watermark again', () => {
+  const fetcher = fetcherOf('a-0')
+  fetcher.next(0)
+  assert.deepEqual(answer(fetcher, 0, { 'a-0': { divergingEpoch: { epoch: 0, endOffset: 0 } } }), ['a-0 truncated'])
+  assert.equal(shown(fetcher.next(0)), 'full: a-0@0')
 })

@@ -35,6 +35,9 @@ export interface PartitionApplierOptions {
 export class PartitionApplier {
   readonly #options: PartitionApplierOptions
   #unopened: Partition[] = []
+  /** Removed replicas whose logs still exist, by name. */
+  readonly #undeleted = new Map<string, Partition>()
+  #isDeleting = false
   #isOpening = false
   #isStopped = false
 
@@ -54,6 +57,8 @@ export class PartitionApplier {
   stop(): void {
     this.#unopened = []
     this.#isStopped = true
+    // The next start would keep these logs as strays.
+    for (const name of this.#undeleted.keys()) this.#deleteLog(name)
   }
 
   apply(delta: MetadataDelta, image: MetadataImage): void {
@@ -79,6 +84,9 @@ export class PartitionApplier {
       const name = key.startsWith(TOPIC_PREFIX) ? key.slice(TOPIC_PREFIX.length) : undefined
       if (name !== undefined) this.#reconfigure(image, name)
     }
+    if (this.#isDeleting || this.#undeleted.size === 0) return
+    this.#isDeleting = true
+    inTurns(this.#options.turnParts, this.#deleteAll(), () => (this.#isDeleting = false))
   }
 
   /** Updates the configurations of all topics, because the defaults of the broker have changed. */
@@ -170,6 +178,7 @@ export class PartitionApplier {
 
   #openLog(partition: Partition, wanted: string, config: LogConfig): void {
     const { store, assigned, log } = this.#options
+    this.#deleteLog(partition.name)
     this.#configure(partition, config)
     if (store.log(partition.topic, partition.index) === undefined) {
       if (mayBeOffline(store, wanted)) {
@@ -219,15 +228,29 @@ export class PartitionApplier {
     partition.openLater(() => {})
     this.#options.replication.fetchers.unfollow(partition)
     this.#options.partitions.remove(partition)
-    const log = this.#options.store.log(partition.topic, partition.index)
-    if (log !== undefined && log.topicId === partition.topicId) {
-      if (this.#options.store.futureLog(partition.topic, partition.index) !== undefined) {
-        this.#options.store.deleteLog(partition.topic, partition.index, true)
-      }
-      this.#options.store.deleteLog(partition.topic, partition.index)
-    }
+    this.#deleteLog(partition.name)
+    this.#undeleted.set(partition.name, partition)
     partition.log = undefined
     partition.disturb()
+  }
+
+  /** Deletes the logs of removed replicas: a few at once, and thousands in several turns. */
+  *#deleteAll(): Generator<void, void> {
+    let count = 0
+    for (const name of this.#undeleted.keys()) {
+      this.#deleteLog(name)
+      if (++count > MANY_PARTITIONS) yield
+    }
+  }
+
+  #deleteLog(name: string): void {
+    const partition = this.#undeleted.get(name)
+    if (partition === undefined) return
+    this.#undeleted.delete(name)
+    const { store } = this.#options
+    if (store.log(partition.topic, partition.index)?.topicId !== partition.topicId) return
+    store.deleteLog(partition.topic, partition.index, true)
+    store.deleteLog(partition.topic, partition.index)
   }
 }
 

@@ -6,6 +6,7 @@ import {
   CreateTopicsRequest,
   DeleteGroupsRequest,
   DeleteRecordsRequest,
+  DeleteTopicsRequest,
   DescribeConfigsRequest,
   DescribeGroupsRequest,
   FetchRequest,
@@ -199,5 +200,12 @@ test('a scrape of thousands of partitions, and pipelined scrapes', options, asyn
     const scraper = await connected(node.httpPort)
     scraper.resume().write('GET /metrics HTTP/1.1\r\n\r\nGET /metrics HTTP/1.1\r\nConnection: close\r\n\r\n')
     await new Promise((resolve) => scraper.once('close', resolve))
+  })
+})
+
+test('the deletion of a topic with thousands of partitions', options, async () => {
+  await assertQuick(async () => {
+    await answerTo(frameOf(DeleteTopicsRequest, 5, { topicNames: ['large'], timeoutMs: 60_000 }))
+    await node.settled()
   })
 })

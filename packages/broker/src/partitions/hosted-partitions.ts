@@ -5,6 +5,7 @@ export interface HostedTopic {
   readonly name: string
   readonly id: string
   readonly partitions: (Partition | undefined)[]
+  replicaCount: number
 }
 
 /** The replicas of this node, by topic name and by topic id. */
@@ -43,11 +44,14 @@ export class HostedPartitions {
   add(partition: Partition): void {
     let topic = this.#byName.get(partition.topic)
     if (topic === undefined || topic.id !== partition.topicId) {
-      topic = { name: partition.topic, id: partition.topicId, partitions: [] }
+      topic = { name: partition.topic, id: partition.topicId, partitions: [], replicaCount: 0 }
       this.#byName.set(topic.name, topic)
       this.#byId.set(topic.id, topic)
     }
-    if (topic.partitions[partition.index] === undefined) this.#partitionCount++
+    if (topic.partitions[partition.index] === undefined) {
+      this.#partitionCount++
+      topic.replicaCount++
+    }
     topic.partitions[partition.index] = partition
   }
 
@@ -57,7 +61,7 @@ export class HostedPartitions {
     topic.partitions[partition.index] = undefined
     this.#partitionCount--
     this.setLeader(partition, false)
-    if (topic.partitions.some((each) => each !== undefined)) return
+    if (--topic.replicaCount > 0) return
     this.#byId.delete(topic.id)
     if (this.#byName.get(topic.name) === topic) this.#byName.delete(topic.name)
   }

@@ -4,6 +4,9 @@
  *   probe tail BROKERS TOPIC PARTITIONS COUNT          the same from the end; prints "ready" when it listens
  *   probe latency BROKERS TOPIC COUNT WARMUP           microseconds from produce to arrival, one record under way, COUNT times or until SIGTERM; says "ready" on stderr first
  *   probe spread BROKERS TOPIC PARTITIONS PER          seconds to have PER records acknowledged in every partition
+ *   probe steady BROKERS TOPIC PARTITIONS PAUSE_MS     a producer with default settings, until SIGTERM: the longest wait for an acknowledgement; prints "ready" first
+ *
+ * Settings of librdkafka may follow as NAME VALUE NAME VALUE.
  */
 #include <signal.h>
 #include <stdio.h>
@@ -13,6 +16,7 @@
 #include "rdkafka.h"
 
 static volatile sig_atomic_t stopped;
+static char **settings;
 
 static void stop(int number) {
   (void)number;
@@ -47,6 +51,7 @@ static rd_kafka_conf_t *base(const char *brokers) {
   rd_kafka_conf_t *conf = rd_kafka_conf_new();
   set(conf, "bootstrap.servers", brokers);
   set(conf, "log_level", "3");
+  for (char **each = settings; each[0] && each[1]; each += 2) set(conf, each[0], each[1]);
   return conf;
 }
 
@@ -71,15 +76,45 @@ static int compare(const void *a, const void *b) {
 }
 
 static long failed = 0;
+static int64_t longest_micros = 0;
 
 static void delivered(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque) {
   (void)rk, (void)opaque;
   if (m->err) failed++;
+  int64_t micros = rd_kafka_message_latency(m);
+  if (micros > longest_micros) longest_micros = micros;
+}
+
+static void write_to_each(rd_kafka_t *producer, const char *topic, int partitions) {
+  static char payload[100];
+  for (int p = 0; p < partitions; p++)
+    if (rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(topic), RD_KAFKA_V_PARTITION(p), RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_END)) failed++;
+}
+
+static int steady(const char *brokers, const char *topic, int partitions, int pause_ms) {
+  rd_kafka_conf_t *conf = base(brokers);
+  rd_kafka_conf_set_dr_msg_cb(conf, delivered);
+  rd_kafka_t *producer = client(RD_KAFKA_PRODUCER, conf);
+  write_to_each(producer, topic, partitions);
+  if (rd_kafka_flush(producer, 60000)) return 4;
+  longest_micros = 0;
+  signal(SIGTERM, stop);
+  puts("ready");
+  fflush(stdout);
+  for (double limit = now() + 600; !stopped && now() < limit;) {
+    write_to_each(producer, topic, partitions);
+    for (double next = now() + pause_ms / 1e3; now() < next;) rd_kafka_poll(producer, pause_ms);
+  }
+  if (rd_kafka_flush(producer, 60000)) return 4;
+  printf("{\"longestSeconds\":%.6f,\"failed\":%ld}\n", (double)longest_micros / 1e6, failed);
+  return 0;
 }
 
 int main(int argc, char **argv) {
   if (argc < 6) return 2;
+  settings = argv + 6;
   const char *mode = argv[1], *brokers = argv[2], *topic = argv[3];
+  if (!strcmp(mode, "steady")) return steady(brokers, topic, atoi(argv[4]), atoi(argv[5]));
   if (!strcmp(mode, "consume") || !strcmp(mode, "tail")) {
     int tail = !strcmp(mode, "tail");
     long count = atol(argv[5]), seen = 0, bytes = 0;
@@ -168,7 +203,7 @@ int main(int argc, char **argv) {
         rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(topic), RD_KAFKA_V_PARTITION(p), RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_END);
         if (!(p & 1023)) rd_kafka_poll(producer, 0);
       }
-    rd_kafka_flush(producer, 60000);
+    if (rd_kafka_flush(producer, 240000)) return 4;
     printf("{\"seconds\":%.6f,\"failed\":%ld,\"left\":%d}\n", now() - start, failed, rd_kafka_outq_len(producer));
     return failed == 0 ? 0 : 4;
   }

@@ -1,4 +1,4 @@
-// CPU seconds and resident memory of a process and its descendants, from /proc.
+// CPU seconds and resident memory of processes and their descendants, from /proc.
 import { readFileSync, readdirSync } from 'node:fs'
 
 const ticksPerSecond = 100 // sysconf(_SC_CLK_TCK) on Linux
@@ -32,7 +32,7 @@ export interface Usage {
   residentMib: number
 }
 
-export const usageOf = (root: number): Usage => {
+export const usageOf = (...roots: readonly number[]): Usage => {
   const all = new Map<number, Entry>()
   for (const name of readdirSync('/proc')) {
     const pid = Number(name)
@@ -40,7 +40,7 @@ export const usageOf = (root: number): Usage => {
     if (found) all.set(pid, found)
   }
   const belongs = (pid: number): boolean => {
-    for (let at = pid; at > 1; at = all.get(at)?.parent ?? 0) if (at === root) return true
+    for (let at = pid; at > 1; at = all.get(at)?.parent ?? 0) if (roots.includes(at)) return true
     return false
   }
   const total: Usage = { cpuSeconds: 0, residentMib: 0 }

@@ -1,8 +1,19 @@
-import type { Measures, Session } from './session.ts'
+import type { Target } from '../../interop/src/harness/nodes.ts'
+import type { Generator } from './generator.ts'
+import type { Measures, Session, SessionOptions } from './session.ts'
 
 /** A workload that is measured on both brokers. */
-export interface Row {
+export interface Row<On extends Session = Session> {
   name: string
   title: string
-  run(session: Session): Promise<Measures>
+  /** It runs whenever another row of its setup does. */
+  isImplied?: boolean
+  run(session: On): Promise<Measures>
+}
+
+/** Rows that run one after the other on the same nodes. */
+export interface Setup<On extends Session = Session> {
+  name: string
+  open(target: Target, generator: Generator, options: SessionOptions): Promise<On>
+  rows: readonly Row<On>[]
 }

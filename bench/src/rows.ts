@@ -9,7 +9,7 @@ import { requestFrame } from '../../interop/src/wire/exchange.ts'
 import { cacheDir } from './generator.ts'
 import { compactionRows } from './compaction.ts'
 import { coordinatorRows } from './coordinators.ts'
-import type { Row } from './row.ts'
+import type { Row, Setup } from './row.ts'
 import type { Measures } from './session.ts'
 import { Session } from './session.ts'
 
@@ -109,7 +109,7 @@ const tail: Row = {
   },
 }
 
-const latency: Row = {
+export const latency: Row = {
   name: 'latency',
   title: 'one record end to end',
   async run(session) {
@@ -183,6 +183,7 @@ const tenThousandPartitions: Row = {
 const idle: Row = {
   name: 'idle',
   title: 'start, memory and CPU while idle',
+  isImplied: true,
   async run(session) {
     await sleep(session.options.quick ? 3000 : 8000)
     const measured = await session.measured(() => sleep(session.options.quick ? 5000 : 15_000))
@@ -203,6 +204,7 @@ const idle: Row = {
 const warmUp: Row = {
   name: 'warm-up',
   title: 'a million records that do not count',
+  isImplied: true,
   async run(session) {
     await session.createTopic('t-warm-up', PARTITIONS)
     await session.produce('t-warm-up', 100, session.options.quick ? 500_000 : 1_000_000, 'none')
@@ -215,11 +217,11 @@ const warmUp: Row = {
 const end: Row = {
   name: 'end',
   title: 'memory at the end of the run',
+  isImplied: true,
   run: (session) => Promise.resolve({ 'memory at the end MiB': session.usage().residentMib }),
 }
 
-/** In the order in which a session runs them; `idle`, `warm-up` and `end` are always there. */
-export const rows: readonly Row[] = [
+const rows: readonly Row[] = [
   idle,
   warmUp,
   produceAndConsume(100, '100 B'),
@@ -237,4 +239,4 @@ export const rows: readonly Row[] = [
   tenThousandPartitions,
 ]
 
-export const always = new Set(['idle', 'warm-up', 'end'])
+export const oneNode: Setup = { name: 'node', open: (...args) => Session.open(...args), rows }

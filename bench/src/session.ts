@@ -1,8 +1,9 @@
-// One round on one broker: fresh directory, warm-up, then the rows in order.
+// One round on one broker or cluster: fresh directory, warm-up, then the rows in order.
 import { exited, mustRun, run, sleep, start } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
 import type { Target } from '../../interop/src/harness/nodes.ts'
 import { Speaker } from '../../interop/src/wire/exchange.ts'
+import type { Body } from '../../interop/src/wire/exchange.ts'
 import type { Generator } from './generator.ts'
 import { usageOf } from './process-tree.ts'
 import { touchMemory } from './touched-memory.ts'
@@ -18,13 +19,17 @@ export interface SessionOptions {
 }
 
 export class Session {
+  /** The first node. */
   readonly node: BrokerNode
+  readonly nodes: readonly BrokerNode[]
   readonly generator: Generator
   readonly options: SessionOptions
   readonly speaker: Speaker
 
-  private constructor(node: BrokerNode, generator: Generator, options: SessionOptions) {
+  protected constructor(nodes: readonly [BrokerNode, ...BrokerNode[]], generator: Generator, options: SessionOptions) {
+    const [node] = nodes
     this.node = node
+    this.nodes = nodes
     this.generator = generator
     this.options = options
     this.speaker = new Speaker(node.port)
@@ -43,7 +48,7 @@ export class Session {
         'group.consumer.assignment.interval.ms': '0',
       },
     })
-    return new Session(node, generator, options)
+    return new Session([node], generator, options)
   }
 
   #pinnedCommand(command: string, args: readonly string[]): [string, string[]] {
@@ -62,24 +67,25 @@ export class Session {
 
   /** Measures an action: CPU of the broker's processes and the time it took. */
   async measured<T>(action: () => Promise<T>): Promise<{ result: T; seconds: number; cpuSeconds: number }> {
-    const before = usageOf(this.node.pid).cpuSeconds
+    const before = this.usage().cpuSeconds
     const began = performance.now()
     const result = await action()
     const seconds = (performance.now() - began) / 1000
-    return { result, seconds, cpuSeconds: usageOf(this.node.pid).cpuSeconds - before }
+    return { result, seconds, cpuSeconds: this.usage().cpuSeconds - before }
   }
 
+  /** Creates a topic with a replica on each node, and waits for its leaders. */
   async createTopic(name: string, partitions: number): Promise<void> {
-    const answer = await this.speaker.ask(
-      'CreateTopics',
-      7,
-      { timeoutMs: 60_000, topics: [{ name, numPartitions: partitions, replicationFactor: 1 }] },
-      60_000,
-    )
+    await this.requestTopic({ name, numPartitions: partitions, replicationFactor: this.nodes.length })
+    await this.#leaders(name, partitions)
+  }
+
+  /** Sends CreateTopics; throws unless it succeeds. */
+  async requestTopic(wanted: Body & { name: string }): Promise<void> {
+    const answer = await this.speaker.ask('CreateTopics', 7, { timeoutMs: 60_000, topics: [wanted] }, 60_000)
     if (typeof answer === 'string') throw new Error(`CreateTopics: ${answer}`)
     const [topic] = answer['topics'] as { errorCode: number; errorMessage: string | null }[]
-    if (topic?.errorCode !== 0) throw new Error(`CreateTopics ${name}: ${topic?.errorCode} ${topic?.errorMessage}`)
-    await this.#leaders(name, partitions)
+    if (topic?.errorCode !== 0) throw new Error(`CreateTopics ${wanted.name}: ${topic?.errorCode} ${topic?.errorMessage}`)
   }
 
   async #leaders(name: string, partitions: number): Promise<void> {
@@ -164,7 +170,7 @@ export class Session {
   }
 
   usage() {
-    return usageOf(this.node.pid)
+    return usageOf(...this.nodes.map(({ pid }) => pid))
   }
 
   async close(): Promise<void> {

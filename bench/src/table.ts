@@ -3,7 +3,7 @@ import type { Target } from '../../interop/src/harness/nodes.ts'
 import { kafkaVersion } from '../../interop/src/harness/release.ts'
 import type { Measures } from './session.ts'
 
-const median = (values: readonly number[]): number => {
+export const median = (values: readonly number[]): number => {
   const sorted = [...values].sort((a, b) => a - b)
   const middle = sorted.length >> 1
   return sorted.length % 2 === 1
@@ -11,7 +11,7 @@ const median = (values: readonly number[]): number => {
     : ((sorted[middle - 1] ?? Number.NaN) + (sorted[middle] ?? Number.NaN)) / 2
 }
 
-const figure = (value: number): string =>
+export const figure = (value: number): string =>
   Number.isNaN(value) ? '-' : value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2)
 
 const cell = (values: readonly number[]): string => {
@@ -20,7 +20,7 @@ const cell = (values: readonly number[]): string => {
   return values.length === 1 ? figure(low) : `${figure(median(values))} (${figure(low)}-${figure(high)})`
 }
 
-/** What Samsa is to reach as a ratio to Apache Kafka. */
+/** What Samsa is to reach as a ratio to Apache Kafka, or as its own figure where a unit is given. */
 const goals: readonly [RegExp, string][] = [
   [/^replay .* MB/, '≥ 1.3'],
   [/^replay .* CPU/, '≤ 0.7'],
@@ -51,6 +51,13 @@ const goals: readonly [RegExp, string][] = [
   [/^offset commits \/s/, '≥ 1.0'],
   [/^transactions .*\/s/, '≥ 1.3'],
   [/^load of/, '≤ 1.0'],
+  [/^cluster: .* MB\/s/, '≥ 1.5'],
+  [/^cluster: (produce .* CPU|end to end p99 )/, '≤ 0.5'],
+  [/^cluster: memory/, '≤ 0.4'],
+  [/^cluster: .*,000 partitions/, '≤ 1.0'],
+  [/^stall, .* killed/, '≤ 1 s'],
+  [/^stall, .* stopped/, '≤ 0.3 s'],
+  [/^rolling restart: failed/, '0 records'],
 ]
 
 export const table = (rounds: readonly { target: Target; measures: Measures }[]): string => {

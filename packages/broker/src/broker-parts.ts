@@ -18,6 +18,7 @@ import type { MarkerWriter } from './partitions/marker-writer.ts'
 import type { TransactionVerification } from './partitions/transaction-verification.ts'
 import type { ProducerIds } from './producer-ids.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
+import type { PendingFailovers } from './replication/pending-failovers.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { BrokerTopicMeters } from './topic-meters.ts'
 import type { AutoTopicCreation } from './auto-topic-creation.ts'
@@ -36,6 +37,7 @@ export interface BrokerParts {
   readonly longWork: LongWork
   readonly partitions: HostedPartitions
   readonly logMoves: LogMoves
+  readonly failovers: PendingFailovers
   readonly controller: ControllerChannel
   readonly fetchSessions: FetchSessionCache
   readonly waitingFetches: WaitingFetches

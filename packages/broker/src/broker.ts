@@ -398,6 +398,7 @@ export class Broker implements MetadataPublisher {
       clusterId,
       store,
       logMoves: moves,
+      failovers: replication.failovers,
       controller: channels.forwarding,
       groups,
       transactions,
@@ -421,7 +422,7 @@ export class Broker implements MetadataPublisher {
   }
 
   #partsWith(
-    made: Pick<BrokerParts, 'clusterId' | 'store' | 'logMoves' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'>,
+    made: Pick<BrokerParts, 'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'>,
   ): BrokerParts {
     const { world, logging, registry, config, turns } = this.#options
     const { random } = world

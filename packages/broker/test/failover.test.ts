@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CreateTopicsRequest, CreateTopicsResponse } from '@samsa/protocol'
+import { CreateTopicsRequest, CreateTopicsResponse, MetadataRequest, MetadataResponse } from '@samsa/protocol'
 import { batchOf, produce } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
@@ -48,4 +48,23 @@ test('a leader that is killed soon after the active controller is replaced at on
   await cluster.simulation.run(1000)
   cluster.machine(4).kill()
   await assertNextLeaderCommitsSoon(cluster)
+})
+
+test('Metadata after the death of a leader waits for its successor, but not for long', async () => {
+  const cluster = await settledCluster(3)
+  await cluster.client(async (connect, { clock }) => {
+    const rpc = connect(6)
+    const leaderAfterKilling = async (nodeId: number, isolatedMs: number): Promise<number | undefined> => {
+      // The decision of the controller is delayed.
+      cluster.simulation.network.partition(['node6'], ['node1', 'node2', 'node3'])
+      cluster.simulation.after(isolatedMs, () => cluster.simulation.network.heal())
+      cluster.machine(nodeId).kill()
+      await new Promise<void>((resolve) => void clock.after(20, resolve))
+      const { topics } = await rpc.request({ request: MetadataRequest, response: MetadataResponse }, 12, { topics: null }, 600)
+      return topics[0]?.partitions[0]?.leaderId
+    }
+    assert.equal(await leaderAfterKilling(4, 100), 5)
+    await new Promise<void>((resolve) => void clock.after(1000, resolve))
+    assert.equal(await leaderAfterKilling(5, 5000), 5)
+  })
 })

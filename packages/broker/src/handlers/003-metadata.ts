@@ -2,7 +2,7 @@ import type { PartitionRegistration, TopicImage } from '@samsa/metadata'
 import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
-import { apiHandler } from '../api-handler.ts'
+import { apiHandler, LATER } from '../api-handler.ts'
 import { authorizedOperations, clusterOperations } from '../authorization/authorized-operations.ts'
 import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
@@ -23,7 +23,10 @@ export const metadata = apiHandler<BrokerParts, typeof MetadataRequest, typeof M
   request: MetadataRequest,
   response: MetadataResponse,
   needs: [eachOf('Topic', 'Describe'), eachOf('Topic', 'Create', 'Create'), found('Topic', 'Describe')],
-  handle: (parts, request, call) => answerInTurns(parts, call, answer(parts, request, call)),
+  handle(parts, request, call) {
+    parts.failovers.whenDecided(() => answerInTurns(parts, call, answer(parts, request, call)))
+    return LATER
+  },
 })
 
 function* answer(

@@ -21,6 +21,8 @@ export interface LeaderConnectionOptions {
   /** `replica.socket.timeout.ms` */
   readonly requestTimeoutMs: number
   readonly news: (news: FetcherNews) => void
+  /** Called when the leader closes a connection on which it has answered fetches. */
+  readonly lost: () => void
 }
 
 const fetch = { request: FetchRequest, response: FetchResponse }
@@ -38,6 +40,7 @@ export class LeaderConnection {
   #isBusy = false
   #timer: Timer | undefined
   #isClosed = false
+  #wasAnswered = false
   /** The fetch in flight: until when the leader may hold it, and the timer that gives it up. */
   #sent: { readonly heldUntilMs: number; abandon?: Timer } | undefined
 
@@ -127,10 +130,12 @@ export class LeaderConnection {
       version < REPLICA_STATE_VERSION ? { replicaId, ...body } : { replicaState: { replicaId, replicaEpoch: brokerEpoch() }, ...body }
     const sent = { heldUntilMs: this.#options.turnParts.world.clock.monotonicMs() + (body.maxWaitMs ?? 0) }
     this.#sent = sent
-    this.#connections.send(to, fetch, ask, (response) => {
+    this.#connections.send(to, fetch, ask, (response, error) => {
       if (this.#sent !== sent) return
       this.#sent.abandon?.cancel()
       this.#sent = undefined
+      if (this.#wasAnswered && error?.reason === 'closed' && !this.#isClosed) this.#options.lost()
+      this.#wasAnswered = response !== undefined
       if (response === undefined) this.#failed()
       else this.#fetched(response)
     })

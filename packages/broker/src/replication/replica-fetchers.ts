@@ -11,6 +11,7 @@ import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
 import { ReplicationMeters } from '../topic-meters.ts'
 import { LeaderConnection } from './leader-connection.ts'
+import type { PendingFailovers } from './pending-failovers.ts'
 
 export interface ReplicaFetchersOptions {
   readonly turnParts: TurnParts & { readonly world: World }
@@ -21,6 +22,7 @@ export interface ReplicaFetchersOptions {
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
   readonly brokerEpoch: () => number
+  readonly failovers: PendingFailovers
 }
 
 /** Replicates the partitions that other brokers lead (Kafka's ReplicaFetcherManager): `num.replica.fetchers` connections to each leader. */
@@ -121,6 +123,7 @@ export class ReplicaFetchers {
       },
       requestTimeoutMs: fixed.get('replica.socket.timeout.ms'),
       news: (news) => this.#took(news),
+      lost: () => this.#options.failovers.add(leaderId),
     })
     this.#connections.set(key, connection)
     return connection

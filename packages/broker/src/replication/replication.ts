@@ -8,6 +8,7 @@ import type { MetadataView } from '../metadata-view.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import { IsrUpdates } from './isr-updates.ts'
+import { PendingFailovers } from './pending-failovers.ts'
 import { ReplicaFetchers } from './replica-fetchers.ts'
 import { addReplicationGauges } from './replication-gauges.ts'
 import { ReplicationThrottles } from './throttles.ts'
@@ -26,11 +27,14 @@ export interface ReplicationOptions {
 
 /** Keeps replicas the same on all their brokers. A broker whose partitions have a single replica has no timer and no connection here. */
 export class Replication {
+  readonly failovers: PendingFailovers
   readonly isrUpdates: IsrUpdates
   readonly fetchers: ReplicaFetchers
   readonly throttles: ReplicationThrottles
 
   constructor({ turnParts, link, logging, registry, config, metadata, partitions, controller, brokerEpoch }: ReplicationOptions) {
+    const failovers = new PendingFailovers(turnParts.world.clock, metadata)
+    this.failovers = failovers
     this.isrUpdates = new IsrUpdates({
       turn: turnParts.turn,
       clock: turnParts.world.clock,
@@ -43,7 +47,7 @@ export class Replication {
       maxLagMs: config.static.get('replica.lag.time.max.ms'),
     })
     const log = logging.logger('kafka.server.ReplicaFetcherThread')
-    this.fetchers = new ReplicaFetchers({ turnParts, link, log, registry, config, metadata, partitions, brokerEpoch })
+    this.fetchers = new ReplicaFetchers({ turnParts, link, log, registry, config, metadata, partitions, brokerEpoch, failovers })
     this.throttles = new ReplicationThrottles(turnParts.world.clock, config.static)
     this.throttles.configure(metadata.image)
     addReplicationGauges(registry, this.fetchers, this.throttles)
@@ -55,12 +59,16 @@ export class Replication {
   stop(): void {
     this.isrUpdates.stop()
     this.fetchers.stop()
+    this.failovers.release()
   }
 
   /** After the partitions have taken over the change. */
   metadataApplied(delta: MetadataDelta, image: MetadataImage): void {
     if (delta.changedConfigs.size > 0) this.throttles.configure(image)
-    if (delta.changedBrokers.size > 0) this.isrUpdates.brokersChanged()
+    if (delta.changedBrokers.size > 0) {
+      this.isrUpdates.brokersChanged()
+      this.failovers.brokersChanged()
+    }
     this.fetchers.closeIdle()
   }
 }

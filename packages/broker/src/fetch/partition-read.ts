@@ -43,6 +43,7 @@ export interface PartitionRead {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logStartOffset: number
+  readonly logEndOffset: number
   readonly abortedTransactions: readonly AbortedTransaction[] | null
   readonly slice: RecordsSlice | undefined
   readonly divergingEpoch: EpochEnd | undefined
@@ -76,12 +77,25 @@ class Reading {
     this.#bytesLeft = parameters.maxBytes
   }
 
-  read(target: FetchTarget): void {
+  read(target: FetchTarget, at = this.reads.length): void {
     const read = readPartition(this.#source, target, this.#parameters, Math.min(target.maxBytes, this.#bytesLeft), this.#minOneMessage)
     const bytes = read.slice?.sizeBytes ?? 0
     if (bytes > 0) this.#minOneMessage = false
     this.#bytesLeft = Math.max(0, this.#bytesLeft - bytes)
-    this.reads.push(read)
+    this.reads[at] = read
+  }
+
+  /** Reads partitions again that have grown since they were read, until there are `minBytes`. A fetch that waits only notices later records. */
+  refresh(): void {
+    const { isolation, minBytes, maxBytes } = this.#parameters
+    const end = END_OF[isolation]
+    for (const [at, read] of this.reads.entries()) {
+      if (maxBytes - this.#bytesLeft >= minBytes) return
+      if (read.errorCode !== 0 || read.partition?.log?.[end] === read[end]) continue
+      this.#bytesLeft += read.slice?.sizeBytes ?? 0
+      this.#minOneMessage = this.#bytesLeft === maxBytes
+      this.read(read.target, at)
+    }
   }
 }
 
@@ -103,6 +117,7 @@ export function* partitionReads(
     reading.read(target)
     yield
   }
+  reading.refresh()
   return reading.reads
 }
 
@@ -158,6 +173,7 @@ function readPartition(
     highWatermark: log.highWatermark,
     lastStableOffset: log.lastStableOffset,
     logStartOffset: outcome.logStartOffset,
+    logEndOffset: log.logEndOffset,
     abortedTransactions: outcome.abortedTransactions,
     slice: outcome.records,
     divergingEpoch: undefined,
@@ -186,6 +202,7 @@ function empty(target: FetchTarget, partition: Partition, log: PartitionLog): Pa
     highWatermark: log.highWatermark,
     lastStableOffset: log.lastStableOffset,
     logStartOffset: log.logStartOffset,
+    logEndOffset: log.logEndOffset,
     abortedTransactions: null,
     slice: undefined,
     divergingEpoch: undefined,
@@ -206,6 +223,7 @@ function failed(target: FetchTarget, partition: Partition | undefined, errorCode
     highWatermark: -1,
     lastStableOffset: -1,
     logStartOffset: -1,
+    logEndOffset: -1,
     abortedTransactions: null,
     slice: undefined,
     divergingEpoch: undefined,

@@ -62,6 +62,7 @@ static rd_kafka_t *reader(const char *brokers, const char *topic, int partitions
   set(conf, "enable.auto.offset.store", "false");
   set(conf, "queued.min.messages", "1000000");
   set(conf, "fetch.wait.max.ms", "500");
+  set(conf, "fetch.queue.backoff.ms", "10");
   rd_kafka_t *rk = client(RD_KAFKA_CONSUMER, conf);
   rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(partitions);
   for (int i = 0; i < partitions; i++) rd_kafka_topic_partition_list_add(list, topic, i)->offset = offset;
@@ -133,7 +134,7 @@ int main(int argc, char **argv) {
     }
     double start = now();
     while (seen < count && now() < limit) {
-      ssize_t n = rd_kafka_consume_batch_queue(queue, 1000, batch, 4096);
+      ssize_t n = rd_kafka_consume_batch_queue(queue, 1000, batch, count - seen < 4096 ? (size_t)(count - seen) : 4096);
       for (ssize_t i = 0; i < n; i++) {
         if (!batch[i]->err) {
           if (!seen) first = now();

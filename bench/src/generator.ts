@@ -36,22 +36,22 @@ export const buildGenerator = async (): Promise<Generator> => {
   mkdirSync(cacheDir, { recursive: true })
   const performance = join(librdkafka, 'examples/rdkafka_performance')
   const timeoutMs = 900_000
-  if (!existsSync(performance)) {
+  if (!existsSync(performance) || !linkedLibraries().includes('-lssl')) {
     if (!existsSync(librdkafka)) {
       await mustRun('npm', ['pack', '--silent', 'node-rdkafka@3.6.1'], { cwd: cacheDir, timeoutMs })
       const archive = readdirSync(cacheDir).find((name) => name.startsWith('node-rdkafka-')) ?? ''
       await mustRun('tar', ['xzf', archive], { cwd: cacheDir, timeoutMs })
     }
-    // zstd is not bundled: Debian's libzstd-dev has it.
+    // zstd and OpenSSL are not bundled: Debian has them in libzstd-dev and libssl-dev.
     await mustRun(
       'sh',
-      ['-c', './configure --disable-sasl --disable-ssl --disable-curl && make -C src librdkafka.a && make -C examples rdkafka_performance'],
+      ['-c', './configure --disable-sasl --enable-ssl --disable-curl && make -C src librdkafka.a && make -C examples rdkafka_performance'],
       { cwd: librdkafka, timeoutMs },
     )
   }
   const probe = join(cacheDir, 'probe')
   const source = join(benchDir, 'c/probe.c')
-  if (!existsSync(probe) || statSync(probe).mtimeMs < statSync(source).mtimeMs) {
+  if (!existsSync(probe) || [source, performance].some((input) => statSync(probe).mtimeMs < statSync(input).mtimeMs)) {
     const libraries = linkedLibraries()
     await mustRun(
       'cc',

@@ -7,6 +7,7 @@ import { threeNodes } from './cluster/rows.ts'
 import { buildGenerator } from './generator.ts'
 import type { Row, Setup } from './row.ts'
 import { oneNode } from './rows.ts'
+import { securedNode } from './security/rows.ts'
 import type { Measures, Session } from './session.ts'
 import { table } from './table.ts'
 
@@ -21,7 +22,7 @@ const { values } = parseArgs({
     list: { type: 'boolean', default: false },
   },
 })
-const setups: readonly Setup[] = [oneNode, threeNodes]
+const setups: readonly Setup[] = [oneNode, threeNodes, securedNode]
 if (values.list) {
   for (const { name, rows } of setups) console.log([name, ...rows.map((row) => `  ${row.name.padEnd(20)} ${row.title}`)].join('\n'))
   process.exit(0)
@@ -64,8 +65,8 @@ for (const setup of setups) {
   if (!setup.rows.some(isWanted)) continue
   const rows = setup.rows.filter((row) => isWanted(row) || row.isImplied)
   for (const target of order) {
-    const session = await setup.open(target, generator, { quick: values.quick, pinned: !values.unpinned })
-    await runRound(target, session, rows).finally(() => session.close())
+    await using session = await setup.open(target, generator, { quick: values.quick, pinned: !values.unpinned })
+    await runRound(target, session, rows)
   }
 }
 console.log(table(rounds))

@@ -27,6 +27,18 @@ const entry = (pid: number): Entry | undefined => {
   }
 }
 
+/** Exact, unlike the ticks of `stat`, but without threads that have ended. */
+const threadSeconds = (pid: number): number => {
+  try {
+    const nanoseconds = readdirSync(`/proc/${pid}/task`).map((id) =>
+      Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8')),
+    )
+    return nanoseconds.reduce((sum, each) => sum + each, 0) / 1e9
+  } catch {
+    return 0
+  }
+}
+
 export interface Usage {
   cpuSeconds: number
   residentMib: number
@@ -46,7 +58,7 @@ export const usageOf = (...roots: readonly number[]): Usage => {
   const total: Usage = { cpuSeconds: 0, residentMib: 0 }
   for (const [pid, each] of all) {
     if (!belongs(pid)) continue
-    total.cpuSeconds += each.cpuSeconds
+    total.cpuSeconds += Math.max(each.cpuSeconds, threadSeconds(pid))
     total.residentMib += each.residentBytes / 1024 / 1024
   }
   return total

@@ -1,14 +1,9 @@
 // The rows of the table. Each is run in a session and gives its measures.
-import { randomBytes } from 'node:crypto'
-import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { sleep } from '../../interop/src/harness/children.ts'
-import { batch } from '../../interop/src/wire/batch.ts'
 import { Connection } from '../../interop/src/wire/connection.ts'
-import { requestFrame } from '../../interop/src/wire/exchange.ts'
-import { cacheDir } from './generator.ts'
 import { compactionRows } from './compaction.ts'
 import { coordinatorRows } from './coordinators.ts'
+import { replayProduce } from './replay.ts'
 import type { Row, Setup } from './row.ts'
 import type { Measures } from './session.ts'
 import { Session } from './session.ts'
@@ -54,44 +49,24 @@ const replay = (size: number, label: string): Row => ({
     const perBatch = Math.floor(131_072 / (size + 8))
     const times = Math.ceil(volume(session, size, 600e6, 2e9) / perBatch / PARTITIONS) * PARTITIONS
     await session.createTopic(topic, PARTITIONS)
-    const now = Date.now()
-    const frames = Array.from({ length: PARTITIONS }, (_, index) => {
-      const records = batch({
-        baseTimestamp: now,
-        records: Array.from({ length: perBatch }, () => ({ value: randomBytes(size / 2).toString('hex') })),
-      })
-      return requestFrame('Produce', 9, {
-        acks: -1,
-        timeoutMs: 30_000,
-        topicData: [{ name: topic, partitionData: [{ index, records }] }],
-      })
-    })
-    const file = join(cacheDir, `replay-${process.pid}`)
-    writeFileSync(file, Buffer.concat(frames))
     await session.touchMemory()
-    const args = ['127.0.0.1', String(session.node.port), file, String(times), '6']
-    const measured = await session.measured(() => session.generate('replay', args))
-    rmSync(file)
+    const { seconds, cpuSeconds } = await replayProduce(session, { topic, partitions: PARTITIONS, size, perBatch, times })
     await session.mustHold(topic, PARTITIONS, times * perBatch)
     await session.deleteTopic(topic)
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the generator's own format
-    const { seconds } = JSON.parse(measured.result) as { seconds: number }
     const bytes = times * perBatch * size
     return {
       [`replay ${label} MB/s`]: bytes / 1e6 / seconds,
-      [`replay ${label} CPU s/GB`]: measured.cpuSeconds / (bytes / GB),
-      [`replay ${label} broker's core`]: measured.cpuSeconds / seconds,
+      [`replay ${label} CPU s/GB`]: cpuSeconds / (bytes / GB),
+      [`replay ${label} broker's core`]: cpuSeconds / seconds,
     }
   },
 })
 
 const tail: Row = {
   name: 'tail',
-  title: 'a reader at the tail of a steady producer, 1 KiB',
+  title: 'a reader at the tail of a producer, 1 KiB',
   async run(session) {
-    const seconds = session.options.quick ? 5 : 15
-    const rate = 100_000
-    const count = rate * seconds
+    const count = session.options.quick ? 500_000 : 1_500_000
     await session.createTopic('t-tail', PARTITIONS)
     await session.touchMemory()
     const reader = session.launch('probe', ['tail', session.node.bootstrap, 't-tail', String(PARTITIONS), String(count)])

@@ -1,7 +1,7 @@
 // One round on one broker or cluster: fresh directory, warm-up, then the rows in order.
 import { exited, mustRun, run, sleep, start } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
-import type { Target } from '../../interop/src/harness/nodes.ts'
+import type { NodeOptions, Target } from '../../interop/src/harness/nodes.ts'
 import { Speaker } from '../../interop/src/wire/exchange.ts'
 import type { Body } from '../../interop/src/wire/exchange.ts'
 import type { Generator } from './generator.ts'
@@ -10,6 +10,12 @@ import { touchMemory } from './touched-memory.ts'
 
 /** What a row measured: names to numbers, such as `MB/s` and `CPU s/GB`. */
 export type Measures = { [name: string]: number }
+
+/** The time that an action took, and the CPU time of the nodes during it. */
+export interface Cost {
+  seconds: number
+  cpuSeconds: number
+}
 
 export const INITIAL_DELAY_MS = 100
 
@@ -35,8 +41,9 @@ export class Session {
     this.speaker = new Speaker(node.port)
   }
 
-  static async open(target: Target, generator: Generator, options: SessionOptions): Promise<Session> {
+  static async open(target: Target, generator: Generator, options: SessionOptions, nodeOptions: NodeOptions = {}): Promise<Session> {
     const node = await BrokerNode.start(target, {
+      ...nodeOptions,
       heapMb: 1024,
       prefix: options.pinned ? ['taskset', '-c', '0'] : [],
       // Deleted data must give its pages back before the next row.
@@ -46,6 +53,7 @@ export class Session {
         'group.initial.rebalance.delay.ms': String(INITIAL_DELAY_MS),
         // Otherwise a consumer group waits between two assignments, on both alike.
         'group.consumer.assignment.interval.ms': '0',
+        ...nodeOptions.settings,
       },
     })
     return new Session([node], generator, options)
@@ -66,7 +74,7 @@ export class Session {
   }
 
   /** Measures an action: CPU of the broker's processes and the time it took. */
-  async measured<T>(action: () => Promise<T>): Promise<{ result: T; seconds: number; cpuSeconds: number }> {
+  async measured<T>(action: () => Promise<T>): Promise<Cost & { result: T }> {
     const before = this.usage().cpuSeconds
     const began = performance.now()
     const result = await action()
@@ -102,24 +110,32 @@ export class Session {
 
   /** Throws unless the partitions have so many records together. */
   async mustHold(topic: string, partitions: number, count: number): Promise<void> {
+    const held = await this.recordsIn(topic, partitions)
+    if (held !== count) throw new Error(`${topic} has ${held} records instead of ${count}`)
+  }
+
+  async recordsIn(topic: string, partitions: number): Promise<number> {
     const asked = Array.from({ length: partitions }, (_, partitionIndex) => ({ partitionIndex, timestamp: -1 }))
     const answer = await this.speaker.ask('ListOffsets', 7, { replicaId: -1, topics: [{ name: topic, partitions: asked }] })
     if (typeof answer === 'string') throw new Error(`ListOffsets: ${answer}`)
     const [found] = answer['topics'] as { partitions: { offset: bigint | number }[] }[]
-    const held = found?.partitions.reduce((sum, each) => sum + Number(each.offset), 0)
-    if (held !== count) throw new Error(`${topic} has ${held} records instead of ${count}`)
+    return found?.partitions.reduce((sum, each) => sum + Number(each.offset), 0) ?? 0
   }
 
-  async deleteTopic(name: string): Promise<void> {
+  async deleteTopic(name: string, settleMs = 1500): Promise<void> {
     await this.speaker.ask('DeleteTopics', 6, { timeoutMs: 30_000, topics: [{ name }] }, 60_000)
-    await sleep(1500)
+    await sleep(settleMs)
   }
 
   /** `rdkafka_performance -P`; throws unless every record was acknowledged. */
   async produce(topic: string, size: number, count: number, codec: string, extra: readonly string[] = []): Promise<void> {
-    const settings = ['linger.ms=5', 'queue.buffering.max.messages=1000000', 'queue.buffering.max.kbytes=1048576', ...extra].flatMap(
-      (each) => ['-X', each],
-    )
+    const settings = [
+      `bootstrap.servers=${this.node.bootstrap}`,
+      'linger.ms=5',
+      'queue.buffering.max.messages=1000000',
+      'queue.buffering.max.kbytes=1048576',
+      ...extra,
+    ].flatMap((each) => ['-X', each])
     const command = this.#pinnedCommand(this.generator.performance, [
       '-P',
       '-t',
@@ -128,8 +144,6 @@ export class Session {
       String(size),
       '-c',
       String(count),
-      '-b',
-      this.node.bootstrap,
       '-a',
       '-1',
       '-z',
@@ -149,8 +163,20 @@ export class Session {
     throw new Error(`${count} records were to be written:\n${outcome.stdout.slice(-2000)}\n${outcome.stderr.slice(-2000)}`)
   }
 
-  async consume(topic: string, partitions: number, count: number): Promise<{ bytes: number; seconds: number }> {
-    const output = await this.generate('probe', ['consume', this.node.bootstrap, topic, String(partitions), String(count)])
+  async consume(
+    topic: string,
+    partitions: number,
+    count: number,
+    extra: readonly string[] = [],
+  ): Promise<{ bytes: number; seconds: number }> {
+    const output = await this.generate('probe', [
+      'consume',
+      this.node.bootstrap,
+      topic,
+      String(partitions),
+      String(count),
+      ...extra.flatMap((each) => each.split('=')),
+    ])
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the probe's own format
     return JSON.parse(output) as { bytes: number; seconds: number }
   }
@@ -173,7 +199,7 @@ export class Session {
     return usageOf(...this.nodes.map(({ pid }) => pid))
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.speaker.end()
     await this.node.stop()
     this.node.remove()

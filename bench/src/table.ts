@@ -58,6 +58,12 @@ const goals: readonly [RegExp, string][] = [
   [/^stall, .* killed/, '≤ 1 s'],
   [/^stall, .* stopped/, '≤ 0.3 s'],
   [/^rolling restart: failed/, '0 records'],
+  [/^TLS .* MB\/s/, '≥ 1.5'],
+  [/^TLS .* CPU/, '≤ 0.6'],
+  [/^10,000 ACLs/, '≤ 102 %'],
+  [/^SCRAM: .* p99 ms during/, '≤ 5 ms more'],
+  [/^quota: rate/, '95 to 105 %'],
+  [/^quota: neighbour/, '100 %'],
 ]
 
 export const table = (rounds: readonly { target: Target; measures: Measures }[]): string => {

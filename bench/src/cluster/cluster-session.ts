@@ -29,7 +29,7 @@ export class ClusterSession extends Session {
     return this.cluster.node(active.id === 3 ? 2 : 3)
   }
 
-  override async close(): Promise<void> {
+  override async [Symbol.asyncDispose](): Promise<void> {
     this.speaker.end()
     await this.cluster[Symbol.asyncDispose]()
   }

@@ -41,7 +41,9 @@ export const failover: Row<ClusterSession> = {
     for (const end of ['killed', 'stopped']) {
       for (const role of ['leader', 'controller']) {
         const node = await (role === 'leader' ? session.standby() : session.cluster.activeController())
-        const { longestSeconds, failed } = await produceDuring(session, `t-${role}-${end}`, () => (end === 'killed' ? node.kill() : node.stop()))
+        const { longestSeconds, failed } = await produceDuring(session, `t-${role}-${end}`, () =>
+          end === 'killed' ? node.kill() : node.stop(),
+        )
         await node.start()
         await session.cluster.inSync()
         if (failed > 0) throw new Error(`${failed} records failed when the ${role} was ${end}`)

@@ -86,7 +86,9 @@ const manyPartitions: Row<ClusterSession> = {
   async run(session) {
     const count = 3000
     const created = await session.measured(() => session.createTopic('t-many', count))
-    const written = await session.measured(() => session.generate('probe', ['spread', session.cluster.bootstrap, 't-many', String(count), '1']))
+    const written = await session.measured(() =>
+      session.generate('probe', ['spread', session.cluster.bootstrap, 't-many', String(count), '1']),
+    )
     return {
       'cluster: create 3,000 partitions s': created.seconds,
       'cluster: create 3,000 partitions and write to each s': created.seconds + written.seconds,

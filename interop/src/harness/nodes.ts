@@ -67,6 +67,8 @@ export interface NodeOptions {
   dir?: string
   /** A prefix of the command, such as `taskset -c 0`. */
   prefix?: readonly string[]
+  /** Another checkout of Samsa, which runs instead of this one. */
+  checkout?: string
   environment?: Record<string, string>
 }
 
@@ -87,7 +89,7 @@ const answers = (host: string, port: number): Promise<boolean> =>
     socket.on('data', () => finish(true))
   })
 
-const samsaCommand = (): string[] => [join(repositoryDir, 'packages/samsa/bin/samsa')]
+const samsaCommand = (checkout = repositoryDir): string[] => [join(checkout, 'packages/samsa/bin/samsa')]
 
 export class BrokerNode {
   /** The implementation of the next start. Both use the same directories. */
@@ -197,14 +199,14 @@ export class BrokerNode {
       const jars = await kafkaJars()
       await mustRun('java', [...CHEAP_JVM, '-cp', `${jars}/*`, 'kafka.tools.StorageTool', ...args], { timeoutMs: FORMAT_MS })
     } else {
-      const [program = '', ...rest] = samsaCommand()
+      const [program = '', ...rest] = samsaCommand(this.#options.checkout)
       await mustRun(program, [...rest, 'storage', ...args], { timeoutMs: FORMAT_MS })
     }
   }
 
   async command(): Promise<string[]> {
     const prefix = this.#options.prefix ?? []
-    if (this.target === 'samsa') return [...prefix, ...samsaCommand(), 'start', '-c', this.properties]
+    if (this.target === 'samsa') return [...prefix, ...samsaCommand(this.#options.checkout), 'start', '-c', this.properties]
     const jars = await kafkaJars()
     const heap = this.#options.heapMb ?? 512
     const flags = this.#options.cheapJvm ? CHEAP_JVM : [...SERVER_JVM, `-Xms${heap}m`]

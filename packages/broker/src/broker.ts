@@ -422,7 +422,10 @@ export class Broker implements MetadataPublisher {
   }
 
   #partsWith(
-    made: Pick<BrokerParts, 'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'>,
+    made: Pick<
+      BrokerParts,
+      'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'
+    >,
   ): BrokerParts {
     const { world, logging, registry, config, turns } = this.#options
     const { random } = world

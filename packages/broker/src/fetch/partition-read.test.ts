@@ -21,7 +21,7 @@ test('a fetch that is read in several turns finds records that were appended bet
       logStartOffset: -1,
       partitionMaxBytes: 1000,
       replicaDirectoryId: '',
-      highWatermark: 0n,
+      highWatermark: 0,
     })
     const steps = partitionReads({ partitions, metadata: new MetadataView(emptyImage) }, [target], {
       maxWaitMs: 500,

@@ -1,0 +1,35 @@
+import { randomBytes } from 'node:crypto'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { batch } from '../../interop/src/wire/batch.ts'
+import { requestFrame } from '../../interop/src/wire/exchange.ts'
+import { cacheDir } from './generator.ts'
+import type { Cost, Session } from './session.ts'
+
+interface Replay {
+  topic: string
+  partitions: number
+  /** The bytes of a record's value. */
+  size: number
+  /** The records of a request. */
+  perBatch: number
+  /** The number of requests. */
+  times: number
+}
+
+/** Sends prepared Produce requests, so that the broker is the limit: one batch in each, to the partitions in turn, six in flight. */
+export async function replayProduce(session: Session, { topic, partitions, size, perBatch, times }: Replay): Promise<Cost> {
+  const frames = Array.from({ length: partitions }, (_, index) => {
+    const records = batch({
+      baseTimestamp: Date.now(),
+      records: Array.from({ length: perBatch }, () => ({ value: randomBytes(size / 2).toString('hex') })),
+    })
+    return requestFrame('Produce', 9, { acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: [{ index, records }] }] })
+  })
+  const file = join(cacheDir, `replay-${process.pid}`)
+  writeFileSync(file, Buffer.concat(frames))
+  const args = ['127.0.0.1', String(session.node.port), file, String(times), '6']
+  const { result, cpuSeconds } = await session.measured(() => session.generate('replay', args)).finally(() => rmSync(file))
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the generator's own format
+  return { ...(JSON.parse(result) as { seconds: number }), cpuSeconds }
+}

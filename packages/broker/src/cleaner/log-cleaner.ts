@@ -144,7 +144,6 @@ export class LogCleaner {
         this.#clean(slot, next.log, maxDelayMs)
       }
     }
-    if (this.#rounds.every((round) => round === undefined)) this.#options.store.compaction.releaseMemory()
     // The end of a run wakes the cleaner earlier.
     this.#wakeAfter(backoffMs)
   }

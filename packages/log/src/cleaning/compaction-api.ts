@@ -60,6 +60,4 @@ export interface Compaction {
   abort(log: PartitionLog): void
   /** The checkpointed first dirty offset; undefined if the log was never cleaned. */
   firstDirtyOffset(log: PartitionLog): number | undefined
-  /** Gives back the memory kept for maps of keys. */
-  releaseMemory(): void
 }

@@ -27,7 +27,10 @@ export class StoreCompaction implements Compaction {
   /** By folder: a deleted topic may come back under its name while the last slice of the old one is at work. */
   readonly #running = new Map<string, LogCleaning>()
   readonly #whenIdle: (() => void)[] = []
-  #spare: SharedArrayBuffer | undefined
+  /**
+   * The table of the last round, until the garbage collector takes it. Shared memory does not cause a collection, so new tables for each round would pile up.
+   */
+  #spare: WeakRef<SharedArrayBuffer> | undefined
 
   constructor(options: StoreCompactionOptions) {
     this.#options = options
@@ -86,15 +89,17 @@ export class StoreCompaction implements Compaction {
       firstUncleanableOffset,
       nowMs,
       table: (slots) => {
-        const isUsed = this.#spare !== undefined && this.#spare.byteLength >= slots * BYTES_PER_SLOT
-        table = isUsed ? (this.#spare as SharedArrayBuffer) : new SharedArrayBuffer(slots * BYTES_PER_SLOT)
+        const spare = this.#spare?.deref()
+        const isUsed = spare !== undefined && spare.byteLength >= slots * BYTES_PER_SLOT
+        // The next round may need a little more. Pages that are not used cost nothing.
+        table = isUsed ? spare : new SharedArrayBuffer(2 ** Math.ceil(Math.log2(slots * BYTES_PER_SLOT)))
         this.#spare = undefined
         return { table, isUsed }
       },
       done: (outcome) => {
         this.#running.delete(folder)
         log.cleaning = undefined
-        this.#spare = table
+        if (table !== undefined) this.#spare = new WeakRef(table)
         if (this.#running.size === 0) for (const idle of this.#whenIdle.splice(0)) idle()
         if (outcome.state === 'cleaned') this.#checkpoint(log, outcome.endOffset)
         done(outcome)
@@ -119,10 +124,6 @@ export class StoreCompaction implements Compaction {
   whenIdle(done: () => void): void {
     if (this.#running.size === 0) done()
     else this.#whenIdle.push(done)
-  }
-
-  releaseMemory(): void {
-    this.#spare = undefined
   }
 
   /** The log was truncated. Clean segments below the active one remain clean. */

@@ -1,10 +1,13 @@
-import { randomBytes } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { zstdCompressSync } from 'node:zlib'
 import { batch } from '../../interop/src/wire/batch.ts'
 import { requestFrame } from '../../interop/src/wire/exchange.ts'
+import { values } from './clients/values.ts'
 import { cacheDir } from './generator.ts'
 import type { Cost, Session } from './session.ts'
+
+const ZSTD = 4
 
 interface Replay {
   topic: string
@@ -15,14 +18,17 @@ interface Replay {
   perBatch: number
   /** The number of requests. */
   times: number
+  isZstd?: boolean
 }
 
 /** Sends prepared Produce requests, so that the broker is the limit: one batch in each, to the partitions in turn, six in flight. */
-export async function replayProduce(session: Session, { topic, partitions, size, perBatch, times }: Replay): Promise<Cost> {
+export async function replayProduce(session: Session, { topic, partitions, size, perBatch, times, isZstd }: Replay): Promise<Cost> {
+  const texts = values(size, true)
   const frames = Array.from({ length: partitions }, (_, index) => {
     const records = batch({
       baseTimestamp: Date.now(),
-      records: Array.from({ length: perBatch }, () => ({ value: randomBytes(size / 2).toString('hex') })),
+      records: Array.from({ length: perBatch }, (_record, at) => ({ value: String(texts[at % texts.length]) })),
+      ...(isZstd && { attributes: ZSTD, compress: (bytes) => zstdCompressSync(bytes) }),
     })
     return requestFrame('Produce', 9, { acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData: [{ index, records }] }] })
   })

@@ -41,8 +41,8 @@ const produceAndConsume = (size: number, label: string, codec = 'none'): Row => 
 })
 
 /** Ready-made requests, so that the broker is the limit and not what batches the records: a batch of 128 KiB to one partition each, six under way. */
-const replay = (size: number, label: string): Row => ({
-  name: `replay-${size}`,
+const replay = (size: number, label: string, isZstd = false): Row => ({
+  name: `replay-${isZstd ? 'zstd' : size}`,
   title: `produce ${label} from ready-made requests`,
   async run(session) {
     const topic = `t-replay-${size}`
@@ -50,7 +50,7 @@ const replay = (size: number, label: string): Row => ({
     const times = Math.ceil(volume(session, size, 600e6, 2e9) / perBatch / PARTITIONS) * PARTITIONS
     await session.createTopic(topic, PARTITIONS)
     await session.touchMemory()
-    const { seconds, cpuSeconds } = await replayProduce(session, { topic, partitions: PARTITIONS, size, perBatch, times })
+    const { seconds, cpuSeconds } = await replayProduce(session, { topic, partitions: PARTITIONS, size, perBatch, times, isZstd })
     await session.mustHold(topic, PARTITIONS, times * perBatch)
     await session.deleteTopic(topic)
     const bytes = times * perBatch * size
@@ -205,6 +205,7 @@ const rows: readonly Row[] = [
   produceAndConsume(10_240, '10 KiB'),
   produceAndConsume(1024, '1 KiB', 'lz4'),
   produceAndConsume(1024, '1 KiB', 'zstd'),
+  replay(1024, '1 KiB zstd', true),
   tail,
   latency,
   manyPartitions,

@@ -22,6 +22,8 @@ const cell = (values: readonly number[]): string => {
 
 /** What Samsa is to reach as a ratio to Apache Kafka, or as its own figure where a unit is given. */
 const goals: readonly [RegExp, string][] = [
+  [/^replay .* zstd MB/, '≥ 1.0'],
+  [/^replay .* zstd CPU/, '≤ 1.0'],
   [/^replay .* MB/, '≥ 1.3'],
   [/^replay .* CPU/, '≤ 0.7'],
   [/^produce .* none MB\/s/, '≥ 1.3'],

@@ -394,17 +394,8 @@ export class Broker implements MetadataPublisher {
     })
     const cleaner = startCleaner({ clock: world.clock, store, config, logging, registry })
     if (cleaner !== undefined) this.#owned.own(cleaner)
-    return this.#partsWith({
-      clusterId,
-      store,
-      logMoves: moves,
-      failovers: replication.failovers,
-      controller: channels.forwarding,
-      groups,
-      transactions,
-      markers,
-      producerIds,
-    })
+    const replicaParts = { store, logMoves: moves, failovers: replication.failovers, markers }
+    return this.#partsWith({ ...replicaParts, clusterId, controller: channels.forwarding, groups, transactions, producerIds })
   }
 
   #replicate(turnParts: TurnParts & { readonly world: World }, channels: ControllerChannels, brokerEpoch: () => number): Replication {

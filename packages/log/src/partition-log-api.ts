@@ -56,6 +56,8 @@ export interface ReadOptions {
   readonly isolation: Isolation
   /** The first batch is returned whole even if it is larger than `maxBytes`. */
   readonly minOneMessage: boolean
+  /** A long read may leave out the batch that `maxBytes` cuts off. Readers discard it and fetch it again. */
+  readonly mayEndEarly?: boolean
 }
 
 export interface AbortedTransaction {

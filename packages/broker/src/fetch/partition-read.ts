@@ -153,7 +153,7 @@ function readPartition(
   const diverging = lastFetchedEpoch === NO_EPOCH ? undefined : divergingEpoch(log, fetchOffset, lastFetchedEpoch)
   if (typeof diverging === 'number') return failed(target, partition, diverging)
   if (diverging !== undefined) return { ...empty(target, partition, log), divergingEpoch: diverging }
-  const outcome = log.read(fetchOffset, maxBytes, { isolation: parameters.isolation, minOneMessage })
+  const outcome = log.read(fetchOffset, maxBytes, { isolation: parameters.isolation, minOneMessage, mayEndEarly: parameters.minBytes <= 1 })
   if (!('records' in outcome)) return failed(target, partition, outcome.error)
   // As in Kafka, a negative limit is an error only if there are records to read.
   if (maxBytes < 0 && fetchOffset < log[END_OF[parameters.isolation]]) {

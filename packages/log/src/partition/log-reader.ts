@@ -1,6 +1,6 @@
 import type { DiskError } from '@samsa/ports'
 import { batchHeader } from '@samsa/protocol'
-import type { AbortedTransaction, OffsetAtTime, RecordsSlice } from '../partition-log-api.ts'
+import type { AbortedTransaction, OffsetAtTime, ReadOptions, RecordsSlice } from '../partition-log-api.ts'
 import { findBriefly } from './batch-records.ts'
 import type { RecordQuery, SearchFault } from './batch-records.ts'
 import { EMPTY_SLICE, SegmentSlice } from '../segments/records-slice.ts'
@@ -14,6 +14,9 @@ export interface LocatedRecords {
   readonly upperBound: () => number
 }
 
+/** Shorter reads end exactly at their limit, as in Apache Kafka. */
+const LONG_READ_BYTES = 256 * 1024
+
 const NOTHING: LocatedRecords = { records: EMPTY_SLICE, upperBound: () => 0 }
 
 /**
@@ -25,7 +28,7 @@ export function locate(
   offset: number,
   bound: number,
   maxBytes: number,
-  minOneMessage: boolean,
+  { minOneMessage, mayEndEarly }: ReadOptions,
   onFailed: (error: DiskError) => void,
 ): LocatedRecords | undefined {
   const { segments } = log
@@ -42,7 +45,9 @@ export function locate(
     const available = log.boundPosition(segment, index, bound) - position
     if (available <= 0) return NOTHING
     let length = Math.min(available, maxBytes)
-    if (length < available) {
+    const cutAt = mayEndEarly && length < available && length >= LONG_READ_BYTES ? segment.startOfBatchAt(position + length) : -1
+    if (cutAt > position) length = cutAt - position
+    else if (length < available) {
       const firstSize = segment.file.batchSizeAt(position)
       if (length < firstSize) length = minOneMessage ? Math.min(firstSize, available) : 0
     }

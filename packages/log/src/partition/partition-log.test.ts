@@ -208,3 +208,18 @@ test('bytes that are no batch are reported, not skipped', () => {
   assert.equal(read(0), 2)
   assert.equal(read(11), 0)
 })
+
+test('a long read that may end early has all whole batches within its limit, and nothing else', () => {
+  const world = new LogWorld({ segmentBytes: 10_000_000 })
+  for (let batch = 0; batch < 9; batch++) world.append({ values: ['x'.repeat(100_000)] })
+  const read = (offset: number, maxBytes: number, mayEndEarly: boolean): Uint8Array => {
+    const outcome = world.log.read(offset, maxBytes, { isolation: 'logEnd', minOneMessage: true, mayEndEarly })
+    assert.ok('records' in outcome)
+    return outcome.records.bytes()
+  }
+  const batchBytes = read(0, 1, true).length
+  assert.equal(read(0, 350_000, false).length, 350_000)
+  assert.equal(read(0, 4 * batchBytes - 1, true).length, 3 * batchBytes)
+  assert.equal(read(0, 4 * batchBytes, true).length, 4 * batchBytes)
+  assert.deepEqual(Array.from(readBatches(read(3, 350_000, true)), ({ baseOffset }) => baseOffset), [3, 4, 5])
+})

@@ -191,19 +191,20 @@ export class StoredLog implements PartitionLog {
     this.#guard(undefined, () => this.#epochs.assign(leaderEpoch, startOffset, startOffset >= this.logEndOffset))
   }
 
-  read(offset: number, maxBytes: number, { isolation, minOneMessage }: ReadOptions): ReadOutcome {
+  read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome {
+    const { isolation } = options
     const { logStartOffset, highWatermark, lastStableOffset, logEndOffset } = this
-    const offsets = { logStartOffset, highWatermark, lastStableOffset, logEndOffset }
-    if (this.isOffline) return { error: KAFKA_STORAGE_ERROR, ...offsets }
-    if (offset < logStartOffset || offset > logEndOffset) return { error: OFFSET_OUT_OF_RANGE, ...offsets }
+    const failed = (error: number): ReadOutcome => ({ error, logStartOffset, highWatermark, lastStableOffset, logEndOffset })
+    if (this.isOffline) return failed(KAFKA_STORAGE_ERROR)
+    if (offset < logStartOffset || offset > logEndOffset) return failed(OFFSET_OUT_OF_RANGE)
     const bound = isolation === 'logEnd' ? logEndOffset : isolation === 'highWatermark' ? highWatermark : lastStableOffset
-    return this.#guard<ReadOutcome>({ error: KAFKA_STORAGE_ERROR, ...offsets }, () => {
-      const located = locate(this.log, offset, bound, maxBytes, minOneMessage, (error) => this.fail(error))
-      if (located === undefined) return { error: CORRUPT_MESSAGE, ...offsets }
+    return this.#guard<ReadOutcome>(failed(KAFKA_STORAGE_ERROR), () => {
+      const located = locate(this.log, offset, bound, maxBytes, options, (error) => this.fail(error))
+      if (located === undefined) return failed(CORRUPT_MESSAGE)
       const { records, upperBound } = located
       const abortedTransactions =
         isolation !== 'lastStable' ? null : records.sizeBytes === 0 ? [] : collectAborted(this.log, offset, upperBound())
-      return { error: 0, records, ...offsets, abortedTransactions }
+      return { error: 0, records, logStartOffset, highWatermark, lastStableOffset, logEndOffset, abortedTransactions }
     })
   }
 

@@ -12,6 +12,7 @@ export class SegmentSlice implements RecordsSlice {
   readonly #segment: Segment
   readonly #position: number
   readonly #onFailed: (error: DiskError) => void
+  #isCached: boolean | undefined
 
   constructor(segment: Segment, position: number, sizeBytes: number, onFailed: (error: DiskError) => void) {
     this.sizeBytes = sizeBytes
@@ -22,8 +23,8 @@ export class SegmentSlice implements RecordsSlice {
 
   get hot(): boolean {
     const { file, heat } = this.#segment
-    const isCached = this.sizeBytes < ASKED_BYTES ? undefined : file.get().isCached?.(this.#position, this.sizeBytes)
-    return isCached ?? heat.isHot
+    if (this.sizeBytes >= ASKED_BYTES) this.#isCached ??= file.get().isCached?.(this.#position, this.sizeBytes)
+    return this.#isCached ?? heat.isHot
   }
 
   copyTo(into: Uint8Array, at: number): number {

@@ -271,6 +271,21 @@ export class Segment {
     return known >= 0 ? known : (this.find(offset)?.position ?? this.sizeBytes)
   }
 
+  /** Where the batch with the byte at `position` begins; -1 if the index does not have that batch. It is noted for the reader's next fetch. */
+  startOfBatchAt(position: number): number {
+    const entry = this.offsetIndex.floorByPosition(position)
+    let found = -1
+    if (entry === undefined) return found
+    this.file.scanHeaders(entry.position, this.sizeBytes, (bytes, at, start, sizeBytes) => {
+      if (batchHeader.lastOffset(bytes, at) === entry.lastOffset && start + sizeBytes > position) {
+        found = start
+        this.recent.add(batchHeader.baseOffset(bytes, at), start)
+      }
+      return false
+    })
+    return found
+  }
+
   /** Whether the batches are contiguous from the position of `offset` to the end. */
   isWholeFrom(offset: number): boolean {
     return this.file.scanHeaders(this.indexedPosition(offset), this.sizeBytes, () => true) >= this.sizeBytes

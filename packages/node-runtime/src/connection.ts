@@ -59,6 +59,8 @@ export class NodeConnection implements Connection {
     })
     socket.on('close', () => this.#ended())
     if (!remote.connected) {
+      // Node emits 'close' some turns later. A follower must know of its leader's death before that leader's clients ask it for metadata.
+      for (const event of ['end', 'error']) socket.on(event, () => this.#lost())
       socket.on(this.#isEncrypted ? 'secureConnect' : 'connect', () => {
         this.#connected = true
         this.handler.opened?.()
@@ -88,7 +90,7 @@ export class NodeConnection implements Connection {
   }
 
   get sendsFiles(): boolean {
-    return !this.#isEncrypted && systemSendFile() !== undefined
+    return this.#isEncrypted || systemSendFile() !== undefined
   }
 
   get #keepsUp(): boolean {
@@ -216,6 +218,12 @@ export class NodeConnection implements Connection {
     if (this.#queuedBytes > 0 || !this.#keepsUp) return
     this.#awaitsDrain = false
     this.handler.drained?.()
+  }
+
+  #lost(): void {
+    if (this.pendingBytes > 0) return
+    this.#socket.destroy()
+    this.#ended()
   }
 
   #ended(): void {

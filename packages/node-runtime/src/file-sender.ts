@@ -12,6 +12,8 @@ import { systemSendFile } from './system-sendfile.ts'
  * needs only this memory.
  */
 const PIECE_BYTES = 32 * 1024
+/** With TLS a whole range is sent in pieces. They stay in the processor's cache, and each is encrypted in a turn of its own. */
+const TLS_PIECE_BYTES = 256 * 1024
 /** The maximum number of bytes that are sent in one turn. */
 const TURN_BYTES = 8 * 1024 * 1024
 /**
@@ -23,14 +25,17 @@ const SLOW_PEER_MS = 1000
 const HEAD_BYTES = 8 * 1024
 
 const MAX_SPARE_PIECES = 16
-const sparePieces: Uint8Array<ArrayBuffer>[] = []
+/** By their size. */
+const sparePieces: Record<number, Uint8Array<ArrayBuffer>[]> = {}
 
 function putAway(piece: Uint8Array<ArrayBuffer>): void {
-  if (sparePieces.length < MAX_SPARE_PIECES) sparePieces.push(piece)
+  const { byteLength } = piece
+  const spare = (sparePieces[byteLength] ??= [])
+  if (spare.length < MAX_SPARE_PIECES) spare.push(piece)
   else {
     // Freed immediately, because the garbage collector may not run for a long time in an idle process.
     piece.buffer.transfer(0)
-    nodeMemory.freed(PIECE_BYTES)
+    nodeMemory.freed(byteLength)
   }
 }
 
@@ -141,8 +146,9 @@ export class FileSender {
 
   /** Writes the next piece to the stream. Returns false if the rest must wait. */
   #copyPiece(part: FileRange): boolean {
-    const piece = (this.#piece ??= sparePieces.pop() ?? Buffer.allocUnsafeSlow(PIECE_BYTES))
-    const length = Math.min(PIECE_BYTES, part.byteLength - this.#sent)
+    const pieceBytes = 'encrypted' in this.#socket ? TLS_PIECE_BYTES : PIECE_BYTES
+    const piece = (this.#piece ??= sparePieces[pieceBytes]?.pop() ?? Buffer.allocUnsafeSlow(pieceBytes))
+    const length = Math.min(pieceBytes, part.byteLength - this.#sent)
     const position = part.position + this.#sent
     if (performance.now() - this.#startedMs > SLOW_PEER_MS) {
       this.#isReading = true

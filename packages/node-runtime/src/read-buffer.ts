@@ -39,8 +39,28 @@ export function withSharedRead(accepted: Socket, deliver: (chunk: Uint8Array) =>
   return socket
 }
 
-/** The file descriptor of a socket, from the same undocumented handle; negative if it is not available. */
+/**
+ * Makes an accepted TLS socket decrypt into the shared buffer, instead of a new one for each record of 16 KiB. Node ignores `onread` for a TLS socket around
+ * another socket, so this sets the two undocumented properties behind that option. If they do not exist, all bytes come as `'data'` events.
+ */
+export function readDecrypted(socket: Socket, deliver: (chunk: Uint8Array) => void): void {
+  socket.on('data', deliver)
+  const symbols = Object.getOwnPropertySymbols(socket)
+  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) => symbols.find(({ description }) => description === name))
+  const handle: { useUserBuffer?(buffer: Uint8Array): void } | null = Reflect.get(socket, '_handle')
+  if (buffer === undefined || callback === undefined || handle?.useUserBuffer === undefined) return
+  const onread = sharedRead((chunk) => {
+    // Records that were received before a pause are still decrypted. The stream keeps them, in order.
+    if (socket.isPaused() || socket.readableLength > 0) socket.push(Buffer.from(chunk))
+    else deliver(chunk)
+  })
+  Object.assign(socket, { [buffer]: readBuffer, [callback]: (length: number) => onread.callback(length, readBuffer) })
+  handle.useUserBuffer(readBuffer)
+}
+
+/** The file descriptor of a socket, from the same undocumented handle; negative if it is not available, or if writing to it would bypass TLS. */
 export function descriptorOf(socket: Socket): number {
+  if ('encrypted' in socket) return -1
   const handle: unknown = Reflect.get(socket, '_handle')
   return typeof handle === 'object' && handle !== null && 'fd' in handle && typeof handle.fd === 'number' ? handle.fd : -1
 }

@@ -91,7 +91,7 @@ export interface Connection {
   readonly tls?: TlsSession | undefined
   /** Bytes accepted by `write` that the kernel has not taken yet. */
   readonly pendingBytes: number
-  /** Whether `write` also takes file ranges, which go from the page cache to the peer without a copy in our memory. */
+  /** Whether `write` also takes file ranges, which go from the page cache to the peer without a copy of the whole range in our memory. */
   readonly sendsFiles?: boolean
   /**
    * Sends the chunks in order, as one gathered write where possible. Ownership: a chunk must not be changed until

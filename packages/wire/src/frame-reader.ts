@@ -28,6 +28,8 @@ export class FrameReader {
   #frameBytes = -1
   #gathered: Uint8Array | undefined
   #gatheredBytes = 0
+  /** The size of the last gathered frame. The next one gets as much at once, which saves the copies of growing. */
+  #lastGatheredBytes = 0
   /** Whether `admit` has accepted the current frame. */
   #isAdmitted = false
   #isHeld = false
@@ -102,6 +104,7 @@ export class FrameReader {
     if (this.#gatheredBytes === frameBytes) {
       this.#gathered = undefined
       this.#gatheredBytes = 0
+      this.#lastGatheredBytes = frameBytes
       this.#frameBytes = -1
       this.#isAdmitted = false
       this.#receive(into.subarray(0, frameBytes), true)
@@ -113,7 +116,7 @@ export class FrameReader {
   #room(neededBytes: number): Uint8Array {
     const held = this.#gathered
     if (held !== undefined && held.byteLength >= neededBytes) return held
-    const wanted = Math.min(this.#frameBytes, Math.max(EAGER_BYTES, neededBytes * GROWTH))
+    const wanted = Math.min(this.#frameBytes, Math.max(EAGER_BYTES, this.#lastGatheredBytes, neededBytes * GROWTH))
     const larger = this.#pool.take(wanted)
     if (held !== undefined) {
       larger.set(held.subarray(0, this.#gatheredBytes))

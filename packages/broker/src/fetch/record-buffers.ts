@@ -40,6 +40,8 @@ const MANY_PARTITIONS = 100
 
 /** The memory that the network needs for a response with file ranges while its peer is slow. */
 const FILE_ANSWER_BYTES = 32 * 1024
+/** The same with TLS: a larger piece, and its encrypted copy. */
+const TLS_FILE_ANSWER_BYTES = 512 * 1024
 
 /** Larger ranges are copied. Consumers normally fetch 1 MiB per partition. */
 const MAX_FILE_RANGE_BYTES = 8 * 1024 * 1024
@@ -75,13 +77,13 @@ export class RecordBuffers {
    */
   fill(peer: ServerConnection, reads: readonly PartitionRead[], sendsFiles: () => boolean, done: FilledRecords): void {
     let heldBytes = 0
-    let hasFiles = false
+    let fileBytes = 0
     for (const { slice } of reads) {
       if (slice === undefined) continue
-      if (isSentFromFile(slice, sendsFiles)) hasFiles = true
+      if (isSentFromFile(slice, sendsFiles)) fileBytes += slice.sizeBytes
       else heldBytes += slice.sizeBytes
     }
-    if (hasFiles) heldBytes += FILE_ANSWER_BYTES
+    heldBytes += Math.min(2 * fileBytes, peer.connection.tls === undefined ? FILE_ANSWER_BYTES : TLS_FILE_ANSWER_BYTES)
     const answer = new Answer(peer, this.#parts.world.clock, () => this.fill(peer, reads, sendsFiles, done))
     if (heldBytes > 0 && !this.#budget.reserve(answer, heldBytes)) return
     const filling = new Filling(this.#pool, reads.length, sendsFiles, (records, release, files) => {

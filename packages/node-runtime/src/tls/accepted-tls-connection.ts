@@ -9,6 +9,7 @@ import { nodeClock } from '../clock.ts'
 import { NodeConnection, plainAddress } from '../connection.ts'
 import { messageOf } from '../disk-error.ts'
 import { networkError } from '../network-error.ts'
+import { readDecrypted } from '../read-buffer.ts'
 import { subjectOf } from './distinguished-name.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 import type { Handshake } from './handshake-queue.ts'
@@ -30,6 +31,7 @@ const handshakes = new HandshakeQueue(nodeClock)
 export class AcceptedTlsConnection implements Connection {
   handler: ConnectionHandler = { data() {}, closed() {} }
   tls: TlsSession | undefined
+  readonly sendsFiles = true
   readonly remoteHost: string
   readonly remotePort: number
   readonly localHost: string
@@ -131,7 +133,7 @@ export class AcceptedTlsConnection implements Connection {
     const secured = new NodeConnection(socket, { host: this.remoteHost, port: this.remotePort, connected: true })
     this.#secured = secured
     secured.handler = this.handler
-    socket.on('data', (chunk: Buffer) => secured.deliver(chunk))
+    readDecrypted(socket, (chunk) => secured.deliver(chunk))
     if (this.#isPaused) secured.pause()
     else socket.resume()
     this.handler.opened?.()

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,6 +14,7 @@ import type { Credentials } from '@samsa/certificates'
 import { TLS_FAILED } from '@samsa/ports'
 import type { CertificateStore, Connection, NetworkError, TlsContext, TlsSession, TlsSettings } from '@samsa/ports'
 
+import { nodeDisk } from '../disk.ts'
 import { createNodeNetwork } from '../network.ts'
 
 const network = createNodeNetwork()
@@ -27,7 +31,9 @@ async function keystore(issuer: Credentials, subject: string, more = {}): Promis
   return store(key + certificate + issuer.certificate)
 }
 
-async function echoServer(t: TestContext, settings: TlsSettings = {}, accepted?: (connection: Connection) => void) {
+const sendBack = (connection: Connection, chunk: Uint8Array): void => void connection.write([Buffer.from(chunk)])
+
+async function echoServer(t: TestContext, settings: TlsSettings = {}, accepted?: (connection: Connection) => void, answer = sendBack) {
   const context = network.tlsContext({ keystore: node, truststore, ...settings })
   const sessions: (TlsSession | undefined)[] = []
   const bound = Promise.withResolvers<number>()
@@ -41,7 +47,7 @@ async function echoServer(t: TestContext, settings: TlsSettings = {}, accepted?:
         accepted?.(connection)
         return {
           opened: () => sessions.push(connection.tls),
-          data: (chunk) => connection.write([Buffer.from(chunk)]),
+          data: (chunk) => answer(connection, chunk),
           closed: firstEnd.resolve,
         }
       },
@@ -65,7 +71,6 @@ async function echo({ port }: { port: number }, tls: TlsContext, sent = randomBy
     if (missing === 0) connection.end()
   }
   const connection = network.connect({ host: '127.0.0.1', port, tls }, { data, closed: ended.resolve })
-  assert.equal(connection.sendsFiles, false)
   connection.write([sent.subarray(0, 4), sent.subarray(4)])
   const error = await ended.promise
   if (error !== undefined) throw error
@@ -175,4 +180,36 @@ test('a client without TLS is named as such, and a probe of the port is no error
   const probed = await echoServer(t)
   connect(probed.port, '127.0.0.1').end()
   assert.equal(await probed.firstEnd, undefined)
+})
+
+test('a paused connection gets no bytes, and gets them in order afterwards', async (t) => {
+  let isPaused = false
+  const server = await echoServer(t, {}, undefined, (connection, chunk) => {
+    assert.equal(isPaused, false)
+    sendBack(connection, chunk)
+    isPaused = true
+    connection.pause()
+    setImmediate(() => {
+      isPaused = false
+      connection.resume()
+    })
+  })
+  await echo(server, client(), randomBytes(2_000_000))
+})
+
+test('file ranges are encrypted', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'samsa-tls-'))
+  const file = nodeDisk.open(join(dir, 'content'), { create: true })
+  t.after(() => {
+    file.close()
+    rmSync(dir, { recursive: true })
+  })
+  const content = randomBytes(2_000_000)
+  file.write([content], 0)
+  let missing = content.length
+  const server = await echoServer(t, {}, undefined, (connection, chunk) => {
+    missing -= chunk.length
+    if (missing === 0) connection.write([content.subarray(0, 10), { file, position: 10, byteLength: content.length - 10 }])
+  })
+  await echo(server, client(), content)
 })

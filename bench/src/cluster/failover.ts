@@ -6,9 +6,9 @@ import { Session } from '../session.ts'
 import type { Measures } from '../session.ts'
 import type { ClusterSession } from './cluster-session.ts'
 
-/** Each node leads two of them. */
-const PARTITIONS = 6
-const PAUSE_MS = 10
+/** Each node leads one of them. */
+const PARTITIONS = 3
+const PAUSE_MS = 20
 
 interface Deliveries {
   /** The longest time from sending a record to its acknowledgement. */

@@ -54,10 +54,11 @@ test('Metadata after the death of a leader waits for its successor, but not for 
   const cluster = await settledCluster(3)
   await cluster.client(async (connect, { clock }) => {
     const rpc = connect(6)
-    const leaderAfterKilling = async (nodeId: number, isolatedMs: number): Promise<number | undefined> => {
-      // The decision of the controller is delayed.
-      cluster.simulation.network.partition(['node6'], ['node1', 'node2', 'node3'])
-      cluster.simulation.after(isolatedMs, () => cluster.simulation.network.heal())
+    const leaderAfterKilling = async (nodeId: number, decisionMs: number): Promise<number | undefined> => {
+      for (const controller of [1, 2, 3].map((id) => cluster.machine(id))) {
+        controller.pause()
+        cluster.simulation.after(decisionMs, () => controller.resume())
+      }
       cluster.machine(nodeId).kill()
       await new Promise<void>((resolve) => void clock.after(20, resolve))
       const { topics } = await rpc.request({ request: MetadataRequest, response: MetadataResponse }, 12, { topics: null }, 600)

@@ -134,7 +134,7 @@ export class LeaderConnection {
       if (this.#sent !== sent) return
       this.#sent.abandon?.cancel()
       this.#sent = undefined
-      if (this.#wasAnswered && error?.reason === 'closed' && !this.#isClosed) this.#options.lost()
+      if (this.#wasAnswered && (error?.reason === 'closed' || error?.code === 'ECONNREFUSED') && !this.#isClosed) this.#options.lost()
       this.#wasAnswered = response !== undefined
       if (response === undefined) this.#failed()
       else this.#fetched(response)

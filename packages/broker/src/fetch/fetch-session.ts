@@ -1,5 +1,6 @@
 import type { FetchRequest } from '@samsa/protocol'
 import { FetchTarget } from './fetch-target.ts'
+import { IdlePartitions } from './idle-partitions.ts'
 
 export const FINAL_EPOCH = -1
 export const INITIAL_EPOCH = 0
@@ -24,12 +25,15 @@ export class FetchSession {
   readonly createdMs: number
   lastUsedMs: number
   epoch = INITIAL_EPOCH + 1
+  /** Only the sessions of followers have them. */
+  idle: IdlePartitions | undefined
   readonly #targets = new Map<string, FetchTarget>()
 
   constructor(id: number, isFollower: boolean, usesTopicIds: boolean, nowMs: number) {
     this.id = id
     this.isFollower = isFollower
     this.usesTopicIds = usesTopicIds
+    this.idle = isFollower ? new IdlePartitions() : undefined
     this.createdMs = nowMs
     this.lastUsedMs = nowMs
   }
@@ -140,6 +144,12 @@ export class FetchSessionCache {
   }
 
   remove(id: number): boolean {
+    const session = this.#sessions.get(id)
+    if (session !== undefined) {
+      session.idle?.close()
+      // A fetch of the session may still be waiting.
+      session.idle = undefined
+    }
     return this.#sessions.delete(id)
   }
 
@@ -175,7 +185,7 @@ export class FetchSessionCache {
   }
 
   #drop(session: FetchSession): true {
-    this.#sessions.delete(session.id)
+    this.remove(session.id)
     this.evictions++
     return true
   }

@@ -15,6 +15,8 @@ export class FetchTarget {
   logStartOffset = -1
   toldHighWatermark = -1
   toldLogStartOffset = -1
+  /** See `IdlePartitions`. */
+  isIdle = false
 
   constructor(topic: string | undefined, topicId: string, request: RequestedPartition) {
     this.topic = topic
@@ -24,6 +26,7 @@ export class FetchTarget {
   }
 
   update(request: RequestedPartition): void {
+    this.isIdle = false
     this.fetchOffset = request.fetchOffset
     this.maxBytes = request.partitionMaxBytes
     this.currentLeaderEpoch = request.currentLeaderEpoch

@@ -2,6 +2,7 @@ import type { Isolation } from '@samsa/log'
 import type { Clock, Timer } from '@samsa/ports'
 import type { Flushable, ReplyTurn, ServerConnection } from '@samsa/wire'
 import type { Partition, PartitionWatcher } from '../partitions/partition.ts'
+import type { IdlePartitions } from './idle-partitions.ts'
 import type { PartitionRead } from './partition-read.ts'
 
 /** What a fetch waits for. */
@@ -14,6 +15,8 @@ export interface FetchWait {
    * has moved. Otherwise appended bytes count.
    */
   readonly measure: ((read: PartitionRead) => number) | undefined
+  /** Partitions of the fetch that were not read. */
+  readonly idle: IdlePartitions | undefined
 }
 
 const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
@@ -55,6 +58,7 @@ export class WaitingFetches implements Flushable {
     this.#byConnection.set(connection, waiting)
     for (const partition of partitions) partition.watch(waiting)
     waiting.timer = this.#clock.after(wait.maxWaitMs, () => this.#turn.run(() => this.ready(waiting)))
+    wait.idle?.whenWoken(() => this.ready(waiting))
   }
 
   /** Removes the waiting fetches of a closed connection. */

@@ -10,6 +10,7 @@ import { beginSession, fetchContext } from '../fetch/fetch-context.ts'
 import type { FetchContext } from '../fetch/fetch-context.ts'
 import type { ToldPartition } from '../fetch/fetch-session.ts'
 import type { FetchTarget } from '../fetch/fetch-target.ts'
+import type { IdlePartitions } from '../fetch/idle-partitions.ts'
 import { partitionReads, readPartitions } from '../fetch/partition-read.ts'
 import type { FetchParameters, PartitionRead } from '../fetch/partition-read.ts'
 import { RACK_AWARE_SELECTOR } from '../fetch/preferred-replica.ts'
@@ -28,20 +29,27 @@ export const fetch = apiHandler<BrokerParts, typeof FetchRequest, typeof FetchRe
   inPlace: true,
   handle(parts, request, call) {
     const nameOf = (topicId: string): string | undefined => parts.metadata.topicById(topicId)?.name
-    const context = fetchContext(parts.fetchSessions, request, call.apiVersion, parts.world.clock.monotonicMs(), nameOf)
+    const nowMs = parts.world.clock.monotonicMs()
+    const context = fetchContext(parts.fetchSessions, request, call.apiVersion, nowMs, nameOf)
     if (context.kind === 'error') return { errorCode: context.errorCode }
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1 && context.targets.some((target) => isReadable(parts, call, target))) {
       return refuseAll(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
     const parameters = parametersOf(parts, request, call)
     call.trace.isOfFollower = parameters.follower !== undefined
-    readTargets(parts, context.targets, parameters, (reads) => serve(parts, call, context, parameters, reads))
+    const targets = idleOf(context, parameters)?.arrived(context.targets, nowMs) ?? context.targets
+    readTargets(parts, targets, parameters, (reads) => serve(parts, call, context, parameters, reads))
     return LATER
   },
 })
 
 /** From this number of partitions on, a fetch is read in several turns. */
 const MANY_PARTITIONS = 100
+
+/** An idle partition ends the wait with its first record, so none is skipped where `replica.fetch.min.bytes` asks for more. */
+function idleOf(context: ServedContext, { follower, minBytes }: FetchParameters): IdlePartitions | undefined {
+  return follower !== undefined && minBytes <= 1 && context.kind === 'incremental' ? context.session.idle : undefined
+}
 
 function readTargets(
   parts: BrokerParts,
@@ -75,16 +83,20 @@ function serve(
     // What is written there is not for consumers until other replicas have it.
     if (parameters.follower === undefined && read.partition?.isReplicated === true) mustMeasure = true
   }
-  if (mustAnswer || reads.length === 0 || bytes >= parameters.minBytes) {
+  if (mustAnswer || context.targets.length === 0 || bytes >= parameters.minBytes) {
     answer(parts, call, context, parameters, reads)
     return
   }
   const { minBytes, maxWaitMs, isolation, follower } = parameters
   const again = follower === undefined ? parameters : { ...parameters, follower: { ...follower, isNoted: true } }
-  const complete = (): void => readTargets(parts, context.targets, again, (later) => answer(parts, call, context, again, later))
+  const idle = idleOf(context, parameters)
+  const complete = (): void => {
+    const targets = idle?.due(context.targets, parts.world.clock.monotonicMs()) ?? context.targets
+    readTargets(parts, targets, again, (later) => answer(parts, call, context, again, later))
+  }
   const sizeOf = ({ target }: PartitionRead): number => readPartitions(parts, [target], again)[0]?.slice?.sizeBytes ?? 0
   const measure = mustMeasure ? sizeOf : undefined
-  parts.waitingFetches.add(call.connection, reads, { wantedBytes: minBytes - bytes, maxWaitMs, isolation, measure }, complete)
+  parts.waitingFetches.add(call.connection, reads, { wantedBytes: minBytes - bytes, maxWaitMs, isolation, measure, idle }, complete)
 }
 
 function isReadable(parts: BrokerParts, { access }: Call, { topic, partition }: FetchTarget): boolean {
@@ -164,6 +176,7 @@ function answer(
       const facts = told[i]
       return facts !== undefined && session.tell(read.target, facts)
     })
+    if (parameters.follower !== undefined) idleOf(context, parameters)?.answered(reads, parameters.follower.brokerId)
   } else if (context.isNewSession) {
     const options = {
       isFollower: parameters.follower !== undefined,

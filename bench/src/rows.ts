@@ -158,7 +158,6 @@ const tenThousandPartitions: Row = {
 const idle: Row = {
   name: 'idle',
   title: 'start, memory and CPU while idle',
-  isImplied: true,
   async run(session) {
     await sleep(session.options.quick ? 3000 : 8000)
     const measured = await session.measured(() => sleep(session.options.quick ? 5000 : 15_000))

@@ -221,5 +221,8 @@ test('a long read that may end early has all whole batches within its limit, and
   assert.equal(read(0, 350_000, false).length, 350_000)
   assert.equal(read(0, 4 * batchBytes - 1, true).length, 3 * batchBytes)
   assert.equal(read(0, 4 * batchBytes, true).length, 4 * batchBytes)
-  assert.deepEqual(Array.from(readBatches(read(3, 350_000, true)), ({ baseOffset }) => baseOffset), [3, 4, 5])
+  assert.deepEqual(
+    Array.from(readBatches(read(3, 350_000, true)), ({ baseOffset }) => baseOffset),
+    [3, 4, 5],
+  )
 })

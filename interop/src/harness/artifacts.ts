@@ -1,5 +1,5 @@
 // What the suites need from outside, fetched once into a cache folder that git ignores.
-import { cpSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { mustRun, run } from './children.ts'
 import { givenJars, kafkaVersion, releaseCache } from './release.ts'
@@ -51,11 +51,12 @@ export const streamsClassPath = async (): Promise<string> => {
 /** Apache Kafka's tests and what they need, by Maven, and our classes that go before them on the class path. */
 export const apacheTestClassPath = async (): Promise<{ readonly glue: string; readonly jars: string }> => {
   const sources = join(interopDir, 'java/apache')
-  const jars = await fetched('apache/pom.xml', 'apache-libs', /^connect-runtime/)
+  const jars = await fetched('apache/pom.xml', 'apache-libs', /^apacheds-protocol-kerberos/)
   const glue = join(releaseCache(), 'apache-classes')
   const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.java'))
   const classOf = (source: string): string => join(glue, source.replace(/java$/, 'class'))
   if (files.some((file) => olderThan(classOf(file), join(sources, file)))) {
+    rmSync(glue, { recursive: true, force: true })
     await mustRun('javac', ['-nowarn', '-cp', `${jars}/*`, '-d', glue, ...files.map((file) => join(sources, file))], { timeoutMs: 120_000 })
     cpSync(join(sources, 'META-INF'), join(glue, 'META-INF'), { recursive: true })
   }

@@ -27,6 +27,7 @@ const runClasses = async (
       '-XX:+EnableDynamicAgentLoading',
       '-XX:TieredStopAtLevel=1',
       `-Dsamsa.program=${join(repositoryDir, 'packages/samsa/bin/samsa')}`,
+      `-Dsamsa.program.with.principals=${join(import.meta.dirname, 'apache-tests/node-with-principals.ts')}`,
       '-Dlog4j2.level=OFF',
       '-cp',
       // Without the glue the tests start Apache Kafka's brokers in their own process.

@@ -75,6 +75,9 @@ final class NodeProperties {
         if (!withBroker) properties.put("process.roles", "controller");
         if (!withBroker) properties.remove("advertised.listeners");
         if (!given.containsKey("log.dirs") && !given.containsKey("log.dir")) properties.put("log.dirs", config.metadataLogDir());
+        properties.keySet().removeIf(key -> PrincipalService.handles((String) key));
+        // Samsa refuses to start if it expects to deny its own nodes on a plaintext listener.
+        if (PrincipalService.isNeeded(config)) properties.put("authorizer.node.principals", "User:ANONYMOUS");
         String voters = shared.controllerQuorumVotersFuture().join().entrySet().stream()
             .map(voter -> voter.getKey() + "@localhost:" + voter.getValue().getPort()).collect(Collectors.joining(","));
         if (!voters.isEmpty()) properties.put("controller.quorum.voters", voters);

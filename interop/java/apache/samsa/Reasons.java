@@ -7,13 +7,13 @@ import java.util.Optional;
 final class Reasons {
     private static final String JAVA_CLASSES = "(org|kafka|com|integration|unit)\\.[\\w.$,]+";
     /** Classes of Apache Kafka whose function Samsa has under the same name. */
-    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|DefaultKafkaPrincipalBuilder|FileConfigProvider)";
+    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|OAuthBearer(Login|Validator)CallbackHandler|FileConfigProvider)";
 
     private Reasons() { }
 
     static Optional<String> toSkip(Map<String, String> properties) {
         if ("true".equals(properties.get("remote.log.storage.system.enable"))) return Optional.of("tiered storage");
         return properties.entrySet().stream().filter(it -> it.getValue().matches(JAVA_CLASSES) && !it.getValue().matches(BUILT_IN))
-            .findFirst().map(it -> "a Java class in the broker: " + it.getKey());
+            .filter(it -> !PrincipalService.handles(it.getKey())).findFirst().map(it -> "a Java class in the broker: " + it.getKey());
     }
 }

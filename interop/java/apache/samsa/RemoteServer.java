@@ -19,6 +19,8 @@ final class RemoteServer {
             .on("raftManager", call -> raftManager(node))
             .on("authorizerPlugin", call -> RemoteSecurity.authorizer(node))
             .on("credentialProvider", call -> RemoteSecurity.credentials(node))
+            .on("quotaManagers quotas", call -> new RemoteQuotas(node).managers())
+            .on("metrics", call -> new RemoteQuotas(node).metrics())
             .on("tokenCache", call -> RemoteSecurity.tokens(node))
             .on("controllerServerMetrics", call -> new Facade()
                 .on("fencedBrokerCount", inner -> (int) node.number("kafka_controller_kafkacontroller_fencedbrokercount")))

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import kafka.server.KafkaConfig;
 import kafka.server.SharedServer;
 import org.apache.kafka.common.network.ListenerName;
@@ -27,6 +28,8 @@ import org.apache.kafka.server.ProcessRole;
 /** The process of one node, and what can be observed of it: its metrics, its metadata log and its responses. */
 final class SamsaNode {
     private static final String PROGRAM = System.getProperty("samsa.program", "samsa");
+    private static final String PROGRAM_WITH_PRINCIPALS = System.getProperty("samsa.program.with.principals");
+    private static final String SECURITY_PROPERTIES = "(java.security|org.apache.kafka.sasl)\\..*";
     private static final long LIMIT_MS = 120_000;
 
     static {
@@ -39,6 +42,7 @@ final class SamsaNode {
     final KafkaConfig config;
     final AppliedMetadata metadata;
     private final Path folder;
+    private final PrincipalService principals;
     private volatile Process process;
     private volatile boolean hasBroker;
     private volatile int httpPort;
@@ -48,6 +52,7 @@ final class SamsaNode {
         properties = new NodeProperties(shared);
         config = properties.config;
         metadata = new AppliedMetadata(this);
+        principals = PrincipalService.isNeeded(config) ? new PrincipalService(config) : null;
         folder = Files.createTempDirectory("samsa-apache-");
     }
 
@@ -86,13 +91,15 @@ final class SamsaNode {
         }
         Properties resolved = properties.resolved(withBroker);
         resolved.put("http.listener", "127.0.0.1:" + httpPort);
+        resolved.put("http.security.listener.name", "none");
         Path file = folder.resolve("server.properties");
         try (OutputStream out = Files.newOutputStream(file)) {
             resolved.store(out, null);
         }
-        ProcessBuilder builder = new ProcessBuilder(PROGRAM, "start", "-c", file.toString());
-        String jaas = System.getProperty("java.security.auth.login.config");
-        if (jaas != null) builder.environment().put("KAFKA_OPTS", "-Djava.security.auth.login.config=" + jaas);
+        ProcessBuilder builder = principals == null ? new ProcessBuilder(PROGRAM, "start", "-c", file.toString())
+            : new ProcessBuilder(PROGRAM_WITH_PRINCIPALS, file.toString(), String.valueOf(principals.port()));
+        builder.environment().put("KAFKA_OPTS", System.getProperties().stringPropertyNames().stream().filter(key -> key.matches(SECURITY_PROPERTIES))
+            .map(key -> "-D" + key + "=" + System.getProperty(key)).collect(Collectors.joining(" ")));
         properties.releasePorts();
         lastMetrics = "";
         hasBroker = withBroker;
@@ -116,6 +123,7 @@ final class SamsaNode {
 
     void kill() {
         if (process != null) process.destroyForcibly().onExit().join();
+        Utils.closeQuietly(principals, "the principal service");
     }
 
     void close() {
@@ -137,6 +145,10 @@ final class SamsaNode {
     /** @param name  as Prometheus has it, with labels. A stopped node keeps the last values that were read. */
     Optional<Double> metric(String name) {
         if (isRunning()) get("/metrics").ifPresent(text -> lastMetrics = text);
+        return lastMetric(name);
+    }
+
+    Optional<Double> lastMetric(String name) {
         return lastMetrics.lines().filter(line -> line.startsWith(name + " ")).findFirst().map(line -> Double.valueOf(line.substring(name.length())));
     }
 

@@ -1,0 +1,109 @@
+package samsa;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractMap;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.metrics.KafkaMetric;
+import org.apache.kafka.common.metrics.Quota;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+
+/** The limits for which tests wait, from the metadata that a node has applied, and the rates and throttle times that it has measured. */
+record RemoteQuotas(SamsaNode node) {
+    Facade managers() {
+        return new Facade()
+            .on("produce", call -> ofClients("producer_byte_rate"))
+            .on("fetch", call -> ofClients("consumer_byte_rate"))
+            .on("request", call -> ofClients("request_percentage"))
+            .on("controllerMutation", call -> ofClients("controller_mutation_rate"))
+            .on("leader", call -> ofReplicas("leader"))
+            .on("follower", call -> ofReplicas("follower"));
+    }
+
+    private Facade ofClients(String key) {
+        return new Facade().on("quota", call -> {
+            String user = call.get(0) instanceof KafkaPrincipal principal ? principal.getName() : call.get(0);
+            return Quota.upperBound(node.metadata.image().clientQuotas().entities().entrySet().stream()
+                .filter(it -> it.getValue().quotas().containsKey(key) && rank(it.getKey(), user, call.get(1)) > 0)
+                .max(Comparator.comparing(it -> rank(it.getKey(), user, call.get(1))))
+                .map(it -> it.getValue().quotas().get(key)).orElse((double) Long.MAX_VALUE));
+        });
+    }
+
+    /** The precedence of an entity for a client; 0 if it does not apply. A name ranks above the default, and a user above a client id. */
+    private static int rank(ClientQuotaEntity entity, String user, String clientId) {
+        Map<String, String> names = Map.of(ClientQuotaEntity.USER, user, ClientQuotaEntity.CLIENT_ID, clientId);
+        int rank = 0;
+        for (var part : entity.entries().entrySet()) {
+            if (part.getValue() != null && !part.getValue().equals(names.get(part.getKey()))) return 0;
+            rank += (part.getValue() == null ? 1 : 2) * (part.getKey().equals(ClientQuotaEntity.USER) ? 3 : 1);
+        }
+        return rank;
+    }
+
+    private Facade ofReplicas(String side) {
+        int id = node.config.nodeId();
+        return new Facade()
+            .on("upperBound", call -> Long.valueOf(node.metadata.cache().brokerConfig(id).getProperty(side + ".replication.throttled.rate", "" + Long.MAX_VALUE)))
+            .on("isThrottled", call -> {
+                TopicPartition name = call.get(0);
+                String replicas = node.metadata.cache().topicConfig(name.topic()).getProperty(side + ".replication.throttled.replicas", "");
+                return replicas.equals("*") || List.of(replicas.split(",")).contains(name.partition() + ":" + id);
+            });
+    }
+
+    Facade metrics() {
+        Map<MetricName, KafkaMetric> byName = new AbstractMap<>() {
+            @Override
+            public KafkaMetric get(Object name) {
+                return metric((MetricName) name);
+            }
+
+            @Override
+            public Set<Map.Entry<MetricName, KafkaMetric>> entrySet() {
+                throw Facade.inside("all metrics");
+            }
+        };
+        return new Facade()
+            .on("metrics", call -> byName)
+            .on("metric", call -> metric(call.get(0)))
+            .on("metricName", call -> {
+                int last = call.arguments().length - 1;
+                return new MetricName(call.get(0), call.get(1), "", call.get(last) instanceof Map ? call.get(last) : Map.of());
+            });
+    }
+
+    /** Kafka creates the metrics of a client with its first request, Samsa only if it has a quota. An absent throttle time is Kafka's NaN. */
+    private KafkaMetric metric(MetricName name) {
+        Map<String, String> tags = new HashMap<>(name.tags());
+        tags.computeIfPresent("user", (tag, user) -> URLDecoder.decode(user, StandardCharsets.UTF_8));
+        String labels = Stream.of("user", "client-id").filter(tag -> !tags.getOrDefault(tag, "").isEmpty())
+            .map(tag -> tag.replace('-', '_') + "=\"" + tags.get(tag) + "\"").collect(Collectors.joining(","));
+        String sample = ("kafka_server_" + name.group() + "_" + name.name()).toLowerCase(Locale.ROOT).replace('-', '_') + (labels.isEmpty() ? "" : "{" + labels + "}");
+        if (!name.name().equals("throttle-time") && node.metric(sample).isEmpty()) return null;
+        return new Facade().on("metricValue", call -> {
+            double value = node.metric(sample).orElse(Double.NaN);
+            List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
+            return value;
+        }).as(KafkaMetric.class);
+    }
+
+    /** Tests read the longest throttle time of requests from the registry of their own JVM. */
+    private void mirrorThrottleTime(String request) {
+        var name = KafkaYammerMetrics.getMetricName("kafka.network", "RequestMetrics", "ThrottleTimeMs", new LinkedHashMap<>(Map.of("request", request)));
+        Double longestMs = node.lastMetric("kafka_network_requestmetrics_throttletimems{request=\"" + request + "\",quantile=\"0.999\"}").orElse(0.0);
+        KafkaYammerMetrics.defaultRegistry().newHistogram(name, true).update(longestMs.longValue());
+    }
+}

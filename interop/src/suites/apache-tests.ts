@@ -1,4 +1,4 @@
-// Apache Kafka's own integration tests, from the test jars of its release, with one node of Samsa in the place of the brokers that they would start.
+// Apache Kafka's own integration tests, from the test jars of its release, with a node of Samsa for each broker and controller that they would start.
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { apacheTestClassPath, cacheDir, repositoryDir } from '../harness/artifacts.ts'
@@ -6,7 +6,7 @@ import { run } from '../harness/children.ts'
 import { kafkaVersion } from '../harness/release.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
 import { beyondOneNode } from './apache-tests/beyond.ts'
-import { jarsOfTheirOwn, testGroups } from './apache-tests/classes.ts'
+import { testGroups } from './apache-tests/classes.ts'
 import { readReport } from './apache-tests/report.ts'
 import type { TestResult } from './apache-tests/report.ts'
 
@@ -44,17 +44,18 @@ const runClasses = async (
     { timeoutMs: 3_600_000 },
   )
   const files = readdirSync(reports, { encoding: 'utf8' }).filter((file) => file.endsWith('.xml'))
-  context.log.check(`${name}: JUnit ends`, code === 0 || code === 1, () => `${code} ${(stderr + stdout).slice(-2000)}`)
-  return files.flatMap((file) => readReport(readFileSync(join(reports, file), 'utf8')))
+  const results = files.flatMap((file) => readReport(readFileSync(join(reports, file), 'utf8')))
+  const hasRun = (code === 0 || code === 1) && results.length > 0
+  context.log.check(`${name}: JUnit runs the tests`, hasRun, () => `${code} ${(stderr + stdout).slice(-2000)}`)
+  return results
 }
 
 /** Of the classes of a group those that were published with the release in use. */
 const published = async (context: SuiteContext, classes: readonly string[]): Promise<readonly string[]> => {
-  const jars = readdirSync((await apacheTestClassPath()).jars)
-  const missing = Object.entries(jarsOfTheirOwn)
-    .filter(([jar]) => !jars.some((name) => name.startsWith(jar)))
-    .map(([, prefix]) => prefix)
-  const isMissing = (name: string): boolean => missing.some((prefix) => name.startsWith(prefix))
+  const { jars } = await apacheTestClassPath()
+  const testJars = readdirSync(jars).filter((name) => name.endsWith('-test.jar')).map((name) => readFileSync(join(jars, name)))
+  // The names of a jar's files are not compressed.
+  const isMissing = (name: string): boolean => !testJars.some((jar) => jar.includes(`${name.replaceAll('.', '/')}.class`))
   const left = classes.filter(isMissing)
   if (left.length > 0) context.log.note(`not published with Apache Kafka ${kafkaVersion()}: ${left.join(', ')}`)
   return classes.filter((name) => !isMissing(name))

@@ -3,6 +3,8 @@ package samsa;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.metadata.properties.PropertiesUtils;
 import org.opentest4j.TestAbortedException;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -42,6 +45,14 @@ final class NodeProperties {
             ServerSocketChannel socket = shared.socketFactory().openServerSocket(listener.listener(), new InetSocketAddress(listener.port()), -1, -1);
             ports.put(listener.listener(), socket.socket().getLocalPort());
             reserved.add(socket);
+        }
+    }
+
+    /** The test kit passes other directory ids to a server than it has formatted. */
+    void writeDirectoryIds() throws IOException {
+        for (var directory : shared.metaPropsEnsemble().logDirProps().entrySet()) {
+            Path file = Path.of(directory.getKey(), "meta.properties");
+            if (Files.exists(file)) PropertiesUtils.writePropertiesFile(directory.getValue().toProperties(), file.toString(), false);
         }
     }
 

@@ -3,9 +3,7 @@ package samsa;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.Proxy;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,9 +84,8 @@ final class SamsaNode {
     private synchronized void launch(boolean withBroker) throws Exception {
         if (isRunning() && hasBroker == withBroker) return;
         stop();
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            httpPort = free.getLocalPort();
-        }
+        if (process == null) properties.writeDirectoryIds();
+        httpPort = Ports.free();
         Properties resolved = properties.resolved(withBroker);
         resolved.put("http.listener", "127.0.0.1:" + httpPort);
         resolved.put("http.security.listener.name", "none");

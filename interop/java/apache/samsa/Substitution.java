@@ -77,7 +77,7 @@ public final class Substitution implements LauncherSessionListener {
     public static final class OnLoopback {
         @Advice.OnMethodEnter
         public static void enter(@Advice.Argument(value = 1, readOnly = false) InetSocketAddress address) {
-            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort());
+            address = new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort() == 0 ? Ports.free() : address.getPort());
         }
     }
 }

@@ -1,6 +1,8 @@
 // Classes of Apache Kafka's own tests that speak to a broker by its protocol, from the test jars of its release.
 
 const server = (names: string): string[] => names.split(/\s+/).map((name) => `kafka.server.${name}`)
+const api = (names: string): string[] => names.split(/\s+/).map((name) => `kafka.api.${name}`)
+const javaServer = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.server.${name}`)
 const clients = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.clients.${name}`)
 const tools = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.tools.${name}`)
 const streams = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.streams.integration.${name}`)
@@ -13,12 +15,6 @@ const firstOf = (parameters: string, methods: string): string[] =>
       (method) =>
         `method:org.apache.kafka.streams.integration.EosIntegrationTest#${method}(${parameters.replace('String', 'java.lang.String')})[0]`,
     )
-
-/** Packages whose tests come in a jar that not every release was published with. */
-export const jarsOfTheirOwn: { readonly [jar: string]: string } = {
-  'kafka-clients-integration-tests': 'org.apache.kafka.clients.',
-  'kafka-streams-integration-tests': 'org.apache.kafka.streams.integration.',
-}
 
 export interface TestGroup {
   readonly name: string
@@ -94,11 +90,19 @@ export const testGroups: readonly TestGroup[] = [
     name: 'server',
     classes: [
       'org.apache.kafka.api.EndToEndClusterIdTest',
-      ...'BootstrapControllersIntegrationTest CordonedLogDirsIntegrationTest MetadataRequestTest config.DynamicConfigTest config.MinInSyncReplicasConfigTest quota.ClientQuotasRequestTest log.LogAppendTimeTest'
+      ...'requests.ProduceRequestTest LogOffsetTest BootstrapControllersIntegrationTest CordonedLogDirsIntegrationTest MetadataRequestTest config.DynamicConfigTest config.MinInSyncReplicasConfigTest quota.ClientQuotasRequestTest log.LogAppendTimeTest'
         .split(' ')
         .map((name) => `org.apache.kafka.server.${name}`),
     ],
   },
+  { name: 'quorum', classes: [...javaServer('KRaftClusterTest ReconfigurableQuorumIntegrationTest BrokerRegistrationRequestTest'), 'unit.kafka.server.AllocateProducerIdsRequestTest'] },
+  { name: 'replication', classes: [...javaServer('EligibleLeaderReplicasIntegrationTest UncleanLeaderElectionTest ReplicaFetchTest'), ...server('FetchFromFollowerIntegrationTest ReplicationQuotasTest epoch.LeaderEpochIntegrationTest'), ...api('TransactionsBounceTest')] },
+  { name: 'cluster tools', classes: tools('reassign.ReassignPartitionsCommandTest LeaderElectionCommandTest MetadataQuorumCommandTest') },
+  { name: 'ACLs', classes: [...api('AuthorizerIntegrationTest'), ...tools('AclCommandTest consumer.group.ConsumerGroupCommandAuthorizationTest')] },
+  { name: 'authorization end to end', classes: api('PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest') },
+  { name: 'TLS and SASL', classes: [...api('SslConsumerTest SslProducerSendTest SaslPlaintextConsumerTest SaslSslConsumerTest SaslMultiMechanismConsumerTest SaslClientsWithInvalidCredentialsTest SaslSslAdminIntegrationTest'), ...server('SaslApiVersionsRequestTest MultipleListenersWithDefaultJaasContextTest MultipleListenersWithAdditionalJaasContextTest'), ...tools('consumer.group.ConsumerGroupCommandSaslAuthenticationTest')] },
+  { name: 'delegation tokens', classes: [...server('DelegationTokenRequestsTest DelegationTokenRequestsWithDisableTokenFeatureTest'), ...api('DelegationTokenEndToEndAuthorizationTest DelegationTokenEndToEndAuthorizationWithOwnerTest')] },
+  { name: 'quotas', classes: [...api('ClientIdQuotaTest UserQuotaTest UserClientIdQuotaTest'), ...server('ControllerMutationQuotaTest')] },
   {
     name: 'streams',
     classes: streams(

@@ -94,7 +94,7 @@ record RemoteQuotas(SamsaNode node) {
         String sample = ("kafka_server_" + name.group() + "_" + name.name()).toLowerCase(Locale.ROOT).replace('-', '_') + (labels.isEmpty() ? "" : "{" + labels + "}");
         if (!name.name().equals("throttle-time") && node.metric(sample).isEmpty()) return null;
         return new Facade().on("metricValue", call -> {
-            double value = node.metric(sample).orElse(Double.NaN);
+            double value = node.recentMetric(sample).orElse(Double.NaN);
             List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
             return value;
         }).as(KafkaMetric.class);
@@ -103,7 +103,7 @@ record RemoteQuotas(SamsaNode node) {
     /** Tests read the longest throttle time of requests from the registry of their own JVM. */
     private void mirrorThrottleTime(String request) {
         var name = KafkaYammerMetrics.getMetricName("kafka.network", "RequestMetrics", "ThrottleTimeMs", new LinkedHashMap<>(Map.of("request", request)));
-        Double longestMs = node.lastMetric("kafka_network_requestmetrics_throttletimems{request=\"" + request + "\",quantile=\"0.999\"}").orElse(0.0);
+        Double longestMs = node.recentMetric("kafka_network_requestmetrics_throttletimems{request=\"" + request + "\",quantile=\"0.999\"}").orElse(0.0);
         KafkaYammerMetrics.defaultRegistry().newHistogram(name, true).update(longestMs.longValue());
     }
 }

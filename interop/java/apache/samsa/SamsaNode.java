@@ -28,6 +28,7 @@ final class SamsaNode {
     private static final String PROGRAM = System.getProperty("samsa.program", "samsa");
     private static final String PROGRAM_WITH_PRINCIPALS = System.getProperty("samsa.program.with.principals");
     private static final String SECURITY_PROPERTIES = "(java.security|org.apache.kafka.sasl)\\..*";
+    private static final long RECENT_MS = 50;
     private static final long LIMIT_MS = 120_000;
 
     static {
@@ -45,6 +46,7 @@ final class SamsaNode {
     private volatile boolean hasBroker;
     private volatile int httpPort;
     private volatile String lastMetrics = "";
+    private volatile long lastMetricsMs;
 
     SamsaNode(SharedServer shared) throws IOException {
         properties = new NodeProperties(shared);
@@ -97,10 +99,14 @@ final class SamsaNode {
             : new ProcessBuilder(PROGRAM_WITH_PRINCIPALS, file.toString(), String.valueOf(principals.port()));
         builder.environment().put("KAFKA_OPTS", System.getProperties().stringPropertyNames().stream().filter(key -> key.matches(SECURITY_PROPERTIES))
             .map(key -> "-D" + key + "=" + System.getProperty(key)).collect(Collectors.joining(" ")));
-        properties.releasePorts();
         lastMetrics = "";
         hasBroker = withBroker;
-        process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile())).start();
+        builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile()));
+        // While another process is being created, it holds copies of the reserved sockets.
+        synchronized (SamsaNode.class) {
+            properties.releasePorts();
+            process = builder.start();
+        }
     }
 
     void await(BooleanSupplier condition) throws InterruptedException {
@@ -142,10 +148,16 @@ final class SamsaNode {
     /** @param name  as Prometheus has it, with labels. A stopped node keeps the last values that were read. */
     Optional<Double> metric(String name) {
         if (isRunning()) get("/metrics").ifPresent(text -> lastMetrics = text);
+        lastMetricsMs = System.currentTimeMillis();
         return lastMetric(name);
     }
 
-    Optional<Double> lastMetric(String name) {
+    /** For tests that read a metric after each record: they would be too slow to exceed a quota. */
+    Optional<Double> recentMetric(String name) {
+        return System.currentTimeMillis() - lastMetricsMs < RECENT_MS ? lastMetric(name) : metric(name);
+    }
+
+    private Optional<Double> lastMetric(String name) {
         return lastMetrics.lines().filter(line -> line.startsWith(name + " ")).findFirst().map(line -> Double.valueOf(line.substring(name.length())));
     }
 

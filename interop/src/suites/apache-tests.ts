@@ -53,7 +53,9 @@ const runClasses = async (
 /** Of the classes of a group those that were published with the release in use. */
 const published = async (context: SuiteContext, classes: readonly string[]): Promise<readonly string[]> => {
   const { jars } = await apacheTestClassPath()
-  const testJars = readdirSync(jars).filter((name) => name.endsWith('-test.jar')).map((name) => readFileSync(join(jars, name)))
+  const testJars = readdirSync(jars)
+    .filter((name) => name.endsWith('-test.jar'))
+    .map((name) => readFileSync(join(jars, name)))
   // The names of a jar's files are not compressed.
   const isMissing = (name: string): boolean => !testJars.some((jar) => jar.includes(`${name.replaceAll('.', '/')}.class`))
   const left = classes.filter(isMissing)

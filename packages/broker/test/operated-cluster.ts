@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict'
+import { formatDurably } from '@samsa/metadata'
+import type { MetadataVersion } from '@samsa/metadata'
 import * as protocol from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { MemoryDisk } from '@samsa/sim'
 import { present } from '@samsa/stdx'
 import type { RpcApi } from '@samsa/wire'
+import { digests } from '@samsa/wire'
 import type { BrokerParts } from '../src/broker-parts.ts'
 import type { Partition } from '../src/partitions/partition.ts'
 import { batchOf, produce } from './sim-cluster.ts'
-import { simNodes } from './sim-nodes.ts'
+import { CLUSTER_ID, simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
 
 type Settings = Readonly<Record<string, string>>
@@ -23,14 +27,17 @@ export class OperatedCluster {
       { 1: 'broker', 2: 'broker', 9: 'controller' },
       {
         config: { 'log.dirs': '/data/a,/data/b', 'metadata.log.dir': '/data/meta', ...config },
+        notStarted: [9],
         hooksOf: (id) => ({ serving: (parts) => void this.#parts.set(id, parts) }),
         print: (line) => void this.logLines.push(line),
       },
     )
   }
 
-  static async start(config: Settings = {}): Promise<OperatedCluster> {
+  static async start(config: Settings = {}, releaseVersion?: MetadataVersion): Promise<OperatedCluster> {
     const cluster = new OperatedCluster(config)
+    if (releaseVersion !== undefined) formatController(cluster.nodes, releaseVersion)
+    cluster.nodes.machine(9).start()
     await cluster.nodes.ready()
     return cluster
   }
@@ -121,6 +128,13 @@ export class OperatedCluster {
       }
     })
   }
+}
+
+function formatController(nodes: SimNodes, releaseVersion: MetadataVersion): void {
+  const places = { directories: ['/data/a', '/data/meta'], metadataLogDirectory: '/data/meta', controllerListenerName: 'CONTROLLER' }
+  const flags = { isController: true, ignoreFormatted: false, unstableFeatureVersionsEnabled: false, hasDynamicQuorum: false }
+  const world = { disk: new MemoryDisk(nodes.machine(9).volume), random: nodes.machine(1).world.random, digests, nowMs: 0, print: () => {} }
+  formatDurably({ nodeId: 9, clusterId: CLUSTER_ID, releaseVersion, ...places, ...flags }, world)
 }
 
 function listOf(settings: Settings): { name: string; value: string }[] {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DeleteTopicsRequest, DeleteTopicsResponse } from '@samsa/protocol'
+import { DeleteTopicsRequest, DeleteTopicsResponse, UpdateFeaturesRequest, UpdateFeaturesResponse } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
 import { OperatedCluster } from './operated-cluster.ts'
 
@@ -98,4 +98,17 @@ test('a topic that was deleted while its broker was stopped is kept, and reporte
   await cluster.restart(2)
   assert.ok(cluster.logLines.some((line) => line.includes("rm -r '/data/a'/*-stray")))
   assert.equal(Math.floor(Number(cluster.nodes.metric(2, 'samsa_log_stray_bytes{logDirectory="/data/a"}')) / 1000), 50)
+})
+
+test('a cluster with the oldest metadata.version replicates, and reports its directories after an upgrade', async () => {
+  const cluster = await OperatedCluster.start({ 'log.dirs': '/data/a' }, { level: 7, name: '3.3-IV3', changesRecords: false })
+  await cluster.create('t', [2, 1])
+  await cluster.stop(2)
+  await cluster.write(1, 't')
+  await cluster.restart(2)
+  const featureUpdates = [{ feature: 'metadata.version', maxVersionLevel: 33, upgradeType: 1 }]
+  await cluster.request({ request: UpdateFeaturesRequest, response: UpdateFeaturesResponse }, 1, { timeoutMs: 10_000, featureUpdates })
+  await cluster.run(2000)
+  const { directories, isr } = cluster.replica(1, 't').registration
+  assert.deepEqual([directories, isr], [[2, 1].map((id) => cluster.replica(id, 't').log?.directoryId), [1, 2]])
 })

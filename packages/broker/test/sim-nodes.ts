@@ -47,7 +47,7 @@ export interface SimNodes {
   client<Result>(story: (connect: (nodeId: number, port?: number) => RpcClient, world: World) => Promise<Result>): Promise<Result>
 }
 
-const CLUSTER_ID = 'c2ltdWxhdGVkLW5vZGVzMQ'
+export const CLUSTER_ID = 'c2ltdWxhdGVkLW5vZGVzMQ'
 const READY_MS = 60_000
 const STORY_MS = 600_000
 

@@ -62,3 +62,4 @@ export { readMetadataCopy, writeQuorumSnapshot } from './storage/metadata-copy.t
 export type { MetadataCopy } from './storage/metadata-copy.ts'
 export { planRecovery } from './storage/recovery-plan.ts'
 export type { RecoveryPlan } from './storage/recovery-plan.ts'
+export type { MetadataVersion } from './features/metadata-version.ts'

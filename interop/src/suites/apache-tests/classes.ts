@@ -95,13 +95,49 @@ export const testGroups: readonly TestGroup[] = [
         .map((name) => `org.apache.kafka.server.${name}`),
     ],
   },
-  { name: 'quorum', classes: [...javaServer('KRaftClusterTest ReconfigurableQuorumIntegrationTest BrokerRegistrationRequestTest'), 'unit.kafka.server.AllocateProducerIdsRequestTest'] },
-  { name: 'replication', classes: [...javaServer('EligibleLeaderReplicasIntegrationTest UncleanLeaderElectionTest ReplicaFetchTest'), ...server('FetchFromFollowerIntegrationTest ReplicationQuotasTest epoch.LeaderEpochIntegrationTest'), ...api('TransactionsBounceTest')] },
+  {
+    name: 'quorum',
+    classes: [
+      ...javaServer('KRaftClusterTest ReconfigurableQuorumIntegrationTest BrokerRegistrationRequestTest'),
+      'unit.kafka.server.AllocateProducerIdsRequestTest',
+    ],
+  },
+  {
+    name: 'replication',
+    classes: [
+      ...javaServer('EligibleLeaderReplicasIntegrationTest UncleanLeaderElectionTest ReplicaFetchTest'),
+      ...server('FetchFromFollowerIntegrationTest ReplicationQuotasTest epoch.LeaderEpochIntegrationTest'),
+      ...api('TransactionsBounceTest'),
+    ],
+  },
   { name: 'cluster tools', classes: tools('reassign.ReassignPartitionsCommandTest LeaderElectionCommandTest MetadataQuorumCommandTest') },
-  { name: 'ACLs', classes: [...api('AuthorizerIntegrationTest'), ...tools('AclCommandTest consumer.group.ConsumerGroupCommandAuthorizationTest')] },
-  { name: 'authorization end to end', classes: api('PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest') },
-  { name: 'TLS and SASL', classes: [...api('SslConsumerTest SslProducerSendTest SaslPlaintextConsumerTest SaslSslConsumerTest SaslMultiMechanismConsumerTest SaslClientsWithInvalidCredentialsTest SaslSslAdminIntegrationTest'), ...server('SaslApiVersionsRequestTest MultipleListenersWithDefaultJaasContextTest MultipleListenersWithAdditionalJaasContextTest'), ...tools('consumer.group.ConsumerGroupCommandSaslAuthenticationTest')] },
-  { name: 'delegation tokens', classes: [...server('DelegationTokenRequestsTest DelegationTokenRequestsWithDisableTokenFeatureTest'), ...api('DelegationTokenEndToEndAuthorizationTest DelegationTokenEndToEndAuthorizationWithOwnerTest')] },
+  {
+    name: 'ACLs',
+    classes: [...api('AuthorizerIntegrationTest'), ...tools('AclCommandTest consumer.group.ConsumerGroupCommandAuthorizationTest')],
+  },
+  {
+    name: 'authorization end to end',
+    classes: api(
+      'PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest',
+    ),
+  },
+  {
+    name: 'TLS and SASL',
+    classes: [
+      ...api(
+        'SslConsumerTest SslProducerSendTest SaslPlaintextConsumerTest SaslSslConsumerTest SaslMultiMechanismConsumerTest SaslClientsWithInvalidCredentialsTest SaslSslAdminIntegrationTest',
+      ),
+      ...server('SaslApiVersionsRequestTest MultipleListenersWithDefaultJaasContextTest MultipleListenersWithAdditionalJaasContextTest'),
+      ...tools('consumer.group.ConsumerGroupCommandSaslAuthenticationTest'),
+    ],
+  },
+  {
+    name: 'delegation tokens',
+    classes: [
+      ...server('DelegationTokenRequestsTest DelegationTokenRequestsWithDisableTokenFeatureTest'),
+      ...api('DelegationTokenEndToEndAuthorizationTest DelegationTokenEndToEndAuthorizationWithOwnerTest'),
+    ],
+  },
   { name: 'quotas', classes: [...api('ClientIdQuotaTest UserQuotaTest UserClientIdQuotaTest'), ...server('ControllerMutationQuotaTest')] },
   {
     name: 'streams',

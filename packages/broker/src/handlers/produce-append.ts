@@ -1,6 +1,5 @@
 import type { AppendedBatch, AppendOptions, CheckedRecords, RefusedBatch } from '@samsa/log'
 import type { Timer } from '@samsa/ports'
-import { ZERO_UUID } from '@samsa/protocol'
 import type { ProduceRequest, ProduceResponse, Input } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import { LATER } from '../api-handler.ts'
@@ -228,7 +227,7 @@ export class ProduceAppend {
 
   #missing(data: TopicData, index: number): number {
     const { metadata } = this.#parts
-    if (this.#call.apiVersion >= 13 && data.topicId !== ZERO_UUID) {
+    if (this.#call.apiVersion >= 13) {
       const topic = metadata.topicById(data.topicId)
       if (topic === undefined) return code.UNKNOWN_TOPIC_ID
       return topic.partitions[index] === undefined ? code.UNKNOWN_TOPIC_OR_PARTITION : code.NOT_LEADER_OR_FOLLOWER

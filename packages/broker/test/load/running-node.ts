@@ -58,10 +58,12 @@ export class RunningNode implements AsyncDisposable {
 
   /** Resolves when the node is idle. */
   async settled(): Promise<void> {
-    for (let looks = 0; looks < 100; looks++) {
+    for (let looks = 0; looks < 600; looks++) {
       const before = this.loopCpuMs()
       await new Promise((resolve) => setTimeout(resolve, 50))
-      if (this.loopCpuMs() - before < 5) return
+      // On a busy machine a node with work may get no CPU for a while, but it does not sleep.
+      const isAsleep = /^State:\s+S/m.test(readFileSync(`/proc/${this.#process.pid}/status`, 'utf8'))
+      if (isAsleep && this.loopCpuMs() - before < 5) return
     }
   }
 

@@ -181,6 +181,7 @@ export class GroupScript {
       protocols: values
         .text('protocols', 'range')
         .split(',')
+        .filter((protocol) => protocol !== '')
         .map((protocol) => ({ name: protocol, metadata: values.flag('malformed') ? Uint8Array.of(0) : subscription(topics, values) })),
       reason: null,
     }

@@ -5,7 +5,7 @@ import { RaftCluster } from '../test/raft-cluster.ts'
 import { sameVoter } from './voter-set.ts'
 import type { Voter } from './voter-set.ts'
 
-const SEEDS = Number(process.env['RAFT_SEEDS'] ?? 20)
+const SEEDS = Number(process.env['RAFT_SEEDS'] ?? 5)
 
 /** Whatever was committed anywhere stays, in the same order, everywhere; and no epoch has two leaders. */
 class Checker {

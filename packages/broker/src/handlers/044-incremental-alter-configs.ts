@@ -10,7 +10,7 @@ import { incrementalAlterConfigsApi } from '../controller/controller-decisions.t
 import { alterConfigsError, notController } from '../controller/error-responses.ts'
 import { code } from '../error-codes.ts'
 import { applyLoggerOperations } from './broker-loggers.ts'
-import { mergeOutcomes, preprocessChanges, refused } from './config-preprocessing.ts'
+import { changeConfigs, refused } from './config-changes.ts'
 
 /** 1 flexible (KIP-339). */
 export const incrementalAlterConfigs = apiHandler<
@@ -27,15 +27,10 @@ export const incrementalAlterConfigs = apiHandler<
       resourceName,
       operations: configs,
     }))
-    const context = { nodeId: parts.nodeId, config: parts.config, logging: parts.logging, validateOnly: request.validateOnly }
-    const done = preprocessChanges(changes, { ...context, access: call.access, servesLoggers: true })
-    const resources = request.resources.filter((_, i) => done[i] === undefined)
-    if (resources.length === 0) return mergeOutcomes(changes, done, [])
-    parts.controller.send(incrementalAlterConfigsApi, callerOf(call), { ...request, resources }, (answer) => {
-      if (answer === undefined) call.close('no controller could be reached')
-      else parts.turn.run(() => call.reply(mergeOutcomes(changes, done, answer.responses ?? [])))
+    return changeConfigs(parts, call, changes, { validateOnly: request.validateOnly, servesLoggers: true }, (part, done) => {
+      const resources = part.map(({ operations, ...resource }) => ({ ...resource, configs: [...operations] }))
+      parts.controller.send(incrementalAlterConfigsApi, callerOf(call), { ...request, resources }, done)
     })
-    return LATER
   },
 })
 

@@ -11,6 +11,7 @@ import {
   DescribeGroupsRequest,
   FetchRequest,
   FindCoordinatorRequest,
+  IncrementalAlterConfigsRequest,
   ListOffsetsRequest,
   MetadataRequest,
   OffsetCommitRequest,
@@ -158,6 +159,9 @@ const names = Array.from({ length: 20_000 }, (_, index) => `name-${index}`)
 const lists = {
   'unknown topics': frameOf(MetadataRequest, 12, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true }),
   coordinators: frameOf(FindCoordinatorRequest, 4, { keyType: 0, coordinatorKeys: names }),
+  'topics to configure': frameOf(IncrementalAlterConfigsRequest, 1, {
+    resources: names.map((resourceName) => ({ resourceType: TOPIC, resourceName, configs: [{ name: 'unknown', value: '1' }] })),
+  }),
   'groups to describe': frameOf(DescribeGroupsRequest, 5, { groups: names }),
   'groups to delete': frameOf(DeleteGroupsRequest, 2, { groupsNames: names }),
   'offsets of groups': frameOf(OffsetFetchRequest, 8, { groups: names.map((groupId) => ({ groupId, topics: null })) }),

@@ -4,7 +4,12 @@ import { ConfigResourceType, malformedOperations, validateBrokerOperations } fro
 import type { ConfigOperation, DynamicBrokerConfig } from '@samsa/config'
 import { errors } from '@samsa/protocol'
 import type { LoggerLevels } from '@samsa/ports'
-import type { AlterConfigsResponse, Input } from '@samsa/protocol'
+import type { AlterConfigsResponse, IncrementalAlterConfigsResponse, Input } from '@samsa/protocol'
+import { SHARE_MS } from '@samsa/wire'
+import { handleInTurns } from '../answer-in-turns.ts'
+import type { LATER } from '../api-handler.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import type { Call } from '../call.ts'
 import { applyLoggerOperations } from './broker-loggers.ts'
 import { code } from '../error-codes.ts'
 
@@ -20,7 +25,7 @@ export interface ChangeOutcome {
   readonly errorMessage: string | null
 }
 
-export interface PreprocessingContext {
+interface PreprocessingContext {
   readonly nodeId: number
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
@@ -30,42 +35,81 @@ export interface PreprocessingContext {
   readonly servesLoggers: boolean
 }
 
+type Result = NonNullable<Input<typeof AlterConfigsResponse>['responses']>[number]
+
+/** Sends changes to the controller. `done` gets its results in any order, or undefined if there is no controller. */
+type Forward = (changes: readonly ResourceChange[], done: (answer: { readonly responses?: readonly Result[] } | undefined) => void) => void
+
+/** The controller decides on a request in one piece, on the event loop. A larger request is therefore forwarded in parts. */
+const RESOURCES_AT_ONCE = 100
+
 /**
  * The broker's part of changing configurations (Kafka's ConfigAdminManager): refuses malformed changes, checks whether the node could run
- * with its new configuration, and sets log levels, which only this node has. Returns undefined for each change that the controller has to
- * make.
+ * with its new configuration, and sets log levels, which only this node has. Forwards all other changes, then sends the response.
  */
-export function preprocessChanges(changes: readonly ResourceChange[], context: PreprocessingContext): (ChangeOutcome | undefined)[] {
-  const counts = new Map<string, number>()
-  for (const change of changes) counts.set(keyOf(change), (counts.get(keyOf(change)) ?? 0) + 1)
-  return changes.map((change) => {
-    if ((counts.get(keyOf(change)) ?? 0) > 1) return refused(code.INVALID_REQUEST, 'Each resource must appear at most once.')
-    return preprocess(change, context)
-  })
-}
-
-type Response = Input<typeof AlterConfigsResponse>
-type Result = NonNullable<Response['responses']>[number]
-
-/** The response with the outcomes of `preprocessChanges` and the controller's results for the rest, which may be in any order. */
-export function mergeOutcomes(
+export function changeConfigs(
+  parts: BrokerParts,
+  call: Call<typeof AlterConfigsResponse> | Call<typeof IncrementalAlterConfigsResponse>,
   changes: readonly ResourceChange[],
-  done: readonly (ChangeOutcome | undefined)[],
-  results: readonly Result[],
-): Response {
-  const byResource = new Map(results.map((result) => [keyOf(result), result]))
-  const responses = changes.map((change, at) => ({
-    ...(done[at] ?? byResource.get(keyOf(change)) ?? refused(code.UNKNOWN_SERVER_ERROR, null)),
-    resourceType: change.resourceType,
-    resourceName: change.resourceName,
-  }))
-  return { responses }
+  options: Pick<PreprocessingContext, 'validateOnly' | 'servesLoggers'>,
+  forward: Forward,
+): typeof LATER {
+  const context = { ...options, nodeId: parts.nodeId, config: parts.config, logging: parts.logging, access: call.access }
+  const outcomes = new Map<string, ChangeOutcome | Result>()
+  const forController: ResourceChange[] = []
+
+  function* preprocessAll(): Generator<void, void> {
+    const seen = new Set<string>()
+    for (const change of changes) {
+      const key = keyOf(change)
+      if (seen.has(key)) outcomes.set(key, refused(code.INVALID_REQUEST, 'Each resource must appear at most once.'))
+      seen.add(key)
+      yield
+    }
+    for (const change of changes) {
+      const outcome = outcomes.get(keyOf(change)) ?? preprocess(change, context)
+      if (outcome === undefined) forController.push(change)
+      else outcomes.set(keyOf(change), outcome)
+      yield
+    }
+    forwardNextPart()
+  }
+
+  function forwardNextPart(): void {
+    if (forController.length === 0) {
+      handleInTurns(parts, call, respond())
+      return
+    }
+    forward(forController.splice(0, RESOURCES_AT_ONCE), (answer) => {
+      if (answer === undefined) return call.close('no controller could be reached')
+      for (const result of answer.responses ?? []) outcomes.set(keyOf(result), result)
+      const takeTurn = (): void => parts.turn.run(forwardNextPart)
+      if (forController.length === 0) takeTurn()
+      else {
+        parts.turns.used(SHARE_MS, 0)
+        parts.turns.add({ takeTurn }, true)
+      }
+    })
+  }
+
+  function* respond(): Generator<void, void> {
+    const responses: Result[] = []
+    for (const change of changes) {
+      const outcome = outcomes.get(keyOf(change)) ?? refused(code.UNKNOWN_SERVER_ERROR, null)
+      responses.push({ ...outcome, resourceType: change.resourceType, resourceName: change.resourceName })
+      yield
+    }
+    call.reply({ responses })
+  }
+
+  return handleInTurns(parts, call, preprocessAll())
 }
 
 function keyOf(change: ResourceChange | Result): string {
   return `${change.resourceType}:${change.resourceName}`
 }
 
+/** Returns undefined for a change that the controller has to make. */
 function preprocess(change: ResourceChange, context: PreprocessingContext): ChangeOutcome | undefined {
   const malformed = malformedOperations(change.operations)
   if (malformed !== undefined) return refused(errors[malformed.error].code, malformed.message)

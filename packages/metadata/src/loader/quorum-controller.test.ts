@@ -204,6 +204,7 @@ describe('the quorum controller', () => {
         ),
       )
     allocate()
+    assert.deepEqual(answers.slice(), [], 'a single record must be durable too')
     allocate()
     const [first = 0] = node.flushes.splice(0)
     node.run(node.controller.flushed(node.now, first))
@@ -297,6 +298,16 @@ describe('the quorum controller', () => {
     }
     assert(new SnapshotStore(node.disk, '/meta').all().length > 1)
     assert.equal(node.loader.image.topics.byName.size, 100)
+  })
+
+  test('knows the records of its predecessor before they are committed', () => {
+    const node = new Node().start()
+    node.register()
+    node.createTopic('a')
+    const next = new Node(node.log, node.disk)
+    next.run(next.controller.start(next.now))
+    assert.equal(next.loader.image.topics.byName.has('a'), false)
+    assert.equal(next.controller.image.topics.byName.has('a'), true)
   })
 
   test('gives a new publisher the whole image, and the others the changes', () => {

@@ -38,7 +38,7 @@ interface PreprocessingContext {
 type Result = NonNullable<Input<typeof AlterConfigsResponse>['responses']>[number]
 
 /** Sends changes to the controller. `done` gets its results in any order, or undefined if there is no controller. */
-type Forward = (changes: readonly ResourceChange[], done: (answer: { readonly responses?: readonly Result[] } | undefined) => void) => void
+type Forward = (changes: readonly ResourceChange[], done: (answer: Input<typeof AlterConfigsResponse> | undefined) => void) => void
 
 /** The controller decides on a request in one piece, on the event loop. A larger request is therefore forwarded in parts. */
 const RESOURCES_AT_ONCE = 100

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { InitProducerIdRequest, InitProducerIdResponse, OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
+import { CreateTopicsRequest, CreateTopicsResponse, InitProducerIdRequest, InitProducerIdResponse, OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
 import { code } from '../src/error-codes.ts'
 import { OperatedCluster } from './operated-cluster.ts'
 
@@ -72,4 +72,14 @@ test('partitions of concurrent transactions are added in shared requests, each w
   await cluster.run(500)
   assert.deepEqual(errors, [0, code.INVALID_PRODUCER_ID_MAPPING, 0])
   assert.equal(cluster.nodes.metric(1, 'kafka_network_requestmetrics_requests_total{request="AddPartitionsToTxn",version="5"}'), 2)
+})
+
+test('a broker that was stopped cleanly gets replicas of a topic that needs all brokers', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('led', [2])
+  await cluster.stop(2)
+  const topics = [{ name: 't', numPartitions: 1, replicationFactor: 2 }]
+  await cluster.request({ request: CreateTopicsRequest, response: CreateTopicsResponse }, 7, { topics, timeoutMs: 10_000 })
+  const { replicas, isr } = cluster.replica(1, 't').registration
+  assert.deepEqual([replicas, isr], [[1, 2], [1]])
 })

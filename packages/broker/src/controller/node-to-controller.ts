@@ -31,6 +31,8 @@ export interface NodeToControllerOptions {
 }
 
 const RETRY_BACKOFF_MS = 50
+/** An attempt may have to connect and log in, however short the heartbeat interval is. */
+const MIN_ATTEMPT_MS = 1000
 /** How long requests wait for a response of the last active controller when there is a new one. */
 const ABANDON_MS = 1000
 const unexpected = { errorCode: code.UNKNOWN_SERVER_ERROR, errorMessage: errors.UNKNOWN_SERVER_ERROR.message }
@@ -57,7 +59,7 @@ export class NodeToControllerChannel implements ControllerChannel {
   constructor(options: NodeToControllerOptions) {
     this.#options = options
     const { link, nodeId, quorum, requestTimeoutMs, retryTimeoutMs } = options
-    const timeoutMs = Math.min(requestTimeoutMs, retryTimeoutMs)
+    const timeoutMs = Math.min(requestTimeoutMs, Math.max(retryTimeoutMs, MIN_ATTEMPT_MS))
     this.#connections = new NodeConnections({ link, clientId: String(nodeId), requestTimeoutMs: timeoutMs })
     quorum.onLeaderChange(() => this.#leaderChanged())
   }

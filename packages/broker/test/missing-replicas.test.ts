@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CreateTopicsRequest, CreateTopicsResponse, InitProducerIdRequest, InitProducerIdResponse, OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+} from '@samsa/protocol'
 import { code } from '../src/error-codes.ts'
 import { OperatedCluster } from './operated-cluster.ts'
 

@@ -10,6 +10,7 @@ final class RemoteBroker {
     private RemoteBroker() { }
 
     static Facade of(SamsaNode node) {
+        RemoteSecurity.mirrorExpiredConnections(node);
         Facade apis = RemoteServer.of(node)
             .on("brokerId", call -> node.config.nodeId())
             .on("isConsumerGroupProtocolEnabled", call -> node.metadata.image().features().finalizedVersions().containsKey("group.version")

@@ -73,7 +73,7 @@ record RemoteQuotas(SamsaNode node) {
 
             @Override
             public Set<Map.Entry<MetricName, KafkaMetric>> entrySet() {
-                throw Facade.inside("all metrics");
+                return RemoteSecurity.loginMetrics(node).entrySet();
             }
         };
         return new Facade()

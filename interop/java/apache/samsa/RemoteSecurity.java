@@ -1,5 +1,6 @@
 package samsa;
 
+import com.yammer.metrics.core.Gauge;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collections;
@@ -7,12 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.CreateAclsResponse;
@@ -25,9 +30,12 @@ import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /** The ACLs, credentials and tokens for which tests wait before they go on. Decisions are left to the node. */
 final class RemoteSecurity {
+    private static final String EXPIRED = "expired-connections-killed-count";
+
     private RemoteSecurity() { }
 
     static Optional<Plugin<Authorizer>> authorizer(SamsaNode node) {
@@ -66,6 +74,30 @@ final class RemoteSecurity {
         field.setAccessible(true);
         field.set(provider, cache.as(field.getType()));
         return provider;
+    }
+
+    /** The only metrics that tests find by listing all of them. */
+    static Map<MetricName, KafkaMetric> loginMetrics(SamsaNode node) {
+        return Stream.of(EXPIRED, "successful-authentication-total", "failed-authentication-total", "successful-reauthentication-total",
+                "failed-reauthentication-total", "successful-authentication-no-reauth-total")
+            .collect(Collectors.toMap(name -> new MetricName(name, "socket-server-metrics", "", Map.of()),
+                name -> new Facade().on("metricValue", call -> total(node, name)).as(KafkaMetric.class)));
+    }
+
+    /** Tests read this gauge from the registry of their own JVM. */
+    static void mirrorExpiredConnections(SamsaNode node) {
+        KafkaYammerMetrics.defaultRegistry().newGauge(KafkaYammerMetrics.getMetricName("kafka.network", "SocketServer", "ExpiredConnectionsKilledCount"),
+            new Gauge<Double>() {
+                @Override
+                public Double value() {
+                    return total(node, EXPIRED);
+                }
+            });
+    }
+
+    /** A node without a SASL listener does not have these metrics. */
+    private static double total(SamsaNode node, String name) {
+        return node.total("kafka_server_socket_server_metrics_" + name.replace('-', '_')).orElse(0.0);
     }
 
     static Facade tokens(SamsaNode node) {

@@ -161,6 +161,12 @@ final class SamsaNode {
         return lastMetrics.lines().filter(line -> line.startsWith(name + " ")).findFirst().map(line -> Double.valueOf(line.substring(name.length())));
     }
 
+    /** The sum of a metric over all its labels; absent if the node does not have it. */
+    Optional<Double> total(String name) {
+        return get("/metrics").orElse("").lines().filter(line -> line.startsWith(name + "{"))
+            .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))).reduce(Double::sum);
+    }
+
     /** -1 if the node does not have the metric. */
     long number(String name) {
         return metric(name).orElse(-1.0).longValue();

@@ -39,7 +39,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     fixedIn: '69283b4038a',
     file: 'broker/src/partitions/partition-applier.ts',
     code: 'known.registration.leaderEpoch !== registration.leaderEpoch',
-    broken: 'known.registration.leader !== registration.leader',
+    broken: 'known.registration.leader !== registration.leader || (known.isLeader && known.leaderEpoch !== registration.leaderEpoch)',
   },
   'KAFKA-7415': {
     what: 'a leader does not record its epoch before the first write',
@@ -61,20 +61,6 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/fetch/partition-read.ts',
     code: 'if (diverging !== undefined) return',
     broken: 'if (diverging && follower) noteFetch(partition, log, target, follower)\nif (diverging) return',
-  },
-  'KAFKA-14704': {
-    what: "a diverging follower takes the leader's high watermark before it truncates",
-    fixedIn: 'bd32d98bd7c',
-    file: 'replication/src/followed-partition.ts',
-    code: 'case 0:',
-    broken: 'case 0: this.log.updateHighWatermark(answer.highWatermark);',
-  },
-  'KAFKA-15510': {
-    what: 'a response without records clears the last fetched epoch',
-    fixedIn: 'dedfed06f7a',
-    file: 'replication/src/followed-partition.ts',
-    code: 'log.updateHighWatermark(answer.highWatermark)',
-    broken: 'log.updateHighWatermark(answer.highWatermark)\nif (records.byteLength === 0) this.#lastFetchedEpoch = -1',
   },
   'KAFKA-15583': {
     what: 'the high watermark advances below min.insync.replicas (KIP-966)',
@@ -138,6 +124,13 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/partitions/partition-leader.ts',
     code: '(acks === 1 && this.#safeEndOffset >= endOffset)',
     broken: 'this.#safeEndOffset >= endOffset',
+  },
+  'KAFKA-539': {
+    what: 'a replica starts with a stored high watermark above its log end',
+    fixedIn: 'eed59835968',
+    file: 'log/src/store/store-loader.ts',
+    code: 'log.updateHighWatermark(directory.highWatermarks.get(key) ?? 0)',
+    broken: 'log.highWatermark = Math.max(log.logStartOffset, directory.highWatermarks.get(key) ?? 0)',
   },
   'KAFKA-10533': {
     what: 'the quorum commits records that are not flushed',

@@ -1,3 +1,4 @@
+import type { PartitionLog } from '@samsa/log'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
 import type { BrokerParts } from './broker-parts.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
@@ -13,5 +14,5 @@ export interface NodeHooks {
   /** Called with the parts of the broker before it serves requests. */
   readonly serving?: (parts: BrokerParts) => void
   /** Called with this node's replica of the metadata log before it starts. */
-  readonly quorumOpened?: (quorum: QuorumHost) => void
+  readonly quorumOpened?: (quorum: QuorumHost, log: PartitionLog) => void
 }

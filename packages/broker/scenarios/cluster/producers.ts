@@ -17,6 +17,10 @@ export const idempotentProducer: Workload = {
         const value = `${process}/${count++}`
         const { offset } = await producer.send({ topic: 'ledger', partition, value })
         acknowledged.push({ partition, offset, value })
+        assert(
+          offset < clients.cluster.committedOffset('ledger', partition),
+          () => `acknowledged too early: offset ${offset} of ledger-${partition} is not committed`,
+        )
       }
       while (!clients.isCalm) {
         for (let left = prng.between(1, 3); left > 0; left--)

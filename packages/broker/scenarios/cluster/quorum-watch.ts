@@ -1,3 +1,4 @@
+import type { PartitionLog } from '@samsa/log'
 import { emptyImage, imageRecords } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
 import { assert } from '@samsa/stdx'
@@ -9,11 +10,15 @@ export class QuorumWatch {
   image = emptyImage
   /** The leader of the newest epoch that has had one. */
   leader = { id: -1, epoch: 0 }
-  readonly #leaders = new Map<number, number>()
+  /** The process that leads each epoch. */
+  readonly #leaders = new Map<number, QuorumHost['raft']>()
+  /** The metadata logs of all processes that a node has had. */
+  readonly #logs = new Map<number, PartitionLog[]>()
   /** The first image that was published at each offset. */
   readonly #images = new Map<number, MetadataImage>()
 
-  watch(nodeId: number, quorum: QuorumHost): void {
+  watch(nodeId: number, quorum: QuorumHost, log: PartitionLog): void {
+    this.#logs.set(nodeId, [...(this.#logs.get(nodeId) ?? []), log])
     quorum.onLeaderChange(() => {
       if (quorum.raft.isLeader) this.#elected(nodeId, quorum)
     })
@@ -22,6 +27,7 @@ export class QuorumWatch {
       onMetadataUpdate: (_delta, image, { from }) => {
         this.#published(nodeId, image)
         if (from === 'snapshot') this.compare(nodeId, image)
+        else if (quorum.raft.isLeader) this.#committed(quorum, image)
       },
     })
   }
@@ -35,9 +41,11 @@ export class QuorumWatch {
 
   #elected(nodeId: number, { raft }: QuorumHost): void {
     const { epoch } = raft
-    const known = this.#leaders.get(epoch) ?? nodeId
-    assert(known === nodeId, () => `two leaders: nodes ${known} and ${nodeId} lead epoch ${epoch} of the quorum`)
-    this.#leaders.set(epoch, nodeId)
+    assert(
+      (this.#leaders.get(epoch) ?? raft) === raft,
+      () => `two leaders: node ${nodeId} leads epoch ${epoch} of the quorum after another process`,
+    )
+    this.#leaders.set(epoch, raft)
     // Delayed votes can elect the leader of an epoch that is over.
     if (epoch < this.leader.epoch) return
     this.leader = { id: nodeId, epoch }
@@ -47,6 +55,19 @@ export class QuorumWatch {
     assert(
       batch?.epoch === lastContainedEpoch,
       () => `metadata lost: node ${nodeId} leads epoch ${epoch} without the committed offset ${offset}`,
+    )
+  }
+
+  /** A leader commits up to a record of its own epoch that a majority has flushed (Raft, 5.4.2). */
+  #committed({ raft }: QuorumHost, { provenance }: MetadataImage): void {
+    const { lastContainedOffset: offset, lastContainedEpoch: epoch } = provenance
+    assert(epoch === raft.epoch, () => `committed too early: offset ${offset} of epoch ${epoch} by the leader of epoch ${raft.epoch}`)
+    const voters = raft.voters.ids()
+    // What lies before the start of a log is in a snapshot.
+    const flushed = voters.filter((id) => this.#logs.get(id)?.some((log) => Math.max(log.recoveryPoint, log.logStartOffset) > offset))
+    assert(
+      2 * flushed.length > voters.length,
+      () => `committed too early: ${flushed.length} of ${voters.length} voters have flushed offset ${offset}`,
     )
   }
 

@@ -17,6 +17,8 @@ interface History {
   endOffset: number
   /** The end of the last of `batches`, with its leader epoch. */
   last: EpochEnd
+  /** Also those that were deleted or whose process has ended: they may have committed records since the last check. */
+  readonly logs: Set<PartitionLog>
   /** By leader epoch. */
   readonly leaders: Map<number, number>
 }
@@ -38,6 +40,11 @@ export class ReplicaWatch {
       const known = history.leaders.get(leaderEpoch) ?? nodeId
       assert(known === nodeId, () => `two leaders: nodes ${known} and ${nodeId} lead epoch ${leaderEpoch} of ${name}`)
       history.leaders.set(leaderEpoch, nodeId)
+      // Otherwise it cannot give a follower of the last leader the offset to truncate to.
+      assert(
+        leaderEpoch === 0 || log.endOffsetForEpoch(leaderEpoch - 1) !== undefined,
+        () => `leader lacks an epoch: node ${nodeId} does not know where epoch ${leaderEpoch - 1} of ${name} ends`,
+      )
     }
     const { logStartOffset, highWatermark, logEndOffset } = log
     assert(
@@ -47,7 +54,8 @@ export class ReplicaWatch {
     )
     if (topic === 'unclean') return
     if (isReadable && topic !== 'compacted') this.#compare(nodeId, name, log, history)
-    history.endOffset = Math.max(history.endOffset, log.highWatermark)
+    history.logs.add(log)
+    history.endOffset = Math.max(history.endOffset, highWatermark)
     const { last } = history
     const diverges = last.endOffset > logStartOffset && divergingEpoch(log, last.endOffset, last.epoch) !== undefined
     if (logEndOffset >= history.endOffset && !diverges) return
@@ -60,10 +68,15 @@ export class ReplicaWatch {
     )
   }
 
+  committedOffset(topicId: string, index: number): number {
+    const { endOffset = 0, logs = [] } = this.#histories.get(topicId)?.[index] ?? {}
+    return Math.max(endOffset, ...Array.from(logs, (log) => log.highWatermark))
+  }
+
   #historyOf({ topicId, index }: Partition): History {
     let topic = this.#histories.get(topicId)
     if (topic === undefined) this.#histories.set(topicId, (topic = []))
-    return (topic[index] ??= { batches: new Map(), endOffset: 0, last: { epoch: -1, endOffset: 0 }, leaders: new Map() })
+    return (topic[index] ??= { batches: new Map(), endOffset: 0, last: { epoch: -1, endOffset: 0 }, logs: new Set(), leaders: new Map() })
   }
 
   #compare(nodeId: number, name: string, log: PartitionLog, history: History): void {

@@ -41,9 +41,9 @@ export class WatchedCluster {
       }),
       hooksOf: (id) => ({
         serving: (parts) => void this.#brokers.set(id, parts),
-        quorumOpened: (quorum) => {
+        quorumOpened: (quorum, log) => {
           this.#quorumHosts.set(id, quorum)
-          this.quorum.watch(id, quorum)
+          this.quorum.watch(id, quorum, log)
         },
       }),
       failed: (id, error) => {
@@ -74,6 +74,12 @@ export class WatchedCluster {
       if (!this.nodes.isReady(id)) continue
       for (const partition of partitions.all()) this.#replicas.check(id, partition, this.quorum.image, !this.badDisks.has(id))
     }
+  }
+
+  /** The highest high watermark that any replica of the partition has had. */
+  committedOffset(topic: string, index: number): number {
+    this.checkReplicas()
+    return this.#replicas.committedOffset(this.quorum.image.topics.byName.get(topic)?.id ?? '', index)
   }
 
   /** Why a node does not count as a copy of all its data yet; undefined if it does. */

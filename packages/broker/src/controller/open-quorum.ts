@@ -73,7 +73,7 @@ export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables)
   const quorum = owned.own(
     new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
   )
-  surroundings.hooks.quorumOpened?.(quorum)
+  surroundings.hooks.quorumOpened?.(quorum, metadataLog.log)
   if (!fixed.isController) {
     return { quorum, controller: undefined, localEndpoints, start: () => quorum.start(new QuorumObserver(quorum.raft, quorum.loader)) }
   }

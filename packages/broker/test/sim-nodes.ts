@@ -27,6 +27,8 @@ export interface SimNodesOptions {
   readonly notStarted?: readonly number[]
   /** Called when a node cannot start or has a fatal error. Without it a failed start ends the simulation. */
   readonly failed?: (nodeId: number, error: unknown) => void
+  /** Called with each exception that a node catches and logs, such as that of a handler. */
+  readonly logged?: (error: Error) => void
   readonly print?: (line: string) => void
 }
 
@@ -78,7 +80,7 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
         world,
         registry,
         config,
-        logging: simLogging(print),
+        logging: simLogging(print, options.logged),
         newClusterId: CLUSTER_ID,
         hostName: hostOf(id),
         ...(httpPort !== undefined && { http: { host: hostOf(id), port: httpPort } }),

@@ -1,7 +1,7 @@
 import type { Logger, LoggerLevels, LogFields, LogLevel } from '@samsa/ports'
 
-/** Creates loggers for simulated nodes. They call `write` for each line, or do nothing without it. */
-export function simLogging(write?: (line: string) => void): LoggerLevels {
+/** Creates loggers for simulated nodes. They call `write` for each line, or do nothing without it. `logged` gets each exception that an error line carries. */
+export function simLogging(write?: (line: string) => void, logged?: (error: Error) => void): LoggerLevels {
   const loggers = new Map<string, Logger>()
   const line =
     (name: string, level: LogLevel) =>
@@ -14,7 +14,10 @@ export function simLogging(write?: (line: string) => void): LoggerLevels {
     debug: line(name, 'DEBUG'),
     info: line(name, 'INFO'),
     warn: line(name, 'WARN'),
-    error: line(name, 'ERROR'),
+    error(message, fields) {
+      line(name, 'ERROR')(message, fields)
+      for (const value of Object.values(fields ?? {})) if (value instanceof Error) logged?.(value)
+    },
   })
   return {
     logger(name) {

@@ -67,6 +67,7 @@ export class FaultSchedule {
     if (harm !== 'none') {
       if (this.#harmed.entries().some(([id, other]) => id !== nodeId && (harm === 'loss' || other === 'loss'))) return false
       if (this.#harmed.get(nodeId) !== 'loss') this.#harmed.set(nodeId, harm)
+      if (this.cluster.nodes.isReady(nodeId)) this.cluster.quorum.crashes(nodeId)
     }
     this.#claimed.add(nodeId)
     return true

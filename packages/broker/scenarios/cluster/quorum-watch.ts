@@ -10,6 +10,8 @@ export class QuorumWatch {
   image = emptyImage
   /** The leader of the newest epoch that has had one. */
   leader = { id: -1, epoch: 0 }
+  /** The broker epochs of processes that end without a clean shutdown. */
+  readonly #crashed = new Set<number>()
   /** The process that leads each epoch. */
   readonly #leaders = new Map<number, QuorumHost['raft']>()
   /** The metadata logs of all processes that a node has had. */
@@ -30,6 +32,11 @@ export class QuorumWatch {
         else if (quorum.raft.isLeader) this.#committed(quorum, image)
       },
     })
+  }
+
+  /** The serving process of a broker ends without a clean shutdown. */
+  crashes(brokerId: number): void {
+    this.#crashed.add(this.image.cluster.brokers.get(brokerId)?.epoch ?? -1)
   }
 
   /** Compares the whole content of an image with that of the first node at the same offset. */
@@ -79,8 +86,12 @@ export class QuorumWatch {
     assert(known === epoch, () => `metadata differs: offset ${offset} is of epoch ${epoch} on node ${nodeId}, and of ${known} on another`)
     this.#images.set(offset, first)
     if (offset <= this.image.provenance.lastContainedOffset) return
-    this.image = image
     checkIsrs(image)
+    for (const { id, epoch: before } of this.image.cluster.brokers.values()) {
+      const broker = image.cluster.brokers.get(id)
+      if (this.#crashed.has(before) && broker?.epoch !== before && broker?.fenced === true) checkNotEligible(id, image)
+    }
+    this.image = image
   }
 }
 
@@ -96,4 +107,11 @@ function checkIsrs({ topics, cluster }: MetadataImage): void {
 
 function linesOf(image: MetadataImage): Set<string> {
   return new Set(imageRecords(image).map((record) => JSON.stringify(record)))
+}
+
+/** A broker that registers after a crash may have lost records (KIP-966). */
+function checkNotEligible(brokerId: number, { topics }: MetadataImage): void {
+  for (const { name, partitions } of topics.byId.values()) {
+    assert(!partitions.some(({ elr }) => elr.includes(brokerId)), () => `crashed broker in the ELR: node ${brokerId} in ${name}`)
+  }
 }

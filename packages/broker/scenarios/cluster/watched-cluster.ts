@@ -46,6 +46,7 @@ export class WatchedCluster {
           this.quorum.watch(id, quorum, log)
         },
       }),
+      logged: (error) => this.simulation.fail(error),
       failed: (id, error) => {
         if (this.badDisks.has(id)) this.simulation.after(0, () => this.nodes.machine(id).kill())
         else this.simulation.fail(new Error(`node failed: node ${id}, ${String(error)}`, { cause: error }))

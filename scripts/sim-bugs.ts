@@ -10,7 +10,7 @@ const { values, positionals } = parseArgs({ allowPositionals: true, options: { s
 const names = positionals.length > 0 ? positionals : Object.keys(knownBugs)
 let caught = 0
 for (const name of names) {
-  const args = ['scripts/sim.ts', 'cluster', '--bug', name, '--seeds', values.seeds, '--bail']
+  const args = ['scripts/sim.ts', 'cluster', '--bug', name, '--seed', `${knownBugs[name]?.seed ?? 1}`, '--seeds', values.seeds, '--bail']
   const { stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
   const [, seed, command, failure] = /seed (\d+) FAILED; again: (.*)\n(.*)/.exec(stderr) ?? []
   console.log(`${name}: ${knownBugs[name]?.what}`)

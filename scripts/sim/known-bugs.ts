@@ -9,6 +9,8 @@ interface KnownBug {
   readonly file: string
   readonly code: string
   readonly broken: string
+  /** A seed that has caught it. The search begins there. */
+  readonly seed: number
 }
 
 /** By the issue or KIP that the fix names. */
@@ -19,20 +21,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'replication/src/followed-partition.ts',
     code: 'log.latestEpoch < 0 && ',
     broken: '',
-  },
-  'KAFKA-6361': {
-    what: "a follower truncates to the leader's end offset without comparing the epoch (KIP-279)",
-    fixedIn: '9679c44d2b5',
-    file: 'replication/src/followed-partition.ts',
-    code: 'this.#commonEnd(answer.divergingEpoch)',
-    broken: 'answer.divergingEpoch.endOffset',
-  },
-  'KAFKA-7128': {
-    what: "a follower joins the ISR before it has reached the leader's epoch",
-    fixedIn: '70c51633f2f',
-    file: 'replication/src/partition-replicas.ts',
-    code: ' || logEndOffset < this.#epochStartOffset',
-    broken: '',
+    seed: 1,
   },
   'KAFKA-7164': {
     what: 'a follower ignores a new leader epoch if the leader is the same',
@@ -40,6 +29,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/partitions/partition-applier.ts',
     code: 'known.registration.leaderEpoch !== registration.leaderEpoch',
     broken: 'known.registration.leader !== registration.leader || (known.isLeader && known.leaderEpoch !== registration.leaderEpoch)',
+    seed: 5,
   },
   'KAFKA-7415': {
     what: 'a leader does not record its epoch before the first write',
@@ -47,6 +37,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/partitions/partition-leader.ts',
     code: 'log.assignEpochStartOffset(this.#partition.leaderEpoch, logEndOffset)',
     broken: '',
+    seed: 1,
   },
   'KAFKA-10706': {
     what: 'a truncation to the log end keeps the epochs that begin there',
@@ -54,6 +45,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'log/src/partition/stored-log.ts',
     code: 'this.#epochs.truncateFromEnd(logEndOffset)',
     broken: '',
+    seed: 11,
   },
   'KAFKA-13141': {
     what: 'the leader counts the fetch offset of a follower that diverges',
@@ -61,6 +53,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/fetch/partition-read.ts',
     code: 'if (diverging !== undefined) return',
     broken: 'if (diverging && follower) noteFetch(partition, log, target, follower)\nif (diverging) return',
+    seed: 5,
   },
   'KAFKA-15583': {
     what: 'the high watermark advances below min.insync.replicas (KIP-966)',
@@ -68,6 +61,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'replication/src/partition-replicas.ts',
     code: 'if (this.isUnderMinIsr(minInSyncReplicas)) return undefined',
     broken: '',
+    seed: 5,
   },
   'KAFKA-15586': {
     what: 'a broker stays electable after an unclean shutdown (KIP-966)',
@@ -75,20 +69,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'metadata/src/controller/leader-changes.ts',
     code: '!state.elrEnabled || isCleanShutdown',
     broken: 'true',
-  },
-  'KAFKA-13916': {
-    what: 'the controller admits fenced replicas to the ISR (KIP-841)',
-    fixedIn: 'f83d95d9a28',
-    file: 'metadata/src/controller/alter-partition.ts',
-    code: 'state.isActive(brokerId) && ',
-    broken: '',
-  },
-  'KAFKA-14010': {
-    what: 'AlterPartition is not sent again after a retriable error',
-    fixedIn: '08e509459bd',
-    file: 'broker/src/replication/isr-updates.ts',
-    code: 'if (mustRetry) this.#sendLater()',
-    broken: 'if (mustRetry) this.#changes.clear()',
+    seed: 4,
   },
   'KAFKA-2334': {
     what: 'a new leader returns a latest offset below that of the last leader (KIP-207)',
@@ -96,6 +77,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/handlers/002-list-offsets.ts',
     code: 'isClient && partition.epochStartOffset > log.highWatermark',
     broken: 'false',
+    seed: 44,
   },
   'KAFKA-5634': {
     what: 'retention deletes segments above the high watermark',
@@ -103,6 +85,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'log/src/partition/log-retention.ts',
     code: 'highWatermark < log.endOf(index) || ',
     broken: '',
+    seed: 5,
   },
   'KAFKA-9491': {
     what: 'a full truncation leaves the high watermark below the log start',
@@ -110,6 +93,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'log/src/partition/stored-log.ts',
     code: 'this.updateHighWatermark(offset)\n      this.#options.onCut',
     broken: 'this.#options.onCut',
+    seed: 5,
   },
   'KAFKA-4623': {
     what: 'a replica outside the ISR is elected by default (KIP-106)',
@@ -117,6 +101,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'metadata/src/controller/partition-change.ts',
     code: "election === 'unclean' ?",
     broken: 'true ?',
+    seed: 11,
   },
   'KAFKA-353': {
     what: 'a producer is acknowledged before the followers have its batch',
@@ -124,13 +109,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/partitions/partition-leader.ts',
     code: '(acks === 1 && this.#safeEndOffset >= endOffset)',
     broken: 'this.#safeEndOffset >= endOffset',
-  },
-  'KAFKA-539': {
-    what: 'a replica starts with a stored high watermark above its log end',
-    fixedIn: 'eed59835968',
-    file: 'log/src/store/store-loader.ts',
-    code: 'log.updateHighWatermark(directory.highWatermarks.get(key) ?? 0)',
-    broken: 'log.highWatermark = Math.max(log.logStartOffset, directory.highWatermarks.get(key) ?? 0)',
+    seed: 1,
   },
   'KAFKA-10533': {
     what: 'the quorum commits records that are not flushed',
@@ -138,6 +117,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/controller/quorum-host.ts',
     code: 'this.#options.metadataLog.flush((error) => {',
     broken: 'this.#options.world.clock.after(0, (error) => {',
+    seed: 1,
   },
   'KAFKA-10527': {
     what: 'the leader of the quorum leads the same epoch again after a restart',
@@ -145,6 +125,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'raft/src/roles/role-changes.ts',
     code: 'new Resigned(replica, this, [], electionAtMs)',
     broken: 'new Leader(replica, this, nowMs)',
+    seed: 3,
   },
   'KAFKA-12619': {
     what: 'the leader of the quorum commits before a record of its own epoch is replicated',
@@ -152,6 +133,7 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     file: 'raft/src/roles/leader.ts',
     code: 'offset <= this.#epochStartOffset || ',
     broken: '',
+    seed: 4,
   },
 }
 

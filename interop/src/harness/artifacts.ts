@@ -24,7 +24,7 @@ const fetched = async (pom: string, folder: string, jar: RegExp): Promise<string
 /** The folder of Apache Kafka's jars: `KAFKA_LIBS` if set, else fetched by Maven. */
 export const kafkaJars = async (): Promise<string> => givenJars()?.dir ?? (await fetched('pom.xml', 'libs', /^kafka-tools-/))
 
-const programs = ['ToolHost', 'interop/Transactions', 'interop/GroupMember']
+const programs = ['ToolHost', 'interop/Transactions', 'interop/GroupMember', 'interop/Load']
 
 /** The class path of the jars, the tool host and the programs beside it, which are compiled when a source is newer. */
 export const toolHostClassPath = async (): Promise<string> => {
@@ -36,17 +36,21 @@ export const toolHostClassPath = async (): Promise<string> => {
   return `${classes}:${jars}/*`
 }
 
-/** The class path of Kafka Streams, its tests and our program with them, by Maven. */
-export const streamsClassPath = async (): Promise<string> => {
-  const sources = join(interopDir, 'java/streams')
-  const jars = await fetched('streams/pom.xml', 'streams-libs', /-test\.jar$/)
-  const classes = join(releaseCache(), 'streams-classes')
-  const source = join(sources, 'StreamsExam.java')
-  if (olderThan(join(classes, 'StreamsExam.class'), source)) {
-    await mustRun('javac', ['-cp', `${jars}/*`, '-d', classes, source], { timeoutMs: 120_000 })
-  }
+/** The class path of the program `java/FOLDER/MAIN.java` and of the dependencies in the pom beside it. */
+const programClassPath = async (folder: string, main: string, jar: RegExp): Promise<string> => {
+  const jars = await fetched(`${folder}/pom.xml`, `${folder}-libs`, jar)
+  const classes = join(releaseCache(), `${folder}-classes`)
+  const source = join(interopDir, 'java', folder, `${main}.java`)
+  if (olderThan(join(classes, `${main}.class`), source))
+    await mustRun('javac', ['-proc:none', '-cp', `${jars}/*`, '-d', classes, source], { timeoutMs: 300_000 })
   return `${classes}:${jars}/*`
 }
+
+/** Kafka Streams, its tests and our program with them. */
+export const streamsClassPath = (): Promise<string> => programClassPath('streams', 'StreamsExam', /-test\.jar$/)
+
+/** Flink, Spark, Spring or Iceberg, and our job for it. */
+export const frameworkClassPath = (name: string): Promise<string> => programClassPath(name, 'Job', /^kafka-clients-/)
 
 /** Apache Kafka's tests and what they need, by Maven, and our classes that go before them on the class path. */
 export const apacheTestClassPath = async (): Promise<{ readonly glue: string; readonly jars: string }> => {
@@ -65,11 +69,13 @@ export const apacheTestClassPath = async (): Promise<{ readonly glue: string; re
 
 const onPath = async (program: string): Promise<boolean> => (await run('sh', ['-c', `command -v ${program}`])).code === 0
 
-/** kcat, from Debian where it is not there yet. */
-export const kcat = async (): Promise<string> => {
-  if (!(await onPath('kcat'))) await mustRun('apt-get', ['install', '-y', '-qq', 'kcat'], { timeoutMs: 300_000 })
-  return 'kcat'
+/** A program, installed from a package of Debian if it is missing. */
+export const debianProgram = async (program: string, debianPackage: string): Promise<string> => {
+  if (!(await onPath(program))) await mustRun('apt-get', ['install', '-y', '-qq', debianPackage], { timeoutMs: 300_000 })
+  return program
 }
+
+export const kcat = (): Promise<string> => debianProgram('kcat', 'kcat')
 
 /** A Python with confluent-kafka and kafka-python. */
 export const python = async (): Promise<string> => {

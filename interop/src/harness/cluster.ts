@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Kafka } from '@samsa/client'
-import type { Admin } from '@samsa/client'
+import type { Admin, PartitionDescription } from '@samsa/client'
 import { eventually } from './eventually.ts'
 import { BrokerNode } from './nodes.ts'
 import type { NodeOptions, Settings, Target } from './nodes.ts'
@@ -112,7 +112,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   async activeController(): Promise<BrokerNode> {
-    return this.node((await this.admin.describeMetadataQuorum()).leaderId)
+    let leaderId = -1
+    await eventually('the quorum has a leader', async () => {
+      leaderId = (await this.admin.describeMetadataQuorum(QUICKLY)).leaderId
+      return undefined
+    })
+    return this.node(leaderId)
   }
 
   /** Waits until all brokers are unfenced, all voters have the committed metadata, and all replicas are in sync. */
@@ -120,16 +125,31 @@ export class Cluster implements AsyncDisposable {
     await eventually('the cluster is in sync', () => this.#lag(), timeoutMs)
   }
 
-  /** Kills the nodes and removes their folders. If `KEEP_NODES` names a folder, they are copied there first. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#admin?.close()
+  /** Makes the first replica of every partition its leader. */
+  async electPreferredLeaders(): Promise<void> {
+    await eventually('the preferred replicas lead', async () => {
+      const misled = (await this.#partitions()).filter(({ leaderId, replicas }) => leaderId !== replicas[0])
+      if (misled.length === 0) return undefined
+      await this.admin.electLeaders('PREFERRED', misled, QUICKLY)
+      return JSON.stringify(misled[0])
+    })
+  }
+
+  /** Kills all nodes. If `KEEP_NODES` names a folder, their output and data are copied there. */
+  async kill(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()))
     const keep = process.env['KEEP_NODES']
-    for (const node of this.nodes) {
-      if (keep)
-        cpSync(node.dir, join(keep, `${node.id}-${basename(node.dir)}`), { recursive: true, filter: (path) => !path.endsWith('index') })
-      node.remove()
-    }
+    if (!keep) return
+    // Indexes are large sparse files.
+    const filter = (path: string): boolean => !/\.(time)?index$/.test(path)
+    for (const { id, dir } of this.nodes) cpSync(dir, join(keep, `${id}-${basename(dir)}`), { recursive: true, filter })
+  }
+
+  /** Kills the nodes and removes their folders. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#admin?.close()
+    await this.kill()
+    for (const node of this.nodes) node.remove()
   }
 
   async #lag(): Promise<string | undefined> {
@@ -140,12 +160,14 @@ export class Cluster implements AsyncDisposable {
     const { voters, highWatermark } = await this.admin.describeMetadataQuorum(QUICKLY)
     const behind = voters.find(({ logEndOffset }) => logEndOffset < highWatermark)
     if (behind) return `voter ${behind.replicaId} is at offset ${behind.logEndOffset} of ${highWatermark}`
+    const lacking = (await this.#partitions()).find(({ isr, replicas }) => isr.length < replicas.length)
+    return lacking && JSON.stringify(lacking)
+  }
+
+  async #partitions(): Promise<(PartitionDescription & { topic: string })[]> {
     const names = (await this.admin.listTopics({ includeInternal: true, ...QUICKLY })).map(({ name }) => name)
-    for (const [name, { partitions }] of (await this.admin.describeTopics(names, QUICKLY)).all()) {
-      const lacking = partitions.find(({ isr, replicas }) => isr.length < replicas.length)
-      if (lacking) return `${name} has ${JSON.stringify(lacking)}`
-    }
-    return undefined
+    const topics = (await this.admin.describeTopics(names, QUICKLY)).all()
+    return [...topics].flatMap(([topic, { partitions }]) => partitions.map((partition) => ({ topic, ...partition })))
   }
 
   #settingsOf(node: BrokerNode): Settings {

@@ -12,28 +12,31 @@ export class Link {
   readonly port: number
   readonly #server: Server
   readonly #pairs = new Set<Pair>()
-  #targetPort = 0
+  readonly #host: string
+  #target = { host: '', port: 0 }
   #isCut = false
   #isHeld = false
   #losesAnswers = false
 
-  private constructor(port: number) {
+  private constructor(host: string, port: number) {
+    this.#host = host
     this.port = port
     this.#server = createServer((near) => this.#accept(near))
   }
 
-  static async open(): Promise<Link> {
-    const link = new Link(await freePort())
+  /** The proxy listens on `host` and connects from it. */
+  static async open(host = '127.0.0.1'): Promise<Link> {
+    const link = new Link(host, await freePort())
     await new Promise<void>((resolve, reject) => {
       link.#server.once('error', reject)
-      link.#server.listen(link.port, '127.0.0.1', resolve)
+      link.#server.listen(link.port, host, resolve)
     })
     return link
   }
 
   /** Where connections lead. */
-  leadTo(port: number): void {
-    this.#targetPort = port
+  leadTo(port: number, host = '127.0.0.1'): void {
+    this.#target = { host, port }
   }
 
   /** Ends every connection, and every new one at once. */
@@ -78,7 +81,7 @@ export class Link {
       near.destroy()
       return
     }
-    const far = connect({ port: this.#targetPort, host: '127.0.0.1', noDelay: true })
+    const far = connect({ ...this.#target, localAddress: this.#host, noDelay: true })
     const pair = { near, far }
     this.#pairs.add(pair)
     near.setNoDelay(true)

@@ -1,11 +1,12 @@
 // Runs suites against one target; keeps Apache Kafka's transcripts, so that a later run of Samsa alone can be compared with them.
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { interopDir } from './artifacts.ts'
+import { isIsolated, runIsolated } from './isolation.ts'
 import { BrokerNode } from './nodes.ts'
 import type { Target } from './nodes.ts'
-import { releaseCache } from './release.ts'
+import { kafkaVersion, releaseCache } from './release.ts'
 import { Transcript } from './suite.ts'
 import type { Step, Suite } from './suite.ts'
 import { ToolHost } from './tool-host.ts'
@@ -54,6 +55,22 @@ export const differsFromRecording = (suite: string, result: SuiteResult): string
 const transcriptFile = (target: Target, suite: Suite, modes: Modes): string =>
   join(releaseCache(), 'transcripts', `${target}-${suite.name}${modes.smoke ? '-smoke' : ''}${modes.nightly ? '-nightly' : ''}.json`)
 
+const readTranscript = (target: Target, suite: Suite, modes: Modes): SuiteResult =>
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by runTarget
+  JSON.parse(readFileSync(transcriptFile(target, suite, modes), 'utf8')) as SuiteResult
+
+const isolatedResult = async (target: Target, suite: Suite, modes: Modes): Promise<SuiteResult> => {
+  try {
+    await suite.isolateAfter?.()
+    rmSync(transcriptFile(target, suite, modes), { force: true })
+    const flags = (['smoke', 'nightly', 'verbose'] as const).filter((mode) => modes[mode]).map((mode) => `--${mode}`)
+    await runIsolated([suite.name, '--target', target, '--kafka', kafkaVersion(), ...flags])
+    return readTranscript(target, suite, modes)
+  } catch (error) {
+    return { steps: [], problems: [`the suite did not run in its namespaces: ${String(error)}`], notes: [], seconds: 0 }
+  }
+}
+
 export const runTarget = async (target: Target, suites: readonly Suite[], modes: Modes): Promise<Map<string, SuiteResult>> => {
   mkdirSync(join(releaseCache(), 'transcripts'), { recursive: true })
   const results = new Map<string, SuiteResult>()
@@ -61,6 +78,10 @@ export const runTarget = async (target: Target, suites: readonly Suite[], modes:
   let shared: BrokerNode | undefined
   try {
     for (const suite of suites) {
+      if (suite.isolateAfter && !isIsolated) {
+        results.set(suite.name, await isolatedResult(target, suite, modes))
+        continue
+      }
       const began = performance.now()
       let own: BrokerNode | undefined
       const log = new Transcript(() => own ?? shared, modes.verbose)
@@ -96,8 +117,7 @@ export const readBaseline = (suites: readonly Suite[], modes: Modes): Map<string
   const results = new Map<string, SuiteResult>()
   for (const suite of suites) {
     try {
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by runTarget
-      results.set(suite.name, JSON.parse(readFileSync(transcriptFile('kafka', suite, modes), 'utf8')) as SuiteResult)
+      results.set(suite.name, readTranscript('kafka', suite, modes))
     } catch {
       // Never run against Apache Kafka in this mode: only the suite's own checks count.
     }

@@ -84,5 +84,7 @@ export interface Suite {
   light?: boolean
   /** It starts nodes of its own, so no shared node is needed. */
   ownNode?: boolean
+  /** If present, the suite runs in namespaces without a network (isolation.ts), after this has downloaded what it needs. */
+  isolateAfter?(): Promise<void>
   run(context: SuiteContext): Promise<void>
 }

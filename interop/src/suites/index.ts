@@ -6,16 +6,21 @@ import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
 import { apacheTests } from './apache-tests.ts'
+import { chaos, chaosSmoke } from './chaos.ts'
 import { client } from './client.ts'
 import { clientGroups } from './client-groups.ts'
 import { clientLeaders } from './client-leaders.ts'
 import { clientSoak } from './client-soak.ts'
+import { franzGoTests } from './client-tests/franz-go.ts'
+import { librdkafkaTests } from './client-tests/librdkafka.ts'
+import { saramaTests } from './client-tests/sarama.ts'
 import { clientTrouble } from './client-trouble.ts'
 import { clusterGuideSuites } from './cluster-guide.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
 import { files } from './files.ts'
 import { frames } from './frames.ts'
+import { frameworkSuites } from './frameworks.ts'
 import { franzGo } from './franz-go.ts'
 import { fuzz } from './fuzz.ts'
 import { consumerGroupHandover } from './consumer-group-handover.ts'
@@ -37,10 +42,11 @@ import { loginCluster } from './login-cluster.ts'
 import { loginFrames } from './login-frames.ts'
 import { loginStorm } from './login-storm.ts'
 import { logins } from './logins.ts'
-import { mixedCluster } from './mixed-cluster.ts'
+import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
+import { rollingRestart } from './rolling-restart.ts'
 import { runtimes } from './runtimes.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
@@ -74,7 +80,14 @@ export const suites: readonly Suite[] = [
   clientTrouble,
   clientLeaders,
   clientSoak,
-  mixedCluster,
+  ...mixedClusterSuites,
+  rollingRestart,
+  chaosSmoke,
+  chaos,
+  ...librdkafkaTests,
+  saramaTests,
+  franzGoTests,
+  ...frameworkSuites,
   mixedGroups,
   ...protocolSuites,
   permissions,

@@ -1,75 +1,106 @@
-// A cluster of both: the controller is the target's, the second broker is the other's. Each must accept the other as its own kind.
-import { Kafka } from '@samsa/client'
-import { sleep } from '../harness/children.ts'
+// Clusters of Apache Kafka and Samsa under the load of three clients. With `--target kafka` all nodes are Apache Kafka, which tests the script.
 import { Cluster } from '../harness/cluster.ts'
-import type { Suite, Transcript } from '../harness/suite.ts'
+import type { ClusterOptions, Member } from '../harness/cluster.ts'
+import { eventually } from '../harness/eventually.ts'
+import type { BrokerNode, Target } from '../harness/nodes.ts'
+import type { Suite } from '../harness/suite.ts'
+import { PARTITIONS } from '../load/ledger.ts'
+import { Load } from '../load/load.ts'
 
-const SETTINGS = {
-  'broker.session.timeout.ms': '3000',
-  'broker.heartbeat.interval.ms': '500',
-  'auto.leader.rebalance.enable': 'false',
+/** Frequent snapshots: each implementation then starts from a snapshot that the other wrote. */
+const settings = { 'metadata.log.max.record.bytes.between.snapshots': '16384' }
+
+const nameOf = (node: BrokerNode): string => `node ${node.id} (${node.target})`
+
+async function killAndRestart(cluster: Cluster, load: Load, node: BrokerNode): Promise<void> {
+  await cluster.electPreferredLeaders()
+  await load.progress('the election of preferred leaders')
+  await load.burst()
+  await node.kill()
+  await load.progress(`the kill of ${nameOf(node)}`)
+  await node.start()
+  await cluster.inSync()
 }
-const PARTITIONS = 4
-const PATIENCE_MS = 60_000
-/** A machine under load delays a JVM. */
-const START_MS = 300_000
 
-type Admin = ReturnType<Kafka['admin']>
-
-async function brokers(admin: Admin): Promise<string> {
-  const { nodes } = await admin.describeCluster()
-  return nodes
-    .map(({ id }) => id)
-    .sort()
-    .join()
+/** Moves all partitions, the coordinators' too, to these brokers. The first one becomes the leader. */
+async function moveTo(cluster: Cluster, load: Load, replicas: readonly number[]): Promise<void> {
+  const topics = [...load.topics, '__consumer_offsets', '__transaction_state']
+  const moves = topics.flatMap((topic) => PARTITIONS.map((partition) => ({ topic, partition, replicas })))
+  await load.burst()
+  ;(await cluster.admin.alterPartitionReassignments(moves)).all()
+  await eventually(`all partitions are on ${replicas.join()}`, async () => {
+    const partitions = [...(await cluster.admin.describeTopics(topics)).all().values()].flatMap((topic) => topic.partitions)
+    const unmoved = partitions.find((each) => each.replicas.join() !== replicas.join() || each.isr.length < replicas.length)
+    return unmoved && JSON.stringify(unmoved)
+  })
+  await cluster.electPreferredLeaders()
+  await load.progress(`the move to ${replicas.join()}`)
 }
 
-async function until(log: Transcript, name: string, admin: Admin, expected: string): Promise<void> {
-  const beganMs = performance.now()
-  let seen = ''
-  while (seen !== expected && performance.now() - beganMs < PATIENCE_MS) {
-    await sleep(100)
-    seen = await brokers(admin)
+/** Kills the active controller until it is of the given implementation. */
+async function activate(cluster: Cluster, load: Load, target: Target): Promise<void> {
+  for (let attempt = 0; attempt < 20; attempt++) {
+    const active = await cluster.activeController()
+    if (active.target === target) return
+    await killAndRestart(cluster, load, active)
   }
-  log.equal(name, seen, expected)
+  throw new Error(`no node of ${target} became the active controller`)
 }
 
-/** Topics with all partitions on one broker, written and read by way of the other. */
-async function records(log: Transcript, kafka: Kafka, admin: Admin, round: string): Promise<void> {
-  for (const broker of [1, 2]) {
-    const topic = `${round}-on-${broker}`
-    const assignments = new Map(Array.from({ length: PARTITIONS }, (_each, partition) => [partition, [broker]]))
-    await log.step(`create ${topic}`, async () => {
-      const created = (await admin.createTopics([{ name: topic, assignments }])).one(topic)
-      return `${created.partitions} partitions, ${created.replicationFactor} replica`
-    })
-    await using producer = kafka.producer()
-    for (let at = 0; at < 100; at++) await producer.send({ topic, partition: at % PARTITIONS, value: `${topic} ${at}` })
-    const queries = Array.from({ length: PARTITIONS }, (_each, partition) => ({ topic, partition, offset: 'latest' as const }))
-    const ends = (await admin.listOffsets(queries)).all()
-    const total = [...ends.values()].reduce((sum, { offset }) => sum + offset, 0)
-    log.equal(`records of ${topic}`, total, 100)
+/** The last member must be a broker of the target. */
+function mixed(name: string, title: string, members: (target: Target) => (Target | Member)[], options: ClusterOptions): Suite {
+  return {
+    name,
+    title: `${title}: each node is killed, partitions move off and onto Samsa`,
+    ownNode: true,
+    async run({ target, log }) {
+      await using cluster = await Cluster.start(members(target), { settings, ...options })
+      using load = await Load.start(cluster, log)
+      await load.progress('the start')
+      for (const node of cluster.nodes) await killAndRestart(cluster, load, node)
+      const brokers = cluster.brokers.map(({ id }) => id)
+      for (const implementation of new Set(cluster.controllers.map((node) => node.target))) {
+        await activate(cluster, load, implementation)
+        await moveTo(cluster, load, brokers.slice(0, -1))
+        await moveTo(cluster, load, brokers.toReversed())
+      }
+      await load.verify()
+    },
   }
 }
 
-export const mixedCluster: Suite = {
-  name: 'mixed-cluster',
-  title: 'A controller and a broker of one kind with a broker of the other: registration, topics, records, a killed broker',
-  ownNode: true,
-  async run({ target, log }) {
-    const other = target === 'kafka' ? 'samsa' : 'kafka'
-    await using cluster = await Cluster.start([target, { target: other, roles: 'broker' }], { settings: SETTINGS })
-    const [first, second] = [cluster.node(1), cluster.node(2)]
-    const kafka = new Kafka({ bootstrapServers: `${first.bootstrap},${second.bootstrap}`, clientId: 'mixed' })
-    await using admin = kafka.admin()
-    await until(log, 'both brokers are unfenced', admin, '1,2')
-    await records(log, kafka, admin, 'first')
-    await second.kill()
-    await until(log, 'a killed broker is fenced', admin, '1')
-    await second.start(START_MS)
-    await until(log, 'it is unfenced again', admin, '1,2')
-    await records(log, kafka, admin, 'second')
-    log.equal('the second broker stops in order', await second.stop(), second.target === 'kafka' ? 143 : 0)
-    await until(log, 'a stopped broker is fenced', admin, '1')
-  },
+function roll(quorum: 'static' | 'dynamic'): Suite {
+  return {
+    name: `mixed-roll-${quorum}`,
+    title: `Three nodes with a ${quorum} quorum roll from Apache Kafka to Samsa and back on the same directories, without an error in a client`,
+    ownNode: true,
+    async run({ target, log }) {
+      await using cluster = await Cluster.start(['kafka', 'kafka', 'kafka'], { settings, quorum, logDirs: quorum === 'static' ? 1 : 2 })
+      using load = await Load.start(cluster, log)
+      await load.progress('the start')
+      for (const next of [target, 'kafka'] as const) await load.roll(next)
+      await load.verify()
+    },
+  }
 }
+
+const controller = (target: Target): Member => ({ target, roles: 'controller' })
+const broker = (target: Target): Member => ({ target, roles: 'broker' })
+
+export const mixedClusterSuites: readonly Suite[] = [
+  mixed(
+    'mixed-brokers',
+    'Three controllers and two brokers of Apache Kafka, one broker of Samsa',
+    (ours) => [controller('kafka'), 'kafka', 'kafka', broker(ours)],
+    { quorum: 'static' },
+  ),
+  mixed(
+    'mixed-controllers',
+    'Three controllers of Samsa with brokers of both',
+    (ours) => [controller(ours), controller(ours), broker('kafka'), broker('kafka'), ours],
+    { quorum: 'dynamic', logDirs: 2 },
+  ),
+  mixed('mixed-quorum', 'A quorum and brokers of both', (ours) => ['kafka', 'kafka', ours], { quorum: 'dynamic' }),
+  roll('static'),
+  roll('dynamic'),
+]

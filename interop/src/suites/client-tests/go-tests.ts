@@ -1,0 +1,50 @@
+// Builds and runs the tests that a published Go module contains.
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { cacheDir } from '../../harness/artifacts.ts'
+import { mustRun, run } from '../../harness/children.ts'
+import type { TestResult } from './verdict.ts'
+
+const TIMEOUT_MS = 1_800_000
+const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = { PASS: 'passed', SKIP: 'skipped' }
+
+/** Runs `go COMMAND -o PROGRAM PACKAGE` in a module (`path@version`) unless the program exists, and returns the program. */
+export async function buildInModule(module: string, command: readonly string[], goPackage: string): Promise<string> {
+  const program = join(cacheDir, module.replaceAll('/', '-'))
+  if (existsSync(program)) return program
+  const { stdout } = await mustRun('go', ['mod', 'download', '-json', module], { cwd: cacheDir, timeoutMs: TIMEOUT_MS })
+  await mustRun('go', [...command, '-o', program, goPackage], { cwd: /"Dir": "(.+)"/.exec(stdout)?.[1], timeoutMs: TIMEOUT_MS })
+  return program
+}
+
+/** Runs a test program. Throws if a panic or a timeout ends it before its last test. */
+export async function runGoTests(
+  program: string,
+  only: readonly string[] | undefined,
+  flags: readonly string[],
+  environment: Record<string, string>,
+): Promise<TestResult[]> {
+  const args = [
+    '-test.v',
+    '-test.parallel=2',
+    `-test.timeout=${TIMEOUT_MS}ms`,
+    ...(only ? [`-test.run=^(${only.join('|')})$`] : []),
+    ...flags,
+  ]
+  const { stdout, stderr } = await run(program, args, { env: { ...process.env, ...environment }, timeoutMs: TIMEOUT_MS + 60_000 })
+  const outputs = new Map<string, string>()
+  const outcomes = new Map<string, TestResult['outcome'] | undefined>()
+  let current = ''
+  for (const line of stdout.split('\n')) {
+    const [, event = '', name] = /^\s*(?:===|---) ([A-Z]+):? +(\S+)/.exec(line) ?? []
+    if (name === undefined) outputs.set(current, `${outputs.get(current) ?? ''}${line}\n`)
+    else outcomes.set((current = name), OUTCOMES[event])
+  }
+  const results = [...outcomes].map(([name, outcome]): TestResult => ({
+    name,
+    outcome: outcome ?? 'failed',
+    output: outputs.get(name) ?? '',
+  }))
+  if (/^(PASS|FAIL)$/m.test(stdout)) return results
+  throw new Error(`the tests ended early, in ${current}\n${stdout.slice(-2000)}\n${stderr.slice(stderr.indexOf('panic')).slice(0, 3000)}`)
+}

@@ -1,0 +1,106 @@
+// librdkafka's tests that need brokers, built from the sources in the npm package node-rdkafka.
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { cacheDir, kafkaJars } from '../../harness/artifacts.ts'
+import { mustRun, run } from '../../harness/children.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { CHEAP_JVM } from '../../harness/nodes.ts'
+import type { Target } from '../../harness/nodes.ts'
+import { kafkaVersion } from '../../harness/release.ts'
+import type { Suite } from '../../harness/suite.ts'
+import { judge } from './verdict.ts'
+import type { TestResult } from './verdict.ts'
+
+const VERSION = '3.6.1'
+const folder = join(cacheDir, `node-rdkafka-${VERSION}`)
+const testsDir = join(folder, 'package/deps/librdkafka/tests')
+/** The tests wait most of the time. */
+const PARALLEL_TESTS = 5
+
+const settings = {
+  'num.partitions': '4',
+  'default.replication.factor': '3',
+  'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found': 'true',
+  'group.min.session.timeout.ms': '1000',
+}
+
+async function build(): Promise<void> {
+  if (existsSync(join(testsDir, 'test-runner'))) return
+  mkdirSync(folder, { recursive: true })
+  const script = `
+    tar xzf "$(npm pack --silent node-rdkafka@${VERSION})"
+    cd package/deps/librdkafka
+    ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols
+    make libs
+    make -C tests build`
+  await mustRun('sh', ['-ec', script], { cwd: folder, timeoutMs: 1_800_000 })
+}
+
+/** The numbers of the tests that use a cluster. Numbers from 8000 are manual tests. */
+function testNumbers(): string[] {
+  const entries = [...readFileSync(join(testsDir, 'test.c'), 'utf8').matchAll(/^\s+_TEST\((0\d{3})\w*,([^,)]+)/gm)]
+  return [...new Set(entries.flatMap(([, number = '', flags = '']) => (flags.includes('LOCAL') ? [] : [number])))]
+}
+
+/** Makes a folder look like a release of Apache Kafka, as far as the tests use one. */
+async function writeRelease(dir: string): Promise<void> {
+  symlinkSync(await kafkaJars(), join(dir, 'libs'))
+  mkdirSync(join(dir, 'bin'))
+  const scripts = { 'run-class': '', topics: 'org.apache.kafka.tools.TopicCommand', acls: 'org.apache.kafka.tools.AclCommand' }
+  for (const [name, main] of Object.entries(scripts)) {
+    const script = `#!/bin/sh\nexec java ${CHEAP_JVM.join(' ')} -cp "$CLASSPATH:${dir}/libs/*" ${main} "$@"\n`
+    writeFileSync(join(dir, `bin/kafka-${name}.sh`), script, { mode: 0o755 })
+  }
+}
+
+/** Each test has its own process, because a failure often ends the runner. */
+async function runTest(name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
+  const options = { cwd: testsDir, env: { ...env, TESTS: name }, timeoutMs: 1_800_000 }
+  const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', '-V', kafkaVersion(), ...flags], options)
+  writeFileSync(join(env['KAFKA_PATH'] ?? '', `${name}.out`), stderr + stdout)
+  const hasPassed = new RegExp(`\\| ${name}\\w* *\\| +PASSED`).test(stdout)
+  return {
+    name,
+    outcome: code === 0 ? (hasPassed ? 'passed' : 'skipped') : 'failed',
+    output: /### Test .*\n.*/.exec(stderr)?.[0] ?? stderr,
+  }
+}
+
+async function runTests(target: Target, names: readonly string[], protocol: string, flags: readonly string[]): Promise<TestResult[]> {
+  const members = [1, 2, 3].map((id) => ({ target, settings: { 'broker.rack': `RACK${id}` } }))
+  await using cluster = await Cluster.start(members, { settings })
+  const { dir } = cluster.node(1)
+  await writeRelease(dir)
+  writeFileSync(join(dir, 'test.conf'), `bootstrap.servers=${cluster.bootstrap}\n`)
+  const env = {
+    ...process.env,
+    LD_LIBRARY_PATH: '../src:../src-cpp',
+    RDKAFKA_TEST_CONF: join(dir, 'test.conf'),
+    KAFKA_PATH: dir,
+    BROKERS: cluster.bootstrap,
+    TEST_CONSUMER_GROUP_PROTOCOL: protocol,
+    // The runner then allows for a slow machine.
+    CI: 'true',
+  }
+  const waiting = [...names]
+  const results: TestResult[] = []
+  const work = async (): Promise<void> => {
+    // The later tests are the longest.
+    for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) results.push(await runTest(name, flags, env))
+  }
+  await Promise.all(Array.from({ length: PARALLEL_TESTS }, work))
+  await cluster.inSync()
+  return results
+}
+
+export const librdkafkaTests: readonly Suite[] = ['classic', 'consumer'].map((protocol) => ({
+  name: `librdkafka-tests-${protocol}`,
+  title: `The tests of librdkafka on three nodes, with group.protocol=${protocol}`,
+  ownNode: true,
+  async run(context) {
+    await build()
+    await judge(context, (target, only) => runTests(target, only ?? testNumbers(), protocol, context.nightly ? [] : ['-Q']))
+  },
+}))

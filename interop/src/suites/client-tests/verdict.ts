@@ -1,0 +1,30 @@
+// The rule for the tests of another client: a test that passes on Apache Kafka must pass on Samsa.
+import type { Target } from '../../harness/nodes.ts'
+import type { SuiteContext } from '../../harness/suite.ts'
+
+export interface TestResult {
+  /** `test`, or `test/subtest`. */
+  readonly name: string
+  readonly outcome: 'passed' | 'failed' | 'skipped'
+  readonly output: string
+}
+
+/** Starts a cluster and runs all tests, or only the named ones with their subtests. */
+type TestRun = (target: Target, only: readonly string[] | undefined) => Promise<TestResult[]>
+
+/** Runs the tests, or those in `CLIENT_TESTS`, on the target. The tests that fail on Samsa run again on Apache Kafka. */
+export async function judge({ target, log }: SuiteContext, runTests: TestRun): Promise<void> {
+  const results = await runTests(target, process.env['CLIENT_TESTS']?.split(','))
+  const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ outcome }) => outcome)
+  log.note(`${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped: ${skipped.map(({ name }) => name).join(' ')}`)
+  log.check('most tests pass', passed.length > failed.length)
+  if (failed.length === 0) return
+  const tests = new Set(failed.map(({ name }) => name.replace(/\/.*/, '')))
+  const onKafka = target === 'kafka' ? results : await runTests('kafka', [...tests])
+  for (const { name, output } of failed) {
+    const reference = onKafka.find((result) => result.name === name)
+    if (reference?.outcome === 'failed')
+      log.note(`${name} fails on Apache Kafka:\n${reference.output.slice(-500)}\non ${target}:\n${output.slice(-500)}`)
+    else log.check(`${name} fails only on Samsa`, false, output.slice(-2000))
+  }
+}

@@ -10,6 +10,8 @@ import {
   MetadataResponse,
 } from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
+import { ownCaller } from '../src/controller/controller-channel.ts'
+import { envelopeApi, sealed } from '../src/controller/envelope.ts'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
 
@@ -214,4 +216,18 @@ test('the next controller fences the broker that died with the last one at once'
   })
   assert.ok(!alive.includes(first), `${alive.join()} are alive`)
   assert.equal(alive.length, 2)
+})
+
+test('a follower answers a forwarded DescribeQuorum with NOT_CONTROLLER, and a direct one with NOT_LEADER_OR_FOLLOWER', async () => {
+  const cluster = simNodes(1, combined)
+  await cluster.ready()
+  const follower = ((await leaderBy(cluster, 1)) % 3) + 1
+  await cluster.client(async (connect) => {
+    const rpc = connect(follower, 9093)
+    const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
+    const forwarded = await rpc.request(envelopeApi, 0, sealed(DescribeQuorumRequest, { ...ownCaller(2), clientHost: '127.0.0.1' }, body))
+    assert.equal(forwarded.errorCode, errorCodes.NOT_CONTROLLER)
+    const direct = await rpc.request(describeQuorumApi, 2, body)
+    assert.equal(direct.topics[0]?.partitions[0]?.errorCode, errorCodes.NOT_LEADER_OR_FOLLOWER)
+  })
 })

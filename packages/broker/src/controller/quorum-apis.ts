@@ -7,6 +7,7 @@ import {
   RemoveRaftVoterResponse,
 } from '@samsa/protocol'
 import { cluster } from '../authorization/needs.ts'
+import { code } from '../error-codes.ts'
 import type { ControllerApi } from './controller-channel.ts'
 import { wholeError } from './error-responses.ts'
 
@@ -16,9 +17,12 @@ export const describeQuorumApi: ControllerApi<typeof DescribeQuorumRequest, type
   response: DescribeQuorumResponse,
   needs: [cluster('Describe')],
   errorResponse: (_body, error) => wholeError(DescribeQuorumResponse, error),
-  serve(controller, { apiVersion }, body, done) {
+  serve(controller, { apiVersion, direct }, body, done) {
     controller.replicaRequest({ api: 'DescribeQuorum', apiVersion, body }, (reply) => {
-      done(reply.api === 'DescribeQuorum' ? reply.body : undefined)
+      if (reply.api !== 'DescribeQuorum') return done(undefined)
+      // A broker of Apache Kafka forwards to the same controller until an envelope returns NOT_CONTROLLER.
+      const isFollower = reply.body.topics?.[0]?.partitions?.[0]?.errorCode === code.NOT_LEADER_OR_FOLLOWER
+      done(isFollower && direct !== true ? undefined : reply.body)
     })
   },
 }

@@ -114,6 +114,7 @@ export class Broker implements MetadataPublisher {
   #quorum: QuorumHost | undefined
   #probes: BrokerProbes | undefined
   #lifecycle: BrokerLifecycle | undefined
+  #replication: Replication | undefined
   #isServing = false
   #hasFailed = false
   #followers: readonly MetadataFollower[] = []
@@ -275,7 +276,12 @@ export class Broker implements MetadataPublisher {
     let opened: LogStore | undefined
     const store = openLogs(this.#options, (directory, error) => {
       this.#log.error('a log directory failed and is offline', { directory: directory.path, error: error.message })
-      for (const partition of this.#partitions.all()) if (partition.log?.isOffline === true) partition.disturb()
+      for (const partition of this.#partitions.all()) {
+        if (partition.log?.isOffline !== true) continue
+        // Further fetches would bring the replica back into the ISR.
+        this.#replication?.fetchers.unfollow(partition)
+        partition.disturb()
+      }
       if (opened?.directories.every((each) => each.isOffline) === true) {
         this.#fatal(new Error(`Shutdown broker because all log dirs have failed: ${error.message}. ${adviceOn(error)}`))
       } else this.#lifecycle?.directoryFailed(directory)
@@ -401,7 +407,8 @@ export class Broker implements MetadataPublisher {
   #replicate(turnParts: TurnParts & { readonly world: World }, channels: ControllerChannels, brokerEpoch: () => number): Replication {
     const { logging, registry, config } = this.#options
     const shared = { config, metadata: this.#metadata, partitions: this.#partitions, brokerEpoch, link: this.#betweenBrokers.link }
-    return this.#owned.own(new Replication({ ...shared, turnParts, logging, registry, controller: channels.alterPartition }))
+    this.#replication = this.#owned.own(new Replication({ ...shared, turnParts, logging, registry, controller: channels.alterPartition }))
+    return this.#replication
   }
 
   /** The parts for requests to other brokers. */

@@ -112,3 +112,20 @@ test('a cluster with the oldest metadata.version replicates, and reports its dir
   const { directories, isr } = cluster.replica(1, 't').registration
   assert.deepEqual([directories, isr], [[2, 1].map((id) => cluster.replica(id, 't').log?.directoryId), [1, 2]])
 })
+
+test('an idle follower in a failed directory stays out of the ISR', async () => {
+  const cluster = await OperatedCluster.start()
+  for (const topic of ['idle', 'in-b', 'written']) await cluster.create(topic, [1, 2])
+  failDirectory(cluster, 2)
+  await cluster.write(1, 'written', { acks: 1 })
+  await cluster.run(3000)
+  assert.deepEqual([cluster.replica(2, 'idle').isOffline, cluster.replica(1, 'idle').isr], [true, [1]])
+})
+
+test('a record on which a follower has failed is committed without a further write', async () => {
+  const cluster = await OperatedCluster.start({ 'replica.lag.time.max.ms': '2000' })
+  await cluster.create('t', [1, 2])
+  failDirectory(cluster, 2)
+  await cluster.write(1, 't', { acks: 1 })
+  assert.ok((await cluster.timeUntil(() => cluster.replica(1, 't').log?.highWatermark === 1)) < 4000)
+})

@@ -55,6 +55,8 @@ export class LedReplicas {
   /** Asks for an ISR without the replicas that fell behind. */
   shrink(log: PartitionLog): void {
     this.#request(this.#view.shrink(log.logEndOffset, this.#updates.nowMs()))
+    // A replica outside the ISR holds back the high watermark while it counts as caught up. Only the passing of time ends that.
+    this.#partition.leader.advance()
   }
 
   answered(change: IsrChange, answer: IsrAnswer): ReturnType<PartitionReplicas['answered']> {

@@ -69,7 +69,12 @@ async function runTest(name: string, flags: readonly string[], env: NodeJS.Proce
 }
 
 async function runTests(target: Target, names: readonly string[], protocol: string, flags: readonly string[]): Promise<TestResult[]> {
-  const members = [1, 2, 3].map((id) => ({ target, settings: { 'broker.rack': `RACK${id}` } }))
+  // Some tests deny the anonymous user, so it cannot be a super user. Several controllers would need that to hold their first election.
+  const members = (['broker,controller', 'broker', 'broker'] as const).map((roles, index) => ({
+    target,
+    roles,
+    settings: { 'broker.rack': `RACK${index + 1}` },
+  }))
   await using cluster = await Cluster.start(members, { settings })
   const { dir } = cluster.node(1)
   await writeRelease(dir)

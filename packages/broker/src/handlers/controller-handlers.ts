@@ -1,3 +1,4 @@
+import { metadataVersionSupports } from '@samsa/metadata'
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
@@ -61,9 +62,13 @@ const describeCluster = apiHandler<ControllerParts, typeof DescribeClusterReques
   response: DescribeClusterResponse,
   needs: [cluster('Alter')],
   handle(parts, request, call) {
+    const { quorum, image } = parts.controller
+    const { metadataVersion } = image.features
+    if (metadataVersion !== undefined && !metadataVersionSupports.controllerRegistration(metadataVersion)) {
+      return { errorCode: code.UNSUPPORTED_VERSION, errorMessage: 'Clients can connect to controllers only with metadata.version 3.7-IV0 or higher.' }
+    }
     const problem = endpointTypeProblem(request.endpointType, CONTROLLER_ENDPOINT, call.apiVersion)
     if (problem !== undefined) return problem
-    const { quorum, image } = parts.controller
     const brokers = Array.from(image.cluster.controllers, ([brokerId, { listeners }]) => {
       const listener = listeners.find((each) => each.name === call.listenerName)
       return { brokerId, host: listener?.host ?? '', port: listener?.port ?? -1 }

@@ -232,7 +232,8 @@ export class Broker implements MetadataPublisher {
       clock,
       config,
       logging,
-      supportedFeatures: supportedFeatures(config.static.get('unstable.feature.versions.enable')),
+      // Kafka's controllers choose the features that they advertise by the setting for APIs.
+      supportedFeatures: supportedFeatures(config.static.get('unstable.api.versions.enable')),
       turn: this.#turn,
       authorization: this.#options.authorization,
       quotas: this.#options.quotas,

@@ -5,7 +5,7 @@ import { apacheTestClassPath, cacheDir, repositoryDir } from '../harness/artifac
 import { run } from '../harness/children.ts'
 import { kafkaVersion } from '../harness/release.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
-import { beyondOneNode } from './apache-tests/beyond.ts'
+import { expectedFailure } from './apache-tests/beyond.ts'
 import { testGroups } from './apache-tests/classes.ts'
 import { readReport } from './apache-tests/report.ts'
 import type { TestResult } from './apache-tests/report.ts'
@@ -67,7 +67,7 @@ const judge = ({ log, target }: SuiteContext, results: readonly TestResult[]): v
   for (const className of new Set(results.map((result) => result.className))) {
     const own = results.filter((result) => result.className === className)
     const failed = own.filter((result) => result.outcome === 'failed')
-    const reasonOf = (test: string): string | undefined => beyondOneNode.get(test) ?? beyondOneNode.get(className)
+    const reasonOf = (test: string): string | undefined => expectedFailure(className, test)
     const faults = target === 'samsa' ? failed.filter(({ test }) => reasonOf(test) === undefined) : failed
     log.check(className, faults.length === 0, () => faults.map(({ test, message }) => `${test}: ${message}`).join('\n'))
     const count = (outcome: TestResult['outcome']): number => own.filter((result) => result.outcome === outcome).length

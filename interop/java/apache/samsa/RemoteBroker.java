@@ -4,6 +4,7 @@ import java.io.File;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.server.HostedPartition;
 
 /** What tests do with a BrokerServer, for a node in another process. */
 final class RemoteBroker {
@@ -34,6 +35,7 @@ final class RemoteBroker {
             .on("logManager", call -> logManager(node))
             .on("metadataCache", call -> node.metadata.cache())
             .on("onlinePartition", call -> new RemoteReplica(node, call.get(0)).partition())
+            .on("getPartition", call -> new RemoteReplica(node, call.get(0)).partition().<Object>map(HostedPartition.Online::new).orElse(new HostedPartition.None<>()))
             .on("getPartitionOrException", call -> new RemoteReplica(node, call.get(0)).partition().orElseThrow())
             .on("getLog localLog", call -> new RemoteReplica(node, call.get(0)).log())
             .on("localLogOrException", call -> new RemoteReplica(node, call.get(0)).log().orElseThrow());

@@ -80,8 +80,9 @@ final class RemoteSecurity {
     static Map<MetricName, KafkaMetric> loginMetrics(SamsaNode node) {
         return Stream.of(EXPIRED, "successful-authentication-total", "failed-authentication-total", "successful-reauthentication-total",
                 "failed-reauthentication-total", "successful-authentication-no-reauth-total")
-            .collect(Collectors.toMap(name -> new MetricName(name, "socket-server-metrics", "", Map.of()),
-                name -> new Facade().on("metricValue", call -> total(node, name)).as(KafkaMetric.class)));
+            .map(name -> new MetricName(name, "socket-server-metrics", "", Map.of()))
+            .collect(Collectors.toMap(name -> name,
+                name -> new Facade().on("metricName", call -> name).on("metricValue", call -> total(node, name.name())).as(KafkaMetric.class)));
     }
 
     /** Tests read this gauge from the registry of their own JVM. */

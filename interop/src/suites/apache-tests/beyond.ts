@@ -1,61 +1,11 @@
-/** Why a test, or a whole class, cannot pass on a single node: by `Class.method` or `Class`. */
+/** Why a test, or a whole class, fails on Samsa: by `Class.method` or `Class`. The glue itself skips tests that load Java classes into a broker or call its objects. */
 const reasons: Readonly<Record<string, string>> = {
-  'several brokers': `
-    FetchRequestTest.testFetchRequestToNonReplica FetchRequestTest.testCurrentEpochValidation FetchRequestTest.testCurrentEpochValidationV12
-    FetchRequestTest.testEpochValidationWithinFetchSession FetchRequestTest.testEpochValidationWithinFetchSessionV12
-    FetchRequestTest.testLastFetchedEpochValidation FetchRequestTest.testLastFetchedEpochValidationV12
-    ListOffsetsRequestTest.testListOffsetsErrorCodes ListOffsetsRequestTest.testCurrentEpochValidation
-    ListOffsetsRequestTest.testResponseIncludesLeaderEpoch
-    OffsetsForLeaderEpochRequestTest ProduceRequestTest.testProduceToNonReplica
-    DeleteTopicsRequestTest.testTopicDeletionClusterHasOfflinePartitions
-    PlaintextProducerSendTest.testSendToPartitionWithFollowerShutdownShouldNotTimeout
-    TransactionsTest.testFailureToFenceEpoch
-    DescribeConsumerGroupTest.testDescribeConsumerGroupWithoutLeaders
-    ResetConsumerGroupOffsetTest.testResetOffsetsWithPartitionNoneLeader
-    ResetConsumerGroupOffsetTest.testResetOffsetsWithOfflinePartitionNotInResetTarget
-    DescribeProducersWithBrokerIdTest.testDescribeProducersWithInvalidBrokerId
-    DescribeProducersWithBrokerIdTest.testDescribeProducersFromFollower
-    ListOffsetsIntegrationTest
-    DeleteTopicTest.testDeleteTopicDuringAddPartition DeleteTopicTest.testIncreasePartitionCountDuringDeleteTopic
-    DeleteTopicTest.testPartitionReassignmentDuringDeleteTopic DeleteTopicTest.testResumeDeleteTopicWithRecoveredFollower
-    ConsumerIntegrationTest.testLeaderEpoch
-    ProducerFailureHandlingTest.testNotEnoughReplicasAfterBrokerShutdown ProducerSendWhileDeletionTest
-    ClusterToolTest.testListEndpointsArgumentWithBootstrapServer ClusterToolTest.testUnregister
-    ClusterToolTest.testUnregisterWithBootstrapController
-    CordonedLogDirsIntegrationTest.testDecommissionBroker
-    MetadataRequestTest.testAliveBrokersWithNoTopics MetadataRequestTest.testPartitionInfoPreferredReplica MetadataRequestTest.testPreferredReplica
-    TopicCommandTest.testAlterAssignment TopicCommandTest.testCreateAlterTopicWithRackAware TopicCommandTest.testCreateWithDefaultPartitions
-    TopicCommandTest.testCreateWithReplicaAssignment TopicCommandTest.testDescribeAtMinIsrPartitions
-    TopicCommandTest.testDescribeUnavailablePartitions TopicCommandTest.testDescribeUnderMinIsrPartitions
-    TopicCommandTest.testDescribeUnderMinIsrPartitionsMixed TopicCommandTest.testDescribeUnderReplicatedPartitions
-    TopicCommandTest.testDescribeUnderReplicatedPartitionsWhenReassignmentIsInProgress
-    LeaderElectionCommandTest BootstrapControllersIntegrationTest.testAlterReassignmentsWithBootstrapControllers
-    PlaintextAdminIntegrationTest.testDescribeLogDirs PlaintextAdminIntegrationTest.testCreatePartitions
-    PlaintextAdminIntegrationTest.testElectUncleanLeadersForOnePartition PlaintextAdminIntegrationTest.testElectUncleanLeadersForUnknownPartitions
-    PlaintextAdminIntegrationTest.testElectUncleanLeadersAndNoop PlaintextAdminIntegrationTest.testElectUncleanLeadersForManyPartitions
-    PlaintextAdminIntegrationTest.testElectUncleanLeadersWhenNoLiveBrokers PlaintextAdminIntegrationTest.testElectUncleanLeadersNoop
-    PlaintextAdminIntegrationTest.testElectUncleanLeadersForAllPartitions
-    PlaintextAdminIntegrationTest.testDescribeAndAlterConfigs PlaintextAdminIntegrationTest.testListConfigResources
-    PlaintextAdminIntegrationTest.testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords
-    PlaintextAdminIntegrationTest.testAppendAlreadyExistsConfigsAndSubtractNotExistsConfigs
-    PlaintextAdminIntegrationTest.testListNodesWithFencedBroker PlaintextAdminIntegrationTest.testCreateDeleteTopics
-    PlaintextAdminIntegrationTest.testLogStartOffsetCheckpoint PlaintextAdminIntegrationTest.testInvalidAlterPartitionReassignments
-    PlaintextAdminIntegrationTest.testAlterLogDirsAfterDeleteRecords PlaintextAdminIntegrationTest.testDeleteRecordsAfterCorruptRecords
-    PlaintextAdminIntegrationTest.testDescribeConfigWithOptionTimeoutMs PlaintextAdminIntegrationTest.testLogStartOffsetAfterDeleteRecords
-  `,
-  'a controller in a process of its own': `
-    DescribeQuorumRequestTest StaticBrokerConfigTest AutoTopicCreationTest MetadataQuorumCommandTest
-    BootstrapControllersIntegrationTest.testDescribeClusterByControllers BootstrapControllersIntegrationTest.testDescribeConfigs
-    BootstrapControllersIntegrationTest.testDescribeMetadataQuorum BootstrapControllersIntegrationTest.testDescribeMetadataQuorumByControllers
-    BootstrapControllersIntegrationTest.testIncrementalAlterConfigsByAllControllersWithDynamicQuorum
-    BootstrapControllersIntegrationTest.testIncrementalAlterConfigsByControllers
-    BootstrapControllersIntegrationTest.testIncrementalAlterConfigsBySingleControllerWithDynamicQuorum
-    FeatureCommandTest.testDescribeWithUnstableApiVersions FeatureCommandTest.testDescribeWithUnstableFeatureVersions
-    FeatureCommandTest.testDowngradeMetadataVersionWithKRaft
-  `,
   'share and streams groups': `
     ApiVersionsRequestTest.testApiVersionsRequest ApiVersionsRequestTest.testApiVersionsRequestIncludesUnreleasedApis
     ApiVersionsRequestTest.testApiVersionsRequestValidationV0 ApiVersionsRequestTest.testApiVersionsRequestThroughControllerListener
+    SaslApiVersionsRequestTest.testApiVersionsRequestWithUnsupportedVersion
+    SaslApiVersionsRequestTest.testApiVersionsRequestBeforeSaslHandshakeRequest
+    AuthorizerIntegrationTest.testAuthorizationWithTopicExisting AuthorizerIntegrationTest.testAuthorizationWithTopicNotExisting
     BrokerApiVersionsCommandTest GroupsCommandTest.testGroupCommand
     GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedSimpleStreamsGroup
     GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroupAndTombstoneRemoved
@@ -67,22 +17,27 @@ const reasons: Readonly<Record<string, string>> = {
     PlaintextAdminIntegrationTest.testShareGroups PlaintextAdminIntegrationTest.testDeleteShareGroupOffsets
     PlaintextAdminIntegrationTest.testListShareGroupOffsets PlaintextAdminIntegrationTest.testListGroups
   `,
-  ACLs: `
-    ExactlyOnceSourceIntegrationTest.testTasksFailOnInabilityToFence
-  `,
   'the inside of a broker in the same process': `
     ProduceRequestTest.testCorruptLz4ProduceRequest ClientQuotasRequestTest.testAlterIpQuotasRequest
     PlaintextAdminIntegrationTest.testCreateTopicsReturnsConfigs
+    KRaftClusterTest.testSnapshotCount KRaftClusterTest.testSetLog4jConfigurations KRaftClusterTest.testTimedOutHeartbeats
+    KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
     ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
     ConfigCommandIntegrationTest.testUpdateBrokerConfigNotAffectedByInvalidConfig
     DynamicConfigChangeTest.testDynamicGroupCoordinatorConfigChange DynamicConfigChangeTest.testDynamicShareCoordinatorConfigChange
+  `,
+  'it counts the properties of the broker, to which the glue adds two for the metrics': `
+    PlaintextAdminIntegrationTest.testDescribeAndAlterConfigs
+  `,
+  'it rewrites a segment under a running broker: Samsa sends the damaged bytes, so the error comes from the consumer and has another text': `
+    PlaintextAdminIntegrationTest.testDeleteRecordsAfterCorruptRecords
   `,
   'a race in the test itself: it waits for a topic to be gone that it has just asked for': `
     ProducerFailureHandlingTest.testCannotSendToInternalTopic
   `,
 }
 
-export const beyondOneNode: ReadonlyMap<string, string> = new Map(
+const byTest: ReadonlyMap<string, string> = new Map(
   Object.entries(reasons).flatMap(([reason, tests]) =>
     tests
       .trim()
@@ -90,3 +45,7 @@ export const beyondOneNode: ReadonlyMap<string, string> = new Map(
       .map((test) => [test, reason] as const),
   ),
 )
+
+/** Why a test is expected to fail; undefined if it must pass. */
+export const expectedFailure = (className: string, test: string): string | undefined =>
+  /^AuthorizerIntegrationTest\..*(Share|Streams)/.test(test) ? 'share and streams groups' : (byTest.get(test) ?? byTest.get(className))

@@ -65,7 +65,10 @@ const describeCluster = apiHandler<ControllerParts, typeof DescribeClusterReques
     const { quorum, image } = parts.controller
     const { metadataVersion } = image.features
     if (metadataVersion !== undefined && !metadataVersionSupports.controllerRegistration(metadataVersion)) {
-      return { errorCode: code.UNSUPPORTED_VERSION, errorMessage: 'Clients can connect to controllers only with metadata.version 3.7-IV0 or higher.' }
+      return {
+        errorCode: code.UNSUPPORTED_VERSION,
+        errorMessage: 'Clients can connect to controllers only with metadata.version 3.7-IV0 or higher.',
+      }
     }
     const problem = endpointTypeProblem(request.endpointType, CONTROLLER_ENDPOINT, call.apiVersion)
     if (problem !== undefined) return problem

@@ -30,7 +30,7 @@ export interface HandlerDefinition<Parts, Request extends MessageSchema, Respons
   /** The permissions that the API checks, in Kafka's order. */
   readonly needs: Needs<Request>
   /** The response if the whole request is denied. By default it has only a top-level error. */
-  readonly errorResponse?: (request: Message<Request>, error: RequestError, apiVersion: number) => Input<Response>
+  readonly errorResponse?: ((request: Message<Request>, error: RequestError, apiVersion: number) => Input<Response>) | undefined
   /**
    * Set if the handler keeps no bytes or records of the request after it returns, so that the request can be decoded in borrowed memory.
    * Otherwise the frame is copied first. Strings and numbers can always be kept.

@@ -76,6 +76,7 @@ async function askAll(
 ): Promise<void> {
   for (const { apiKey, name, needs, lowestVersion, highestVersion } of listener === 'broker' ? brokerHandlers : controllerHandlers) {
     if (UNCHECKED.includes(apiKey)) continue
+    if (name === 'DescribeDelegationToken') await catchUp(client, port)
     const restricted = new Set<string>()
     const oldest = smoke ? highestVersion : Math.max(lowestVersion, name === 'Produce' ? 3 : 0)
     for (let version = oldest; version <= highestVersion; version++) {
@@ -91,6 +92,16 @@ async function askAll(
       log.check(`${listener} ${name} needs ${operation} on ${resource}, as it declares`, restricted.has(`no-${resource}-${operation}`))
     }
   }
+}
+
+/** Waits until the node has applied all earlier changes. Apache Kafka's broker can be seconds behind after many new tokens. */
+async function catchUp(client: PermissionClient, port: number): Promise<void> {
+  const principal = `User:marker-${port}`
+  await client.ask(port, 'admin', 'CreateAcls', 3, { ...variants['CreateAcls']?.[0], principal })
+  await eventually('the node has applied all changes', async () => {
+    const found = await client.ask(port, 'admin', 'DescribeAcls', 3, { ...variants['DescribeAcls']?.[0], principalFilter: principal })
+    return found.includes(principal) ? undefined : found
+  })
 }
 
 /** DeleteTopics cannot only validate, so its topics are created again for each user. */

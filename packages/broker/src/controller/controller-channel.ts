@@ -53,7 +53,7 @@ export interface ControllerApi<Request extends MessageSchema, Response extends M
   /** The response if a broker must not forward the request. */
   readonly refusal?: (caller: ControllerCaller, body: Message<Request>) => Input<Response> | undefined
   /** The response to a request that failed as a whole. */
-  readonly errorResponse: (body: Message<Request>, error: RequestError) => Input<Response>
+  readonly errorResponse: (body: Message<Request>, error: RequestError, apiVersion: number) => Input<Response>
   serve(
     controller: ActiveController,
     caller: ControllerCaller,
@@ -73,7 +73,7 @@ export function serveForwarded<Request extends MessageSchema, Response extends M
 ): void {
   const denial = requestDenial(caller.access, api.needs, body, caller.apiVersion)
   if (denial === undefined) api.serve(controller, caller, body, done)
-  else done(api.errorResponse(body, denial))
+  else done(api.errorResponse(body, denial, caller.apiVersion))
 }
 
 /** Sends requests to the active controller (Kafka's NodeToControllerChannelManager and ForwardingManager). */

@@ -53,7 +53,6 @@ import type { ControllerApi } from './controller-channel.ts'
 import { unknownAclElement } from './acl-elements.ts'
 import { withinTime } from './elapsed-requests.ts'
 import * as errors from './error-responses.ts'
-import type { RequestError } from './error-responses.ts'
 
 /** An API that the controller answers with one operation. */
 export function decision<Request extends MessageSchema, Response extends MessageSchema>(
@@ -61,7 +60,7 @@ export function decision<Request extends MessageSchema, Response extends Message
   response: Response,
   needs: Needs<Request>,
   decide: (operations: ControllerOperations, context: ControllerContext, body: Message<Request>) => ControllerResult<Input<Response>>,
-  errorResponse = (_body: Message<Request>, error: RequestError): Input<Response> => errors.wholeError(response, error),
+  errorResponse: ControllerApi<Request, Response>['errorResponse'] = (_body, error) => errors.wholeError(response, error),
 ): ControllerApi<Request, Response> {
   return {
     request,
@@ -74,7 +73,7 @@ export function decision<Request extends MessageSchema, Response extends Message
         (operations, context) => decide(operations, context, body),
         (answer) => {
           if ('response' in answer) done(answer.response)
-          else done(answer.errorCode === code.NOT_CONTROLLER ? undefined : errorResponse(body, answer))
+          else done(answer.errorCode === code.NOT_CONTROLLER ? undefined : errorResponse(body, answer, caller.apiVersion))
         },
       )
     },

@@ -16,7 +16,7 @@ export function withinTime<Request extends MessageSchema, Response extends Messa
   return {
     ...api,
     serve(controller, caller, body, done) {
-      if (hasElapsed(body)) done(api.errorResponse(body, timedOut))
+      if (hasElapsed(body)) done(api.errorResponse(body, timedOut, caller.apiVersion))
       else api.serve(controller, caller, body, done)
     },
   }

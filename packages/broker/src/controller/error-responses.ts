@@ -90,12 +90,17 @@ export function deleteAclsError({ filters }: DeleteAclsRequest, error: RequestEr
   return { filterResults: filters.map(() => error) }
 }
 
-export function electLeadersError({ topicPartitions }: ElectLeadersRequest, error: RequestError): Input<typeof ElectLeadersResponse> {
+export function electLeadersError(
+  { topicPartitions }: ElectLeadersRequest,
+  error: RequestError,
+  apiVersion: number,
+): Input<typeof ElectLeadersResponse> {
   const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
     topic,
     partitionResult: partitions.map((partitionId) => ({ partitionId, ...error })),
   }))
-  return { errorCode: error.errorCode, replicaElectionResults }
+  // Version 0 has no top-level error.
+  return { errorCode: apiVersion === 0 ? 0 : error.errorCode, replicaElectionResults }
 }
 
 export function reassignmentsError(

@@ -82,7 +82,7 @@ export class NodeToControllerChannel implements ControllerChannel {
           this.#connections.send(leader, api, body as Input<Request>, (response) => answered(response as Input<Response> | undefined))
         } else this.#forward(leader, api, caller, body, answered, done)
       },
-      expired: () => done(this.#stopped ? undefined : api.errorResponse(body, timedOut)),
+      expired: () => done(this.#stopped ? undefined : api.errorResponse(body, timedOut, caller.apiVersion)),
     }
     this.#attempt(errand)
   }
@@ -108,7 +108,7 @@ export class NodeToControllerChannel implements ControllerChannel {
       // The client must request ApiVersions again.
       else if (envelope.errorCode === code.UNSUPPORTED_VERSION) done(undefined)
       // The configurations of the two nodes do not match. Kafka does not return this error to the client either.
-      else if (envelope.errorCode !== 0 || envelope.responseData === null) done(api.errorResponse(body, unexpected))
+      else if (envelope.errorCode !== 0 || envelope.responseData === null) done(api.errorResponse(body, unexpected, caller.apiVersion))
       else answered(unsealed(api.response, caller.apiVersion, envelope.responseData) as Input<Response>)
     })
   }

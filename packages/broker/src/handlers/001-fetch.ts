@@ -33,7 +33,7 @@ export const fetch = apiHandler<BrokerParts, typeof FetchRequest, typeof FetchRe
     const context = fetchContext(parts.fetchSessions, request, call.apiVersion, nowMs, nameOf)
     if (context.kind === 'error') return { errorCode: context.errorCode }
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1 && context.targets.some((target) => isReadable(parts, call, target))) {
-      return refuseAll(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
+      return refuseFetch(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
     const parameters = parametersOf(parts, request, call)
     call.trace.isOfFollower = parameters.follower !== undefined
@@ -104,7 +104,7 @@ function isReadable(parts: BrokerParts, { access }: Call, { topic, partition }: 
 }
 
 /** The response for a top-level error. Before version 13 each partition also has the error code, because old clients read only that. */
-function refuseAll(request: FetchRequest, apiVersion: number, errorCode: number): Input<typeof FetchResponse> {
+export function refuseFetch(request: FetchRequest, apiVersion: number, errorCode: number): Input<typeof FetchResponse> {
   const { sessionId } = request
   if (apiVersion >= 13) return { errorCode, sessionId }
   const responses = request.topics.map(({ topic, topicId, partitions }) => ({

@@ -11,6 +11,7 @@ import { callerOf } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
 import { isInternalTopic } from '../internal-topics.ts'
+import { throttleOf } from '../quotas/request-throttle.ts'
 import { topicNameProblem } from '../topic-name.ts'
 import { placementOf } from './partition-placement.ts'
 
@@ -111,7 +112,11 @@ function* topicsOf(parts: BrokerParts, request: MetadataRequest, call: Call<type
     }
     yield
   }
-  if (creatable.length > 0) parts.autoTopicCreation.create(creatable, callerOf(call))
+  if (creatable.length > 0) {
+    // The creation counts for the client's mutation quota, but must not mute a connection that may carry its records.
+    const throttle = throttleOf(parts.quotas, call.session.principal.name, call.clientId)
+    parts.autoTopicCreation.create(creatable, { ...callerOf(call), throttle })
+  }
   pushAll(answers, failed)
   return answers
 }

@@ -132,6 +132,9 @@ function preprocessBroker(
   change: ResourceChange,
   { nodeId, config, servesLoggers, access }: PreprocessingContext,
 ): ChangeOutcome | undefined {
+  // The validation reads files and secrets, so the permission is checked here as well as by the controller.
+  if (!access.allows('AlterConfigs', 'Cluster', CLUSTER_NAME))
+    return refused(code.CLUSTER_AUTHORIZATION_FAILED, errors.CLUSTER_AUTHORIZATION_FAILED.message)
   const perBroker = change.resourceName !== ''
   if (perBroker) {
     if (!/^[+-]?\d+$/.test(change.resourceName)) {
@@ -141,9 +144,6 @@ function preprocessBroker(
       return refused(code.INVALID_REQUEST, `Unexpected broker id, expected ${nodeId}, but received ${change.resourceName}`)
     }
   }
-  // The validation reads files and secrets, so the permission is checked here as well as by the controller.
-  if (!access.allows('AlterConfigs', 'Cluster', CLUSTER_NAME))
-    return refused(code.CLUSTER_AUTHORIZATION_FAILED, errors.CLUSTER_AUTHORIZATION_FAILED.message)
   const failure = servesLoggers
     ? validateBrokerOperations(config, perBroker, change.operations)
     : // AlterConfigs replaces the whole configuration.

@@ -48,7 +48,7 @@ function direct<Request extends MessageSchema, Response extends MessageSchema>(
       arrived?.(parts, body, call)
       const caller = { ...callerOf(call), direct: true } as const
       api.serve(parts.controller, caller, body, (answer) => {
-        const response = answer ?? api.errorResponse(body, notController(parts.controller))
+        const response = answer ?? api.errorResponse(body, notController(parts.controller), caller.apiVersion)
         parts.turn.run(() => call.reply(response))
       })
       return LATER

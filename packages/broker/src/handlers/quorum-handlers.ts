@@ -16,8 +16,9 @@ import {
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { cluster } from '../authorization/needs.ts'
-import type { ApiHandler } from '../api-handler.ts'
+import type { ApiHandler, HandlerDefinition } from '../api-handler.ts'
 import type { ControllerParts } from '../controller/controller-parts.ts'
+import { refuseFetch } from './001-fetch.ts'
 
 /** The requests between the replicas of the metadata log (KIP-595, KIP-853). */
 export const quorumHandlers: readonly ApiHandler<ControllerParts>[] = [
@@ -26,6 +27,7 @@ export const quorumHandlers: readonly ApiHandler<ControllerParts>[] = [
     FetchResponse,
     (body, apiVersion) => ({ api: 'Fetch', apiVersion, body }),
     (reply) => (reply.api === 'Fetch' ? reply.body : undefined),
+    (request, { errorCode }, apiVersion) => refuseFetch(request, apiVersion, errorCode),
   ),
   asked(
     FetchSnapshotRequest,
@@ -65,11 +67,13 @@ function asked<Request extends MessageSchema, Response extends MessageSchema>(
   response: Response,
   question: (body: Message<Request>, apiVersion: number) => QuorumRequest,
   bodyOf: (reply: QuorumReply) => Input<Response> | undefined,
+  errorResponse?: HandlerDefinition<ControllerParts, Request, Response>['errorResponse'],
 ): ApiHandler<ControllerParts> {
   return apiHandler<ControllerParts, Request, Response>({
     request,
     response,
     needs: [cluster('ClusterAction')],
+    errorResponse,
     handle({ controller }, body, call) {
       call.throttle?.exempt()
       controller.replicaRequest({ ...question(body, call.apiVersion), listener: call.listenerName }, (reply) => {

@@ -1,4 +1,5 @@
 import type { Suite } from '../harness/suite.ts'
+import { mixedAccess } from './access/mixed-access.ts'
 import { permissions } from './access/permissions.ts'
 import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
@@ -92,6 +93,7 @@ export const suites: readonly Suite[] = [
   ...protocolSuites,
   permissions,
   securityJudge,
+  mixedAccess,
   quotaRates,
   groupFrames,
   consumerGroupFrames,

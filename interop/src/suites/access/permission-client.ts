@@ -52,7 +52,7 @@ export class PermissionClient {
     }
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     for (const rpc of this.#connections.values()) rpc.close()
     await this.#world.close()
   }

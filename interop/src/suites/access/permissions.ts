@@ -21,14 +21,13 @@ export const permissions: Suite = {
   ownNode: true,
   async run(context) {
     const node = await BrokerNode.start(context.target, { settings, cheapJvm: true })
-    const client = new PermissionClient()
+    await using client = new PermissionClient()
     try {
       await prepare(client, node.port)
       await askAll(context, client, 'broker', node.port)
       await askAll(context, client, 'controller', node.controllerPort)
       await deleteTopics(context, client, node.port)
     } finally {
-      await client.close()
       await node.kill()
       node.remove()
     }

@@ -229,3 +229,11 @@ test('a snapshot is read whole, however large its batches are', () => {
   const read = [...(node.snapshot()?.content.batches ?? [])].flatMap(({ values }) => values.map(({ length }) => length))
   assert.deepEqual(read, sizes)
 })
+
+test('a broker reaches a leader with several listeners at the one that it is configured for', () => {
+  const voter = { ...self, endpoints: [endpoint, { ...endpoint, listener: 'SECURE', port: 9193 }] }
+  const { node, disk } = quorum([voter], undefined, undefined, { nodeId: 2, localEndpoints: [], listenerName: 'SECURE' })
+  new QuorumStateFile(disk, '/meta').write({ epoch: 1, leaderId: 1, votedId: -1, votedDirectoryId: undefined }, 0, [1])
+  node.start(at(1))
+  assert.equal(node.leaderPeer?.port, 9193)
+})

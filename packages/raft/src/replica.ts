@@ -49,6 +49,8 @@ export interface RaftOptions {
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
   /** This node's advertised controller listeners; the first one is used between replicas. Empty for a broker: it never becomes a voter. */
   readonly localEndpoints: readonly Endpoint[]
+  /** For a broker: the listener of the voters that it connects to. */
+  readonly listenerName?: string | undefined
   /** `controller.quorum.auto.join.enable`: this replica makes itself a voter. */
   readonly autoJoin?: boolean
   readonly snapshotPolicy: SnapshotPolicy
@@ -96,7 +98,7 @@ export class Replica {
   }
   /** The listener that replicas use among each other. */
   get defaultListener(): string {
-    return this.options.localEndpoints[0]?.listener ?? ''
+    return this.options.localEndpoints[0]?.listener ?? this.options.listenerName ?? ''
   }
   /** All records below this offset are committed, as far as this replica knows. It never decreases. */
   get highWatermark(): number {

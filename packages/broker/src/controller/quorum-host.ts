@@ -73,6 +73,7 @@ export class QuorumHost {
       staticVoters: options.staticVoters,
       bootstrapServers: config.quorumBootstrapServers,
       localEndpoints: options.localEndpoints,
+      listenerName: config.controllerListenerNames[0],
       autoJoin: config.get('controller.quorum.auto.join.enable'),
       timing: {
         electionTimeoutMs: config.get('controller.quorum.election.timeout.ms'),

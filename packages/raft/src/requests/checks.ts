@@ -81,7 +81,7 @@ export function endpointsOf(
   leaderId: number,
   said: readonly { readonly name?: string; readonly nodeId?: number; readonly host: string; readonly port: number }[],
 ): readonly Endpoint[] {
-  const listener = replica.options.localEndpoints[0]?.listener ?? ''
+  const listener = replica.defaultListener
   const named = said.filter(({ nodeId }) => nodeId === undefined || nodeId === leaderId)
   if (named.length > 0) return named.map(({ name, host, port }) => ({ listener: name ?? listener, host, port }))
   return replica.voters.voters.get(leaderId)?.endpoints ?? []

@@ -24,6 +24,8 @@ export class TestNode {
   /** The error code with which writes fail. */
   diskError: string | undefined
   isIsolated = false
+  /** The last metadata that the node has applied. */
+  image: BrokerParts['metadata']['image'] | undefined
   readonly #options: TestNodeOptions
   readonly #volume = new MemoryVolume()
   #life: Life | undefined
@@ -66,7 +68,7 @@ export class TestNode {
       world: life.world,
       config,
       logging: this.#options.logging,
-      hooks: { ...hooks, serving: (parts) => void (this.#parts = parts) },
+      hooks: { ...hooks, serving: (parts) => void (this.#parts = parts), published: (image) => void (this.image = image) },
       ...(clusterId === undefined ? {} : { newClusterId: clusterId }),
       onFatal: (error) => {
         this.#failure = error

@@ -93,11 +93,11 @@ export class TestNodes {
     for (const { life } of this.all) life?.network.disconnectCutOff()
   }
 
-  /** Waits until the connected brokers know which brokers are running, and have the same metadata. */
+  /** Waits until the controller knows which brokers are running, and the connected brokers have its metadata. */
   async settled(): Promise<void> {
     if (this.#controller === undefined) return
     const look = (): true | undefined => {
-      const images = this.connected.flatMap(({ parts }) => parts?.metadata.image ?? [])
+      const images = [this.#controller, ...this.connected].flatMap((node) => node?.image ?? [])
       const [first] = images
       if (first === undefined) return true
       const isKnown = ({ id, isRunning, isIsolated }: TestNode): boolean =>

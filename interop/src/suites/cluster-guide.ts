@@ -82,7 +82,8 @@ const local = guideSuite('local', 'docs/cluster.md: a supervised cluster on one 
 })
 
 /** Gives a single node records, a transaction and the offsets of a group. */
-async function fill(bootstrapServers: string): Promise<void> {
+async function fill(shell: GuideShell, bootstrapServers: string): Promise<void> {
+  await shell.run(`samsa cluster status --wait -b ${bootstrapServers}`)
   await using kafka = new Kafka({ bootstrapServers })
   const admin = kafka.admin()
   ;(await admin.createTopics([{ name: 'orders', partitions: 6 }])).all()
@@ -107,7 +108,7 @@ const localGrowth = guideSuite('local-growth', 'docs/cluster.md: from samsa star
   const { bootstrapServers, moved } = await onFreePort()
   const grow = section('From `samsa start` to a local cluster').map(moved).join('')
   await shell.run(moved('mkdir single; samsa start > single/node.log 2>&1 & echo $! > single/samsa.pid'))
-  await fill(bootstrapServers)
+  await fill(shell, bootstrapServers)
   await writer.during({ bootstrapServers }, async () => {
     await shell.refuses(grow, /A node is running on samsa-data/)
     await shell.run('ssh single systemctl stop samsa', grow)
@@ -127,7 +128,7 @@ const growth = guideSuite('growth', 'docs/cluster.md: from one machine to three'
   ]
   await shell.run(configure, `# on kafka1\nprintf '%s=1\\n' ${alone.join(' ')} >> /etc/samsa/server.properties`, id, first)
   const bootstrapServers = shell.addresses('kafka1:9092')
-  await fill(bootstrapServers)
+  await fill(shell, bootstrapServers)
   await writer.during({ bootstrapServers }, async () => {
     const printed = await shell.run(others, ...section('From one node to three'), check)
     log.check('it names the settings to change', /Node 1 .*\n +default.replication.factor=3/.test(printed), printed)

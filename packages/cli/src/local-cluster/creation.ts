@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { environmentProperties, unknownKeys } from '@samsa/config'
 import { readMetaProperties } from '@samsa/log'
@@ -36,33 +36,38 @@ const KEYS_OF_ONE_NODE =
 
 /** Creates the folder of a new cluster. After a failure it is empty again. */
 export async function createCluster(folder: string, shape: Shape): Promise<LocalCluster> {
-  if (existsSync(folder) && readdirSync(folder).some((name) => name !== 'lost+found'))
+  mkdirSync(folder, { recursive: true })
+  using _locks = lockDirectories(shape.from === undefined ? [folder] : [folder, shape.from])
+  if (readdirSync(folder).some((name) => name !== 'lost+found' && name !== '.lock'))
     throw new CommandError(`${folder} is not empty and has no cluster: choose another folder with --dir`)
-  using _locks = lockDirectories(shape.from === undefined ? [] : [shape.from])
   const { disk, random } = createNodeWorld()
   const single = shape.from === undefined ? undefined : readMetaProperties(disk, shape.from)
   if (typeof single === 'string' || (shape.from !== undefined && single === undefined))
     throw new CommandError(`${shape.from} is not the data directory of a node: ${single ?? 'it has no meta.properties'}`)
   const clusterId = single?.clusterId ?? randomUuid(random)
   const cluster = new LocalCluster(folder)
-  mkdirSync(folder, { recursive: true })
+  let completeAdoption: (() => void) | undefined
   try {
     await writeNodes(cluster, shape, single?.nodeId ?? 1)
     applyOverrides(cluster, shape.override)
     cluster.updateClientFile()
     const voters = cluster.controllers().map((node) => voterOf(configOf(node), randomUuid(random)))
     for (const node of cluster.controllers()) formatController(configOf(node), clusterId, voters)
-    if (shape.from !== undefined) adopt(cluster, shape.from, voters)
+    if (shape.from !== undefined) completeAdoption = adopt(cluster, shape.from, voters)
   } catch (error) {
     for (const path of [cluster.clientFile, ...cluster.nodes().map((node) => node.folder)]) rmSync(path, { recursive: true, force: true })
     throw error
   }
+  completeAdoption?.()
   replaceFile(join(folder, ID_FILE), `${clusterId}\n`)
   return cluster
 }
 
-/** The controllers continue the metadata log of a single node, and the first broker gets its partitions. The move is the last step. */
-function adopt(cluster: LocalCluster, directory: string, voters: readonly Voter[]): void {
+/**
+ * The controllers continue the metadata log of a single node, and its directory moves to the first broker. Returns the work after that move,
+ * when a failure must no longer remove the folders.
+ */
+function adopt(cluster: LocalCluster, directory: string, voters: readonly Voter[]): () => void {
   const { disk, clock } = createNodeWorld()
   const copy = readMetadataCopy(disk, directory)
   if (copy === undefined || copy.damage !== undefined)
@@ -73,9 +78,13 @@ function adopt(cluster: LocalCluster, directory: string, voters: readonly Voter[
     throw new CommandError(
       `The node of ${directory} has several log directories. Add nodes as in "From one node to three" in docs/cluster.md`,
     )
-  for (const node of cluster.controllers())
-    writeQuorumSnapshot(disk, configOf(node).metadataLogDir, { end: copy.end, records: imageRecords(copy.image), voters }, clock.nowMs())
-  renameSync(directory, configOf(present(cluster.brokers()[0], 'a cluster has a broker')).metadataLogDir)
+  const snapshot = { end: copy.end, records: [...imageRecords(copy.image)], voters }
+  const writeTo = (node: LocalNode): void => void writeQuorumSnapshot(disk, configOf(node).metadataLogDir, snapshot, clock.nowMs())
+  for (const node of cluster.controllers()) writeTo(node)
+  const broker = present(cluster.brokers()[0], 'a cluster has a broker')
+  renameSync(directory, configOf(broker).metadataLogDir)
+  // In its old log the broker is the only voter, so it would elect itself.
+  return () => writeTo(broker)
 }
 
 async function writeNodes(cluster: LocalCluster, shape: Shape, firstBrokerId: number): Promise<void> {

@@ -27,13 +27,15 @@ export interface Outcome {
 export interface RunOptions extends SpawnOptionsWithoutStdio {
   stdin?: string | Buffer
   timeoutMs?: number
+  /** The program is killed when it prints this. */
+  stopAt?: RegExp | undefined
 }
 
 /** Runs a program to its end. A time-out kills it and gives code 124; a program that cannot be started gives 127. */
 export const run = (
   command: string,
   args: readonly string[],
-  { stdin = '', timeoutMs = 60_000, ...options }: RunOptions = {},
+  { stdin = '', timeoutMs = 60_000, stopAt, ...options }: RunOptions = {},
 ): Promise<Outcome> =>
   new Promise((resolve) => {
     const child = start(command, args, options)
@@ -44,7 +46,10 @@ export const run = (
       timedOut = true
       child.kill('SIGKILL')
     }, timeoutMs)
-    child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk))
+    child.stdout.on('data', (chunk: Buffer) => {
+      stdout.push(chunk)
+      if (stopAt?.test(chunk.toString())) child.kill('SIGKILL')
+    })
     child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk))
     const finish = (code: number): void => {
       clearTimeout(timer)

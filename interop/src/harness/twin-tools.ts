@@ -49,8 +49,8 @@ const classes: { readonly [tool: string]: string } = {
 export interface TwinOptions {
   readonly stdin?: string
   readonly timeoutMs?: number
-  /** For a tool whose threads continue after its main method. */
-  readonly ownJvm?: boolean
+  /** For a tool that does not end by itself: it must print this, and is then killed. */
+  readonly stopAt?: RegExp
   /** Takes away what differs by itself. */
   readonly clean?: (text: string) => string
   /** What Apache's tool prints when it has seen all: it is run again until then, where it may look too early. */
@@ -127,6 +127,7 @@ async function runAll(context: SuiteContext, node: BrokerNode, by: 'apache' | 's
     let outcome = await (by === 'apache' ? runApache(context, name, args, options) : runOurs(name, args, options))
     for (let again = 0; again < 20 && by === 'apache' && options.until?.test(outcome.stdout) === false; again++)
       outcome = await runApache(context, name, args, options)
+    context.log.check(`${line} prints ${options.stopAt}`, options.stopAt?.test(outcome.stdout) !== false, outcome.stdout)
     // The broker learns of a change a moment after the controller has answered.
     if (/--(create|delete|alter|execute|add|remove|interval)\b/.test(line)) await sleep(150)
     answers.push({ line, text: textOf(outcome, node, options) })
@@ -150,7 +151,7 @@ function withAddress(args: readonly string[], node: BrokerNode): readonly string
 }
 
 async function runApache(context: SuiteContext, name: string, args: readonly string[], options: TwinOptions): Promise<Outcome> {
-  if (options.ownJvm) return await run('java', [...CHEAP_JVM, '-cp', `${await kafkaJars()}/*`, classes[name] ?? name, ...args], options)
+  if (options.stopAt) return await run('java', [...CHEAP_JVM, '-cp', `${await kafkaJars()}/*`, classes[name] ?? name, ...args], options)
   return await context.tools.run(classes[name] ?? name, args, options.stdin, options.timeoutMs)
 }
 
@@ -158,6 +159,7 @@ async function runOurs(name: string, args: readonly string[], options: TwinOptio
   return await run(join(repositoryDir, 'packages/samsa/bin/samsa'), ['tool', name, ...args], {
     stdin: options.stdin ?? '',
     timeoutMs: options.timeoutMs ?? 30_000,
+    stopAt: options.stopAt,
     env: { ...process.env, TZ: 'UTC' },
   })
 }

@@ -19,14 +19,10 @@ const noNumbers: TwinOptions = { clean: (text) => text.replaceAll(/(?<![\w-])(A[
 const noEpochs: TwinOptions = { clean: (text) => text.replaceAll(/(Epoch: |epoch=)\d+/g, '$1N') }
 const reassign = (verb: string, plan: string): string => `kafka-reassign-partitions ${verb} --reassignment-json-file <dir>/${plan}.json`
 const DESCRIBE = 'kafka-topics --describe --topic moved'
-/** The tool runs until it is killed. Its last report is compared. */
-const verification = (pattern: string): TwinStep => [
-  `kafka-replica-verification --no-bootstrap --broker-list <broker> --topics-include ${pattern} --time -2 --report-interval-ms 500`,
-  {
-    timeoutMs: 15_000,
-    ownJvm: true,
-    clean: (text) => text.match(/max lag .*/g)?.at(-1) ?? text.replaceAll(/^.*(SLF4J|ERROR|WARN).*\n?/gm, ''),
-  },
+/** Only the first report is compared. */
+const VERIFICATION: TwinStep = [
+  'kafka-replica-verification --no-bootstrap --broker-list <broker> --topics-include copied --time -2 --report-interval-ms 500',
+  { timeoutMs: 120_000, stopAt: /max lag is 0 .* at offset 3 /, clean: (text) => /max lag is 0 .* at offset 3 .*/.exec(text)?.[0] ?? '' },
 ]
 
 function writePlans(cluster: Cluster): void {
@@ -61,7 +57,7 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     'kafka-topics --create --topic copied --replica-assignment 1:2:3',
     'kafka-topics --create --topic third --replica-assignment 3',
     ['kafka-console-producer --topic copied --sync', { stdin: 'a\nb\nc\n' }],
-    verification('copied'),
+    VERIFICATION,
     'kafka-cluster list-endpoints',
     'kafka-cluster list-endpoints --controller',
     'kafka-cluster cluster-id --controller',

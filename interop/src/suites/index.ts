@@ -49,6 +49,7 @@ import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
 import { rollingRestart } from './rolling-restart.ts'
 import { runtimes } from './runtimes.ts'
+import { securityGuideSuites } from './security-guide.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
 import { tls } from './tls.ts'
@@ -121,5 +122,6 @@ export const suites: readonly Suite[] = [
   realInput,
   apacheTests,
   ...clusterGuideSuites,
+  ...securityGuideSuites,
   ...toolSuites,
 ]

@@ -1,4 +1,4 @@
-import { readFileSync, realpathSync } from 'node:fs'
+import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
@@ -8,14 +8,19 @@ import { CommandError } from './terminal.ts'
 /** The listeners of `samsa start` without a configuration. */
 export const DEFAULT_LISTENERS = 'PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093'
 
+export const SINGLE_NODE_DATA = 'samsa-data'
+export const SECRETS_FOLDER = 'samsa-security'
+/** `samsa secure` writes this file. If it exists, it replaces the defaults of `samsa start`. */
+export const SECURED_NODE_FILE = `${SECRETS_FOLDER}/server.properties`
+
 /** The defaults of `samsa start`: a single node on loopback with its data in the current folder. */
-const DEFAULTS: Properties = new Map([
+export const DEFAULTS: Properties = new Map([
   ['process.roles', 'broker,controller'],
   ['node.id', '1'],
   ['listeners', DEFAULT_LISTENERS],
   ['controller.listener.names', 'CONTROLLER'],
   ['controller.quorum.bootstrap.servers', '127.0.0.1:9093'],
-  ['log.dirs', 'samsa-data'],
+  ['log.dirs', SINGLE_NODE_DATA],
   ['offsets.topic.replication.factor', '1'],
   ['transaction.state.log.replication.factor', '1'],
   ['transaction.state.log.min.isr', '1'],
@@ -47,6 +52,11 @@ export function readConfiguration(
   } catch (error) {
     throw new CommandError(`Cannot read the configuration file ${file}: ${error instanceof Error ? error.message : String(error)}`)
   }
+}
+
+/** The file of `samsa start` without `-c`. Throws if its folder cannot be read, because a secured node must not start open. */
+export function defaultFile(): string | undefined {
+  return statSync(SECURED_NODE_FILE, { throwIfNoEntry: false }) === undefined ? undefined : SECURED_NODE_FILE
 }
 
 /** The configuration in a file, for a node that runs in `workingDirectory`. Throws a CommandError if it is not valid. */

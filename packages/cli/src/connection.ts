@@ -37,7 +37,7 @@ export async function withCluster<T>(options: ConnectionOptions, use: Use<T>, se
 }
 
 /** The same with Kafka's keys for a client. */
-async function withClusterOf<T>(
+export async function withClusterOf<T>(
   properties: Readonly<Record<string, string>>,
   use: Use<T>,
   settings: Partial<ClusterOptions> = {},

@@ -14,6 +14,7 @@ const byName: { readonly [errorName: string]: string } = {
   REBALANCE_IN_PROGRESS: 'Try again when the rebalance is complete.',
   TRANSACTIONAL_ID_NOT_FOUND: 'samsa transactions list shows the existing transactional ids.',
   UNSUPPORTED_VERSION: 'The broker does not support this request, or only an older version of it.',
+  SASL_AUTHENTICATION_FAILED: 'Check the user and the password in the client file. samsa secure user NAME sets a new password.',
   TOPIC_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
   GROUP_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
   CLUSTER_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
@@ -23,7 +24,7 @@ const byName: { readonly [errorName: string]: string } = {
 export function hintFor(error: unknown): string | undefined {
   if (!(error instanceof Error) || error instanceof CommandError) return undefined
   if (error.name === 'UnreachableError' || (error.cause instanceof Error && error.cause.name === 'UnreachableError'))
-    return 'Check that the cluster is running. samsa start starts a node; -b host:port or SAMSA_BOOTSTRAP_SERVERS selects another cluster.'
+    return 'Check that the cluster is running. samsa start starts a node; -b host:port or SAMSA_BOOTSTRAP_SERVERS selects another cluster. A secured cluster needs --command-config.'
   if (error.name === 'KafkaTimeoutError')
     return 'The cluster is slow, or a partition has no leader. kafka-topics --describe --unavailable-partitions lists partitions without a leader.'
   if (error.message.startsWith('Failed to acquire lock'))

@@ -3,6 +3,7 @@ import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
+import { doctor, secure } from './security/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -22,6 +23,8 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
     .exitOverride()
   start(root, terminal, exit)
   cluster(root, terminal, exit)
+  secure(root, terminal)
+  doctor(root, terminal, exit)
   storage(root, terminal, exit)
   topics(root, terminal, exit)
   produce(root, terminal, exit)

@@ -7,6 +7,9 @@ import { messageOf } from './words.ts'
 /** New values by key; undefined removes the key. */
 export type PropertyChanges = Readonly<Record<string, string | undefined>>
 
+/** The mode of a file with a secret. */
+export const OWNER_ONLY = 0o600
+
 /** A comment, or a line with its continuation lines. */
 const ENTRY = /[ \t]*[#!].*\r?\n|(?:\\\r?\n|\\.|[^\\\n])*\n/g
 

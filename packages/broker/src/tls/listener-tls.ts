@@ -111,7 +111,8 @@ function checkForListening({ keystore, truststore, clientAuth }: TlsSettings): v
   }
 }
 
-function sslOf(config: BrokerConfig, name: string): ListenerSsl {
+/** The `ssl.*` values of a listener. */
+export function sslOf(config: BrokerConfig, name: string): ListenerSsl {
   // With SASL only the listener's own key counts (KIP-684).
   const asksForCertificates =
     config.listenerSecurityProtocolMap.get(name) === 'SSL' || config.properties.has(`listener.name.${name.toLowerCase()}.ssl.client.auth`)

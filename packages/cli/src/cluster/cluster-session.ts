@@ -31,9 +31,12 @@ export class ClusterSession {
   constructor(terminal: Terminal, { dir, bootstrapServer, commandConfig, timeout }: SessionOptions) {
     this.terminal = terminal
     this.#timeoutS = timeout
-    if (dir !== undefined) this.local = LocalCluster.open(dir)
-    else if (bootstrapServer === undefined && commandConfig === undefined) this.local = LocalCluster.find(DEFAULT_FOLDER)
-    this.#connection = this.local === undefined ? { bootstrapServer, commandConfig } : { commandConfig: this.local.clientFile }
+    const given = { bootstrapServer, commandConfig }
+    const found = dir === undefined ? LocalCluster.find(DEFAULT_FOLDER) : LocalCluster.open(dir)
+    const isSelected = found?.isSelectedBy(given) === true
+    this.local = isSelected || dir !== undefined ? found : undefined
+    const file = (isSelected ? commandConfig : undefined) ?? this.local?.clientFile
+    this.#connection = this.local === undefined ? given : { commandConfig: file }
   }
 
   say(line: string): void {

@@ -1,9 +1,11 @@
 import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { configResourceKey } from '@samsa/client'
 import type { Admin, ConfigResource } from '@samsa/client'
+import { defaultFile, SECRETS_FOLDER, SINGLE_NODE_DATA } from '../configuration.ts'
 import { addBrokers } from '../local-cluster/creation.ts'
 import { DEFAULT_FOLDER, LocalCluster } from '../local-cluster/local-cluster.ts'
-import { SINGLE_NODE_DATA, startCluster } from '../local-cluster/start.ts'
+import { startCluster } from '../local-cluster/start.ts'
 import type { ClusterStartOptions } from '../local-cluster/start.ts'
 import { requireSupervisor } from '../local-cluster/supervisor-state.ts'
 import { editProperties, readProperties } from '../properties-file.ts'
@@ -33,9 +35,16 @@ export async function startForGrowth(
   options: SessionOptions & GrowOptions & ClusterStartOptions,
 ): Promise<{ dir?: string }> {
   const { dir = DEFAULT_FOLDER, from = SINGLE_NODE_DATA, bootstrapServer, commandConfig } = options
+  const isElsewhere =
+    bootstrapServer !== undefined || (commandConfig !== undefined && resolve(dirname(commandConfig)) !== resolve(SECRETS_FOLDER))
   const exists = LocalCluster.find(dir) !== undefined
-  if (options.from === undefined && (exists || (bootstrapServer ?? commandConfig) !== undefined || !existsSync(from))) return {}
+  if (options.from === undefined && (exists || isElsewhere || !existsSync(from))) return {}
   if (exists) throw new CommandError(`--from creates a new cluster, but ${dir} already has one: choose another folder with --dir`)
+  if (options.from === undefined && defaultFile() !== undefined) {
+    throw new CommandError(
+      `The node is secured, but the new cluster is open until you run samsa secure again. To accept that, add --from ${from}`,
+    )
+  }
   if (options.dryRun === true)
     throw new CommandError(`--dry-run needs a running cluster. Without it, ${from} becomes the first broker of ${dir}`)
   await startCluster(terminal, { ...options, from, detach: true })

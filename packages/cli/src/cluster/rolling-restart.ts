@@ -1,5 +1,4 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { runForHost } from '../host-command.ts'
 import { configOf } from '../local-cluster/local-cluster.ts'
 import { requireSupervisor, restartProcess } from '../local-cluster/supervisor-state.ts'
 import { CommandError } from '../terminal.ts'
@@ -64,7 +63,7 @@ async function settled(session: ClusterSession): Promise<ClusterState> {
 function restarter({ local }: ClusterSession, exec: string | undefined): (member: Member) => Promise<void> {
   if (exec !== undefined) {
     if (!/\{(id|host)\}/.test(exec)) throw new CommandError('--exec must contain {host} or {id}, or it would always restart the same node')
-    return (member) => runFor(member, exec)
+    return ({ id, host }) => runForHost(exec, host, { id: String(id) })
   }
   if (local === undefined)
     throw new CommandError(
@@ -74,12 +73,4 @@ function restarter({ local }: ClusterSession, exec: string | undefined): (member
   // An invalid file is found before a node is stopped.
   for (const node of local.nodes()) configOf(node)
   return ({ id }) => restartProcess(local, id)
-}
-
-async function runFor({ id, host }: Member, template: string): Promise<void> {
-  // The name comes from the network and goes to a shell.
-  if (!/^[\w:][\w.:-]*$/.test(host)) throw new CommandError(`Node ${id} advertises ${JSON.stringify(host)}, which is not a host name`)
-  const command = template.replaceAll('{id}', String(id)).replaceAll('{host}', host)
-  const [code, signal] = await once(spawn(command, { shell: true, stdio: 'inherit' }), 'exit')
-  if (code !== 0) throw new CommandError(`The command failed with ${signal ?? `exit code ${code}`}: ${command}`)
 }

@@ -4,7 +4,7 @@ import type { Node } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
-import { DEFAULT_LISTENERS, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
+import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
 import { portHolder } from '../start/port-holder.ts'
 import { choosePorts, portOf, takenPort } from '../start/ports.ts'
@@ -81,7 +81,8 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
   const isHttps = http !== undefined && httpSecurityListener(config)?.securityProtocol.endsWith('SSL') === true
-  if (screen !== undefined) await showPage(terminal, screen, node, { listeners, directories: config.logDirs, http, isHttps })
+  if (screen !== undefined)
+    await showPage(terminal, screen, node, { listeners: withProtocols(listeners, config), directories: config.logDirs, http, isHttps })
   if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, COLLECT_AFTER_MS).unref()
   const fatal = await Promise.race([failed.promise, interruption(terminal)])
@@ -101,7 +102,11 @@ function stopWithParent({ interrupted }: Terminal): void {
 }
 
 /** Reads the configuration. If it has no listeners, `--port` sets the port, and the other ports are free ones. */
-async function configure({ config, override, port: given = [] }: StartOptions): Promise<{ loaded: LoadedConfig; httpPort?: number }> {
+async function configure({
+  config = defaultFile(),
+  override,
+  port: given = [],
+}: StartOptions): Promise<{ loaded: LoadedConfig; httpPort?: number }> {
   const port = portOf(given)
   const loaded = readConfiguration(config, override, process.cwd())
   if (config === undefined && loaded.properties.get('listeners') === DEFAULT_LISTENERS) {
@@ -113,6 +118,12 @@ async function configure({ config, override, port: given = [] }: StartOptions): 
       `--port ${port} conflicts with listeners=${loaded.properties.get('listeners') ?? ''}: set the port in listeners, or remove one of the two`,
     )
   return { loaded }
+}
+
+function withProtocols(addresses: readonly string[], { brokerListeners }: BrokerConfig): string[] {
+  return brokerListeners.map(
+    ({ securityProtocol }, at) => `${addresses[at]}${securityProtocol === 'PLAINTEXT' ? '' : ` (${securityProtocol})`}`,
+  )
 }
 
 async function showPage(

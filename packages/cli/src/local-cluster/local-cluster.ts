@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import type { BrokerConfig } from '@samsa/config'
 import { validConfiguration } from '../configuration.ts'
+import type { ConnectionOptions } from '../connection.ts'
 import { editProperties, readProperties } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 
@@ -42,9 +43,21 @@ export class LocalCluster {
     return readFileSync(join(this.folder, ID_FILE), 'utf8').trim()
   }
 
+  get secretsFolder(): string {
+    return join(this.folder, 'security')
+  }
+
+  get adminFile(): string {
+    return join(this.secretsFolder, 'admin.properties')
+  }
+
+  get isSecured(): boolean {
+    return existsSync(this.adminFile)
+  }
+
   /** The settings with which commands connect to this cluster. */
   get clientFile(): string {
-    return join(this.folder, 'client.properties')
+    return this.isSecured ? this.adminFile : join(this.folder, 'client.properties')
   }
 
   /** The command line of `samsa cluster` for this cluster. */
@@ -75,11 +88,22 @@ export class LocalCluster {
     return this.nodes().filter(({ role }) => role === 'controller')
   }
 
-  /** The addresses of the first listener of all brokers. */
+  /** The addresses of all brokers, for the client file. */
   bootstrapServers(): string {
-    return this.brokers()
-      .map((node) => addressOf(node))
-      .join(',')
+    const addresses = this.brokers()
+      .map(configOf)
+      .map(({ advertisedListeners: all }) => all.find((each) => this.isSecured && each.securityProtocol === 'SASL_SSL') ?? all[0])
+    return addresses.map((each) => `${each?.host || 'localhost'}:${each?.port}`).join(',')
+  }
+
+  /** Whether the options name no cluster, or this one. They often come from the environment. */
+  isSelectedBy({ bootstrapServer, commandConfig }: ConnectionOptions): boolean {
+    if (bootstrapServer === undefined) return commandConfig === undefined || resolve(commandConfig).startsWith(resolve(this.folder) + sep)
+    const own = readProperties(this.clientFile).get('bootstrap.servers')?.split(',') ?? []
+    return bootstrapServer
+      .replaceAll('localhost', '127.0.0.1')
+      .split(',')
+      .every((address) => own.includes(address))
   }
 
   updateClientFile(): void {
@@ -90,13 +114,6 @@ export class LocalCluster {
 /** Throws a CommandError if the file of the node is not valid. */
 export function configOf(node: LocalNode): BrokerConfig {
   return validConfiguration(node.file, node.folder)
-}
-
-/** `host:port` of the first listener. */
-export function addressOf(node: LocalNode): string {
-  const { advertisedListeners, advertisedControllerListeners } = configOf(node)
-  const [first] = node.role === 'broker' ? advertisedListeners : advertisedControllerListeners
-  return `${first?.host}:${first?.port}`
 }
 
 export function portsOf(node: LocalNode): number[] {

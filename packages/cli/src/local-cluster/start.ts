@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { SINGLE_NODE_DATA } from '../configuration.ts'
 import { stopInOwnTime } from '../interruption.ts'
 import { readProperties } from '../properties-file.ts'
 import { portOf } from '../start/ports.ts'
@@ -27,7 +28,6 @@ export interface ClusterStartOptions {
   readonly from?: string
 }
 
-export const SINGLE_NODE_DATA = 'samsa-data'
 /** The message of a detached supervisor after its lines of progress. */
 const READY = 'ready'
 const LOCK_ATTEMPTS = 5
@@ -131,8 +131,9 @@ function clusterPage(cluster: LocalCluster, stop: string): string {
   const metrics = cluster.brokers().flatMap(({ file }) => readProperties(file).get('http.listener') || [])
   return pageOf('The Samsa cluster is running.', [
     ['Kafka', cluster.bootstrapServers()],
+    ...(cluster.isSecured ? [['Login', `export SAMSA_COMMAND_CONFIG=${cluster.adminFile}`] as const] : []),
     ['Files', `${cluster.folder} (settings, data and log of each node)`],
-    ['Metrics', metrics.map((address) => `http://${address}/metrics`).join(' ')],
+    ['Metrics', `/metrics at ${metrics.join(', ')}`],
     ['Status', cluster.command('status')],
     ['Stop', stop],
   ])

@@ -65,13 +65,31 @@ export function processFindings(cluster: LocalCluster): Finding[] {
 
 /** Stops a node cleanly, and waits until the supervisor has started it again. */
 export async function restartProcess(cluster: LocalCluster, id: number): Promise<void> {
+  await untilReady(cluster, await replaceProcess(cluster, id))
+}
+
+/** For settings with which old and new nodes cannot work together. The brokers stop while their controllers still run. */
+export async function restartTogether(cluster: LocalCluster): Promise<void> {
+  const before: ProcessState[] = []
+  for (const nodes of [cluster.brokers(), cluster.controllers()])
+    before.push(...(await Promise.all(nodes.map(({ id }) => replaceProcess(cluster, id)))))
+  for (const each of before.toReversed()) await untilReady(cluster, each)
+}
+
+/** Returns the state of the old process when it has ended. */
+async function replaceProcess(cluster: LocalCluster, id: number): Promise<ProcessState> {
   const before = processOf(cluster, id)
-  if (before?.pid === undefined) throw new CommandError(`Node ${id} is not a running process of the cluster in ${cluster.folder}`)
-  process.kill(before.pid, 'SIGTERM')
-  await until(`Node ${id} has not restarted`, () => {
+  if (before === undefined) throw new CommandError(`Node ${id} is not a process of the cluster in ${cluster.folder}`)
+  if (before.pid !== undefined) process.kill(before.pid, 'SIGTERM')
+  await until(`Node ${id} has not stopped`, () => processOf(cluster, id)?.pid !== before.pid)
+  return before
+}
+
+async function untilReady(cluster: LocalCluster, { id, failures }: ProcessState): Promise<void> {
+  await until(`Node ${id} has not started`, () => {
     const now = processOf(cluster, id)
-    if (now !== undefined && now.failures > before.failures) throw new CommandError(`Node ${id} has failed with ${now.lastFailure}`)
-    return now?.isReady === true && now.pid !== before.pid
+    if (now !== undefined && now.failures > failures) throw new CommandError(`Node ${id} has failed with ${now.lastFailure}`)
+    return now?.isReady === true
   })
 }
 

@@ -1,0 +1,92 @@
+import { randomBytes, X509Certificate } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createAuthority, issueCertificate } from '@samsa/certificates'
+import { checkHostName } from '../host-command.ts'
+import { OWNER_ONLY, replaceFile } from '../properties-file.ts'
+import { CommandError } from '../terminal.ts'
+
+/** All nodes have this subject, so a new node needs no change of `super.users` on the others. */
+export const NODE_SUBJECT = 'CN=samsa-node'
+const AUTHORITY_DAYS = 3650
+const DAY_MS = 86_400_000
+
+/** The files that a node needs. The key and its certificate share one file, so a renewal replaces both at once. */
+export interface Stores {
+  readonly keystore: string
+  readonly truststore: string
+}
+
+export function storesIn(folder: string): Stores {
+  return { keystore: join(folder, 'node.pem'), truststore: join(folder, 'ca.pem') }
+}
+
+/** Creates a folder that other users cannot read, and that Git ignores. */
+export function makePrivateFolder(folder: string): void {
+  if (mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) replaceFile(join(folder, '.gitignore'), '*\n')
+}
+
+/** The folder of a certificate authority. `nodes/HOST` has the files for each machine. */
+export class Authority {
+  readonly folder: string
+  readonly certificateFile: string
+  readonly keyFile: string
+
+  private constructor(folder: string) {
+    this.folder = folder
+    this.certificateFile = join(folder, 'ca.pem')
+    this.keyFile = join(folder, 'ca-key.pem')
+  }
+
+  static open(folder: string): Authority {
+    const authority = new Authority(folder)
+    if (existsSync(authority.keyFile)) return authority
+    throw new CommandError(
+      `${authority.keyFile} is missing. Run this where samsa secure has created the authority, or name its folder with --secrets`,
+    )
+  }
+
+  /** An existing authority is never replaced, even if its key was moved away. */
+  static async openOrCreate(folder: string): Promise<Authority> {
+    const authority = new Authority(folder)
+    if (existsSync(authority.certificateFile)) return Authority.open(folder)
+    const subject = `CN=Samsa authority ${randomBytes(4).toString('hex')}`
+    const { certificate, key } = await createAuthority({ subject, nowMs: Date.now(), days: AUTHORITY_DAYS })
+    makePrivateFolder(folder)
+    replaceFile(authority.keyFile, key, OWNER_ONLY)
+    replaceFile(authority.certificateFile, certificate)
+    return authority
+  }
+
+  /** The machines that have a certificate. */
+  hosts(): string[] {
+    const nodes = join(this.folder, 'nodes')
+    return existsSync(nodes) ? readdirSync(nodes).filter((host) => existsSync(this.storesOf(host).keystore)) : []
+  }
+
+  storesOf(host: string): Stores {
+    return storesIn(join(this.folder, 'nodes', host))
+  }
+
+  /** Issues a new key and certificate, and returns the day on which it expires. It keeps all earlier names, or a running node would refuse it. */
+  async issue(host: string, otherNames: readonly string[], days: number): Promise<string> {
+    for (const name of [host, ...otherNames]) checkHostName(name)
+    const own = { certificate: readFileSync(this.certificateFile, 'utf8'), key: readFileSync(this.keyFile, 'utf8') }
+    const nowMs = Date.now()
+    const daysLeft = Math.floor((new X509Certificate(own.certificate).validToDate.getTime() - nowMs) / DAY_MS)
+    if (days > daysLeft)
+      throw new CommandError(`The authority expires in ${daysLeft} days. Use fewer --days, or replace it: see docs/security.md`)
+    const { keystore, truststore } = this.storesOf(host)
+    const hosts = [...new Set([host, ...otherNames, ...namesIn(keystore)])]
+    const { certificate, key } = await issueCertificate(own, { subject: NODE_SUBJECT, hosts, nowMs, days })
+    mkdirSync(join(this.folder, 'nodes', host), { recursive: true })
+    replaceFile(truststore, own.certificate)
+    replaceFile(keystore, key + certificate, OWNER_ONLY)
+    return new Date(nowMs + days * DAY_MS).toISOString().slice(0, 10)
+  }
+}
+
+function namesIn(keystore: string): string[] {
+  if (!existsSync(keystore)) return []
+  return new X509Certificate(readFileSync(keystore)).subjectAltName?.split(', ').map((name) => name.slice(name.indexOf(':') + 1)) ?? []
+}

@@ -25,6 +25,7 @@ const produceAndConsume = (size: number, label: string, codec = 'none'): Row => 
     await session.touchMemory()
     const produced = await session.measured(() => session.produce(topic, size, count, codec))
     const bytes = count * size
+    await session.cacheTopic(topic)
     const consumed = await session.measured(() => session.consume(topic, PARTITIONS, count))
     await session.deleteTopic(topic)
     const result: Measures = {

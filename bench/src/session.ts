@@ -1,4 +1,5 @@
 // One round on one broker or cluster: fresh directory, warm-up, then the rows in order.
+import { globSync } from 'node:fs'
 import { exited, mustRun, run, sleep, start } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
 import type { NodeOptions, Target } from '../../interop/src/harness/nodes.ts'
@@ -23,6 +24,8 @@ export interface SessionOptions {
   quick: boolean
   pinned: boolean
 }
+
+export const segmentsOf = (node: BrokerNode, topic: string): string[] => globSync(node.logDirs.map((dir) => `${dir}/${topic}-[0-9]*/*.log`))
 
 export class Session {
   /** The first node. */
@@ -193,6 +196,12 @@ export class Session {
   /** So that the row does not measure the hypervisor handing out fresh pages. */
   async touchMemory(): Promise<void> {
     await touchMemory(this.options.quick ? 2048 : 5120)
+  }
+
+  /** Reads the segments of a topic, so that a reader finds them in the page cache. Some virtual machines evict pages after seconds. */
+  async cacheTopic(topic: string): Promise<void> {
+    const segments = this.nodes.flatMap((node) => segmentsOf(node, topic))
+    await mustRun('sh', ['-c', 'cat "$@" "$@" > /dev/null', 'sh', ...segments], { timeoutMs: 300_000 })
   }
 
   usage() {

@@ -1,9 +1,9 @@
 // The rows of three nodes: three replicas, acks=all, min.insync.replicas=2.
-import { globSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { sleep } from '../../../interop/src/harness/children.ts'
-import type { BrokerNode } from '../../../interop/src/harness/nodes.ts'
 import type { Row, Setup } from '../row.ts'
 import { latency } from '../rows.ts'
+import { segmentsOf } from '../session.ts'
 import { ClusterSession } from './cluster-session.ts'
 import { failover, rollingRestart } from './failover.ts'
 import { metadata } from './metadata.ts'
@@ -48,7 +48,6 @@ const replicatedLatency: Row<ClusterSession> = {
   run: async (session) => Object.fromEntries(Object.entries(await latency.run(session)).map(([name, ms]) => [`cluster: ${name}`, ms])),
 }
 
-const segmentsOf = (node: BrokerNode, topic: string): string[] => globSync(node.logDirs.map((dir) => `${dir}/${topic}-*/*.log`))
 const bytesOf = (files: readonly string[]): number => files.reduce((sum, file) => sum + statSync(file).size, 0)
 
 /** The moment at which the files have that many bytes together. */

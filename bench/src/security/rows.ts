@@ -18,6 +18,7 @@ async function produceAndConsume(session: SecuredSession, topic: string, count: 
   await session.createTopic(topic, PARTITIONS)
   await touchMemory(Math.ceil((2 * count * RECORD_BYTES) / 2 ** 20))
   const produced = await session.measured(() => session.produce(topic, RECORD_BYTES, count, 'none', session.tlsSettings))
+  await session.cacheTopic(topic)
   const consumed = await session.measured(() => session.consume(topic, PARTITIONS, count, session.tlsSettings))
   await session.deleteTopic(topic)
   const measures: Measures = {}

@@ -50,3 +50,15 @@ test('jobs run in a worker with its own disk and report their progress, and late
   ])
   await compute.close()
 })
+
+test('a burst of serial jobs starts one worker', async () => {
+  const compute = new NodeCompute(4)
+  const path = join(folder, 'serial')
+  writeFileSync(path, Buffer.from([7]))
+  let workers = 0
+  process.on('worker', () => workers++)
+  const run = () => new Promise((resolve) => compute.submit({ ...job, isSerial: true }, { path }, (_error, output) => resolve(output)))
+  assert.deepEqual(await Promise.all([run(), run(), run()]), [7, 7, 7])
+  assert.equal(workers, 1)
+  await compute.close()
+})

@@ -6,6 +6,7 @@ import type { ComputeReply, ComputeRequest } from './compute-message.ts'
 
 interface Task {
   readonly request: ComputeRequest
+  readonly isSerial: boolean
   readonly done: (error: Error | undefined, output: unknown) => void
   readonly progress: ((fraction: number) => void) | undefined
 }
@@ -25,6 +26,7 @@ export class NodeCompute implements Compute {
   readonly #size: number
   readonly #seats: Seat[] = []
   readonly #waiting: Task[] = []
+  readonly #waitingSerial: Task[] = []
   #nextId = 0
   #closed = false
 
@@ -38,7 +40,9 @@ export class NodeCompute implements Compute {
     const request = { id: this.#nextId, module: job.module, input }
     // The job determines the type of the output, and structured cloning keeps it.
     const typed = done as (error: Error | undefined, output: unknown) => void
-    this.#waiting.push({ request, done: typed, progress })
+    const { isSerial = false } = job
+    const queue = isSerial ? this.#waitingSerial : this.#waiting
+    queue.push({ request, isSerial, done: typed, progress })
     this.#next()
   }
 
@@ -46,6 +50,7 @@ export class NodeCompute implements Compute {
   async close(): Promise<void> {
     this.#closed = true
     this.#waiting.length = 0
+    this.#waitingSerial.length = 0
     await Promise.all(
       this.#seats.splice(0).map((seat) => {
         clearTimeout(seat.idle)
@@ -55,13 +60,18 @@ export class NodeCompute implements Compute {
   }
 
   #next(): void {
-    if (this.#closed || this.#waiting.length === 0) return
+    this.#runFirstOf(this.#waiting)
+    if (!this.#seats.some(({ task }) => task?.isSerial)) this.#runFirstOf(this.#waitingSerial)
+  }
+
+  #runFirstOf(queue: Task[]): void {
+    if (this.#closed || queue.length === 0) return
     let seat = this.#seats.find((each) => each.task === undefined)
     if (seat === undefined) {
       if (this.#seats.length >= this.#size) return
       seat = this.#start()
     }
-    const task = this.#waiting.shift()
+    const task = queue.shift()
     if (task === undefined) return
     seat.task = task
     clearTimeout(seat.idle)

@@ -8,6 +8,8 @@ export interface Job<Input, Output> {
   readonly name: string
   readonly module: string
   readonly run: JobFunction<Input, Output>
+  /** Such jobs run one after the other. For work that comes in bursts and is not urgent, since each further worker takes memory and time to start. */
+  readonly isSerial?: boolean
 }
 
 export type JobFunction<Input, Output> = (input: Input, context: JobContext) => Output

@@ -1,6 +1,5 @@
 import { DiskError } from '@samsa/ports'
 import type { Job, JobContext } from '@samsa/ports'
-import { withFailures } from '../cleaning/job-outcome.ts'
 import type { JobFailure } from '../cleaning/job-outcome.ts'
 
 export interface RemovalInput {
@@ -12,7 +11,8 @@ export interface RemovalInput {
 
 /** Removes files in a worker: freeing the blocks of a large one takes milliseconds. */
 export default function removeFiles({ files, tree }: RemovalInput, { disk }: JobContext): JobFailure | undefined {
-  return withFailures(() => {
+  // `withFailures` would make the worker load the whole protocol.
+  try {
     for (const path of files) {
       try {
         disk.remove(path)
@@ -22,11 +22,15 @@ export default function removeFiles({ files, tree }: RemovalInput, { disk }: Job
     }
     if (tree !== undefined) disk.removeTree(tree)
     return undefined
-  })
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error
+    return { failed: 'disk', code: error.code, path: error.path, message: error.message }
+  }
 }
 
 export const REMOVAL_JOB: Job<RemovalInput, JobFailure | undefined> = {
   name: 'remove files',
   module: import.meta.url,
   run: removeFiles,
+  isSerial: true,
 }

@@ -11,8 +11,8 @@ import { Connection } from '../wire/connection.ts'
 import { SCRAM_USERS } from './logins/site.ts'
 
 const STRANGERS = 2000
-const ROUNDS = 3
-const MAX_GROWTH_MIB = 48
+const ROUNDS = 6
+const MAX_GROWTH_MIB = 32
 const HEAD = { correlationId: 1, clientId: 'stranger' }
 
 function login(mechanism: string, ...messages: (string | Uint8Array)[]): Buffer {
@@ -76,6 +76,11 @@ export const loginStorm: Suite = {
       residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
       log.note(`round ${round}: ${residentMib.at(-1)} MiB, ${await latency()}`)
     }
-    log.check('the memory is flat', Math.max(...residentMib) - (residentMib[0] ?? 0) < MAX_GROWTH_MIB, residentMib.join())
+    // The heap grows to its working size in the first rounds.
+    log.check(
+      'the memory is flat',
+      Math.max(...residentMib) - Math.max(...residentMib.slice(0, ROUNDS / 2)) < MAX_GROWTH_MIB,
+      residentMib.join(),
+    )
   },
 }

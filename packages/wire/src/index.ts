@@ -18,6 +18,7 @@ export { saslClient, scramNonce, unknownMechanism } from './sasl/client-mechanis
 export { digests } from './sasl/digests.ts'
 export { gssapiServers } from './sasl/gssapi.ts'
 export { LoginMemory } from './sasl/login-memory.ts'
+export { LoginQueue } from './sasl/login-queue.ts'
 export { oauthBearerClient } from './sasl/oauth-client.ts'
 export { providerEndpoint } from './sasl/provider-endpoint.ts'
 export { RefreshedValue } from './sasl/refreshed-value.ts'

@@ -60,6 +60,10 @@ class GssContext implements KerberosContext {
   checkCredential(): void {
     try {
       this.#gss.call('gss_acquire_cred_from', ...this.#credentialValues())
+    } catch {
+      // The library's message names neither.
+      const { principal = 'any principal', keytab = 'the default keytab' } = this.#identity
+      throw new KerberosError(`${keytab} cannot be read, or has no key for ${principal}`)
     } finally {
       this.close()
     }

@@ -31,7 +31,7 @@ export function gssapiClient(world: World, settings: SaslSettings): BuiltInClien
         await initiate(context, send)
       } catch (error) {
         if (!(error instanceof KerberosError)) throw error
-        const message = `no Kerberos ticket for ${service}/${host}: ${error.message}`
+        const message = `no Kerberos ticket for ${service}/${host} with ${identity.keytab ?? 'the ticket cache'}: ${error.message}`
         throw error.isTemporary ? new RpcError('connect', message) : new Error(message)
       } finally {
         context.close()

@@ -18,6 +18,7 @@ import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Authenticator, ServerConnection, ServerRequest } from '../server-connection.ts'
 import type { Session } from '../session.ts'
 import type { LoginMemory } from './login-memory.ts'
+import type { LoginQueue } from './login-queue.ts'
 
 /** A mechanism that a listener offers. */
 export interface ServerMechanism {
@@ -47,6 +48,7 @@ export interface LoginObserver {
 export interface SaslListener {
   readonly clock: Clock
   readonly memory: LoginMemory
+  readonly queue: LoginQueue
   readonly observer: LoginObserver
   /** `sasl.server.max.receive.size` */
   readonly maxMessageBytes: number
@@ -105,19 +107,14 @@ export class ServerAuthenticator implements Authenticator {
       if (!this.#beginsAgain(request)) return this.#closeIfExpired(request)
     }
     if (!this.admits(request.frame.byteLength)) return true
-    const state = this.#state
-    if (state.is === 'versions or handshake' && request.apiKey === apiKeys.ApiVersions) {
+    if (this.#state.is === 'versions or handshake' && request.apiKey === apiKeys.ApiVersions) {
       // A client with an unknown version sends the request again (KIP-511).
       if (request.apiVersion <= HIGHEST_API_VERSIONS) this.#enter({ is: 'handshake' })
       return false
     }
-    try {
-      if (state.is === 'messages') this.#message(state, request)
-      else if (state.is !== 'ended' && request.apiKey === apiKeys.SaslHandshake) this.#handshake(request)
-      else this.#abort(`${unexpected(request)} during SASL handshake.`)
-    } catch (error) {
-      this.#stepFailed(request, error)
-    }
+    // The frame is borrowed memory.
+    const copy = { ...request, frame: Buffer.from(request.frame) }
+    this.#listener.queue.add(() => this.#handle(copy))
     return true
   }
 
@@ -144,6 +141,17 @@ export class ServerAuthenticator implements Authenticator {
     this.#listener.observer.expired(this.#connection.session)
     this.#connection.close()
     return true
+  }
+
+  #handle(request: ServerRequest): void {
+    const state = this.#state
+    try {
+      if (state.is === 'messages') this.#message(state, request)
+      else if (state.is !== 'ended' && request.apiKey === apiKeys.SaslHandshake) this.#handshake(request)
+      else this.#abort(`${unexpected(request)} during SASL handshake.`)
+    } catch (error) {
+      this.#stepFailed(request, error)
+    }
   }
 
   #handshake(request: ServerRequest): void {
@@ -181,8 +189,7 @@ export class ServerAuthenticator implements Authenticator {
       if (state.areBare) this.#connection.respond(isSilent ? undefined : bareFrame(challenge))
       else this.#connection.respond(frameOf(SaslAuthenticateResponse, request, body))
     }
-    // The frame is borrowed memory, and a step may end later.
-    const step = state.server.step(Buffer.from(state.areBare ? request.frame : bodyOf(SaslAuthenticateRequest, request).authBytes))
+    const step = state.server.step(state.areBare ? request.frame : bodyOf(SaslAuthenticateRequest, request).authBytes)
     if (step instanceof Promise) step.then(answer).catch((error: unknown) => this.#stepFailed(request, error))
     else answer(step)
   }
@@ -224,7 +231,7 @@ export class ServerAuthenticator implements Authenticator {
     this.#connection.endGracefully()
     this.#after(this.#listener.failureDelayMs, () => {
       this.#after(LOGIN_TIMEOUT_MS, () => this.#connection.close())
-      this.#connection.respond(response)
+      this.#listener.queue.add(() => this.#connection.respond(response))
     })
   }
 

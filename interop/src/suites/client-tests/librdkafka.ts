@@ -1,6 +1,7 @@
 // librdkafka's tests that need brokers, built from the sources in the npm package node-rdkafka.
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { cacheDir, kafkaJars } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -60,7 +61,7 @@ async function runTest(name: string, flags: readonly string[], env: NodeJS.Proce
   const options = { cwd: testsDir, env: { ...env, TESTS: name }, timeoutMs: 1_800_000 }
   const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', '-V', kafkaVersion(), ...flags], options)
   writeFileSync(join(env['KAFKA_PATH'] ?? '', `${name}.out`), stderr + stdout)
-  const hasPassed = new RegExp(`\\| ${name}\\w* *\\| +PASSED`).test(stdout)
+  const hasPassed = new RegExp(`\\| ${name}\\w* *\\| +PASSED`).test(stripVTControlCharacters(stdout))
   return {
     name,
     outcome: code === 0 ? (hasPassed ? 'passed' : 'skipped') : 'failed',

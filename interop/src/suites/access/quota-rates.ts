@@ -10,12 +10,12 @@ import { mustRun, sleep, start } from '../../harness/children.ts'
 import type { BrokerNode } from '../../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
 
-const BYTES_PER_SECOND = 200_000
+const BYTES_PER_SECOND = 100_000
 const VALUE = 'x'.repeat(4000)
 /** The first windows allow a burst. After it the traffic comes in waves of eleven seconds, and the measurement needs ten of them. */
 const BURST_MS = 15_000
 const MEASURED_MS = 120_000
-const STORED_RECORDS = 12_000
+const STORED_RECORDS = 5000
 
 /** Starts a client whose id and topic are `name`. Returns a function that reports its records so far. */
 type Client = (scene: {
@@ -34,7 +34,7 @@ const clients: Readonly<Record<string, Client>> = {
     return () => endOffset(admin, name)
   },
   async 'librdkafka-producer'({ node, admin, name, started }) {
-    const child = start(await kcat(), [...kcatArguments(node, name), '-P', '-X', 'batch.size=100000'])
+    const child = start(await kcat(), [...kcatArguments(node, name), '-P', '-X', 'batch.size=50000'])
     started.defer(() => void child.kill('SIGKILL'))
     child.stdin.write(`${VALUE}\n`.repeat(STORED_RECORDS))
     return () => endOffset(admin, name)
@@ -75,7 +75,7 @@ async function prepare(node: BrokerNode, admin: Admin, name: string): Promise<vo
   ;(await admin.createTopics([{ name, partitions: 1 }])).all()
   if (name.endsWith('producer')) return await setQuota(admin, name, 'producer_byte_rate', BYTES_PER_SECOND)
   const stdin = `${VALUE}\n`.repeat(STORED_RECORDS)
-  await mustRun(await kcat(), [...kcatArguments(node, name), '-P', '-X', 'batch.num.messages=10'], { stdin })
+  await mustRun(await kcat(), [...kcatArguments(node, name), '-P', '-X', 'batch.num.messages=6'], { stdin })
   await setQuota(admin, name, 'consumer_byte_rate', BYTES_PER_SECOND)
 }
 

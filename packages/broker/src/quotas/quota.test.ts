@@ -34,16 +34,17 @@ test('the most specific limit applies, and its form says which clients share it'
   assert.equal(quota.usageOf('ann', 'app', 0), undefined)
 })
 
-test('a consumer gets its rate within 5 % with responses of any size', () => {
+test('a consumer gets its burst and then its rate within 2 % with responses of any size', () => {
   for (const bytes of [10, 100, 200, 250, 260, 700, 3000, 6000, 10_500, 12_000, 50_000]) {
     const usage = usageWith(1000)
     let [nowMs, received] = [0, 0]
-    while (nowMs < 1_000_000) {
+    while (nowMs < Math.max(100_000, 50 * bytes)) {
       const { isAdmitted, throttleMs } = usage.admitResponse(bytes, nowMs)
       if (isAdmitted) received += bytes
       nowMs += throttleMs + 2
     }
-    assert.ok(Math.abs(received / nowMs - 1) < 0.05, `${bytes} bytes: ${received / nowMs} of the quota`)
+    const share = (received - usage.burst) / nowMs
+    assert.ok(Math.abs(share - 1) < 0.02, `${bytes} bytes: ${share} of the quota`)
   }
 })
 

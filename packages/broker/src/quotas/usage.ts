@@ -64,14 +64,16 @@ export class Usage {
   }
 
   /**
-   * Counts a fetch response if it fits the quota. The windows decide about small ones, as in Kafka. They would admit only one response of 6
+   * Counts a fetch response if it fits the quota. Small ones are admitted whenever Kafka's windows admit them. They would admit only one response of 6
    * seconds' quota in 11 seconds, and never one of 12 seconds' quota, so the token bucket decides about large ones.
    */
   admitResponse(bytes: number, nowMs: number): Admission {
     const { limit } = this
     const tokens = this.tokens(nowMs)
-    if (tokens >= 0 && bytes <= (LARGE_RESPONSE * limit * this.#windows.sizeMs) / 1000) {
-      const throttleMs = this.record(bytes, nowMs)
+    const ofOneWindow = (limit * this.#windows.sizeMs) / 1000
+    if (tokens >= 0 && bytes <= LARGE_RESPONSE * ofOneWindow) {
+      // After a burst the windows alone admit only 92 % of the rate for minutes. The bucket, less its extra window, admits the rest.
+      const throttleMs = Math.min(this.record(bytes, nowMs), this.#bucket.msUntil(bytes + ofOneWindow, limit))
       if (throttleMs > 0) this.rate.record(-bytes, nowMs)
       else this.#bucket.take(Math.min(bytes, tokens))
       return { isAdmitted: throttleMs === 0, throttleMs }

@@ -7,7 +7,6 @@ export const rollingRestart: Suite = {
   name: 'rolling-restart',
   title: 'Three nodes restart one after the other, and clients with default settings see no error',
   smoke: true,
-  light: true,
   ownNode: true,
   async run({ target, log, smoke, nightly }) {
     await using cluster = await Cluster.start([target, target, target])

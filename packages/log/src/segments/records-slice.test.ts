@@ -51,3 +51,11 @@ test('a retained slice can be read after its segment was deleted, and holds its 
   world.disk.settle()
   assert.equal(world.disk.openFiles.size, 0)
 })
+
+test('a slice names its range of the file, unless it is empty', () => {
+  const world = new LogWorld()
+  assert.equal(recordsOf(world).fileRange(), undefined)
+  world.append({ values: ['value'] })
+  const records = recordsOf(world)
+  assert.partialDeepStrictEqual(records.fileRange(), { position: 0, byteLength: records.bytes().length })
+})

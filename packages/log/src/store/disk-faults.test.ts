@@ -115,3 +115,11 @@ test('a checkpoint that cannot be written takes its directory offline', () => {
   world.pass(5000)
   assert.deepEqual(world.failures, ['/a EIO'])
 })
+
+test('a log that is being cleaned is not offered for cleaning', () => {
+  const { world, log } = prepared()
+  const { compaction } = world.store
+  assert.ok(compaction.examine(log, world.clock.timeMs))
+  compaction.clean(log, LIMITS, world.clock.timeMs, () => {})
+  assert.equal(compaction.examine(log, world.clock.timeMs), undefined)
+})

@@ -41,7 +41,10 @@ const line = (tool: string, args: string): TwinStep => [`${tool} --no-bootstrap 
 /** Names of operations come in the order of a Java set, which changes from run to run; the group that a reader would join has a random number. */
 function settled(text: string): string {
   const operations = (list: string): string => list.split('\n').sort().join('\n')
-  return text.replaceAll(/(?:^ +\t[A-Z][A-Za-z]+ *\n)+/gm, operations).replaceAll(/perf-consumer-\d+/g, 'perf-consumer-N').replace(/^[\w-]{22}$/m, '<uuid>')
+  return text
+    .replaceAll(/(?:^ +\t[A-Z][A-Za-z]+ *\n)+/gm, operations)
+    .replaceAll(/perf-consumer-\d+/g, 'perf-consumer-N')
+    .replace(/^[\w-]{22}$/m, '<uuid>')
 }
 
 /** Each tool's help, and its error for an invalid command line. */

@@ -26,6 +26,8 @@ const runClasses = async (
       '-Xmx1g',
       '-XX:+EnableDynamicAgentLoading',
       '-XX:TieredStopAtLevel=1',
+      // For MiniKdc.
+      '--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED',
       `-Dsamsa.program=${join(repositoryDir, 'packages/samsa/bin/samsa')}`,
       `-Dsamsa.program.with.principals=${join(import.meta.dirname, 'apache-tests/node-with-principals.ts')}`,
       '-Dlog4j2.level=OFF',

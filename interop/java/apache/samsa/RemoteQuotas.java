@@ -85,16 +85,17 @@ record RemoteQuotas(SamsaNode node) {
             });
     }
 
-    /** Kafka creates the metrics of a client with its first request, Samsa only if it has a quota. An absent throttle time is Kafka's NaN. */
+    /** The throttle time of a client that was not throttled is NaN in Kafka. In Samsa it is 0, or absent if the client has no quota. */
     private KafkaMetric metric(MetricName name) {
         Map<String, String> tags = new HashMap<>(name.tags());
         tags.computeIfPresent("user", (tag, user) -> URLDecoder.decode(user, StandardCharsets.UTF_8));
         String labels = Stream.of("user", "client-id").filter(tag -> !tags.getOrDefault(tag, "").isEmpty())
             .map(tag -> tag.replace('-', '_') + "=\"" + tags.get(tag) + "\"").collect(Collectors.joining(","));
         String sample = ("kafka_server_" + name.group() + "_" + name.name()).toLowerCase(Locale.ROOT).replace('-', '_') + (labels.isEmpty() ? "" : "{" + labels + "}");
-        if (!name.name().equals("throttle-time") && node.metric(sample).isEmpty()) return null;
+        boolean isThrottleTime = name.name().equals("throttle-time");
+        if (!isThrottleTime && node.metric(sample).isEmpty()) return null;
         return new Facade().on("metricValue", call -> {
-            double value = node.recentMetric(sample).orElse(Double.NaN);
+            double value = node.recentMetric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
             List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
             return value;
         }).as(KafkaMetric.class);

@@ -32,6 +32,9 @@ const reasons: Readonly<Record<string, string>> = {
   'it rewrites a segment under a running broker: Samsa sends the damaged bytes, so the error comes from the consumer and has another text': `
     PlaintextAdminIntegrationTest.testDeleteRecordsAfterCorruptRecords
   `,
+  'it reads the maximum of a histogram, and one throttled request in more than a thousand is above the highest quantile of the metrics': `
+    ClientIdQuotaTest.testQuotaOverrideDelete UserQuotaTest.testQuotaOverrideDelete UserClientIdQuotaTest.testQuotaOverrideDelete
+  `,
   'a race in the test itself: it waits for a topic to be gone that it has just asked for': `
     ProducerFailureHandlingTest.testCannotSendToInternalTopic
   `,

@@ -259,7 +259,6 @@ export class Broker implements MetadataPublisher {
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
     this.#turn.run(() => {
       this.#metadata.replace(image)
-      this.#options.hooks.published?.(image)
       this.#applyBrokerConfigs(delta, image)
       for (const follow of this.#followers) follow(delta, image)
       const waiters = this.#imageWaiters

@@ -1,5 +1,4 @@
 import type { PartitionLog } from '@samsa/log'
-import type { MetadataImage } from '@samsa/metadata'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
 import type { BrokerParts } from './broker-parts.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
@@ -12,8 +11,6 @@ export interface NodeHooks {
    * get exactly one response, or be closed.
    */
   readonly receive?: (connection: ServerConnection, request: ServerRequest, serve: (request: ServerRequest) => void) => void
-  /** Called with each image of the metadata, also on a node that is only a controller. */
-  readonly published?: (image: MetadataImage) => void
   /** Called with the parts of the broker before it serves requests. */
   readonly serving?: (parts: BrokerParts) => void
   /** Called with this node's replica of the metadata log before it starts. */

@@ -68,7 +68,11 @@ export class TestNode {
       world: life.world,
       config,
       logging: this.#options.logging,
-      hooks: { ...hooks, serving: (parts) => void (this.#parts = parts), quorumOpened: (quorum) => quorum.publishTo({ name: 'testing', onMetadataUpdate: (_delta, image) => void (this.image = image) }) },
+      hooks: {
+        ...hooks,
+        serving: (parts) => void (this.#parts = parts),
+        quorumOpened: (quorum) => quorum.publishTo({ name: 'testing', onMetadataUpdate: (_delta, image) => void (this.image = image) }),
+      },
       ...(clusterId === undefined ? {} : { newClusterId: clusterId }),
       onFatal: (error) => {
         this.#failure = error

@@ -96,6 +96,8 @@ const MAX_BYTES = 16 * 1024 * 1024
 const LEADERS_MS = 10_000
 /** How long to wait for a topic that a client has just created. */
 const APPEAR_MS = 1000
+/** How long to wait for a topic that the controller has confirmed. */
+const CREATED_MS = 30_000
 /** Up to this lag, the remaining records are read and counted, because transaction markers and aborted records have offsets but are not returned to consumers. */
 const COUNTED_OFFSETS = 1000
 
@@ -127,7 +129,7 @@ export class Topics {
     )
     for (const { name, errorCode, errorMessage } of response.topics) refuse(errorCode, `topic ${name} was not created`, errorMessage)
     // The broker learns about new topics slightly later than the controller.
-    for (const { name } of wanted) await this.facts(name)
+    for (const { name } of wanted) await this.facts(name, { timeoutMs: CREATED_MS })
   }
 
   async delete(name: string): Promise<void> {

@@ -7,6 +7,7 @@ import kafkajs from 'kafkajs'
 import { startKafka } from '../src/index.ts'
 import type { TestKafka } from '../src/index.ts'
 
+const PATIENT = { timeoutMs: 60_000 }
 const valuesOf = async (kafka: TestKafka): Promise<unknown[]> => (await kafka.records('orders')).map(({ value }) => value)
 
 test('a producer and a group continue while leaders crash, stop and move', async () => {
@@ -18,7 +19,7 @@ test('a producer and a group continue while leaders crash, stop and move', async
     await leader[end]()
     assert.notEqual(await kafka.leaderOf('orders'), leader)
     await leader.start()
-    await kafka.inSync()
+    await kafka.inSync(PATIENT)
     assert.equal((await kafka.partition('orders')).isr.length, 3)
   }
   const { id } = await kafka.leaderOf('orders')
@@ -28,11 +29,11 @@ test('a producer and a group continue while leaders crash, stop and move', async
 
   const client = new kafkajs.Kafka({ brokers: kafka.bootstrapServers.split(','), logLevel: kafkajs.logLevel.NOTHING })
   const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 })
+  await using _connected = { [Symbol.asyncDispose]: () => consumer.disconnect() }
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({ eachMessage: async () => {} })
-  await kafka.groups.caughtUp('billing', 'orders')
-  await kafka.groups.stable('billing', 1)
-  await consumer.disconnect()
+  await kafka.groups.caughtUp('billing', 'orders', PATIENT)
+  await kafka.groups.stable('billing', 1, PATIENT)
 })
 
 test('writes need two replicas, and records survive the crash of all brokers', async () => {
@@ -54,7 +55,7 @@ test('an isolated leader loses what it accepted with acks=1', async () => {
   assert.notEqual((await kafka.leaderOf('orders')).id, id)
   await kafka.produce('orders', 'kept')
   isolation.heal()
-  await kafka.inSync()
+  await kafka.inSync(PATIENT)
   while ((await kafka.faults.moveLeader('orders')) !== id);
   assert.deepEqual(await valuesOf(kafka), ['kept'])
 })

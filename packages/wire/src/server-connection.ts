@@ -342,7 +342,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #serveFrom(bytes: Uint8Array, nowMs: number): number {
     this.#startedMs = nowMs
     const served = this.#frames.push(bytes)
-    this.#charge(0, served)
+    // The handlers' time is measured, and includes most of the work on these bytes. Only the read is left, which is expensive with TLS.
+    this.#charge(0, this.connection.tls === undefined ? served / 4 : served)
     const { refusedBytes } = this.#frames
     if (refusedBytes !== undefined) this.close(refusal(refusedBytes, this.#environment.maxRequestBytes))
     return served

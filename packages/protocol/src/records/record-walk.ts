@@ -23,6 +23,7 @@ const MIN_BODY_BYTES = 6
 /**
  * Checks the structure of `count` records in `bytes[start, limit)`, with nothing left over, in one pass over the varints (5-8 ns a record).
  * Reading beyond the end yields undefined, which the arithmetic turns to 0; the comparison with the record's end finds it.
+ * Varints of two bytes are the usual lengths and deltas, so they are read without a call.
  */
 export function walkRecords(bytes: Uint8Array, start: number, limit: number, count: number, walk: RecordWalk): RecordWalk {
   let at = start
@@ -37,7 +38,8 @@ export function walkRecords(bytes: Uint8Array, start: number, limit: number, cou
   for (let index = 0; index < count; index++) {
     if (at >= limit) return failed(walk, 'structure')
     let raw = bytes[at++]!
-    if (raw >= 0x80) {
+    if (raw >= 0x80 && bytes[at]! < 0x80 && !walk.isOverlong) raw = (raw & 0x7f) | (bytes[at++]! << 7)
+    else if (raw >= 0x80) {
       raw = readWide(bytes, at, raw, walk)
       at = walk.at
       if (at > limit) return failed(walk, 'structure')
@@ -50,7 +52,8 @@ export function walkRecords(bytes: Uint8Array, start: number, limit: number, cou
     // The attributes of a record have no meaning yet.
     at++
     raw = bytes[at++]!
-    if (raw >= 0x80) {
+    if (raw >= 0x80 && bytes[at]! < 0x80) raw = (raw & 0x7f) | (bytes[at++]! << 7)
+    else if (raw >= 0x80) {
       raw = readWideLong(bytes, at, raw, walk)
       at = walk.at
     }
@@ -63,14 +66,16 @@ export function walkRecords(bytes: Uint8Array, start: number, limit: number, cou
     if (timestampDelta < min) min = timestampDelta
 
     raw = bytes[at++]!
-    if (raw >= 0x80) {
+    if (raw >= 0x80 && bytes[at]! < 0x80) raw = (raw & 0x7f) | (bytes[at++]! << 7)
+    else if (raw >= 0x80) {
       raw = readWide(bytes, at, raw, walk)
       at = walk.at
     }
     if (((raw >>> 1) ^ -(raw & 1)) !== index) inOrder = false
 
     raw = bytes[at++]!
-    if (raw >= 0x80) {
+    if (raw >= 0x80 && bytes[at]! < 0x80) raw = (raw & 0x7f) | (bytes[at++]! << 7)
+    else if (raw >= 0x80) {
       raw = readWide(bytes, at, raw, walk)
       at = walk.at
     }
@@ -79,7 +84,8 @@ export function walkRecords(bytes: Uint8Array, start: number, limit: number, cou
     if (at >= end) return failed(walk, 'structure')
 
     raw = bytes[at++]!
-    if (raw >= 0x80) {
+    if (raw >= 0x80 && bytes[at]! < 0x80) raw = (raw & 0x7f) | (bytes[at++]! << 7)
+    else if (raw >= 0x80) {
       raw = readWide(bytes, at, raw, walk)
       at = walk.at
     }

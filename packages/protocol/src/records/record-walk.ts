@@ -49,8 +49,7 @@ export function walkRecords(bytes: Uint8Array, start: number, limit: number, cou
     const end = at + size
     if (size < MIN_BODY_BYTES || end > limit) return failed(walk, 'structure')
 
-    // The attributes of a record have no meaning yet.
-    at++
+    at++ // The attributes of a record have no meaning yet.
     raw = bytes[at++]!
     if (raw >= 0x80 && bytes[at]! < 0x80) raw = (raw & 0x7f) | (bytes[at++]! << 7)
     else if (raw >= 0x80) {

@@ -4,7 +4,7 @@ import { formatDurably } from '@samsa/metadata'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Voter } from '@samsa/raft'
 import { CommandError } from '../terminal.ts'
-import { storageWorld } from '../tools/server/storage-tool.ts'
+import { storageWorld } from '../tools/server/storage-world.ts'
 
 /** Takes the locks of the data directories that exist, so that no node starts on them. Throws if a node is running. */
 export function lockDirectories(directories: readonly string[]): Disposable {

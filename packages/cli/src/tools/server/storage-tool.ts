@@ -1,6 +1,3 @@
-import type { StorageToolWorld } from '@samsa/metadata'
-import { createNodeWorld } from '@samsa/node-runtime'
-import { digests } from '@samsa/wire'
 import { compileNodeAhead } from '../../compile-cache.ts'
 import { CommandError } from '../../terminal.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
@@ -36,6 +33,7 @@ export async function runStorage(
   err: (line: string) => void,
 ): Promise<number> {
   const { runStorageTool } = await import('@samsa/metadata')
+  const { storageWorld } = await import('./storage-world.ts')
   const { readConfiguration, storageConfigOf } = await import('../../configuration.ts')
   const code = runStorageTool(args, {
     ...storageWorld(),
@@ -50,15 +48,4 @@ export async function runStorage(
   })
   if (code === 0 && args[0] === 'format') await compileNodeAhead()
   return code
-}
-
-/** The storage tool's environment, without its output and configuration. */
-export function storageWorld(): Omit<StorageToolWorld, 'out' | 'err' | 'loadConfig' | 'program'> {
-  const world = createNodeWorld()
-  return {
-    disk: world.disk,
-    random: world.random,
-    nowMs: world.clock.nowMs(),
-    digests,
-  }
 }

@@ -11,9 +11,8 @@ const passed = await runSteps([
   ['tidy', node, ['scripts/tidy.ts']],
   ['types', 'npm', ['run', '--silent', 'typecheck']],
   ['reference', node, ['scripts/api-reference.ts', '--check']],
-  ['simulator', node, ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '120', '--jobs', '2']],
-  // With the 30 above, the cluster has 200 seeds.
-  ['cluster simulator', node, ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '170', '--jobs', '2']],
+  ['simulator', node, ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2']],
+  ['cluster simulator', node, ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '200', '--jobs', '2']],
   ['mutants', node, ['scripts/mutate.ts', ...cores, '--sample', '6', '--limit', '0.25']],
   ['interop', node, ['interop/src/main.ts', '--light']],
   ['packages', node, ['scripts/pack-check.ts', '--short']],

@@ -12,6 +12,7 @@ import { words } from './tool-script.ts'
 
 /** Kafka's scripts and the classes that they run. */
 const classes: { readonly [tool: string]: string } = {
+  'connect-internal-topics': 'org.apache.kafka.tools.ConnectInternalTopics',
   'kafka-acls': 'org.apache.kafka.tools.AclCommand',
   'kafka-broker-api-versions': 'org.apache.kafka.tools.BrokerApiVersionsCommand',
   'kafka-client-metrics': 'org.apache.kafka.tools.ClientMetricsCommand',

@@ -10,6 +10,7 @@ import { groupLines } from './tool-lines/groups.ts'
 import { internalLines } from './tool-lines/internals.ts'
 import { metadataShellLines } from './tool-lines/metadata-shell.ts'
 import { otherGroupLines } from './tool-lines/other-groups.ts'
+import { connectTopicsLines } from './tool-lines/connect-topics.ts'
 import { recordLines } from './tool-lines/records.ts'
 import { streamsResetLines } from './tool-lines/streams-reset.ts'
 import { topicLines } from './tool-lines/topics.ts'
@@ -38,6 +39,7 @@ export const toolSuites: readonly Suite[] = [
   suite('acls', aclLines, aclSettings),
   suite('metadata-shell', metadataShellLines),
   suite('streams-reset', streamsResetLines),
+  suite('connect-topics', connectTopicsLines),
   suite('other-groups', otherGroupLines),
   {
     name: 'tools-cluster',

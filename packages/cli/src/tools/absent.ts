@@ -11,7 +11,6 @@ export const absent: { readonly [name: string]: string } = {
   'connect-standalone': CONNECT,
   'connect-distributed': CONNECT,
   'connect-plugin-path': CONNECT,
-  'connect-internal-topics': 'Connect does not exist yet. kafka-topics can create the internal topics of a Connect worker',
   'connect-mirror-maker': 'MirrorMaker does not exist yet',
   trogdor: "Kafka's test framework needs Java's clients. kafka-verifiable-producer and kafka-verifiable-consumer are available",
 }

@@ -8,6 +8,10 @@ interface CatalogueEntry {
 
 /** Kafka's tools by the names of their scripts. The code of a tool is loaded when it runs. */
 export const catalogue: { readonly [name: string]: CatalogueEntry } = {
+  'connect-internal-topics': {
+    summary: 'create the internal topics of a Connect cluster',
+    load: async () => (await import('./connect/internal-topics.ts')).internalTopics,
+  },
   'kafka-acls': {
     summary: 'list, add and remove access control lists',
     load: async () => (await import('./security/acl-command.ts')).acls,

@@ -19,15 +19,17 @@ export function argparseHelp(parser: ParserSpec, above: readonly ParserSpec[]): 
     if (commands !== undefined && !isTitled) lines.push(...commandsHelp(parser))
   }
   if (options.length > 0) lines.push('\n', 'optional arguments:\n', ...options.map((argument) => argumentHelp(argument, parser)))
-  if (isTitled) lines.push('\n', `${commands?.title ?? ''}:\n`, ...commandsHelp(parser))
+  if (isTitled) lines.push(...heading(commands), ...commandsHelp(parser))
   for (const [index, group] of (parser.groups ?? []).entries()) {
     if (!isSeparateGroup(parser, index)) continue
-    lines.push('\n')
-    if (group.title !== undefined) lines.push(`${group.title}:\n`)
-    if (group.description !== undefined) lines.push(`  ${wrap(group.description, 2, '  ')}\n`, '\n')
+    lines.push(...heading(group))
     lines.push(...parser.arguments.filter((argument) => argument.group === index).map((argument) => argumentHelp(argument, parser)))
   }
   return lines.join('')
+}
+
+function heading({ title, description }: { readonly title?: string; readonly description?: string }): string[] {
+  return ['\n', title === undefined ? '' : `${title}:\n`, description === undefined ? '' : `  ${wrap(description, 2, '  ')}\n\n`]
 }
 
 /** `usage: …`, wrapped. */
@@ -152,7 +154,7 @@ const commandsSyntax = (parser: ParserSpec): string =>
 
 function commandsHelp(parser: ParserSpec): string[] {
   const parsers = parser.commands?.parsers ?? []
-  return [entry(commandsSyntax(parser), ''), ...parsers.map((each) => commandEntry(each))]
+  return [entry(commandsSyntax(parser), ''), ...parsers.filter((each) => each.help !== undefined).map(commandEntry)]
 }
 
 function commandEntry(parser: ParserSpec): string {

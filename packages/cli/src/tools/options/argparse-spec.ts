@@ -40,6 +40,7 @@ export interface ParserSpec {
   readonly groups?: readonly GroupSpec[]
   readonly commands?: {
     readonly title?: string
+    readonly description?: string
     readonly metavar?: string
     readonly dest?: string
     readonly parsers: readonly ParserSpec[]

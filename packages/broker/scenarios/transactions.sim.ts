@@ -37,7 +37,7 @@ const SETTINGS = {
 /**
  * Transactional producers, each in one or two processes with the same id, on a node that is killed or loses power. They crash, stall beyond
  * their timeout, are cut off, and use both ways of adding partitions. These rules must always hold: a transaction is visible completely or
- * not at all, as its producer was told; a fenced producer can do nothing more; read_committed readers see only records that are there at
+ * not at all, as reported to its producer; a fenced producer can do nothing more; read_committed readers see only records that are there at
  * the end; copies arrive once and in order; a committed offset is the last one that was committed. At the end no transaction is open, and a
  * coordinator that loads its log again has the same state as before.
  */

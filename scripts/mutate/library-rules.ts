@@ -38,7 +38,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'has all errors',
       faults: [{ file: 'broker-config.ts', code: 'ConfigProblems(problems)', broken: 'ConfigProblems(problems.slice(0, 1))' }],
     },
-    { line: '`ConfigFailure`', heldBy: 'alter.test.ts' },
+    { line: '`Refusal`', heldBy: 'alter.test.ts' },
     { line: 'their exact text', heldBy: 'value.test.ts' },
   ],
   metrics: [

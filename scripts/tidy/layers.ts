@@ -16,6 +16,7 @@ const rows: readonly (readonly string[])[] = [
 
 /** … and from these siblings. */
 const siblings: Readonly<Record<string, readonly string[]>> = {
+  config: ['protocol'],
   raft: ['log'],
   metadata: ['log', 'raft', 'auth'],
   replication: ['log'],

@@ -49,8 +49,8 @@ class Writer {
     const marker = buildEndTxnMarker({ type, producerId: this.#id, producerEpoch: this.#epoch, coordinatorEpoch: 0, timestampMs: nowMs })
     const offset = log.logEndOffset
     const outcome = log.append(marker, { origin: 'coordinator', leaderEpoch: 0, nowMs })
-    assert(outcome.error === 0 || log.isOffline, () => `marker: error ${outcome.error}`)
-    history.add({ offset, producerId: this.#id, commit }, outcome.error === 0)
+    assert(outcome.errorCode === 0 || log.isOffline, () => `marker: error ${outcome.errorCode}`)
+    history.add({ offset, producerId: this.#id, commit }, outcome.errorCode === 0)
     log.updateHighWatermark(log.logEndOffset)
   }
 
@@ -93,7 +93,7 @@ class Writer {
     else {
       // A loss of power removed acknowledged records, so the producer starts a new epoch, as real clients do. The next marker ends an open
       // transaction.
-      assert(outcome.error === 45 || outcome.error === 59, () => `append: error ${outcome.error}`)
+      assert(outcome.errorCode === 45 || outcome.errorCode === 59, () => `append: error ${outcome.errorCode}`)
       this.#epoch += 1
       this.#sequence = 0
     }

@@ -127,7 +127,7 @@ function batchesFrom(log: PartitionLog, from: number): Set<number> {
   const found = new Set<number>()
   for (let next = from; next < log.logEndOffset;) {
     const outcome = log.read(next, 100_000, { isolation: 'logEnd', minOneMessage: true })
-    assert('records' in outcome, () => `read at ${next}: error ${outcome.error}`)
+    assert('records' in outcome, () => `read at ${next}: error ${outcome.errorCode}`)
     const before = next
     for (const { baseOffset, nextOffset } of readBatches(outcome.records.bytes())) {
       found.add(baseOffset)

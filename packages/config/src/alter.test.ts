@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { errorCodes, Refusal } from '@samsa/protocol'
 import { applyOperations, malformedOperations, validateBrokerOperations } from './alter.ts'
 import { BrokerConfig } from './broker-config.ts'
 import { validateClientMetricsConfigs } from './client-metrics-validation.ts'
 import { AlterOperation, ConfigResourceType } from './config-entry.ts'
-import type { ConfigFailure, ConfigOperation, Properties } from './config-entry.ts'
+import type { ConfigOperation, Properties } from './config-entry.ts'
 import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 import { validateGroupConfigs } from './group-validation.ts'
 import { parseProperties } from './properties-file.ts'
@@ -15,10 +16,10 @@ const testdata = new URL('../testdata/', import.meta.url)
 const facts = JSON.parse(readFileSync(new URL('describe-configs-4.4.0.json', testdata), 'utf8'))
 const started = parseProperties(readFileSync(new URL('server.properties', testdata), 'utf8'))
 
-/** The exceptions of Kafka's client by error name. */
-const exceptions = new Map<string, string>([
-  ['INVALID_CONFIG', 'InvalidConfigurationException'],
-  ['INVALID_REQUEST', 'InvalidRequestException'],
+/** The exceptions of Kafka's client by error code. */
+const exceptions = new Map<number, string>([
+  [errorCodes.INVALID_CONFIG, 'InvalidConfigurationException'],
+  [errorCodes.INVALID_REQUEST, 'InvalidRequestException'],
 ])
 
 type OperationName = keyof typeof AlterOperation
@@ -60,7 +61,7 @@ class Cluster {
   }
 
   /** Applies the operations to one resource, as the handler of IncrementalAlterConfigs does. */
-  alter(type: keyof typeof ConfigResourceType, name: string, operations: readonly ConfigOperation[]): ConfigFailure | undefined {
+  alter(type: keyof typeof ConfigResourceType, name: string, operations: readonly ConfigOperation[]): Refusal | undefined {
     const refused = malformedOperations(operations)
     if (refused !== undefined) return refused
     if (type === 'BROKER') {
@@ -69,9 +70,9 @@ class Cluster {
     }
     const stored = this.stored.get(`${type}/${name}`) ?? new Map<string, string>()
     const applied = applyOperations(ConfigResourceType[type], stored, operations)
-    if (applied.failure !== undefined) return applied.failure
+    if (applied instanceof Refusal) return applied
     const proposed = new Map<string, string>(stored)
-    for (const [key, value] of applied.changes) {
+    for (const [key, value] of applied) {
       if (value === null) proposed.delete(key)
       else proposed.set(key, value)
     }
@@ -94,7 +95,7 @@ for (const [type, name, given, expected] of facts.errors) {
   const title = given.map((parts: readonly string[]) => parts.join(' ')).join(', ')
   test(`${type} ${name}: ${title} has the same result as in Kafka`, () => {
     const failure = new Cluster().alter(type, name, operations)
-    const ours = failure === undefined ? null : `${exceptions.get(failure.error)}|${failure.message}`
+    const ours = failure === undefined ? null : `${exceptions.get(failure.errorCode)}|${failure.errorMessage}`
     assert.equal(ours, expected)
   })
 }

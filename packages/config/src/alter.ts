@@ -1,5 +1,6 @@
+import { Refusal } from '@samsa/protocol'
 import { AlterOperation, ConfigResourceType } from './config-entry.ts'
-import type { ConfigFailure, ConfigOperation, Properties } from './config-entry.ts'
+import type { ConfigOperation, Properties } from './config-entry.ts'
 import { brokerDefinition, definitionOf } from './definitions.ts'
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 
@@ -12,13 +13,13 @@ const operationNames = ['SET', 'DELETE', 'APPEND', 'SUBTRACT']
  * Checks the operations of one resource for duplicates, nulls and unknown operations, before the keys are checked. The broker does this for
  * both AlterConfigs requests (in the older one every operation is SET).
  */
-export function malformedOperations(operations: readonly ConfigOperation[]): ConfigFailure | undefined {
+export function malformedOperations(operations: readonly ConfigOperation[]): Refusal | undefined {
   if (new Set(operations.map((operation) => operation.name)).size !== operations.length) {
-    return { error: 'INVALID_REQUEST', message: 'Error due to duplicate config keys' }
+    return new Refusal('INVALID_REQUEST', 'Error due to duplicate config keys')
   }
   const nulls = operations.filter((operation) => operation.configOperation !== AlterOperation.DELETE && operation.value === null)
   if (nulls.length > 0) {
-    return { error: 'INVALID_REQUEST', message: `Null value not supported for : ${nulls.map((operation) => operation.name).join(', ')}` }
+    return new Refusal('INVALID_REQUEST', `Null value not supported for : ${nulls.map((operation) => operation.name).join(', ')}`)
   }
   return undefined
 }
@@ -28,11 +29,7 @@ export function malformedOperations(operations: readonly ConfigOperation[]): Con
  * changes. APPEND and SUBTRACT work only with lists, and start with the default if there is no stored value. Unchanged values are left out,
  * except for brokers, which also reload unchanged values.
  */
-export function applyOperations(
-  resourceType: number,
-  stored: Properties,
-  operations: readonly ConfigOperation[],
-): { readonly changes: ConfigChanges; readonly failure?: undefined } | { readonly failure: ConfigFailure } {
+export function applyOperations(resourceType: number, stored: Properties, operations: readonly ConfigOperation[]): ConfigChanges | Refusal {
   const changes = new Map<string, string | null>()
   for (const { name, configOperation, value } of operations) {
     const before = stored.get(name) ?? null
@@ -43,14 +40,14 @@ export function applyOperations(
       const key = definitionOf(resourceType)?.keys.get(name)
       if (key?.type !== 'LIST') {
         const operation = operationNames[configOperation] ?? String(configOperation)
-        return { failure: { error: 'INVALID_CONFIG', message: `Can't ${operation} to key ${name} because its type is not LIST.` } }
+        return new Refusal('INVALID_CONFIG', `Can't ${operation} to key ${name} because its type is not LIST.`)
       }
       const parts = (before ?? key.defaultText ?? '').split(',').filter((part) => part !== '')
       after = changedList(parts, splitJava(value ?? ''), configOperation === AlterOperation.APPEND).join(',')
     }
     if (after !== before || resourceType === ConfigResourceType.BROKER) changes.set(name, after)
   }
-  return { changes }
+  return changes
 }
 
 function changedList(parts: readonly string[], given: readonly string[], append: boolean): readonly string[] {
@@ -78,19 +75,19 @@ export function validateBrokerOperations(
   dynamic: DynamicBrokerConfig,
   perBroker: boolean,
   operations: readonly ConfigOperation[],
-): ConfigFailure | undefined {
+): Refusal | undefined {
   const proposed = new Map(perBroker ? dynamic.brokerConfigs : dynamic.defaultConfigs)
   for (const { name, configOperation, value } of operations) {
     const operation = operationNames[configOperation]
-    if (operation === undefined) return { error: 'INVALID_REQUEST', message: `Unknown operations type ${configOperation}` }
+    if (operation === undefined) return new Refusal('INVALID_REQUEST', `Unknown operations type ${configOperation}`)
     if (operation === 'SET') proposed.set(name, value ?? '')
     else if (operation === 'DELETE') proposed.delete(name)
     else {
       const key = brokerDefinition.keys.get(name)
-      if (key === undefined) return { error: 'INVALID_CONFIG', message: `Unknown config name: ${name}` }
+      if (key === undefined) return new Refusal('INVALID_CONFIG', `Unknown config name: ${name}`)
       if (key.type !== 'LIST') {
         const message = `Config value ${operation.toLowerCase()} is not allowed for config key: ${name}`
-        return { error: 'INVALID_CONFIG', message }
+        return new Refusal('INVALID_CONFIG', message)
       }
       const parts = splitJava(proposed.get(name) ?? key.defaultText ?? '').filter((part) => part !== '')
       proposed.set(name, changedList(parts, splitJava(value ?? ''), operation === 'APPEND').join(','))

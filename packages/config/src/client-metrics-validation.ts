@@ -1,5 +1,5 @@
+import { Refusal } from '@samsa/protocol'
 import { ConfigException } from './config-exception.ts'
-import type { ConfigFailure } from './config-entry.ts'
 import { clientMetricsDefinition } from './definitions.ts'
 import { nullValues } from './null-values.ts'
 
@@ -13,27 +13,27 @@ const attributes: readonly string[] = [
 ]
 
 /** Validates the configurations of a client-metrics subscription (KIP-714). The error messages are Kafka's. */
-export function validateClientMetricsConfigs(name: string, proposed: ReadonlyMap<string, string | null>): ConfigFailure | undefined {
+export function validateClientMetricsConfigs(name: string, proposed: ReadonlyMap<string, string | null>): Refusal | undefined {
   try {
     return check(name, proposed)
   } catch (error) {
     if (!(error instanceof ConfigException)) throw error
-    return { error: 'INVALID_CONFIG', message: error.message }
+    return new Refusal('INVALID_CONFIG', error.message)
   }
 }
 
-function check(name: string, proposed: ReadonlyMap<string, string | null>): ConfigFailure | undefined {
+function check(name: string, proposed: ReadonlyMap<string, string | null>): Refusal | undefined {
   const configs = nullValues(proposed, 'client metrics')
-  if (name === '') return { error: 'INVALID_REQUEST', message: "Subscription name can't be empty" }
+  if (name === '') return new Refusal('INVALID_REQUEST', "Subscription name can't be empty")
   for (const key of configs.keys()) {
-    if (!clientMetricsDefinition.keys.has(key)) return { error: 'INVALID_REQUEST', message: `Unknown client metrics configuration: ${key}` }
+    if (!clientMetricsDefinition.keys.has(key)) return new Refusal('INVALID_REQUEST', `Unknown client metrics configuration: ${key}`)
   }
   const { values, problems } = clientMetricsDefinition.parseAll(configs)
   if (problems[0] !== undefined) throw new ConfigException(problems[0])
   const interval = Number(values.get('interval.ms')?.value)
   if (interval < 100 || interval > 3_600_000) {
     const message = `Invalid value ${interval} for interval.ms, interval must be between 100 and 3600000 (1 hour)`
-    return { error: 'INVALID_REQUEST', message }
+    return new Refusal('INVALID_REQUEST', message)
   }
   parseMatchPatterns(values.get('match')?.text ?? '')
   return undefined

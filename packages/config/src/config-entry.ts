@@ -42,12 +42,6 @@ export interface DescribeOptions {
   readonly includeDocumentation?: boolean
 }
 
-/** An AlterConfigs failure: Kafka's error name (`INVALID_CONFIG`, `INVALID_REQUEST`, …) and message. */
-export interface ConfigFailure {
-  readonly error: 'INVALID_CONFIG' | 'INVALID_REQUEST' | 'POLICY_VIOLATION' | 'UNSUPPORTED_VERSION'
-  readonly message: string
-}
-
 /** IncrementalAlterConfigs' operation codes (KIP-339). */
 export const AlterOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const
 

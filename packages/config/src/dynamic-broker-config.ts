@@ -1,6 +1,7 @@
+import { Refusal } from '@samsa/protocol'
 import { BrokerConfig } from './broker-config.ts'
 import { ConfigException, ConfigProblems } from './config-exception.ts'
-import type { ConfigFailure, Properties } from './config-entry.ts'
+import type { Properties } from './config-entry.ts'
 import { resolveVariables } from './config-providers.ts'
 import type { ProviderAccess } from './config-providers.ts'
 import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from './definitions.ts'
@@ -85,14 +86,14 @@ export class DynamicBrokerConfig {
    * Checks whether this broker could run with a new dynamic configuration, for itself (`perBroker`) or for the cluster. Called before the
    * controller gets the change. Errors are INVALID_REQUEST with Kafka's messages (KAFKA-13609).
    */
-  validate(proposed: Properties, perBroker: boolean): ConfigFailure | undefined {
+  validate(proposed: Properties, perBroker: boolean): Refusal | undefined {
     try {
       this.#check(proposed, perBroker)
       return undefined
     } catch (error) {
       if (!(error instanceof ConfigException)) throw error
       const message = error instanceof ConfigProblems ? (error.problems[0] ?? error.message) : error.message
-      return { error: 'INVALID_REQUEST', message }
+      return new Refusal('INVALID_REQUEST', message)
     }
   }
 

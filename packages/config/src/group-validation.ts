@@ -1,6 +1,7 @@
+import { Refusal } from '@samsa/protocol'
 import type { BrokerConfig } from './broker-config.ts'
 import { ConfigException } from './config-exception.ts'
-import type { ConfigFailure, Properties } from './config-entry.ts'
+import type { Properties } from './config-entry.ts'
 import { brokerDefinition, groupDefinition } from './definitions.ts'
 import type { BrokerKeyName } from './definitions.ts'
 import type { groupKeys } from './keys/group.ts'
@@ -47,14 +48,14 @@ export function validateGroupConfigs(
   groupId: string,
   proposed: ReadonlyMap<string, string | null>,
   broker: BrokerConfig,
-): ConfigFailure | undefined {
-  if (groupId === '') return { error: 'INVALID_REQUEST', message: 'Default group resources are not allowed.' }
+): Refusal | undefined {
+  if (groupId === '') return new Refusal('INVALID_REQUEST', 'Default group resources are not allowed.')
   try {
     check(proposed, broker)
     return undefined
   } catch (error) {
     if (!(error instanceof ConfigException)) throw error
-    return { error: 'INVALID_CONFIG', message: error.message }
+    return new Refusal('INVALID_CONFIG', error.message)
   }
 }
 

@@ -1,6 +1,7 @@
+import { Refusal } from '@samsa/protocol'
 import type { BrokerConfig } from './broker-config.ts'
 import { ConfigException, invalidValue } from './config-exception.ts'
-import type { ConfigFailure, Properties } from './config-entry.ts'
+import type { Properties } from './config-entry.ts'
 import { topicDefinition } from './definitions.ts'
 import { nullValues } from './null-values.ts'
 import { topicDefaults } from './topic-defaults.ts'
@@ -14,13 +15,13 @@ export function validateTopicConfigs(
   existing: Properties,
   proposed: ReadonlyMap<string, string | null>,
   broker: BrokerConfig,
-): ConfigFailure | undefined {
+): Refusal | undefined {
   try {
     check(existing, nullValues(proposed, 'topic'), broker)
     return undefined
   } catch (error) {
     if (!(error instanceof ConfigException)) throw error
-    return { error: 'INVALID_CONFIG', message: error.message }
+    return new Refusal('INVALID_CONFIG', error.message)
   }
 }
 

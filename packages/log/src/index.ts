@@ -1,7 +1,6 @@
 export type { CleanableLog, CleaningLimits, CleaningOutcome, CleaningStats, Compaction } from './cleaning/compaction-api.ts'
 export { DEFAULT_LOG_CONFIG, logConfigOf } from './log-config.ts'
 export type { LogConfig, TopicConfigValue } from './log-config.ts'
-export type { SearchFault } from './partition/batch-records.ts'
 export { LongWork } from './partition/long-work.ts'
 export type { CheckedRecords } from './partition/records-check.ts'
 export { adviceOn, readMetaProperties, writeMetaProperties } from './files/meta-properties.ts'
@@ -18,12 +17,10 @@ export type {
   OffsetAtTime,
   OffsetPoint,
   PartitionLog,
-  ReadFailure,
   ReadOptions,
   ReadOutcome,
   ReadSuccess,
   RecordsSlice,
-  RefusedBatch,
   VerificationGuard,
   VerifiedProducer,
 } from './partition-log-api.ts'
@@ -31,3 +28,4 @@ export type { CreateLogOptions, LoadOptions, LogDirectoryState, LogDirectoryUsag
 export { openLogStore } from './store/log-store.ts'
 export { openPartitionLog } from './partition/open-partition-log.ts'
 export type { OpenedPartitionLog, OpenPartitionLogOptions } from './partition/open-partition-log.ts'
+export { RefusedBatch } from './partition/refused-batch.ts'

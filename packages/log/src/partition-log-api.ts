@@ -3,6 +3,7 @@ import type { Refusal } from '@samsa/protocol'
 import type { LogConfig } from './log-config.ts'
 import type { SearchOutcome } from './partition/log-reader.ts'
 import type { CheckedRecords } from './partition/records-check.ts'
+import type { RefusedBatch } from './partition/refused-batch.ts'
 
 /** Where an append comes from, which decides the checks that apply (Kafka's AppendOrigin). */
 export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raftLeader'
@@ -20,7 +21,7 @@ export interface AppendOptions {
 }
 
 export interface AppendedBatch {
-  readonly error: 0
+  readonly errorCode: 0
   /** For a duplicate, the offset of the original batch. */
   readonly baseOffset: number
   readonly lastOffset: number
@@ -33,18 +34,6 @@ export interface AppendedBatch {
   readonly sizeBytes: number
   /** `flush.messages` asks that the acknowledgement waits for `whenFlushed(lastOffset + 1)`. A flush has been started already. */
   readonly awaitsFlush: boolean
-}
-
-export interface RefusedBatch {
-  /** A Kafka error code, never 0. */
-  readonly error: number
-  /** The response's `errorMessage`: Kafka sends a text only together with record errors. */
-  readonly message: string | null
-  /** Kafka's exception text, for our log. */
-  readonly reason: string
-  /** By record, for INVALID_RECORD and timestamp errors (KIP-467). */
-  readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[]
-  readonly logStartOffset: number
 }
 
 export type AppendOutcome = AppendedBatch | RefusedBatch
@@ -66,7 +55,7 @@ export interface AbortedTransaction {
 }
 
 export interface ReadSuccess {
-  readonly error: 0
+  readonly errorCode: 0
   /** Where the bytes are. Consume it in this turn (`copyTo`), or start `readCold` in this turn. */
   readonly records: RecordsSlice
   readonly logStartOffset: number
@@ -77,16 +66,8 @@ export interface ReadSuccess {
   readonly abortedTransactions: readonly AbortedTransaction[] | null
 }
 
-export interface ReadFailure {
-  /** OFFSET_OUT_OF_RANGE (1), CORRUPT_MESSAGE (2) if the segment is damaged, or KAFKA_STORAGE_ERROR (56). */
-  readonly error: number
-  readonly logStartOffset: number
-  readonly highWatermark: number
-  readonly lastStableOffset: number
-  readonly logEndOffset: number
-}
-
-export type ReadOutcome = ReadSuccess | ReadFailure
+/** The errors are OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE if the segment is damaged, and KAFKA_STORAGE_ERROR. */
+export type ReadOutcome = ReadSuccess | Refusal
 
 /**
  * Bytes of a log, not copied yet: whole batches from one that holds the asked offset (it may begin below it), cut at the byte limit, so that
@@ -217,9 +198,9 @@ export interface PartitionLog {
   /** Moves it forward only. True if it moved. */
   maybeIncrementHighWatermark(offset: number): boolean
   /** False if it would not grow; above the high watermark it is refused with OFFSET_OUT_OF_RANGE. */
-  maybeIncrementLogStartOffset(offset: number, reason: LogStartOffsetReason): { readonly error: number; readonly moved: boolean }
-  /** DeleteRecords: -1 as offset means the high watermark. `lowWatermark` is the new log start offset. */
-  deleteRecordsBefore(offset: number): { readonly error: number; readonly lowWatermark: number }
+  maybeIncrementLogStartOffset(offset: number, reason: LogStartOffsetReason): boolean | Refusal
+  /** DeleteRecords: -1 as offset means the high watermark. Returns the new log start offset. */
+  deleteRecordsBefore(offset: number): number | Refusal
 
   /** Removes everything from `offset` on. True if something was removed. */
   truncateTo(offset: number): boolean

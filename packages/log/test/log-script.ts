@@ -100,8 +100,8 @@ export class LogScript {
       case 'retention':
         return `deleted ${log.deleteOldSegments(world.clock.timeMs)}, start ${log.logStartOffset}`
       case 'delete-records': {
-        const { error, lowWatermark } = log.deleteRecordsBefore(number('before', -1))
-        return error === 0 ? `low watermark ${lowWatermark}` : `error ${error}`
+        const outcome = log.deleteRecordsBefore(number('before', -1))
+        return outcome instanceof Refusal ? `error ${outcome.errorCode}` : `low watermark ${outcome}`
       }
       case 'truncate':
         return `${world.truncate(number('to', 0)) ? 'cut' : 'unchanged'}, end ${log.logEndOffset}`
@@ -237,7 +237,7 @@ export class LogScript {
 
   #read(world: LogWorld, from: number, max: number, isolation: string): string {
     const outcome = world.log.read(from, max, { isolation: isolation as 'logEnd', minOneMessage: true })
-    if (!('records' in outcome)) return `error ${outcome.error}`
+    if (!('records' in outcome)) return `error ${outcome.errorCode}`
     const batches = [...readBatches(outcome.records.bytes())].map(
       (batch) => `${batch.baseOffset}-${batch.lastOffset}${batch.isControlBatch ? ' control' : ''}`,
     )
@@ -314,7 +314,7 @@ export class LogScript {
 function outcomeText(outcome: AppendOutcome): string {
   if ('reason' in outcome) {
     const records = outcome.recordErrors.map(({ batchIndex, message }) => `record ${batchIndex}: ${message}`)
-    return [`error ${outcome.error}: ${outcome.reason}`, ...records].join('\n')
+    return [`error ${outcome.errorCode}: ${outcome.reason}`, ...records].join('\n')
   }
   const { baseOffset, lastOffset, duplicate, logAppendTimeMs, awaitsFlush } = outcome
   return `${baseOffset}-${lastOffset}${duplicate ? ' duplicate' : ''}${logAppendTimeMs >= 0 ? ' log append time' : ''}${awaitsFlush ? ' awaits flush' : ''}`

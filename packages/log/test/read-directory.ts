@@ -16,7 +16,7 @@ function readAll(log: PartitionLog): { records: number; digest: string } {
   let records = 0
   for (let next = log.logStartOffset; next < log.logEndOffset;) {
     const outcome = log.read(next, 1024 * 1024, { isolation: 'logEnd', minOneMessage: true })
-    if (!('records' in outcome)) throw new Error(`error ${outcome.error} at ${next}`)
+    if (!('records' in outcome)) throw new Error(`error ${outcome.errorCode} at ${next}`)
     for (const batch of readBatches(outcome.records.bytes())) {
       if (!batch.isCrcValid) throw new Error(`bad crc at ${batch.baseOffset}`)
       for (const record of batch.records()) {
@@ -41,7 +41,7 @@ store.load({ configFor: () => DEFAULT_LOG_CONFIG }, () => {
     for (let index = 0; index < 1000; index++) {
       const records = buildTestBatch({ values: [`samsa ${index}`], compression: index % 2 === 0 ? 'none' : 'lz4' }, nowMs)
       const outcome = log.append(records, { origin: 'client', leaderEpoch: log.latestEpoch, nowMs })
-      if (outcome.error !== 0) throw new Error(JSON.stringify(outcome))
+      if (outcome.errorCode !== 0) throw new Error(JSON.stringify(outcome))
     }
     log.updateHighWatermark(log.logEndOffset)
   }

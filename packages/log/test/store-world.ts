@@ -114,6 +114,6 @@ export const TOPIC_ID = 'wordswordswordswordsAA'
 export function append(world: StoreWorld, log: PartitionLog, value: string, leaderEpoch = 0): AppendOutcome {
   const nowMs = world.clock.timeMs
   const outcome = log.append(buildTestBatch({ values: [value], keys: ['key'] }, nowMs), { origin: 'client', leaderEpoch, nowMs })
-  if (outcome.error === 0) log.updateHighWatermark(log.logEndOffset)
+  if (outcome.errorCode === 0) log.updateHighWatermark(log.logEndOffset)
   return outcome
 }

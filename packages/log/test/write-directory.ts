@@ -36,12 +36,12 @@ function fill(log: PartitionLog): void {
         : undefined
     const verificationGuard = guard !== undefined && !(guard instanceof Refusal) ? { verificationGuard: guard } : {}
     const outcome = log.append(batch, { origin: 'client', leaderEpoch: round < 600 ? 0 : 3, nowMs, ...verificationGuard })
-    if (outcome.error !== 0) throw new Error(`round ${round}: ${JSON.stringify(outcome)}`)
+    if (outcome.errorCode !== 0) throw new Error(`round ${round}: ${JSON.stringify(outcome)}`)
     if (round % 30 === 29) {
       const type = round % 60 === 29 ? 'ABORT' : 'COMMIT'
       const marker = buildEndTxnMarker({ type, producerId: 1002, producerEpoch: 0, coordinatorEpoch: 5, timestampMs: nowMs })
       const ended = log.append(marker, { origin: 'coordinator', leaderEpoch: round < 600 ? 0 : 3, nowMs })
-      if (ended.error !== 0) throw new Error(`round ${round}: ${JSON.stringify(ended)}`)
+      if (ended.errorCode !== 0) throw new Error(`round ${round}: ${JSON.stringify(ended)}`)
     }
     sequences[kind] = sequence + values.length
   }

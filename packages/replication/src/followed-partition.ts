@@ -140,11 +140,11 @@ export class FollowedPartition {
     const records = answer.records ?? NO_RECORDS
     if (records.byteLength > 0) {
       let outcome = log.appendAsFollower(records, this.leaderEpoch, nowMs)
-      if (outcome.error === OFFSET_OUT_OF_RANGE && this.#beginsWithin(records)) {
+      if (outcome.errorCode === OFFSET_OUT_OF_RANGE && this.#beginsWithin(records)) {
         log.truncateFullyAndStartAt(batchHeader.baseOffset(records, 0))
         outcome = log.appendAsFollower(records, this.leaderEpoch, nowMs)
       }
-      if (outcome.error !== 0) return outcome.error === CORRUPT_MESSAGE || outcome.error === INVALID_RECORD ? 'retry' : 'failed'
+      if (outcome.errorCode !== 0) return outcome.errorCode === CORRUPT_MESSAGE || outcome.errorCode === INVALID_RECORD ? 'retry' : 'failed'
       if ('awaitsFlush' in outcome && outcome.awaitsFlush) this.awaitsFlush = true
     }
     this.#goOn()

@@ -115,7 +115,7 @@ export class ReplicatedPartition {
       values.map((value) => ({ timestamp: this.nowMs, key: null, value: new TextEncoder().encode(value) })),
     )
     const outcome = replica.log.append(records, { origin: 'client', leaderEpoch: this.#leaderEpoch, nowMs: this.nowMs })
-    if (outcome.error !== 0) throw new Error(`append refused: ${outcome.error}`)
+    if (outcome.errorCode !== 0) throw new Error(`append refused: ${outcome.errorCode}`)
     this.moveHighWatermark(replica)
   }
 
@@ -188,7 +188,7 @@ export class ReplicatedPartition {
       return { divergingEpoch: diverging }
     }
     const read = log.read(fetchOffset, 1_000_000, { isolation: 'logEnd', minOneMessage: true })
-    if (!('records' in read)) return { errorCode: read.error }
+    if (!('records' in read)) return { errorCode: read.errorCode }
     const records = read.records.bytes()
     const { epoch: brokerEpoch } = follower.status
     if (!view.fetched(replica, { fetchOffset, logStartOffset: Number(held.logStartOffset), brokerEpoch }, log.logEndOffset, this.nowMs)) {

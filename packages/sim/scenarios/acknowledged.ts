@@ -73,7 +73,7 @@ function readAll(log: PartitionLog): Map<number, string> {
   for (let next = log.logStartOffset; next < log.logEndOffset;) {
     const at = next
     const outcome = log.read(next, 10_000, { isolation: 'logEnd', minOneMessage: true })
-    assert('records' in outcome, () => `${name}: reading at ${at} gives error ${outcome.error}`)
+    assert('records' in outcome, () => `${name}: reading at ${at} gives error ${outcome.errorCode}`)
     for (const batch of readBatches(outcome.records.bytes())) {
       assert(batch.isCrcValid, () => `${name}: a corrupt batch at ${batch.baseOffset}`)
       for (const record of batch.records()) {

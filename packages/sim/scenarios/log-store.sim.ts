@@ -38,7 +38,7 @@ class Producer {
       if (this.#batch.length === 0) this.#next()
       known.sending(this.#batch)
       const outcome = log.append(this.#bytes(world.clock.nowMs()), { origin: 'client', leaderEpoch: 0, nowMs: world.clock.nowMs() })
-      if (outcome.error === 0) {
+      if (outcome.errorCode === 0) {
         const durable = 'awaitsFlush' in outcome && outcome.awaitsFlush && (await flushed(log, outcome.lastOffset + 1))
         if ('awaitsFlush' in outcome && (!outcome.awaitsFlush || durable)) {
           log.updateHighWatermark(log.logEndOffset)
@@ -46,11 +46,11 @@ class Producer {
           this.#sequence += this.#batch.length
           this.#batch = []
         }
-      } else if (outcome.error === 45 || outcome.error === 59) {
+      } else if (outcome.errorCode === 45 || outcome.errorCode === 59) {
         // A loss of power removed acknowledged records. Real clients also start a new epoch then.
         this.#epoch += 1
         this.#sequence = 0
-      } else assert(log.isOffline, () => `append: error ${outcome.error}`)
+      } else assert(log.isOffline, () => `append: error ${outcome.errorCode}`)
     }
   }
 

@@ -9,9 +9,9 @@ export interface ReadableLog {
     maxBytes: number,
     options: { readonly isolation: 'lastStable'; readonly minOneMessage: boolean },
   ):
-    | { readonly error: number }
+    | { readonly errorCode: number }
     | {
-        readonly error: 0
+        readonly errorCode: 0
         readonly records: { bytes(): Uint8Array }
         readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null
       }
@@ -30,7 +30,7 @@ export function readCommitted(log: ReadableLog, maxBytes: number): VisibleRecord
   let next = log.logStartOffset
   while (next < log.lastStableOffset) {
     const outcome = log.read(next, maxBytes, { isolation: 'lastStable', minOneMessage: true })
-    if (!('records' in outcome)) throw new Error(`read at ${next}: error ${outcome.error}`)
+    if (!('records' in outcome)) throw new Error(`read at ${next}: error ${outcome.errorCode}`)
     const pending = [...(outcome.abortedTransactions ?? [])].sort((left, right) => left.firstOffset - right.firstOffset)
     const aborted = new Set<number>()
     let isEmpty = true

@@ -111,7 +111,7 @@ export function checkEqual(name: string, logs: readonly PartitionLog[]): void {
 function* committedBatches(log: PartitionLog, from: number): Generator<RecordBatch> {
   for (let offset = from, before = -1; offset < log.highWatermark && offset > before;) {
     const read = log.read(offset, READ_BYTES, { isolation: 'highWatermark', minOneMessage: true })
-    assert('records' in read, () => `logs differ: reading ${log.topic}-${log.partition} at ${offset} returns error ${read.error}`)
+    assert('records' in read, () => `logs differ: reading ${log.topic}-${log.partition} at ${offset} returns error ${read.errorCode}`)
     before = offset
     for (const batch of readBatches(read.records.bytes())) {
       assert(batch.baseOffset <= offset, () => `logs differ: ${log.topic}-${log.partition} has a gap from ${offset} to ${batch.baseOffset}`)

@@ -6,7 +6,7 @@ import {
   validateGroupConfigs,
   validateTopicConfigs,
 } from '@samsa/config'
-import type { BrokerConfig, ConfigFailure } from '@samsa/config'
+import type { BrokerConfig } from '@samsa/config'
 import { ResourceType } from '@samsa/metadata'
 import type { ConfigSchema, ConfigValidator } from '@samsa/metadata'
 import { Refusal } from '@samsa/protocol'
@@ -68,13 +68,13 @@ export function configValidator(current: () => BrokerConfig): ConfigValidator {
     validate({ type, name }, proposed, existing) {
       switch (type) {
         case ResourceType.TOPIC:
-          return topicName(name) ?? failure(validateTopicConfigs(existing, proposed, current()))
+          return topicName(name) ?? validateTopicConfigs(existing, proposed, current())
         case ResourceType.BROKER:
           return brokerName(name)
         case ResourceType.CLIENT_METRICS:
-          return failure(validateClientMetricsConfigs(name, proposed))
+          return validateClientMetricsConfigs(name, proposed)
         case ResourceType.GROUP:
-          return failure(validateGroupConfigs(name, proposed, current()))
+          return validateGroupConfigs(name, proposed, current())
         default:
           return invalid(`Unknown resource type ${TYPE_NAMES[type] ?? 'UNKNOWN'}`)
       }
@@ -98,8 +98,4 @@ function brokerName(name: string): Refusal | undefined {
 
 function invalid(message: string): Refusal {
   return new Refusal('INVALID_REQUEST', message)
-}
-
-function failure(found: ConfigFailure | undefined): Refusal | undefined {
-  return found === undefined ? undefined : new Refusal(found.error, found.message)
 }

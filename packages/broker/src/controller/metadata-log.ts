@@ -68,7 +68,7 @@ export class MetadataLog implements ReplicatedLog {
   read(offset: number, maxBytes: number, endOffset: number): Uint8Array {
     if (offset >= endOffset) return new Uint8Array(0)
     const outcome = this.log.read(offset, maxBytes, { isolation: 'logEnd', minOneMessage: true })
-    assert('records' in outcome, `reading the metadata log at ${offset} failed with error ${outcome.error}`)
+    assert('records' in outcome, `reading the metadata log at ${offset} failed with error ${outcome.errorCode}`)
     return wholeBatches(outcome.records.bytes(), endOffset)
   }
 

@@ -229,7 +229,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
     }
     const { subject, log: logger } = this.#options
     logger.warn(`cannot write records of ${subject}`, { partition: name, error: outcome.reason })
-    return outcome.error
+    return outcome.errorCode
   }
 
   /** Calls `run` when all records below `endOffset` are committed, or with an error code if they are lost. */

@@ -62,7 +62,7 @@ export class ShardLoader<Record> {
     }
     const read = log.read(this.#position, SLICE_BYTES, { isolation: 'logEnd', minOneMessage: true })
     if (!('records' in read)) {
-      this.#done(`reading at offset ${this.#position} failed with error ${read.error}`)
+      this.#done(`reading at offset ${this.#position} failed with error ${read.errorCode}`)
       return
     }
     const { records } = read

@@ -154,7 +154,7 @@ function readPartition(
   if (typeof diverging === 'number') return failed(target, partition, diverging)
   if (diverging !== undefined) return { ...empty(target, partition, log), divergingEpoch: diverging }
   const outcome = log.read(fetchOffset, maxBytes, { isolation: parameters.isolation, minOneMessage, mayEndEarly: parameters.minBytes <= 1 })
-  if (!('records' in outcome)) return failed(target, partition, outcome.error)
+  if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
   // As in Kafka, a negative limit is an error only if there are records to read.
   if (maxBytes < 0 && fetchOffset < log[END_OF[parameters.isolation]]) {
     return failed(target, partition, code.UNKNOWN_SERVER_ERROR)

@@ -1,5 +1,5 @@
-import type { OffsetAtTime, OffsetPoint, PartitionLog, SearchFault } from '@samsa/log'
-import { ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import type { OffsetAtTime, OffsetPoint, PartitionLog } from '@samsa/log'
+import { ListOffsetsRequest, ListOffsetsResponse, Refusal } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
@@ -158,9 +158,8 @@ function lookUp(
     })
   }
   const bounded = asked.timestamp !== EARLIEST && asked.timestamp !== EARLIEST_LOCAL
-  const answer = (found: OffsetAtTime | SearchFault | undefined): void => {
-    // The records cannot be decompressed, or are larger than `max.decompressed.message.bytes`.
-    if (found !== undefined && 'fault' in found) done(failed(asked, code.INVALID_RECORD))
+  const answer = (found: OffsetAtTime | Refusal | undefined): void => {
+    if (found instanceof Refusal) done(failed(asked, found.errorCode))
     else if (found === undefined || (bounded && found.offset >= bound)) done(failed(asked, lags && bounded ? lagError : 0))
     else {
       const leaderEpoch = toldEpoch(found.leaderEpoch, apiVersion)

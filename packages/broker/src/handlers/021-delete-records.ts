@@ -1,5 +1,5 @@
 import type { PartitionLog } from '@samsa/log'
-import { DeleteRecordsRequest, DeleteRecordsResponse } from '@samsa/protocol'
+import { DeleteRecordsRequest, DeleteRecordsResponse, Refusal } from '@samsa/protocol'
 import { handleInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
@@ -73,10 +73,11 @@ class RecordsDeletion {
     const leader = isAllowed ? leaderOf(this.#parts, topic, partitionIndex) : code.TOPIC_AUTHORIZATION_FAILED
     if (typeof leader === 'number') return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: leader }
     const { partition, log } = leader
-    const { error: errorCode, lowWatermark } = log.deleteRecordsBefore(offset)
-    const answer = { partitionIndex, lowWatermark, errorCode }
+    const lowWatermark = log.deleteRecordsBefore(offset)
+    if (lowWatermark instanceof Refusal) return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: lowWatermark.errorCode }
+    const answer = { partitionIndex, lowWatermark, errorCode: 0 }
     const { replicas } = partition.leader
-    if (errorCode === 0 && replicas !== undefined) this.#awaitOthers(replicas, log, offset === -1 ? log.highWatermark : offset, answer)
+    if (replicas !== undefined) this.#awaitOthers(replicas, log, offset === -1 ? log.highWatermark : offset, answer)
     return answer
   }
 

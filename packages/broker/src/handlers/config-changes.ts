@@ -112,7 +112,7 @@ function keyOf(change: ResourceChange | Result): string {
 /** Returns undefined for a change that the controller has to make. */
 function preprocess(change: ResourceChange, context: PreprocessingContext): ChangeOutcome | undefined {
   const malformed = malformedOperations(change.operations)
-  if (malformed !== undefined) return refused(errors[malformed.error].code, malformed.message)
+  if (malformed !== undefined) return malformed
   switch (change.resourceType) {
     case ConfigResourceType.BROKER_LOGGER:
       if (!context.servesLoggers) break
@@ -144,11 +144,10 @@ function preprocessBroker(
       return refused(code.INVALID_REQUEST, `Unexpected broker id, expected ${nodeId}, but received ${change.resourceName}`)
     }
   }
-  const failure = servesLoggers
+  return servesLoggers
     ? validateBrokerOperations(config, perBroker, change.operations)
     : // AlterConfigs replaces the whole configuration.
       config.validate(new Map(change.operations.map((operation) => [operation.name, operation.value ?? ''])), perBroker)
-  return failure === undefined ? undefined : refused(errors[failure.error].code, failure.message)
 }
 
 export function refused(errorCode: number, errorMessage: string | null): ChangeOutcome {

@@ -235,12 +235,12 @@ export class ProduceAppend {
     return metadata.contains(data.name, index) ? code.NOT_LEADER_OR_FOLLOWER : code.UNKNOWN_TOPIC_OR_PARTITION
   }
 
-  #refused(partition: Partition, { error, message, logStartOffset, recordErrors }: RefusedBatch): PartitionAnswer {
-    const answer = this.#refuse(partition.index, error)
-    answer.errorMessage = message
+  #refused(partition: Partition, { errorCode, errorMessage, logStartOffset, recordErrors }: RefusedBatch): PartitionAnswer {
+    const answer = this.#refuse(partition.index, errorCode)
+    answer.errorMessage = errorMessage
     answer.logStartOffset = logStartOffset
     answer.recordErrors = recordErrors.map((each) => ({ batchIndex: each.batchIndex, batchIndexErrorMessage: each.message }))
-    if (error === code.NOT_LEADER_OR_FOLLOWER && this.#call.apiVersion >= 10) answer.currentLeader = this.#leaderOf(partition)
+    if (errorCode === code.NOT_LEADER_OR_FOLLOWER && this.#call.apiVersion >= 10) answer.currentLeader = this.#leaderOf(partition)
     return answer
   }
 

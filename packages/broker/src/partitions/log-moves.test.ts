@@ -44,7 +44,7 @@ async function inScene(records: number, story: (scene: Scene) => Promise<unknown
       for (let count = 0; count < records; count++) {
         const builder = new BatchBuilder({})
         builder.append(0, null, new Uint8Array(RECORD_BYTES))
-        assert.equal(log.append(builder.build(), { origin: 'client', leaderEpoch: 0, nowMs: 0 }).error, 0)
+        assert.equal(log.append(builder.build(), { origin: 'client', leaderEpoch: 0, nowMs: 0 }).errorCode, 0)
       }
       const registered = { replicas: [1], directories: [''], isr: [1], removingReplicas: [], addingReplicas: [], elr: [], lastKnownElr: [] }
       const registration = { ...registered, leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0 }

@@ -129,9 +129,9 @@ export class LogMoves {
       // After DeleteRecords a log may start within a batch.
       const baseOffset = batchHeader.baseOffset(records, 0)
       if (baseOffset < future.logEndOffset && baseOffset < current.logStartOffset) future.truncateFullyAndStartAt(baseOffset)
-      const { error } = future.appendAsFollower(records, partition.leaderEpoch, this.#clock.nowMs())
-      if (error !== 0) {
-        this.#log.warn('cannot fill a future log', { partition: partition.name, errorCode: error })
+      const { errorCode } = future.appendAsFollower(records, partition.leaderEpoch, this.#clock.nowMs())
+      if (errorCode !== 0) {
+        this.#log.warn('cannot fill a future log', { partition: partition.name, errorCode })
         return false
       }
       this.#throttle.record(records.byteLength)

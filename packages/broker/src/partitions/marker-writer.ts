@@ -89,7 +89,7 @@ export class MarkerWriter {
       return
     }
     log.info('a transaction marker was refused', { partition: name, error: outcome.reason })
-    done(outcome.error)
+    done(outcome.errorCode)
   }
 }
 

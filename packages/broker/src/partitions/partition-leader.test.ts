@@ -91,15 +91,15 @@ test('waiting producers get NOT_LEADER_OR_FOLLOWER when the node no longer leads
     await sleep(world, 1000)
     assert.equal(told.length, 1, 'there is one response')
     assert.equal(scene.log.highWatermark, 0, 'the flush does not commit the batch')
-    assert.equal(produce(partition, batch('b')).error, code.NOT_LEADER_OR_FOLLOWER)
+    assert.equal(produce(partition, batch('b')).errorCode, code.NOT_LEADER_OR_FOLLOWER)
   })
 })
 
 test('a batch of another leader epoch is refused', async () => {
   await onLedPartition(1_000_000, async ({ partition, log, elect }) => {
     elect(4)
-    assert.equal(produce(partition, batch('a')).error, code.NOT_LEADER_OR_FOLLOWER)
-    assert.equal(partition.leader.append(batch('a'), { ...options, origin: 'coordinator' }).error, code.NOT_LEADER_OR_FOLLOWER)
+    assert.equal(produce(partition, batch('a')).errorCode, code.NOT_LEADER_OR_FOLLOWER)
+    assert.equal(partition.leader.append(batch('a'), { ...options, origin: 'coordinator' }).errorCode, code.NOT_LEADER_OR_FOLLOWER)
     assert.equal(log.logEndOffset, 0)
   })
 })
@@ -108,9 +108,9 @@ test('with fewer in-sync replicas than min.insync.replicas only batches with ack
   await onLedPartition(1_000_000, async ({ partition }) => {
     partition.registration = { ...partition.registration, replicas: [1, 2] }
     partition.minInSyncReplicas = 2
-    assert.equal(produce(partition, batch('a')).error, code.NOT_ENOUGH_REPLICAS)
-    assert.equal(partition.leader.append(batch('a'), { ...options, origin: 'coordinator' }).error, code.NOT_ENOUGH_REPLICAS)
-    assert.equal(produce(partition, batch('a'), 1).error, 0)
+    assert.equal(produce(partition, batch('a')).errorCode, code.NOT_ENOUGH_REPLICAS)
+    assert.equal(partition.leader.append(batch('a'), { ...options, origin: 'coordinator' }).errorCode, code.NOT_ENOUGH_REPLICAS)
+    assert.equal(produce(partition, batch('a'), 1).errorCode, 0)
     assert.deepEqual([partition.meters.failedProduceRequests.count, partition.meters.messagesIn.count], [2, 1])
   })
 })

@@ -1,4 +1,5 @@
-import type { AppendOptions, AppendOutcome, CheckedRecords, PartitionLog, RefusedBatch } from '@samsa/log'
+import { RefusedBatch } from '@samsa/log'
+import type { AppendOptions, AppendOutcome, CheckedRecords, PartitionLog } from '@samsa/log'
 import { errorByCode } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../error-codes.ts'
@@ -207,17 +208,17 @@ export class PartitionLeader {
     this.#waiters?.committed(log.highWatermark)
   }
 
-  #refuse(error: number, records: Uint8Array): RefusedBatch {
+  #refuse(errorCode: number, records: Uint8Array): RefusedBatch {
     const logStartOffset = this.#partition.log?.logStartOffset ?? -1
-    return this.#refused({ error, message: null, reason: errorByCode(error)?.name ?? '', recordErrors: [], logStartOffset }, records)
+    return this.#refused(new RefusedBatch({ errorCode, reason: errorByCode(errorCode).name }, logStartOffset), records)
   }
 
   #refused(refusal: RefusedBatch, records: Uint8Array): RefusedBatch {
     for (const meters of [this.#partition.meters, this.#parts.allMeters]) {
-      if (refusal.error === code.MESSAGE_TOO_LARGE || refusal.error === code.RECORD_LIST_TOO_LARGE) {
+      if (refusal.errorCode === code.MESSAGE_TOO_LARGE || refusal.errorCode === code.RECORD_LIST_TOO_LARGE) {
         meters.bytesRejected.count += records.byteLength
-      } else if (!ORDINARY_REFUSALS.has(refusal.error)) meters.failedProduceRequests.count++
+      } else if (!ORDINARY_REFUSALS.has(refusal.errorCode)) meters.failedProduceRequests.count++
     }
-    return ORDINARY_REFUSALS.has(refusal.error) ? { ...refusal, logStartOffset: -1 } : refusal
+    return ORDINARY_REFUSALS.has(refusal.errorCode) ? new RefusedBatch(refusal, -1) : refusal
   }
 }

@@ -101,7 +101,7 @@ function write({ partition, log }: Scene, answers: string[], value: string, acks
   const outcome = partition.leader.produce(records, undefined, { origin: 'client', leaderEpoch: 3, nowMs: 0 }, acks)
   assert.ok(outcome !== undefined)
   if (!('baseOffset' in outcome)) {
-    answers.push(`${value}: ${outcome.error}`)
+    answers.push(`${value}: ${outcome.errorCode}`)
     return
   }
   const endOffset = outcome.lastOffset + 1

@@ -109,7 +109,7 @@ class Model {
       case 'deleteRecords': {
         const { logStartOffset, highWatermark } = world.log
         const before = logStartOffset + Math.floor((highWatermark - logStartOffset) * step.at)
-        assert.equal(world.log.deleteRecordsBefore(before).error, 0)
+        assert.equal(world.log.deleteRecordsBefore(before), before)
         this.logStart = world.log.logStartOffset
         return
       }
@@ -154,7 +154,7 @@ class Model {
       },
       guard === undefined || guard instanceof Refusal ? {} : { verificationGuard: guard },
     )
-    assert.equal(outcome.error, 0, 'reason' in outcome ? outcome.reason : '')
+    assert.equal(outcome.errorCode, 0, 'reason' in outcome ? outcome.reason : '')
     this.sequences.set(producerId, sequence + records.length)
     if (isTransactional) this.open.add(producerId)
     for (const [index, record] of records.entries()) {
@@ -166,7 +166,7 @@ class Model {
   end(producer: number, commit: boolean): void {
     const { world } = this
     if (!this.open.delete(producer)) return
-    assert.equal(world.endTransaction(commit ? 'COMMIT' : 'ABORT', producer, 0).error, 0)
+    assert.equal(world.endTransaction(commit ? 'COMMIT' : 'ABORT', producer, 0).errorCode, 0)
     for (const record of this.written) {
       if (record.producer === producer && record.status === 'open') record.status = commit ? 'visible' : 'aborted'
     }

@@ -1,7 +1,7 @@
 import { INT64_MAX, RecordBatch } from '@samsa/protocol'
-import type { ProduceValidation, ProduceValidationOptions } from '@samsa/protocol'
+import type { ProduceValidationOptions } from '@samsa/protocol'
 import type { LogConfig } from '../log-config.ts'
-import type { AppendOptions, RefusedBatch } from '../partition-log-api.ts'
+import type { AppendOptions } from '../partition-log-api.ts'
 import type { AcceptedRecords } from './records-check.ts'
 
 export interface Assigned {
@@ -35,14 +35,6 @@ export function validationOptions(
     maxRecordBytes: config.maxDecompressedMessageBytes,
     ...(level === undefined ? {} : { compressionLevel: level }),
   }
-}
-
-export function assignedBy(outcome: ProduceValidation): Assigned | Omit<RefusedBatch, 'logStartOffset'> {
-  if ('reason' in outcome) {
-    return { error: outcome.errorCode, message: outcome.errorMessage, reason: outcome.reason, recordErrors: outcome.recordErrors }
-  }
-  const { records, lastOffset, maxTimestampMs, logAppendTimeMs } = outcome
-  return { bytes: records, lastOffset, maxTimestampMs, logAppendTimeMs }
 }
 
 /** Assigns offsets and leader epoch to records that a worker has validated. */

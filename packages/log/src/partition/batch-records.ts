@@ -15,7 +15,7 @@ export interface RecordQuery {
   readonly maxRecordBytes?: number | undefined
 }
 
-/** The batch is corrupt. */
+/** The batch is corrupt. Plain data, so that a worker can return it. */
 export interface SearchFault {
   readonly fault: string
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { LogWorld } from '../../test/log-world.ts'
 
 function appendTo(world: LogWorld, endOffset: number): void {
-  while (world.log.logEndOffset < endOffset) assert.equal(world.append({ values: ['value'] }).error, 0)
+  while (world.log.logEndOffset < endOffset) assert.equal(world.append({ values: ['value'] }).errorCode, 0)
 }
 
 test('a flush that began before the log was cut vouches for nothing that was appended since', () => {

@@ -17,7 +17,7 @@ function batch(offset: number, epoch = 1, more: Partial<TestBatch> = {}): Buffer
 
 test('a follower appends whole batches up to its epoch, in order and with the right checksum', () => {
   const { log } = new LogWorld({ maxMessageBytes: 10 })
-  const follow = (...batches: Uint8Array[]) => [log.appendAsFollower(batches, 1, 1000).error, log.logEndOffset]
+  const follow = (...batches: Uint8Array[]) => [log.appendAsFollower(batches, 1, 1000).errorCode, log.logEndOffset]
   assert.deepEqual(follow(batch(0), batch(1), batch(2).subarray(0, -1)), [0, 2])
   assert.deepEqual(follow(batch(2), batch(3, 2)), [0, 3])
   assert.deepEqual(follow(batch(3, 2)), [0, 3])
@@ -32,7 +32,7 @@ test('a follower appends whole batches up to its epoch, in order and with the ri
 test("the quorum's leader appends only whole batches of its own epoch that fit", () => {
   const { length } = batch(0)
   const { log } = new LogWorld({ maxMessageBytes: length, segmentBytes: length })
-  const lead = (...batches: Uint8Array[]) => log.append(batches, { origin: 'raftLeader', leaderEpoch: 1, nowMs: 1000 }).error
+  const lead = (...batches: Uint8Array[]) => log.append(batches, { origin: 'raftLeader', leaderEpoch: 1, nowMs: 1000 }).errorCode
   assert.equal(lead(batch(0, 0)), INVALID_RECORD)
   assert.equal(lead(batch(0).subarray(0, -1)), CORRUPT_MESSAGE)
   assert.equal(lead(batch(0, 1, { values: ['values'] })), MESSAGE_TOO_LARGE)
@@ -45,8 +45,8 @@ test('the high watermark only rises, and not beyond the end of the log', () => {
   log.appendAsFollower([batch(0), batch(1)], 1, 1000)
   const moves = [3, 2, 2, 1].map((offset) => log.maybeIncrementHighWatermark(offset))
   assert.deepEqual([moves, log.highWatermark], [[false, true, false, false], 2])
-  assert.deepEqual(log.deleteRecordsBefore(0), { error: 0, lowWatermark: 0 })
-  assert.equal(log.maybeIncrementLogStartOffset(0, 'segment deletion').moved, false)
+  assert.deepEqual(log.deleteRecordsBefore(0), 0)
+  assert.equal(log.maybeIncrementLogStartOffset(0, 'segment deletion'), false)
 })
 
 test('a log that starts again keeps no records, epochs, producers or waiting flushes', () => {

@@ -3,12 +3,13 @@ import { batchHeader, errorCodes, Refusal, validateBriefly, validateProducedBatc
 import type { ProduceValidation } from '@samsa/protocol'
 import { analyzeBatches, analyzeProducers } from './append-analysis.ts'
 import type { AppendSummary, ProducerUpdates } from './append-analysis.ts'
-import { assignChecked, assignedBy, validationOptions } from './append-validation.ts'
+import { assignChecked, validationOptions } from './append-validation.ts'
 import { joinedBytes } from './joined-bytes.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
-import type { AppendedBatch, AppendOptions, AppendOutcome, RefusedBatch } from '../partition-log-api.ts'
+import type { AppendedBatch, AppendOptions, AppendOutcome } from '../partition-log-api.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { CheckedRecords } from './records-check.ts'
+import { RefusedBatch } from './refused-batch.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
 const { INVALID_RECORD, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE } = errorCodes
@@ -57,7 +58,7 @@ export class LogAppender {
   appendChecked(checked: CheckedRecords, options: AppendOptions): AppendOutcome {
     const { log, isOffline, logStartOffset } = this.#options
     if (isOffline()) return this.#offline()
-    if ('error' in checked) return { ...checked, logStartOffset: logStartOffset() }
+    if ('reason' in checked) return new RefusedBatch(checked, logStartOffset())
     const firstOffset = log.logEndOffset
     const { bytes, ...assigned } = assignChecked(checked, firstOffset, options.leaderEpoch)
     return this.#write(bytes, { firstOffset, ...assigned }, assigned.logAppendTimeMs, options)
@@ -69,15 +70,9 @@ export class LogAppender {
   }
 
   #place(outcome: ProduceValidation, options: AppendOptions): AppendOutcome {
-    const assigned = assignedBy(outcome)
-    if ('error' in assigned) return { ...assigned, logStartOffset: this.#options.logStartOffset() }
-    const { lastOffset, maxTimestampMs, logAppendTimeMs } = assigned
-    return this.#write(
-      assigned.bytes,
-      { firstOffset: this.#options.log.logEndOffset, lastOffset, maxTimestampMs },
-      logAppendTimeMs,
-      options,
-    )
+    if (outcome.errorCode !== 0) return new RefusedBatch(outcome, this.#options.logStartOffset())
+    const { records, lastOffset, maxTimestampMs, logAppendTimeMs } = outcome
+    return this.#write(records, { firstOffset: this.#options.log.logEndOffset, lastOffset, maxTimestampMs }, logAppendTimeMs, options)
   }
 
   appendAsFollower(records: Uint8Array | readonly Uint8Array[], leaderEpoch: number, nowMs: number): AppendOutcome {
@@ -173,11 +168,11 @@ export class LogAppender {
     awaitsFlush = false,
   ): AppendedBatch {
     const logStartOffset = this.#options.logStartOffset()
-    return { error: 0, baseOffset, lastOffset, logAppendTimeMs, logStartOffset, duplicate, sizeBytes, awaitsFlush }
+    return { errorCode: 0, baseOffset, lastOffset, logAppendTimeMs, logStartOffset, duplicate, sizeBytes, awaitsFlush }
   }
 
-  #refuse(error: number, reason: string): RefusedBatch {
-    return { error, message: null, reason, recordErrors: [], logStartOffset: this.#options.logStartOffset() }
+  #refuse(errorCode: number, reason: string): RefusedBatch {
+    return new RefusedBatch({ errorCode, reason }, this.#options.logStartOffset())
   }
 
   #offline(): RefusedBatch {

@@ -1,8 +1,8 @@
 import type { DiskError } from '@samsa/ports'
-import { batchHeader } from '@samsa/protocol'
+import { batchHeader, Refusal } from '@samsa/protocol'
 import type { AbortedTransaction, OffsetAtTime, ReadOptions, RecordsSlice } from '../partition-log-api.ts'
 import { findBriefly } from './batch-records.ts'
-import type { RecordQuery, SearchFault } from './batch-records.ts'
+import type { RecordQuery } from './batch-records.ts'
 import { EMPTY_SLICE, SegmentSlice } from '../segments/records-slice.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
@@ -82,7 +82,8 @@ export interface LongSearch {
   readonly nextOffset: number
 }
 
-export type SearchOutcome = OffsetAtTime | SearchFault | LongSearch | undefined
+/** INVALID_RECORD: the records cannot be decompressed, or are larger than `max.decompressed.message.bytes`. */
+export type SearchOutcome = OffsetAtTime | Refusal | LongSearch | undefined
 
 /** The first record at or after a time, in the first segment that can have one, at or above `startOffset`. */
 export function findByTimestamp(log: SegmentedLog, timestampMs: number, startOffset: number): SearchOutcome {
@@ -119,7 +120,7 @@ function search(segment: Segment, position: number, query: RecordQuery): SearchO
     const found = findBriefly(records, query)
     if (found === undefined) return true
     if (found === 'long') outcome = { records, query, leaderEpoch, nextOffset }
-    else outcome = 'fault' in found ? found : { ...found, leaderEpoch }
+    else outcome = 'fault' in found ? new Refusal('INVALID_RECORD', found.fault) : { ...found, leaderEpoch }
     return false
   })
   return outcome

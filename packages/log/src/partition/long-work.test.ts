@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { errorCodes } from '@samsa/protocol'
+import { errorCodes, Refusal } from '@samsa/protocol'
 import { buildTestBatch, LogWorld, manualCompute } from '../../test/log-world.ts'
 import { LongWork } from './long-work.ts'
 
@@ -16,7 +16,7 @@ test('a batch that expands to megabytes is checked and searched in a worker', ()
   const world = new LogWorld()
   const { log, clock } = world
   const work = workOf(world)
-  assert.equal(log.appendBriefly(small(50), OPTIONS)?.error, 0)
+  assert.equal(log.appendBriefly(small(50), OPTIONS)?.errorCode, 0)
   assert.equal(log.appendBriefly(large, OPTIONS), undefined)
   work.check(log, large, OPTIONS, (checked) => log.appendChecked(checked, { ...OPTIONS, leaderEpoch: 5 }))
   clock.advance(0)
@@ -34,7 +34,7 @@ test('two checks run at a time, the others in order, and a bad batch fails alone
   const work = workOf(world)
   const errors: number[] = []
   for (const records of [small(1), small(2).fill(7, 70), small(3), small(4)]) {
-    work.check(world.log, records, OPTIONS, (checked) => errors.push(world.log.appendChecked(checked, OPTIONS).error))
+    work.check(world.log, records, OPTIONS, (checked) => errors.push(world.log.appendChecked(checked, OPTIONS).errorCode))
   }
   assert.equal(world.clock.waiting, 2)
   world.clock.advance(0)
@@ -47,12 +47,12 @@ test('a search reports a worker that failed', () => {
   log.append(large.slice(), OPTIONS)
   const found: unknown[] = []
   new LongWork({ submit: (_job, _input, done) => done(new Error('no memory'), undefined) }).search(log, 400, (result) => found.push(result))
-  assert.deepEqual(found, [{ fault: 'no memory' }])
+  assert.deepEqual(found, [new Refusal('INVALID_RECORD', 'no memory')])
 })
 
 test('a search does not decompress a record beyond max.decompressed.message.bytes', () => {
   const { log } = new LogWorld()
   log.append(small(1), OPTIONS)
   log.updateConfig({ ...log.config, maxDecompressedMessageBytes: 100 })
-  assert.ok('fault' in (log.search(1) ?? {}))
+  assert.ok(log.search(1) instanceof Refusal)
 })

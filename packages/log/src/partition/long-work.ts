@@ -1,7 +1,6 @@
 import type { Compute, Job } from '@samsa/ports'
-import { errorCodes } from '@samsa/protocol'
+import { errorCodes, Refusal } from '@samsa/protocol'
 import { validationOptions } from './append-validation.ts'
-import type { SearchFault } from './batch-records.ts'
 import type { AppendOptions, OffsetAtTime, PartitionLog } from '../partition-log-api.ts'
 import { CHECK_JOB } from './records-check.ts'
 import type { CheckedRecords } from './records-check.ts'
@@ -29,7 +28,7 @@ export class LongWork {
     const input = { records: copy, options: validationOptions(0, log.config, options, `${log.topic}-${log.partition}`) }
     this.#submit(CHECK_JOB, input, (error, checked) => {
       const reason = `The records could not be checked: ${error?.message}`
-      done(checked ?? { error: UNKNOWN_SERVER_ERROR, message: null, reason, recordErrors: [] })
+      done(checked ?? { errorCode: UNKNOWN_SERVER_ERROR, reason })
     })
   }
 
@@ -37,16 +36,16 @@ export class LongWork {
   search(
     log: PartitionLog,
     timestampMs: number | 'latest',
-    done: (found: OffsetAtTime | SearchFault | undefined) => void,
+    done: (found: OffsetAtTime | Refusal | undefined) => void,
     fromOffset?: number,
   ): void {
     const outcome = log.search(timestampMs, fromOffset)
     if (outcome === undefined || !('records' in outcome)) return done(outcome)
     const { records, query, leaderEpoch, nextOffset } = outcome
     this.#submit(SEARCH_JOB, { records, query }, (error, found) => {
-      if (error !== undefined) done({ fault: error.message })
+      if (error !== undefined) done(new Refusal('INVALID_RECORD', error.message))
       else if (found === undefined) this.search(log, timestampMs, done, nextOffset)
-      else done('fault' in found ? found : { ...found, leaderEpoch })
+      else done('fault' in found ? new Refusal('INVALID_RECORD', found.fault) : { ...found, leaderEpoch })
     })
   }
 

@@ -17,7 +17,7 @@ function readAll(log: PartitionLog, maxBytes: number): Written[] {
   let next = log.logStartOffset
   while (next < log.logEndOffset) {
     const outcome = log.read(next, maxBytes, { isolation: 'logEnd', minOneMessage: true })
-    assert.ok('records' in outcome, `read at ${next}: error ${outcome.error}`)
+    assert.ok('records' in outcome, `read at ${next}: error ${outcome.errorCode}`)
     const before = next
     for (const batch of readBatches(outcome.records.bytes())) {
       assert.ok(batch.isCrcValid)
@@ -141,7 +141,7 @@ class Model {
       case 'deleteRecords': {
         const before = this.logStart + Math.floor((this.end - this.logStart) * step.at)
         world.log.updateHighWatermark(this.end)
-        assert.deepEqual(world.log.deleteRecordsBefore(before), { error: 0, lowWatermark: before })
+        assert.deepEqual(world.log.deleteRecordsBefore(before), before)
         this.logStart = before
         this.written = this.written.filter(({ offset }) => offset >= before)
         return
@@ -154,7 +154,7 @@ class Model {
   append(count: number, size: number, compression: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'): void {
     const values = Array.from({ length: count }, (_, index) => `${this.end + index}:${'v'.repeat(size)}`)
     const outcome = this.world.append({ values, compression })
-    assert.equal(outcome.error, 0)
+    assert.equal(outcome.errorCode, 0)
     for (const value of values) this.written.push({ offset: this.end++, value })
   }
 
@@ -203,7 +203,7 @@ test('bytes that are no batch are reported, not skipped', () => {
   world.crash()
   world.disk.writeFile(`${world.path}/${first}`, spoiled)
   const log = world.open(true, 12)
-  const read = (offset: number): number => log.read(offset, 1000, { isolation: 'logEnd', minOneMessage: true }).error ?? 0
+  const read = (offset: number): number => log.read(offset, 1000, { isolation: 'logEnd', minOneMessage: true }).errorCode ?? 0
   assert.equal(log.logEndOffset, 12)
   assert.equal(read(0), 2)
   assert.equal(read(11), 0)

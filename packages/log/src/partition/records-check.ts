@@ -1,7 +1,7 @@
 import type { Job } from '@samsa/ports'
 import { validateProducedBatch } from '@samsa/protocol'
 import type { ProduceValidationOptions } from '@samsa/protocol'
-import type { RefusedBatch } from '../partition-log-api.ts'
+import type { BatchProblem } from './refused-batch.ts'
 
 /** A client's batch that is fit for the log, its times set; offset and epoch are not. */
 export interface AcceptedRecords {
@@ -11,7 +11,7 @@ export interface AcceptedRecords {
   readonly logAppendTimeMs: number
 }
 
-export type CheckedRecords = AcceptedRecords | Omit<RefusedBatch, 'logStartOffset'>
+export type CheckedRecords = AcceptedRecords | BatchProblem
 
 export interface CheckInput {
   /** The batch. The worker writes the result to the same memory, if it has room there. */
@@ -23,9 +23,7 @@ export interface CheckInput {
 export default function checkRecords({ records, options }: CheckInput): CheckedRecords {
   const shared = new Uint8Array(records)
   const outcome = validateProducedBatch(Buffer.from(shared), options)
-  if (outcome.errorCode !== 0) {
-    return { error: outcome.errorCode, message: outcome.errorMessage, reason: outcome.reason, recordErrors: outcome.recordErrors }
-  }
+  if (outcome.errorCode !== 0) return outcome
   const { records: accepted, recordCount, maxTimestampMs, logAppendTimeMs } = outcome
   const bytes =
     accepted.length <= shared.length ? shared.subarray(0, accepted.length) : new Uint8Array(new SharedArrayBuffer(accepted.length))

@@ -34,7 +34,8 @@ import type { CheckedRecords } from './records-check.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
-const { CORRUPT_MESSAGE, INCONSISTENT_TOPIC_ID, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE } = errorCodes
+const OFFLINE = new Refusal('KAFKA_STORAGE_ERROR')
+const OUT_OF_RANGE = new Refusal('OFFSET_OUT_OF_RANGE')
 
 export interface StoredLogOptions {
   readonly topic: string
@@ -157,7 +158,7 @@ export class StoredLog implements PartitionLog {
   assignTopicId(topicId: string): string | undefined {
     if (this.topicId === topicId) return undefined
     if (this.topicId !== ZERO_UUID) {
-      return `Tried to assign topic ID ${topicId} to log for topic partition ${this.#name}, but log already contained topic ID ${this.topicId} (error ${INCONSISTENT_TOPIC_ID})`
+      return `Tried to assign topic ID ${topicId} to log for topic partition ${this.#name}, but log already contained topic ID ${this.topicId} (error ${errorCodes.INCONSISTENT_TOPIC_ID})`
     }
     this.#guard(undefined, () => writePartitionTopicId(this.log.home.disk, this.place.path, topicId))
     this.topicId = topicId
@@ -194,17 +195,16 @@ export class StoredLog implements PartitionLog {
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome {
     const { isolation } = options
     const { logStartOffset, highWatermark, lastStableOffset, logEndOffset } = this
-    const failed = (error: number): ReadOutcome => ({ error, logStartOffset, highWatermark, lastStableOffset, logEndOffset })
-    if (this.isOffline) return failed(KAFKA_STORAGE_ERROR)
-    if (offset < logStartOffset || offset > logEndOffset) return failed(OFFSET_OUT_OF_RANGE)
+    if (this.isOffline) return OFFLINE
+    if (offset < logStartOffset || offset > logEndOffset) return OUT_OF_RANGE
     const bound = isolation === 'logEnd' ? logEndOffset : isolation === 'highWatermark' ? highWatermark : lastStableOffset
-    return this.#guard<ReadOutcome>(failed(KAFKA_STORAGE_ERROR), () => {
+    return this.#guard<ReadOutcome>(OFFLINE, () => {
       const located = locate(this.log, offset, bound, maxBytes, options, (error) => this.fail(error))
-      if (located === undefined) return failed(CORRUPT_MESSAGE)
+      if (located === undefined) return new Refusal('CORRUPT_MESSAGE')
       const { records, upperBound } = located
       const abortedTransactions =
         isolation !== 'lastStable' ? null : records.sizeBytes === 0 ? [] : collectAborted(this.log, offset, upperBound())
-      return { error: 0, records, logStartOffset, highWatermark, lastStableOffset, logEndOffset, abortedTransactions }
+      return { errorCode: 0, records, logStartOffset, highWatermark, lastStableOffset, logEndOffset, abortedTransactions }
     })
   }
 
@@ -252,25 +252,25 @@ export class StoredLog implements PartitionLog {
     return true
   }
 
-  maybeIncrementLogStartOffset(offset: number, reason: LogStartOffsetReason): { readonly error: number; readonly moved: boolean } {
-    if (this.isOffline) return { error: KAFKA_STORAGE_ERROR, moved: false }
-    if (offset > this.highWatermark) return { error: OFFSET_OUT_OF_RANGE, moved: false }
-    if (offset <= this.logStartOffset) return { error: 0, moved: false }
-    return this.#guard<{ error: number; moved: boolean }>({ error: KAFKA_STORAGE_ERROR, moved: false }, () => {
+  maybeIncrementLogStartOffset(offset: number, reason: LogStartOffsetReason): boolean | Refusal {
+    if (this.isOffline) return OFFLINE
+    if (offset > this.highWatermark) return OUT_OF_RANGE
+    if (offset <= this.logStartOffset) return false
+    return this.#guard<boolean | Refusal>(OFFLINE, () => {
       this.logStartOffset = offset
       this.#options.logger.info('Incremented log start offset', { partition: this.#name, logStartOffset: offset, reason })
       this.#epochs.truncateFromStart(offset)
       this.#producers.onLogStartOffset(offset)
       this.#updateFirstUnstable()
-      return { error: 0, moved: true }
+      return true
     })
   }
 
-  deleteRecordsBefore(offset: number): { readonly error: number; readonly lowWatermark: number } {
+  deleteRecordsBefore(offset: number): number | Refusal {
     const target = offset === -1 ? this.highWatermark : offset
-    if (target < 0) return { error: OFFSET_OUT_OF_RANGE, lowWatermark: -1 }
-    const { error } = this.maybeIncrementLogStartOffset(target, 'client delete records request')
-    return { error, lowWatermark: error === 0 ? this.logStartOffset : -1 }
+    if (target < 0) return OUT_OF_RANGE
+    const moved = this.maybeIncrementLogStartOffset(target, 'client delete records request')
+    return moved instanceof Refusal ? moved : this.logStartOffset
   }
 
   truncateTo(offset: number): boolean {

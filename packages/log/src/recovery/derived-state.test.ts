@@ -79,7 +79,7 @@ class History {
       { values, producerId, producerEpoch, baseSequence: sequence, isTransactional },
       { leaderEpoch: this.#leaderEpoch, ...(guard !== undefined && { verificationGuard: guard }) },
     )
-    assert.equal(outcome.error, 0)
+    assert.equal(outcome.errorCode, 0)
     state.sequence += count
     state.isOpen = isTransactional
   }
@@ -87,7 +87,7 @@ class History {
   #end(producerId: number, type: 'ABORT' | 'COMMIT'): void {
     const state = this.#producers.get(producerId)
     if (state?.isOpen !== true) return
-    assert.equal(this.world.endTransaction(type, producerId, state.epoch, 0, 0, this.#leaderEpoch).error, 0)
+    assert.equal(this.world.endTransaction(type, producerId, state.epoch, 0, 0, this.#leaderEpoch).errorCode, 0)
     state.isOpen = false
   }
 
@@ -106,7 +106,7 @@ class History {
       times: [0, 50, 100, 150, 200, 250, 300].map((before) => log.search(clock.timeMs - before)),
       positions: offsets.map((offset) => {
         const read = log.read(offset, 1, { isolation: 'logEnd', minOneMessage: true })
-        return 'records' in read ? [...read.records.bytes()].slice(0, 8) : read.error
+        return 'records' in read ? [...read.records.bytes()].slice(0, 8) : read.errorCode
       }),
     }
   }

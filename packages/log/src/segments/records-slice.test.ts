@@ -40,7 +40,7 @@ test('a retained slice can be read after its segment was deleted, and holds its 
   const written = records.bytes()
   const letGo = records.retain()
   world.log.updateHighWatermark(3)
-  assert.equal(world.log.deleteRecordsBefore(3).error, 0)
+  assert.equal(world.log.deleteRecordsBefore(3), 3)
   assert.equal(world.log.deleteOldSegments(world.clock.timeMs), 2)
   world.clock.advance(world.config.fileDeleteDelayMs)
   assert.equal(world.disk.stat(`${world.path}/00000000000000000000.log.deleted`), undefined)

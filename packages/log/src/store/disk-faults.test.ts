@@ -69,7 +69,7 @@ for (const [name, run] of Object.entries(OPERATIONS)) {
         assert.equal(ends, 1, `${code} ${failed()}`)
         if (failed() === undefined) break
         assert.deepEqual(world.failures, code === 'EIO' ? ['/a EIO'] : [], `${code} ${failed()}`)
-        if (code === 'EIO') assert.equal(log.read(0, 1000, READ_ALL).error, errorCodes.KAFKA_STORAGE_ERROR)
+        if (code === 'EIO') assert.equal(log.read(0, 1000, READ_ALL).errorCode, errorCodes.KAFKA_STORAGE_ERROR)
       }
     }
   })

@@ -16,7 +16,7 @@ describe('log store', () => {
       ['/a', '/b', '/a', '/b'],
     )
     for (const log of logs) for (let index = 0; index < 5; index++) append(world, log, `value ${index}`)
-    assert.deepEqual(logs[1]?.deleteRecordsBefore(3), { error: 0, lowWatermark: 3 })
+    assert.deepEqual(logs[1]?.deleteRecordsBefore(3), 3)
     world.close(42)
     assert.equal(world.text('/a/.kafka_cleanshutdown'), '{"version":0,"brokerEpoch":42}')
     assert.equal(world.text('/b/log-start-offset-checkpoint'), '0\n1\nwords 1 3\n')
@@ -43,7 +43,7 @@ describe('log store', () => {
     const produce = (log: PartitionLog): void => {
       const nowMs = world.clock.timeMs
       const batch = buildTestBatch({ values: ['v'], producerId: 1, producerEpoch: 0, baseSequence: 0 }, nowMs)
-      assert.equal(log.append(batch, { origin: 'client', leaderEpoch: 0, nowMs }).error, 0)
+      assert.equal(log.append(batch, { origin: 'client', leaderEpoch: 0, nowMs }).errorCode, 0)
     }
     const before = world.create('words', 0, TOPIC_ID)
     produce(before)
@@ -70,13 +70,13 @@ describe('log store', () => {
       const world = new StoreWorld(['/a', '/b'])
       const bad = world.create('words', 0, TOPIC_ID)
       const good = world.create('words', 1, TOPIC_ID)
-      for (const log of [bad, good]) assert.equal(append(world, log, 'before').error, 0)
+      for (const log of [bad, good]) assert.equal(append(world, log, 'before').errorCode, 0)
       world.volume.fault = (action, path) => (path.startsWith('/a/') && action === 'write' ? code : undefined)
-      assert.equal(append(world, bad, 'refused').error, 56)
-      assert.equal(append(world, bad, 'still refused').error, 56)
+      assert.equal(append(world, bad, 'refused').errorCode, 56)
+      assert.equal(append(world, bad, 'still refused').errorCode, 56)
       assert.equal(bad.isOffline, true)
-      assert.equal(bad.read(0, 1000, { isolation: 'logEnd', minOneMessage: true }).error, 56)
-      assert.equal(append(world, good, 'accepted').error, 0)
+      assert.equal(bad.read(0, 1000, { isolation: 'logEnd', minOneMessage: true }).errorCode, 56)
+      assert.equal(append(world, good, 'accepted').errorCode, 0)
       assert.deepEqual(world.failures, [`/a ${code}`])
       assert.equal(world.logger.lines.filter((line) => line.startsWith('ERROR')).length, 1)
       const created = world.store.createLog('words', 2, { topicId: TOPIC_ID, config: world.config })
@@ -100,7 +100,7 @@ describe('log store', () => {
       let acknowledged = 0
       const appendOne = (): boolean => {
         const outcome = append(world, log, 'value')
-        if (outcome.error !== 0) return false
+        if (outcome.errorCode !== 0) return false
         log.whenFlushed(log.logEndOffset, (durable) => {
           if (durable) acknowledged = Math.max(acknowledged, log.logEndOffset)
         })
@@ -177,7 +177,7 @@ describe('log store', () => {
         const nowMs = world.clock.timeMs
         const batch = { values: [`value ${index}`], producerId: 1 + partition, producerEpoch: 0, baseSequence: sequence }
         const log = world.store.log('words', partition) ?? world.create('words', partition, TOPIC_ID)
-        assert.equal(log.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: index, nowMs }).error, 0)
+        assert.equal(log.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: index, nowMs }).errorCode, 0)
         if (prng.below(4) === 0) world.disk.settle()
       }
       world.close(seed)
@@ -266,13 +266,13 @@ describe('log store', () => {
     assert.ok('append' in future && future.isFuture && future.directory === '/b')
     const outcome = current.read(0, 1000, { isolation: 'logEnd', minOneMessage: true })
     assert.ok('records' in outcome)
-    assert.equal(future.appendAsFollower(outcome.records.bytes(), 0, world.clock.timeMs).error, 0)
+    assert.equal(future.appendAsFollower(outcome.records.bytes(), 0, world.clock.timeMs).errorCode, 0)
     world.disk.settle()
     assert.equal(world.store.replaceCurrentWithFuture('words', 0), true)
     const moved = world.store.log('words', 0)
     assert.deepEqual([moved?.directory, moved?.logEndOffset, moved?.isFuture], ['/b', 1, false])
     assert.deepEqual(world.folders('/b'), ['words-0'])
-    assert.equal(append(world, future, 'goes on').error, 0)
+    assert.equal(append(world, future, 'goes on').errorCode, 0)
     world.close(1)
     world.open()
     assert.equal(world.store.log('words', 0)?.logEndOffset, 2)
@@ -365,7 +365,7 @@ describe('log store', () => {
     const world = new StoreWorld(['/a'])
     const log = world.create('words', 0, TOPIC_ID)
     for (const value of ['one', 'two', 'three']) append(world, log, value)
-    assert.equal(log.deleteRecordsBefore(2).error, 0)
+    assert.equal(log.deleteRecordsBefore(2), 2)
     world.clock.advance(60_000)
     world.disk.settle()
     world.kill()

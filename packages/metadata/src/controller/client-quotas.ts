@@ -36,7 +36,7 @@ export function alterClientQuotas(
     }
     const altered = alterEntity(state, entity, key, entry)
     if ('records' in altered) records.push(...altered.records)
-    seen.set(key, { error: 'error' in altered ? altered.error : noError, entity })
+    seen.set(key, { error: altered instanceof Refusal ? altered : noError, entity })
   }
   const entries = [...seen.values()].map(({ error, entity }) => ({ ...errorFields(error), entity: entityFields(entity) }))
   return { records: request.validateOnly ? [] : records, atomic: true, response: { entries } }
@@ -50,10 +50,10 @@ function entityFields(entity: QuotaEntity): { readonly entityType: string; reado
   return Array.from(entity, ([entityType, entityName]) => ({ entityType, entityName }))
 }
 
-type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
+type Altered = { readonly records: readonly MetadataRecord[] } | Refusal
 
 function alterEntity(state: ControllerState, entity: QuotaEntity, key: string, entry: Entry): Altered {
-  const invalid = (message: string) => ({ error: new Refusal('INVALID_REQUEST', message) })
+  const invalid = (message: string) => new Refusal('INVALID_REQUEST', message)
   const operations = new Map<string, number | null>()
   for (const op of entry.ops) {
     // As in Kafka, a repeated key is reported as a duplicate entity.

@@ -27,7 +27,7 @@ export interface ConfigOperation {
   readonly value: string | null
 }
 
-type Altered = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
+type Altered = { readonly records: readonly MetadataRecord[] } | Refusal
 
 /** Changes single keys of a resource. `isNew`: the same request creates the resource, so it does not have to exist. */
 export function alterResource(
@@ -45,7 +45,7 @@ export function alterResource(
     if (operation > 1) {
       if (!state.options.configSchema.isList(resource.type, key)) {
         const text = `Can't ${operationNames[operation] ?? 'UNKNOWN'} to key ${key} because its type is not LIST.`
-        return { error: new Refusal('INVALID_CONFIG', text) }
+        return new Refusal('INVALID_CONFIG', text)
       }
       after = alteredList(before ?? state.options.configSchema.defaultValue(resource.type, key), operation, value ?? '')
     }
@@ -94,15 +94,15 @@ function validated(
   const removals = [...deleted].map((name): [string, null] => [name, null])
   for (const [key, value] of [...changes, ...removals]) {
     const refusal = refuseChange(state, context, resource, key, value)
-    if (refusal !== undefined) return { error: refusal }
+    if (refusal !== undefined) return refusal
     if (value === null) all.delete(key)
     else all.set(key, value)
   }
   const invalid = state.options.configValidator.validate(resource, all, existing) ?? (isNew ? undefined : refuseAbsent(state, resource))
-  if (invalid !== undefined) return { error: invalid }
+  if (invalid !== undefined) return invalid
   // The policy does not see keys that are deleted only because they are not in the request (KAFKA-14195).
   const violation = state.options.policies?.alterConfig?.(resource, changes)
-  if (violation !== undefined) return { error: new Refusal('POLICY_VIOLATION', violation) }
+  if (violation !== undefined) return new Refusal('POLICY_VIOLATION', violation)
   const records: MetadataRecord[] = [...changes].map(([key, value]) => configRecord(resource, key, value))
   for (const key of deleted) records.push(configRecord(resource, key, null))
   return { records }
@@ -210,9 +210,9 @@ function alterEach<Asked extends AskedResource>(
     } else if (type === ResourceType.BROKER_LOGGER) answer(asked, new Refusal('INVALID_REQUEST', 'Unexpected resource type BROKER_LOGGER.'))
     else {
       const denial = access && configDenial(access, 'AlterConfigs', { type, name })
-      const altered = denial === undefined ? alter({ type, name }, asked) : { error: denial }
+      const altered = denial === undefined ? alter({ type, name }, asked) : denial
       if ('records' in altered) records.push(...altered.records)
-      answer(asked, 'error' in altered ? altered.error : noError)
+      answer(asked, altered instanceof Refusal ? altered : noError)
     }
     seen.add(keyOf(asked))
   }

@@ -34,7 +34,7 @@ export function createPartitions(
   const records: MetadataRecord[] = []
   for (const topic of topics) {
     const added = addPartitions(state, context, topic)
-    if ('error' in added) results.push({ name: topic.name, ...errorFields(added.error) })
+    if (added instanceof Refusal) results.push({ name: topic.name, ...errorFields(added) })
     else {
       records.push(...added.records)
       results.push({ name: topic.name, ...errorFields(noError) })
@@ -54,10 +54,10 @@ function failAll({ topics }: CreatePartitionsRequest, error: Refusal): Controlle
   return { records: [], atomic: true, response: { results } }
 }
 
-type Added = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
+type Added = { readonly records: readonly MetadataRecord[] } | Refusal
 
 function addPartitions(state: ControllerState, context: ControllerContext, asked: Topic): Added {
-  const refuse = (name: ErrorName, message: string | null) => ({ error: new Refusal(name, message) })
+  const refuse = (name: ErrorName, message: string | null) => new Refusal(name, message)
   const topic = state.topic(asked.name)
   if (topic === undefined) return refuse('UNKNOWN_TOPIC_OR_PARTITION', null)
   const present = topic.partitions.length
@@ -73,15 +73,15 @@ function addPartitions(state: ControllerState, context: ControllerContext, asked
       'INVALID_REPLICA_ASSIGNMENT',
       `Attempted to add ${additional} additional partition(s), but only ${asked.assignments.length} assignment(s) were specified.`,
     )
-  if (context.admitsMutations?.(additional) === false) return { error: quotaExceeded }
+  if (context.admitsMutations?.(additional) === false) return quotaExceeded
   const replicationFactor = topic.partitions[0]?.replicas.length ?? 0
   const placements = asked.assignments?.map((assignment) => assignment.brokerIds) ?? placed(state, additional, replicationFactor)
-  if ('error' in placements) return placements
+  if (placements instanceof Refusal) return placements
   const records: MetadataRecord[] = []
   for (const [index, replicas] of placements.entries()) {
     const partitionId = present + index
     const refusal = asked.assignments === null ? undefined : refuseAssignment(state, replicas, replicationFactor)
-    if (refusal !== undefined) return { error: refusal }
+    if (refusal !== undefined) return refusal
     const isr = replicas.filter((id) => state.isActive(id))
     if (isr.length === 0) return asked.assignments === null ? allFenced(replicationFactor) : assignedFenced(partitionId)
     records.push(partitionRecord(newPartition(state, replicas, isr), topic.id, partitionId, state.metadataVersion, state.elrEnabled))
@@ -89,17 +89,17 @@ function addPartitions(state: ControllerState, context: ControllerContext, asked
   return { records }
 }
 
-function placed(state: ControllerState, count: number, replicationFactor: number): number[][] | { readonly error: Refusal } {
+function placed(state: ControllerState, count: number, replicationFactor: number): number[][] | Refusal {
   const placements = placeReplicas(state.usableBrokers(), count, replicationFactor, state.random)
-  return typeof placements === 'string' ? { error: new Refusal('INVALID_REPLICATION_FACTOR', placements) } : placements
+  return typeof placements === 'string' ? new Refusal('INVALID_REPLICATION_FACTOR', placements) : placements
 }
 
-function allFenced(replicationFactor: number): { readonly error: Refusal } {
+function allFenced(replicationFactor: number): Refusal {
   const message = `Unable to replicate the partition ${replicationFactor} time(s): All brokers are currently fenced or in controlled shutdown.`
-  return { error: new Refusal('INVALID_REPLICATION_FACTOR', message) }
+  return new Refusal('INVALID_REPLICATION_FACTOR', message)
 }
 
-function assignedFenced(partitionId: number): { readonly error: Refusal } {
+function assignedFenced(partitionId: number): Refusal {
   const message = `All brokers specified in the manual partition assignment for partition ${partitionId} are fenced or in controlled shutdown.`
-  return { error: new Refusal('INVALID_REPLICA_ASSIGNMENT', message) }
+  return new Refusal('INVALID_REPLICA_ASSIGNMENT', message)
 }

@@ -38,7 +38,7 @@ export function createTopics(state: ControllerState, context: ControllerContext,
   const results: TopicResult[] = []
   for (const topic of topics) {
     const created = createTopic(state, context, topic)
-    if ('error' in created) results.push({ name: topic.name, ...errorFields(created.error) })
+    if (created instanceof Refusal) results.push({ name: topic.name, ...errorFields(created) })
     else {
       records.push(...created.records)
       results.push(created.result)
@@ -72,27 +72,26 @@ function partitionsAsked(state: ControllerState, topics: readonly CreatableTopic
   return total
 }
 
-type Created = { readonly records: readonly MetadataRecord[]; readonly result: TopicResult } | { readonly error: Refusal }
+type Created = { readonly records: readonly MetadataRecord[]; readonly result: TopicResult } | Refusal
 
 function createTopic(state: ControllerState, context: ControllerContext, topic: CreatableTopic): Created {
   const { name } = topic
   const refusal = refuseName(state, name)
-  if (refusal !== undefined) return { error: refusal }
+  if (refusal !== undefined) return refusal
   const nullConfigs = topic.configs.filter(({ value }) => value === null).map((config) => config.name)
-  if (nullConfigs.length > 0)
-    return { error: new Refusal('INVALID_CONFIG', `Null value not supported for topic configs: ${nullConfigs.join(',')}`) }
+  if (nullConfigs.length > 0) return new Refusal('INVALID_CONFIG', `Null value not supported for topic configs: ${nullConfigs.join(',')}`)
   const configs = new Map(topic.configs.map((config) => [config.name, config.value ?? '']))
   const configRecords: MetadataRecord[] = []
   if (configs.size > 0) {
     const operations = new Map([...configs].map(([key, value]) => [key, { operation: 0, value }]))
     const altered = alterResource(state, context, { type: ResourceType.TOPIC, name }, operations, true)
-    if ('error' in altered) return altered
+    if (altered instanceof Refusal) return altered
     configRecords.push(...withClearElr(state, altered.records))
   }
   const partitions = topic.assignments.length > 0 ? assigned(state, topic, configs) : placed(state, topic, configs)
-  if ('error' in partitions) return partitions
+  if (partitions instanceof Refusal) return partitions
   const numPartitions = partitions.partitions.length
-  if (context.admitsMutations?.(numPartitions) === false) return { error: quotaExceeded }
+  if (context.admitsMutations?.(numPartitions) === false) return quotaExceeded
   const topicId = randomUuid(state.random)
   const { metadataVersion, elrEnabled } = state
   const records = [
@@ -115,10 +114,10 @@ function refuseName(state: ControllerState, name: string): Refusal | undefined {
   return invalid === undefined ? undefined : new Refusal('INVALID_TOPIC_EXCEPTION', invalid)
 }
 
-type Partitions = { readonly partitions: readonly PartitionRegistration[] } | { readonly error: Refusal }
+type Partitions = { readonly partitions: readonly PartitionRegistration[] } | Refusal
 
 function assigned(state: ControllerState, topic: CreatableTopic, configs: ReadonlyMap<string, string>): Partitions {
-  const refuse = (name: ErrorName, message: string) => ({ error: new Refusal(name, message) })
+  const refuse = (name: ErrorName, message: string) => new Refusal(name, message)
   if (topic.replicationFactor !== -1)
     return refuse('INVALID_REQUEST', 'A manual partition assignment was specified, but replication factor was not set to -1.')
   if (topic.numPartitions !== -1)
@@ -130,7 +129,7 @@ function assigned(state: ControllerState, topic: CreatableTopic, configs: Readon
     if (assignments.has(partitionIndex))
       return refuse('INVALID_REPLICA_ASSIGNMENT', `Found multiple manual partition assignments for partition ${partitionIndex}`)
     const refusal = refuseAssignment(state, brokerIds, replicationFactor)
-    if (refusal !== undefined) return { error: refusal }
+    if (refusal !== undefined) return refusal
     replicationFactor = brokerIds.length
     const isr = brokerIds.filter((id) => state.isActive(id))
     if (isr.length === 0)
@@ -145,11 +144,11 @@ function assigned(state: ControllerState, topic: CreatableTopic, configs: Readon
     if (!assignments.has(index)) return refuse('INVALID_REPLICA_ASSIGNMENT', 'partitions should be a consecutive 0-based integer sequence')
   }
   const violation = policyViolation(state, topic.name, { assignments }, configs)
-  return violation === undefined ? { partitions } : { error: violation }
+  return violation === undefined ? { partitions } : violation
 }
 
 function placed(state: ControllerState, topic: CreatableTopic, configs: ReadonlyMap<string, string>): Partitions {
-  const refuse = (name: ErrorName, message: string) => ({ error: new Refusal(name, message) })
+  const refuse = (name: ErrorName, message: string) => new Refusal(name, message)
   if (topic.replicationFactor < -1 || topic.replicationFactor === 0)
     return refuse('INVALID_REPLICATION_FACTOR', 'Replication factor must be larger than 0, or -1 to use the default value.')
   if (topic.numPartitions < -1 || topic.numPartitions === 0)
@@ -167,7 +166,7 @@ function placed(state: ControllerState, topic: CreatableTopic, configs: Readonly
     partitions.push(newPartition(state, replicas, isr))
   }
   const violation = policyViolation(state, topic.name, { numPartitions, replicationFactor }, configs)
-  return violation === undefined ? { partitions } : { error: violation }
+  return violation === undefined ? { partitions } : violation
 }
 
 function policyViolation(

@@ -30,9 +30,9 @@ export function updateFeatures(
     const upgradeType =
       context.apiVersion === 0 ? (update.allowDowngrade ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE) : update.upgradeType
     const updated = updateFeature(state, update.feature, update.maxVersionLevel, upgradeType, proposed)
-    if ('error' in updated) {
-      const message = `The update failed for all features since the following feature had an error: ${updated.error.errorMessage}`
-      return { records: [], atomic: false, response: { errorCode: updated.error.errorCode, errorMessage: message } }
+    if (updated instanceof Refusal) {
+      const message = `The update failed for all features since the following feature had an error: ${updated.errorMessage}`
+      return { records: [], atomic: false, response: { errorCode: updated.errorCode, errorMessage: message } }
     }
     records.push(...updated.records)
     if (update.feature === KRAFT_VERSION_FEATURE && update.maxVersionLevel > state.options.kraftVersion())
@@ -46,7 +46,7 @@ export function updateFeatures(
   return { records, atomic: true, response, ...(kraftVersion === undefined ? {} : { kraftVersion }) }
 }
 
-type Updated = { readonly records: readonly MetadataRecord[] } | { readonly error: Refusal }
+type Updated = { readonly records: readonly MetadataRecord[] } | Refusal
 
 function updateFeature(
   state: ControllerState,
@@ -55,9 +55,7 @@ function updateFeature(
   upgradeType: number,
   proposed: ReadonlyMap<string, number>,
 ): Updated {
-  const invalid = (why: string) => ({
-    error: new Refusal('INVALID_UPDATE_VERSION', `Invalid update version ${level} for feature ${name}. ${why}`),
-  })
+  const invalid = (why: string) => new Refusal('INVALID_UPDATE_VERSION', `Invalid update version ${level} for feature ${name}. ${why}`)
   if (upgradeType < UpgradeType.UPGRADE || upgradeType > UpgradeType.UNSAFE_DOWNGRADE)
     return invalid('The controller does not support the given upgrade type.')
   if (level < 0) return invalid('A feature version cannot be less than 0.')
@@ -71,7 +69,7 @@ function updateFeature(
   if (name === KRAFT_VERSION_FEATURE) {
     if (level < current) return invalid("Can't downgrade the version of this feature.")
     const refusal = level > current ? state.options.refuseKRaftVersion(level) : undefined
-    if (refusal !== undefined) return { error: new Refusal('INVALID_UPDATE_VERSION', refusal) }
+    if (refusal !== undefined) return new Refusal('INVALID_UPDATE_VERSION', refusal)
     // The quorum writes kraft.version and the voters as control records. The NoOpRecord after them shows when they are committed.
     return { records: level === current && upgradeType !== UpgradeType.UPGRADE ? [] : [makeRecord('NoOpRecord', 0, {})] }
   }
@@ -91,7 +89,7 @@ function currentLevel(state: ControllerState, name: string): number {
 function updateMetadataVersion(current: number, level: number, upgradeType: number): Updated {
   if (metadataVersionOf(level) === undefined) {
     const message = `Invalid metadata.version ${level}. Valid versions are from 7 to ${latestTestingLevel}.`
-    return { error: new Refusal('INVALID_UPDATE_VERSION', message) }
+    return new Refusal('INVALID_UPDATE_VERSION', message)
   }
   if (level < current && recordsDiffer(current, level)) {
     const why =
@@ -99,7 +97,7 @@ function updateMetadataVersion(current: number, level: number, upgradeType: numb
         ? 'Unsafe metadata downgrade is not supported in this version.'
         : 'Refusing to perform the requested downgrade because it might delete metadata information.'
     const message = `Unsupported metadata.version downgrade from ${current} to ${level}. ${why}`
-    return { error: new Refusal('INVALID_UPDATE_VERSION', message) }
+    return new Refusal('INVALID_UPDATE_VERSION', message)
   }
   return { records: [makeRecord('FeatureLevelRecord', 0, { name: METADATA_VERSION_FEATURE, featureLevel: level })] }
 }

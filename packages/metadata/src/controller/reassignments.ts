@@ -30,14 +30,14 @@ export function alterPartitionReassignments(
     partitions: partitions.map(({ partitionIndex, replicas }) => {
       const outcome = reassign(state, name, partitionIndex, replicas, allowReplicationFactorChange)
       if ('record' in outcome && outcome.record !== undefined) records.push(outcome.record)
-      return { partitionIndex, ...errorFields('error' in outcome ? outcome.error : noError) }
+      return { partitionIndex, ...errorFields(outcome instanceof Refusal ? outcome : noError) }
     }),
   }))
   const response = { errorCode: ErrorCode.NONE, errorMessage: null, allowReplicationFactorChange, responses }
   return { records, atomic: true, response }
 }
 
-type Outcome = { readonly record: MetadataRecord | undefined } | { readonly error: Refusal }
+type Outcome = { readonly record: MetadataRecord | undefined } | Refusal
 
 function reassign(
   state: ControllerState,
@@ -47,22 +47,21 @@ function reassign(
   allowReplicationFactorChange: boolean,
 ): Outcome {
   const topic = state.topic(name)
-  if (topic === undefined) return { error: new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find a topic named ${name}.`) }
+  if (topic === undefined) return new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find a topic named ${name}.`)
   const partition = topic.partitions[partitionId]
-  if (partition === undefined)
-    return { error: new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find partition ${name}:${partitionId}.`) }
+  if (partition === undefined) return new Refusal('UNKNOWN_TOPIC_OR_PARTITION', `Unable to find partition ${name}:${partitionId}.`)
   const ref = { topic, partitionId, partition }
   return replicas === null ? cancel(state, ref) : change(state, ref, replicas, allowReplicationFactorChange)
 }
 
 function cancel(state: ControllerState, ref: PartitionRef): Outcome {
   const { topic, partitionId, partition } = ref
-  if (!isReassigning(partition)) return { error: new Refusal('NO_REASSIGNMENT_IN_PROGRESS', null) }
+  if (!isReassigning(partition)) return new Refusal('NO_REASSIGNMENT_IN_PROGRESS', null)
   const { replicas, isr, unclean } = revertReassignment(partition)
   const mayBeUnclean = state.uncleanElectionEnabled(topic.name)
   if (unclean && !mayBeUnclean) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partitionId} because it would require an unclean leader election.`
-    return { error: new Refusal('INVALID_REPLICA_ASSIGNMENT', message) }
+    return new Refusal('INVALID_REPLICA_ASSIGNMENT', message)
   }
   const election = mayBeUnclean ? 'unclean' : 'online'
   return { record: changePartition(partition, partitionContext(state, ref), { replicas, isr, removing: [], adding: [], election }) }
@@ -71,13 +70,13 @@ function cancel(state: ControllerState, ref: PartitionRef): Outcome {
 function change(state: ControllerState, ref: PartitionRef, target: readonly number[], allowReplicationFactorChange: boolean): Outcome {
   const { partition } = ref
   const refusal = refuseAssignment(state, target, undefined)
-  if (refusal !== undefined) return { error: refusal }
+  if (refusal !== undefined) return refusal
   const all = new Set([...partition.replicas, ...partition.addingReplicas])
   for (const replica of partition.removingReplicas) all.delete(replica)
   const before = isReassigning(partition) ? all.size : partition.replicas.length
   if (!allowReplicationFactorChange && before !== target.length) {
     const message = `The replication factor is changed from ${before} to ${target.length}`
-    return { error: new Refusal('INVALID_REPLICATION_FACTOR', message) }
+    return new Refusal('INVALID_REPLICATION_FACTOR', message)
   }
   const { replicas, adding, removing } = planReassignment(partition.replicas, target)
   return {

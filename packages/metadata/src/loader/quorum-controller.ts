@@ -1,6 +1,6 @@
 import type { Moment, QuorumRequest, QuorumResponse, RaftEffect, RaftNode } from '@samsa/raft'
+import { Refusal } from '@samsa/protocol'
 import { activationRecords } from '../controller/activation.ts'
-import { ErrorCode } from '../controller/api-error.ts'
 import { Controller } from '../controller/controller.ts'
 import type { ControllerOperations } from '../controller/operations.ts'
 import type { ControllerOptions, ControllerResult } from '../controller/types.ts'
@@ -23,7 +23,7 @@ export interface QuorumControllerOptions {
 }
 
 /** The response to an operation, or the error if this node could not run it. */
-export type ControllerAnswer<R> = { readonly response: R } | { readonly errorCode: number; readonly errorMessage: string }
+export type ControllerAnswer<R> = { readonly response: R } | Refusal
 
 interface Pending {
   readonly offset: number
@@ -32,7 +32,7 @@ interface Pending {
   readonly refuse: () => void
 }
 
-const notController = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: 'No controller appears to be active.' }
+const notController = new Refusal('NOT_CONTROLLER', 'No controller appears to be active.')
 
 /** The limit for an atomic batch, without the batch header and the lengths of the records: 8 MiB with them. */
 const MAX_ATOMIC_BYTES = 8 * 1024 * 1024 - 64 * 1024
@@ -90,7 +90,7 @@ export class QuorumController {
     const values = records.map(encodeMetadataRecord)
     if (atomic && values.reduce((sum, value) => sum + value.length + 16, 0) > MAX_ATOMIC_BYTES) {
       const errorMessage = 'The server experienced an unexpected error when processing the request.'
-      done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage })
+      done(new Refusal('UNKNOWN_SERVER_ERROR', errorMessage))
       return []
     }
     const upgrade = kraftVersion === undefined ? [] : this.#raft.upgradeKRaftVersion(now, kraftVersion)

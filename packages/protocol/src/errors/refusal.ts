@@ -7,8 +7,9 @@ export class Refusal {
   /** null means the error's default text. */
   readonly errorMessage: string | null
 
-  constructor(error: ErrorName, errorMessage: string | null = null) {
-    this.errorCode = errors[error].code
+  /** `error` is the name of the error, or its code if that is passed on. */
+  constructor(error: ErrorName | number, errorMessage: string | null = null) {
+    this.errorCode = typeof error === 'number' ? error : errors[error].code
     this.errorMessage = errorMessage
   }
 }

@@ -21,7 +21,7 @@ static int partitionCount, size, isOver;
 static long beats;
 static Member *members;
 
-/* Everything with the first one, then what has changed: the partitions, once after they were assigned. */
+/* The first heartbeat has all fields. Later ones report the partitions once after each assignment. */
 static void beat(Member *m) {
   Frame *f = begin(&m->peer, CONSUMER_HEARTBEAT, 1, 1);
   int isFirst = m->epoch == 0;
@@ -67,7 +67,7 @@ static void answered(Peer *peer, Frame *in) {
   if (m->epoch > 0 && !isOver) beat(m);
 }
 
-/* All members are at one epoch beyond `epoch`, each has told what it has, and together they have all partitions. */
+/* All members are at one epoch after `epoch`, have reported their partitions, and together own all partitions. */
 static int settledEpoch(int count, int epoch) {
   int assigned = 0;
   for (int i = 0; i < count; i++) {
@@ -86,7 +86,7 @@ static int await(int count, int epoch) {
   return settled;
 }
 
-/* No more heartbeats; those under way are answered. */
+/* Stops the heartbeats and waits for the outstanding responses. */
 static void calm(void) {
   isOver = 1;
   for (int i = 0; i <= size; i++)

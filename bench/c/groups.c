@@ -1,7 +1,7 @@
-/* Members of classic groups, which need far less of a core than any broker does for them.
+/* Members of classic groups. They use much less CPU than the broker that serves them.
  *
  *   groups one PORT MEMBERS ROUNDS            a group forms, all join again, one joins, one leaves: medians in milliseconds
- *   groups many PORT MEMBERS GROUPS TIMES     groups form side by side, then all their members join again, so often: seconds of both
+ *   groups many PORT MEMBERS GROUPS TIMES     groups form concurrently, then all members rejoin TIMES times: seconds of both phases
  *   groups beat PORT MEMBERS GROUPS SECONDS   heartbeats of groups side by side, one after another from each member: how many
  */
 #include "peer.h"
@@ -20,13 +20,13 @@ typedef struct Member {
   Group *group;
   char id[128];
   int generation, isSettled;
-  /* It shall join again, once what it asked is answered. */
+  /* The member rejoins after its outstanding response. */
   int isWanted;
-  /* Changes with each wish to join again, so that the coordinator cannot answer with the generation it has. */
+  /* Changes with each rejoin, so that the coordinator cannot respond with the current generation. */
   uint8_t wish;
 } Member;
 
-/* Settled members go on with heartbeats until they hear of a rebalance. */
+/* Settled members send heartbeats until a response reports a rebalance. */
 static int areBeating = 0;
 static long beats = 0, joins = 0, left = 0;
 static void settled(Group *);
@@ -57,7 +57,7 @@ static void leave(Member *m) {
   sendRequest(&m->peer);
 }
 
-/* All leave, by one request of the first. */
+/* The first member removes all members with one request. */
 static void leaveAll(Group *group) {
   Peer *peer = &group->members[0].peer;
   Frame *f = begin(peer, LEAVE, 3, 0);
@@ -67,7 +67,7 @@ static void leaveAll(Group *group) {
   sendRequest(peer);
 }
 
-/* The answer to a join: everybody asks for an assignment, the leader with everybody's. */
+/* Handles a JoinGroup response: each member sends SyncGroup, the leader with all assignments. */
 static void joined(Member *m, Frame *in) {
   static const uint8_t assignment[30];
   char leader[128], id[128];
@@ -126,8 +126,8 @@ static void answered(Peer *peer, Frame *in) {
 static int settledGroups = 0;
 
 /*
- * Until so many groups have settled. Should one get its generation before all of its members have joined, those that have an assignment ask
- * now and then whether there is a rebalance.
+ * Runs until this number of groups has settled. If a generation starts before all members have joined, the members with an assignment
+ * send periodic heartbeats to detect the next rebalance.
  */
 static void await(Group *groups, int count, int wanted) {
   double nextNudge = now() + 0.05, end = now() + 60;
@@ -149,7 +149,7 @@ static void awaitLeft(void) {
     if (!receive(answered, 30000)) fail("no answer to LeaveGroup", left);
 }
 
-/* All want to join again at once. */
+/* All members rejoin at once. */
 static void rejoin(Group *group) {
   for (int i = 0; i < group->size; i++) {
     Member *m = &group->members[i];
@@ -159,7 +159,7 @@ static void rejoin(Group *group) {
   }
 }
 
-/* `times` is how often its members shall join again. */
+/* `times` is how often its members rejoin. */
 static void settled(Group *group) {
   if (group->times-- > 0) rejoin(group);
   else settledGroups++;
@@ -179,7 +179,7 @@ static Group *start(const char *mode, int port, int count, int size) {
   return groups;
 }
 
-/* No more heartbeats; those under way are answered. */
+/* Stops the heartbeats and waits for the outstanding responses. */
 static void calm(void) {
   areBeating = 0;
   for (double end = now() + 0.05; now() < end;) {
@@ -207,7 +207,7 @@ static void runOne(int port, int size, int rounds) {
     await(group, 1, 1);
     again[round] = now() - began;
 
-    /* From the new one's request on, the others ask without a pause whether there is a rebalance. */
+    /* After the new member's request, the others send heartbeats without a pause. */
     group->size = size + 1;
     areBeating = 1;
     began = now();
@@ -223,7 +223,7 @@ static void runOne(int port, int size, int rounds) {
     leave(extra);
     group->size = size;
     for (int i = 0; i < size; i++) beat(&group->members[i]);
-    /* They are settled until they hear of it. */
+    /* They count as settled until a response reports the rebalance. */
     int generation = group->generation;
     while (group->generation == generation || group->settled < group->size)
       if (!receive(answered, 30000)) fail("no rebalance after one left", round);
@@ -259,7 +259,7 @@ int main(int argc, char **argv) {
   double formed = now() - began;
   long formJoins = joins;
   if (!strcmp(mode, "many")) {
-    /* The others know of the time that the formation took: nobody waits for an initial delay here. */
+    /* The groups have already formed, so there is no initial delay here. */
     began = now();
     settledGroups = 0;
     for (int g = 0; g < count; g++) {

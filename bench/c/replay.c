@@ -1,4 +1,4 @@
-/* Sends request frames that were made before, again and again: a generator that costs next to nothing, so that the broker is the limit.
+/* Sends prepared request frames repeatedly. It uses almost no CPU, so the broker is the limit.
  *
  *   replay HOST PORT FILE TIMES WINDOW     prints {"seconds":S} for TIMES frames (size, bytes) of FILE in turn, at most WINDOW unanswered
  */

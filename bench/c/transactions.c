@@ -82,7 +82,7 @@ static void produce(Peer *peer, int partition) {
   sendRequest(peer);
 }
 
-/* The next answer, read up to its body. Answers to several requests may have come at once. */
+/* Reads the next response up to its body. Several responses may arrive together. */
 static Frame answer(Peer *peer) {
   Frame *in = &received;
   memmove(in->bytes, in->bytes + in->at, in->size - in->at);
@@ -114,7 +114,7 @@ static int produced(Peer *peer) {
 
 static void initialise(Peer *peer) {
   for (int attempt = 0; attempt < 3000; attempt++) {
-    /* Makes the coordinator's topic if there is none yet. */
+    /* Creates the coordinator's topic if it does not exist. */
     Frame *f = begin(peer, FIND_COORDINATOR, 4, 1);
     put8(f, 1), putVarint(f, 2), putCompact(f, id), put8(f, 0);
     sendRequest(peer);
@@ -162,7 +162,7 @@ int main(int argc, char **argv) {
   while (now() - began < seconds) {
     double opened = now();
     memset(sequences, 0, sizeof sequences);
-    /* The end of the transaction before may still be on its way to its partitions: the first batch is sent until it is taken. */
+    /* The markers of the previous transaction may not be written yet, so the first batch is retried until it is accepted. */
     int error;
     do {
       produce(&peer, 0);

@@ -19,7 +19,7 @@ import (
 
 const topic = "franz-a"
 
-// APIs of groups, transactions and shares come with the next issues.
+// The APIs of groups, transactions and share groups are not checked here.
 var later = map[int16]bool{8: true, 9: true, 10: true, 11: true, 12: true, 13: true, 14: true, 15: true, 16: true, 24: true, 25: true, 26: true, 27: true, 28: true, 42: true, 47: true, 65: true, 66: true, 68: true, 69: true, 76: true, 77: true, 78: true, 79: true, 83: true, 84: true, 85: true, 86: true, 87: true, 88: true, 89: true, 90: true, 91: true, 92: true, 93: true}
 
 var bootstrap = os.Args[1]

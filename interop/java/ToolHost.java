@@ -31,7 +31,7 @@ public final class ToolHost {
     /** Inherited by the threads that a tool starts, so that one which lingers cannot end the next tool. */
     private static final InheritableThreadLocal<CompletableFuture<Integer>> STATUS = new InheritableThreadLocal<>();
 
-    /** Tools and Scala's Console remember System.out, so the stream stays and what is behind it changes. */
+    /** Tools and Scala's Console cache System.out, so the stream stays the same and only its target changes. */
     private static final class Switch extends OutputStream {
         volatile ByteArrayOutputStream target = new ByteArrayOutputStream();
 

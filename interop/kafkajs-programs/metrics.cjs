@@ -1,4 +1,4 @@
-// What @christiangalsterer/kafkajs-prometheus-exporter makes of the events of clients, and kafkajs-metrics of wrapped ones.
+// The metrics that @christiangalsterer/kafkajs-prometheus-exporter derives from client events, and kafkajs-metrics from wrapped clients.
 const { monitorKafkaJSAdmin, monitorKafkaJSConsumer, monitorKafkaJSProducer } = require('@christiangalsterer/kafkajs-prometheus-exporter')
 const { metricize } = require('kafkajs-metrics')
 const { Kafka } = require('kafkajs')

@@ -1,4 +1,4 @@
-"""A member of a group, by librdkafka. It says what it gets, gives up, reads and commits, a line each; it leaves when its input ends."""
+"""A group member using librdkafka. It prints a line for each assignment, revocation, record and commit, and leaves when its input ends."""
 import sys
 import threading
 

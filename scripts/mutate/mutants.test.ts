@@ -6,7 +6,7 @@ import { mutantsOf } from './mutants.ts'
 const faults = (text: string): string[] =>
   mutantsOf('a.ts', text).map(({ kind, line, before, after }) => `${line} ${kind}: ${before} -> ${after}`)
 
-test('comparisons are turned and boundaries moved; types are left alone', () => {
+test('comparisons are negated and boundaries moved; types are unchanged', () => {
   assert.deepEqual(faults('const ends: Map<string, number> = map\nconst late = at /* ms */ <= end || at === 3'), [
     '2 boundary: <= -> <',
     '2 comparison: <= -> >',

@@ -39,7 +39,7 @@ test('imports and exports are read', () => {
   assert.deepEqual([...source.exports.keys()], ['h', 'i', 'j'])
 })
 
-test('arrows go down only, and cores take nothing of Node', () => {
+test('packages import only lower layers, and cores import nothing from Node', () => {
   const findings = layerFindings(
     sources({
       'packages/log/src/a.ts': "import { x } from '@samsa/broker'\nimport { y } from '@samsa/ports'\nimport { z } from 'node:fs'\n",
@@ -56,7 +56,7 @@ test('arrows go down only, and cores take nothing of Node', () => {
   ])
 })
 
-test('ambient time and chance are found in code, not in words', () => {
+test('direct uses of time and random numbers are found in code, not in text', () => {
   const findings = ambientFindings(
     sources({
       'packages/broker/src/a.ts': "const at = Date.now()\n// Date.now would be wrong\nconst text = 'Date.now'\nsetTimeout(f, 1)\n",

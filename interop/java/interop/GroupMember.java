@@ -19,7 +19,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A member of a group that says what it gets, gives up, reads and commits, a line each. It leaves when its input ends. */
+/** A group member that prints a line for each assignment, revocation, record and commit. It leaves when its input ends. */
 public class GroupMember {
     static synchronized void say(String line) {
         System.out.println(line);
@@ -57,7 +57,7 @@ public class GroupMember {
             try {
                 System.in.read();
             } catch (Exception ignored) {
-                // The end all the same.
+                // An error also ends the input.
             }
             told.set(true);
         });

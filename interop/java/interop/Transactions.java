@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What Java's transactional producers and consumers see. Prints a line per step: STEP, its name, what came of it, separated by tabs.
+ * Runs Java's transactional producers and consumers. Prints a line per step: STEP, its name and its result, separated by tabs.
  *
  * Arguments: bootstrap servers, then "all", or "open" with a transactional id, a topic and a number of records: a transaction that stays open.
  */
@@ -91,7 +91,7 @@ public final class Transactions {
         return futures;
     }
 
-    /** Everything up to the end that this isolation has, with offsets. */
+    /** Reads all records that this isolation level returns, with their offsets. */
     private static String read(String topic, String isolation) {
         try (Consumer<String, String> consumer = consumer(null, isolation)) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream().map(each -> new TopicPartition(topic, each.partition())).toList();
@@ -156,7 +156,7 @@ public final class Transactions {
         });
         step("reads after the abort", () -> both("java-tx"));
         step("many", Transactions::many);
-        // What an abort finds unsent is never written, so offsets are chance.
+        // An abort discards unsent records, so the offsets vary between runs.
         step("reads after many", () -> read("java-many", "read_committed").replaceAll("\\d+=v", "v").replaceAll(" ends .*", ""));
         step("empty transactions", () -> {
             try (KafkaProducer<String, String> producer = producer("java-empty")) {
@@ -248,7 +248,7 @@ public final class Transactions {
             return sent(send(second, "java-tx", 1, 30, 2));
         });
         step("the zombie writes", () -> sent(send(first, "java-tx", 1, 40, 1)));
-        // Whether the client or the broker says so first is chance, and so are the words.
+        // Either the client or the broker reports the error first, with different messages.
         step("the zombie commits", () -> {
             try {
                 first.commitTransaction();

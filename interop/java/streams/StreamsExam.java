@@ -50,7 +50,7 @@ public final class StreamsExam {
         }
     }
 
-    /** Apache's verification takes it that all transactions are over: until nothing has been committed for a while. */
+    /** Apache's verification assumes that all transactions have ended, so this waits until commits have stopped for a while. */
     private static void settle(String bootstrap) throws Exception {
         Properties config = new Properties();
         config.put("bootstrap.servers", bootstrap);
@@ -141,7 +141,7 @@ public final class StreamsExam {
             while (!last.equals(expected) && System.currentTimeMillis() < deadline) {
                 for (ConsumerRecord<String, Long> record : consumer.poll(Duration.ofMillis(500))) {
                     Long before = last.put(record.key(), record.value());
-                    // Nothing is counted again: a count may skip numbers, since updates are cached, but never stays or goes back.
+                    // No word is counted twice: a count may skip numbers, since updates are cached, but always increases.
                     if (before != null && record.value() <= before) problem = record.key() + " went from " + before + " to " + record.value();
                 }
             }

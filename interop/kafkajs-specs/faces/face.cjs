@@ -40,7 +40,7 @@ const kafkaOf = (cluster, logger) => {
   return kafka
 }
 
-/** What a spec asks of the cluster itself is kafkajs's own: it is connected as long as the client is, and knows the topics that were sent to. */
+/** Specs that use the cluster object get that of kafkajs. It is connected as long as the client is, and knows the topics that were written to. */
 exports.create = (kind, { cluster, logger, instrumentationEmitter: _emitter, isolationLevel, ...config }) => {
   const isolation = isolationLevel === undefined ? {} : { readUncommitted: isolationLevel === 0 }
   const client = kafkaOf(cluster ?? {}, logger)[kind]({

@@ -45,7 +45,7 @@ export class Link {
     for (const pair of this.#pairs) this.#end(pair)
   }
 
-  /** Nothing gets through, and nobody is told; what was sent meanwhile arrives once it is mended. */
+  /** Blocks all traffic without an error. Bytes that are sent meanwhile arrive when the link is restored. */
   hold(): void {
     this.#isHeld = true
     for (const { near, far } of this.#pairs) {
@@ -62,7 +62,7 @@ export class Link {
   mend(): void {
     this.#isCut = false
     this.#isHeld = false
-    // Who has lost a part of an answer cannot go on with the rest.
+    // A client that has lost a part of a response cannot use the rest.
     if (this.#losesAnswers) for (const pair of this.#pairs) this.#end(pair)
     this.#losesAnswers = false
     for (const { near, far } of this.#pairs) {

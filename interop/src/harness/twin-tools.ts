@@ -54,7 +54,7 @@ export interface TwinOptions {
   readonly stopAt?: RegExp
   /** Takes away what differs by itself. */
   readonly clean?: (text: string) => string
-  /** What Apache's tool prints when it has seen all: it is run again until then, where it may look too early. */
+  /** The final output of Apache's tool. The tool is repeated until it prints this, because it may run too early. */
   readonly until?: RegExp
   /** Files of each node, made before the first line runs: name to text, where `<dir>` and `<broker>` stand for the node's own. */
   readonly files?: { readonly [name: string]: string }

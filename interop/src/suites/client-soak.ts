@@ -16,7 +16,7 @@ interface Report {
 }
 
 const MIB = 1024 * 1024
-/** What is in use after the best collection of a quarter may be so much more in the last one than in the second. */
+/** The allowed growth of the lowest memory use after a collection, from the second quarter of the run to the last. */
 const LIVE_MAY_GROW_MIB = 16
 /** The process keeps what it has needed once, so it grows to a level that depends on how the machine is loaded; from there on it must not grow. */
 const RESIDENT_MAY_GROW_MIB = 128

@@ -11,7 +11,7 @@ const START_MS = 300_000
 
 export const clientTrouble: Suite = {
   name: 'client-trouble',
-  title: 'Our client while its broker is killed and its link cut, held and one-sided: nothing lost or twice, no client stalls',
+  title: 'Our client while its broker is killed and its link is cut, blocked or half open: no record is lost or repeated, no client stalls',
   ownNode: true,
   async run({ target, log, smoke }) {
     const link = await Link.open()

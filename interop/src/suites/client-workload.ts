@@ -179,7 +179,11 @@ async function caughtUp(log: Transcript, what: string, writer: Writer, readers: 
   const explained = readers
     .filter(({ name }) => late.includes(name))
     .map(({ name, consumer }) => `${name}: ${JSON.stringify(consumer().status())}`)
-  log.check(`${what}: all go on`, late.length === 0, `${late.join(', ')} did not within ${PATIENCE_MS / 1000} s; ${explained.join('; ')}`)
+  log.check(
+    `${what}: all clients continue`,
+    late.length === 0,
+    `${late.join(', ')} did not within ${PATIENCE_MS / 1000} s; ${explained.join('; ')}`,
+  )
   log.note(`${what}: all caught up ${((performance.now() - startedAtMs) / 1000).toFixed(1)} s after it was over`)
 }
 

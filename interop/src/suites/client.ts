@@ -176,7 +176,7 @@ async function restarts(context: SuiteContext): Promise<void> {
 
 export const client: Suite = {
   name: 'client',
-  title: 'Our client beside Java: places of keys, every codec, transactions, the admin, brokers killed under a producer',
+  title: 'Our client compared with Java: partitioning, every codec, transactions, the admin, brokers killed under a producer',
   async run(context) {
     const kafka = new Kafka({ bootstrapServers: context.node.bootstrap, clientId: 'interop' })
     await using admin = kafka.admin()

@@ -43,7 +43,7 @@ const text = (value: unknown): string =>
     return Array.isArray(each) ? [...each].sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1)) : each
   })
 
-/** What was acknowledged for a group's partition, and what may have been done besides: a connection broke before the answer. */
+/** The acknowledged commit of a group's partition, and those that may have succeeded although their response was lost. */
 interface Known {
   acknowledged: number
   maybe: number | undefined
@@ -312,8 +312,8 @@ const play = async (context: SuiteContext, parts: readonly Part[]): Promise<void
       if (index === 0) await prepare(dialogue)
       const loaded = await offsetsOf(dialogue)
       if (last !== undefined) {
-        log.equal(`${label}: the offsets that the one before told`, text([...loaded]), last.offsets)
-        log.equal(`${label}: the transactions that the one before told`, await transactionsOf(dialogue), last.transactions)
+        log.equal(`${label}: the offsets that the previous broker reported`, text([...loaded]), last.offsets)
+        log.equal(`${label}: the transactions that the previous broker reported`, await transactionsOf(dialogue), last.transactions)
       }
       await settle(dialogue)
       log.equal(`${label}: nothing acknowledged is lost, nothing deleted is back`, compare(clients, await offsetsOf(dialogue)), [])

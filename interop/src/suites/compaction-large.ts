@@ -172,7 +172,7 @@ const clean = async (context: SuiteContext, scale: Scale, node: BrokerNode, spea
   const { log, target } = context
   const logDir = node.logDirs[0] ?? ''
   const folder = join(logDir, `${TOPIC}-0`)
-  // What is not the active segment can be cleaned: a last record closes the one before.
+  // The active segment is not cleaned, so a last record rolls it.
   await configure(speaker, { 'segment.ms': '1' })
   await sleep(10)
   const builder = new BatchBuilder()

@@ -115,7 +115,7 @@ const createTopics = async (writer: Writer): Promise<void> => {
   await sleep(1000)
 }
 
-/** What goes in at first. */
+/** The initial input. */
 const fill = async (writer: Writer): Promise<void> => {
   for (let index = 0; index < 30; index++) {
     const rows: Row[] = [

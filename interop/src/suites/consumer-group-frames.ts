@@ -51,8 +51,8 @@ async function life(context: SuiteContext, port: number, version: number, assign
   await group.join(a, [topic], extra, version)
   await group.describe()
   await group.beat(a, 'goes on')
-  await group.beat(a, 'goes on too far', { memberEpoch: 9 })
-  await group.beat(a, 'goes on too late', { memberEpoch: 1 })
+  await group.beat(a, 'continues too far', { memberEpoch: 9 })
+  await group.beat(a, 'continues too late', { memberEpoch: 1 })
   await group.join(b, [topic], { ...extra, rackId: 'r1' }, version)
   await group.beat(b, 'waits')
   await group.describe()
@@ -81,7 +81,7 @@ async function life(context: SuiteContext, port: number, version: number, assign
   await group.beat(a, 'leaves', { memberEpoch: -1 })
   await group.beat(a, 'leaves again', { memberEpoch: -1 })
   a.epoch = 5
-  await group.beat(a, 'goes on all the same')
+  await group.beat(a, 'continues anyway')
   await group.settle(b, c)
   await group.join(b, [topic], extra, version)
   await group.beat(b, 'changes its rack', { rackId: 'r2' })
@@ -143,7 +143,7 @@ async function statics(context: SuiteContext, port: number): Promise<void> {
   await group.join(successor, [topic], { instanceId: 'i-a' })
   await group.beat(successor, 'goes on', { memberEpoch: 1, instanceId: 'i-a' })
   await group.beat(successor, 'leaves', { memberEpoch: -1, instanceId: 'i-a' })
-  await group.beat(a, 'goes on by instance', { instanceId: 'i-a' })
+  await group.beat(a, 'continues by instance', { instanceId: 'i-a' })
   await group.beat(a, 'is unknown', { instanceId: 'i-z' })
   await group.beat(a, 'is away', { memberEpoch: -2, instanceId: 'i-a' })
   await group.describe()
@@ -194,7 +194,7 @@ async function regexes(context: SuiteContext, port: number): Promise<void> {
   await group.settle(a, b, c)
   await group.topic('regex-3', 1)
   await sleep(10_500)
-  await group.beat(a, 'hears of a new topic')
+  await group.beat(a, 'learns of a new topic')
   await sleep(1000)
   await group.settle(a, b, c)
   await group.describe()
@@ -250,7 +250,7 @@ async function offsets(context: SuiteContext, port: number): Promise<void> {
     await commit('without a member', version, { memberId: '', generationIdOrMemberEpoch: -1 })
   }
   for (const version of [1, 7, 8, 9, 10]) {
-    await fetch('as nobody in particular', version, {})
+    await fetch('without a member id', version, {})
     await fetch('at its epoch', version, { memberId: a.memberId, memberEpoch: a.epoch })
     await fetch('at an older epoch', version, { memberId: a.memberId, memberEpoch: old })
     await fetch('as nobody', version, { memberId: 'nobody', memberEpoch: 1 })
@@ -324,7 +324,7 @@ async function nameless(context: SuiteContext, port: number): Promise<void> {
   group.end()
 }
 
-/** What is allowed between the protocols, and whether the new one is spoken at all. */
+/** The migration policies, and whether the new protocol is enabled. */
 async function policies(context: SuiteContext): Promise<void> {
   for (const policy of ['disabled', 'upgrade', 'downgrade']) {
     await onNode(context, { 'group.consumer.migration.policy': policy, 'group.consumer.assignment.interval.ms': '0' }, (node) =>
@@ -417,7 +417,7 @@ async function createTopics(node: BrokerNode): Promise<void> {
   speaker.end()
 }
 
-/** Whether the coordinator of a group has heard of a topic, by a member that comes and goes. */
+/** Checks with a temporary member whether the coordinator of a group knows a topic. */
 async function coordinatorKnows(speaker: Speaker, groupId: string, topic: string): Promise<void> {
   const member = {
     groupId,

@@ -134,7 +134,7 @@ async function strangers(dialogue: Dialogue): Promise<void> {
     if (version < 3) continue
     await dialogue.init('an id without an epoch', newProducer('no'), version, { producerId: 5 })
     await dialogue.init('an epoch without an id', newProducer('no'), version, { producerEpoch: 5 })
-    await dialogue.init('recovers what nobody knows', newProducer(`recovers-${version}`), version, { producerId: 5, producerEpoch: 4 })
+    await dialogue.init('recovers an unknown producer', newProducer(`recovers-${version}`), version, { producerId: 5, producerEpoch: 4 })
     await dialogue.init('recovers, no transactional id', newProducer('no'), version, {
       producerId: 5,
       producerEpoch: 4,
@@ -393,7 +393,8 @@ async function levels(dialogue: Dialogue): Promise<void> {
 
 export const coordinatorFrames: Suite = {
   name: 'coordinator-frames',
-  title: 'protocol, the transaction coordinator at every version: strangers, transactions, batches, lists, timeouts, the last epoch',
+  title:
+    'protocol, the transaction coordinator at every version: unknown producers, transactions, batches, lists, timeouts, the last epoch',
   light: true,
   ownNode: true,
   async run(outer) {

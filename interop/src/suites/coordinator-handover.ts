@@ -216,7 +216,7 @@ async function handOver(context: SuiteContext, targets: readonly [Target, Target
     dialogue = await next(targets[1])
     log.equal(`${label}: the second sees what the first saw`, await dialogue.look(), seen)
     log.equal(`${label}: a commit asked again`, await dialogue.endTxn({ ...before }, true, true), '0')
-    log.equal(`${label}: goes on writing`, await dialogue.produce(open, 1, 'second'), '0')
+    log.equal(`${label}: continues to write`, await dialogue.produce(open, 1, 'second'), '0')
     log.equal(`${label}: commits what was open`, await dialogue.endTxn(open, true), '0')
     await dialogue.settled()
     log.equal(`${label}: opens anew`, await dialogue.produce(open, 0, 'third'), '0')

@@ -109,7 +109,7 @@ const verify = async (speaker: Speaker, partition: number, acknowledged: number)
 
 export const crash: Suite = {
   name: 'crash',
-  title: 'kill -9 under load: nothing acknowledged lost, nothing twice (3 times in smoke, 10, 100 nightly)',
+  title: 'kill -9 under load: no acknowledged record is lost or repeated (3 times in smoke, 10, 100 nightly)',
   smoke: true,
   light: true,
   ownNode: true,

@@ -210,7 +210,7 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
 
 export const files: Suite = {
   name: 'files',
-  title: 'the data directory: DumpLogSegments deep, Apache Kafka on our directory and we on its own',
+  title: 'the data directory: deep check by DumpLogSegments; each broker starts on the directory of the other',
   smoke: true,
   ownNode: true,
   async run(context) {

@@ -16,7 +16,7 @@ const header = (key: number, version: number, correlation = 7, clientId: string 
 
 export const frames: Suite = {
   name: 'frames',
-  title: 'protocol, odd frames: keys, versions, sizes, halves, pipelines',
+  title: 'protocol, unusual frames: keys, versions, sizes, incomplete and pipelined requests',
   smoke: true,
   light: true,
   async run(context) {

@@ -269,7 +269,7 @@ async function strangers(context: SuiteContext): Promise<void> {
 
 export const groupFrames: Suite = {
   name: 'group-frames',
-  title: 'protocol, classic groups and offsets at every version: two members, static members, strangers',
+  title: 'protocol, classic groups and offsets at every version: two members, static members, unknown members',
   light: true,
   ownNode: true,
   async run(context) {

@@ -37,7 +37,7 @@ const PACKAGES = [
   'reflect-metadata@0.2.2',
   'rxjs@7.8.2',
 ]
-/** What a short run takes: instrumentation, a framework, and a plugin that wraps a client. */
+/** The programs of a short run: instrumentation, a framework, and a plugin that wraps a client. */
 const SMOKE = /^(opentelemetry|fastify|buffer)/
 const LIMIT_MS = 120_000
 

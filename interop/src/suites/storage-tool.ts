@@ -117,7 +117,7 @@ const scripts: { name: string; properties?: (dir: string) => string; lines: stri
 
 export const storageTool: Suite = {
   name: 'storage-tool',
-  title: "Apache Kafka's storage tool beside `samsa storage`: output, status and files",
+  title: "Apache Kafka's storage tool compared with `samsa storage`: output, status and files",
   smoke: true,
   ownNode: true,
   async run(context) {

@@ -19,7 +19,7 @@ import { usageLines } from './tool-lines/usage.ts'
 
 const suite = (name: string, steps: readonly TwinStep[], settings: Settings = {}): Suite => ({
   name: `tools-${name}`,
-  title: `Apache's tools beside ours: ${name}`,
+  title: `Apache's tools compared with ours: ${name}`,
   ownNode: true,
   async run(context) {
     await twins(context, steps, { settings })
@@ -43,7 +43,7 @@ export const toolSuites: readonly Suite[] = [
   suite('other-groups', otherGroupLines),
   {
     name: 'tools-cluster',
-    title: "Apache's tools beside ours: three nodes",
+    title: "Apache's tools compared with ours: three nodes",
     ownNode: true,
     run: (context) => clusterTwins(context, clusterMembers(context.target), clusterLines),
   },

@@ -271,7 +271,7 @@ async function markers(dialogue: Dialogue): Promise<void> {
   await dialogue.look('at last')
   const producerId = 777_777
   const unverified: Producer = { transactionalId: '', producerId, producerEpoch: 3 }
-  await dialogue.markers('a producer that nobody knows', unverified, true)
+  await dialogue.markers('an unknown producer', unverified, true)
   await dialogue.markers('the same, later', { ...unverified, producerEpoch: 4 }, false, { transactionVersion: 2 })
   await dialogue.markers('the same, earlier', { ...unverified, producerEpoch: 2 }, false)
   await dialogue.look('markers alone')

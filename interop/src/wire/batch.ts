@@ -103,7 +103,7 @@ export const legacyMessage = (magic: 0 | 1): Buffer => {
   return set
 }
 
-/** What batches a reader got, in short. */
+/** A summary of the batches that a reader got. */
 export const describeBatches = (bytes: Uint8Array): object[] => {
   const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const found: object[] = []

@@ -51,7 +51,7 @@ export class GroupDialogue {
   async topic(name: string, numPartitions: number): Promise<string> {
     await this.#speaker.ask('CreateTopics', 7, { timeoutMs: 10_000, topics: [{ name, numPartitions, replicationFactor: 1 }] })
     const id = await this.learn(name)
-    // Apache Kafka's coordinator hears of it a little later.
+    // Apache Kafka's coordinator learns of it a little later.
     await sleep(1000)
     return id
   }
@@ -132,7 +132,7 @@ export class GroupDialogue {
     })
   }
 
-  /** What the coordinator has written of the group, in order. */
+  /** The records that the coordinator has written for the group, in order. */
   async log(): Promise<void> {
     await this.#context.log.step(`${this.#what}: records`, async () => {
       const lines: string[] = []

@@ -185,7 +185,7 @@ test('a node without a metadata log begins with a snapshot', async () => {
   assert.deepEqual([...topics].sort(), names.sort())
 })
 
-test('a controller that stops in order hands the lead over at once', async () => {
+test('a controller that stops cleanly hands over its leadership at once', async () => {
   const cluster = simNodes(14, isolated)
   await cluster.ready()
   const first = await leaderBy(cluster, 4)

@@ -127,7 +127,7 @@ test('a live broker is not fenced because a connection broke', async () => {
   }
 })
 
-test('a broker that is cut off from the controller is fenced, and unfenced when the way is free', async () => {
+test('a broker that is cut off from the controller is fenced, and unfenced when the link is restored', async () => {
   const cluster = simNodes(4, oneController)
   await cluster.ready()
   cluster.simulation.network.partition(['node3'], ['node1'])

@@ -25,7 +25,7 @@ printf '%s\\n' "\${COMPREPLY[@]}"`
   return execFileSync('bash', ['-c', script], { encoding: 'utf8' }).split('\n').filter(Boolean)
 }
 
-test('bash completes commands, tools, and what a tool takes', () => {
+test('bash completes commands, tools and their options', () => {
   assert.deepEqual(offered('samsa', 'to'), ['topics'])
   assert.deepEqual(offered('samsa', 'topics', 'cr'), ['create'])
   assert.deepEqual(offered('samsa', 'tool', 'kafka-metadata-s'), ['kafka-metadata-shell'])

@@ -108,7 +108,7 @@ const onTopics = (): TopicsOptions => ({
   output: 'json',
 })
 
-test('a hundred thousand lines go in and come back, byte for byte', async () => {
+test('a hundred thousand lines are produced and consumed unchanged', async () => {
   assert.equal(await topics(scripted(), 'create', ['lines'], { ...onTopics(), partitions: 1 }), 0)
   const text = readFileSync(new URL(import.meta.url), 'utf8')
   const input = Buffer.from(text.repeat(Math.ceil(110_000 / text.split('\n').length)))
@@ -121,7 +121,7 @@ test('a hundred thousand lines go in and come back, byte for byte', async () => 
   assert.equal(hash(consumer.output), hash(input))
 })
 
-test('keys, headers, places in the log and JSON', async () => {
+test('keys, headers, offsets and JSON', async () => {
   await topics(scripted(), 'create', ['keyed'], { ...onTopics(), partitions: 3 })
   const lines = [Buffer.from('a:1\nb:2\na:3\n')]
   await produce(scripted(lines), 'keyed', { ...producing(), keySeparator: ':', header: ['origin=test'], compression: 'none' })

@@ -25,7 +25,7 @@ test('an offset with a retention of its own is written in version 1, the one tha
   assert.equal(read?.type === 'OffsetCommit' && read.value?.expireTimestamp, 99)
 })
 
-test('tombstones and groups come back as they were', () => {
+test('tombstones and groups are decoded as they were encoded', () => {
   const records: GroupRecord[] = [
     { type: 'OffsetCommit', key, value: null },
     { type: 'GroupMetadata', key: { group: 'g' }, value: null },
@@ -41,7 +41,7 @@ test('tombstones and groups come back as they were', () => {
   }
 })
 
-test('records of version 0, of other groups and of the future', () => {
+test('records of version 0, of other group types and of unknown versions', () => {
   const legacy = Buffer.from('000000016700017400000001', 'hex')
   const old = Buffer.from('0000000000000000000500016d0000000000000007', 'hex')
   const read = decodeGroupRecord(legacy, old)
@@ -53,7 +53,7 @@ test('records of version 0, of other groups and of the future', () => {
   assert.equal(decodeGroupRecord(legacy, Buffer.from('0009', 'hex')), undefined)
 })
 
-test('groups live where Java puts them', () => {
+test('a group belongs to the same partition as in Java', () => {
   // Utils.abs("jg".hashCode()) % 50 and so on, as Apache Kafka 4.3.1 answers.
   assert.equal(partitionForId('', 50), 0)
   assert.equal(partitionForId('console-consumer-1', 50), javaPartition('console-consumer-1', 50))

@@ -133,7 +133,7 @@ type Step = (model: Model) => void
 
 const PRODUCERS = [7, 8]
 
-/** What members do whose clients are well: chance alone hardly ever gets a group stable. */
+/** The steps of healthy members: random steps alone rarely make a group stable. */
 function form(model: Model, groupId: string): void {
   for (let round = 0; round < 2; round++) for (const each of NAMES) model.join(groupId, each, null, ['range'], 9)
   model.host.advance(500)

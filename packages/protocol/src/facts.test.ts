@@ -37,12 +37,12 @@ function facts(file: string): Record<string, MessageFact> {
   return JSON.parse(readFileSync(new URL(file, COPY), 'utf8'))
 }
 
-test('the copy of the facts is their original', { skip: !existsSync(ORIGIN) }, () => {
+test('the copy of the facts equals the original', { skip: !existsSync(ORIGIN) }, () => {
   for (const file of ['requests', 'headers', 'metadata', 'coordinator', 'data', 'errors'])
     assert.equal(readFileSync(new URL(`${file}.json`, COPY), 'utf8'), readFileSync(new URL(`${file}.json`, ORIGIN), 'utf8'), file)
 })
 
-test('every message is the fact', () => {
+test('every message matches its definition in Kafka', () => {
   const byName = new Map(schemas.map((schema) => [schema.name, schema]))
   for (const file of ['requests.json', 'headers.json', 'metadata.json', 'coordinator.json', 'data.json']) {
     for (const [name, fact] of Object.entries(facts(file))) {
@@ -84,7 +84,7 @@ test('the tables of records have every type under its number', () => {
   assert.equal(Object.keys(metadataRecordTypes).length, ofTheCluster.length)
 })
 
-test('every error is the fact, and has a text', () => {
+test('every error matches its definition in Kafka, and has a text', () => {
   const table = Object.values(errors)
     .toSorted((a, b) => a.code - b.code)
     .map(({ message, ...error }) => (assert(message.length > 0), error))

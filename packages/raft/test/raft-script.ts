@@ -98,7 +98,7 @@ export class RaftScript {
   }
 }
 
-/** What DescribeQuorum says of each replica. */
+/** The state of each replica in DescribeQuorum. */
 function describe(cluster: RaftCluster): string {
   const { topics, nodes = [] } = cluster.describe()
   const [partition] = topics?.[0]?.partitions ?? []

@@ -73,7 +73,7 @@ test('a partition with an error pauses outside of the session', () => {
   assert.equal(shown(fetcher.next(BACKOFF_MS)), 'session 7/2: b-0@0')
 })
 
-test('without any partition to ask for the fetcher says when there will be one', () => {
+test('a fetcher without fetchable partitions returns the time of the next one', () => {
   const fetcher = fetcherOf('a-0')
   fetcher.next(0)
   answer(fetcher, 5000, { 'a-0': { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER } }, { sessionId: 0 })

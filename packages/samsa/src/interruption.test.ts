@@ -135,7 +135,7 @@ async function written(topic: string, count: number): Promise<void> {
   }
 }
 
-test('Ctrl-C ends a tool that waits for a broker which is away', { skip }, async () => {
+test('Ctrl-C ends a tool that waits for an unreachable broker', { skip }, async () => {
   const commands: readonly (readonly string[])[] = [
     ['topics', 'list', '--bootstrap-server', '127.0.0.1:1'],
     ['tool', 'kafka-topics', '--list', '--bootstrap-server', '127.0.0.1:1'],

@@ -12,7 +12,7 @@ import { BatchBuilder } from '@samsa/protocol'
 
 const RECORDS = 20_000
 
-test('a reader that takes its time gets all that a tool has printed', async () => {
+test('a slow reader gets the whole output of a tool', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-slow-reader-'))
   try {
     const segment = join(folder, '00000000000000000000.log')

@@ -2,12 +2,12 @@ import nodeAssert from 'node:assert/strict'
 import { test } from 'node:test'
 import { AssertionFailure, assert, present, unreachable } from './assert.ts'
 
-test('what holds passes, what does not throws its message', () => {
+test('a true condition passes, and a false one throws its message', () => {
   assert(true, 'never seen')
   nodeAssert.throws(() => assert(false, 'broken'), { name: 'AssertionFailure', message: 'broken' })
 })
 
-test('a message that costs something is made only on failure', () => {
+test('a lazy message is computed only on failure', () => {
   let made = 0
   const message = (): string => `made ${++made}`
   assert(true, message)
@@ -15,14 +15,14 @@ test('a message that costs something is made only on failure', () => {
   nodeAssert.throws(() => assert(false, message), { message: 'made 1' })
 })
 
-test('a value that must be there is returned, also where it is falsy', () => {
+test('a required value is returned, also if it is falsy', () => {
   nodeAssert.equal(present(0, 'gone'), 0)
   nodeAssert.equal(present('', 'gone'), '')
   nodeAssert.throws(() => present(undefined, 'gone'), AssertionFailure)
   nodeAssert.throws(() => present(null, () => 'gone'), { message: 'gone' })
 })
 
-test('the impossible branch says what came', () => {
+test('an unreachable branch reports its value', () => {
   const impossible = (value: 'a' | 'b'): string => (value === 'a' ? 'fine' : unreachable(value as never))
   nodeAssert.equal(impossible('a'), 'fine')
   nodeAssert.throws(() => impossible('b'), { message: 'unreachable: "b"' })

@@ -20,7 +20,7 @@ test('parts are stopped one after the other, the last first', async () => {
   assert.equal(stopped.length, 4, 'what comes later is stopped at once')
 })
 
-test('a part that cannot be stopped does not keep the others', async () => {
+test('a part that fails to stop does not prevent the others from stopping', async () => {
   const parts = new Disposables()
   const stopped: string[] = []
   const fail = (message: string) => () => {

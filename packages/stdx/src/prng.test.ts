@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Prng } from './prng.ts'
 
-test('a seed gives the same numbers for ever', () => {
+test('a seed always gives the same numbers', () => {
   const prng = new Prng(42)
   assert.deepEqual(
     Array.from({ length: 4 }, () => prng.uint32()),
@@ -49,7 +49,7 @@ test('picking takes from the items, shuffling keeps them', () => {
   assert.deepEqual([...shuffled].sort(), items)
 })
 
-test('a fork goes its own way, the same way each time', () => {
+test('a fork is independent and reproducible', () => {
   const draw = (): number[] => {
     const prng = new Prng(5)
     const fork = prng.fork()

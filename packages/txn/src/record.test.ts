@@ -75,7 +75,7 @@ test('types and versions that are not known are left out, malformed ones refused
   assert.throws(() => decodeTransactionRecord(key, odd), /is no state/)
 })
 
-test('a transactional id lives where Java hashes it to', () => {
+test('a transactional id belongs to the same partition as in Java', () => {
   assert.equal(partitionForId('my-transaction', 50), 19)
   assert.equal(partitionForId('', 50), 0)
   // Java's hash code of this text is the smallest integer, which has no positive counterpart.

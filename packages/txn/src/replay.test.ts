@@ -137,7 +137,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.constant((m: Model) => m.host.restart()) },
 )
 
-/** What the log can know of it. */
+/** The part of it that the log stores. */
 function durable(metadata: TransactionMetadata, version: number): unknown {
   const { partitions, previousProducerId, nextProducerId, clientTransactionVersion, ...rest } = metadata
   // Markers that are written take partitions off in memory alone; values of version 0 lack the fields of KIP-890.

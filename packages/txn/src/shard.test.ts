@@ -38,7 +38,7 @@ function statesOf(host: ScriptedHost): string {
   return [...new Set([...host.shard.transactions.values()].map((transaction) => transaction.metadata.state))].join()
 }
 
-test('many ends that a coordinator finds in the log are spread over turns', () => {
+test('many prepared transactions in a loaded log are completed over several turns', () => {
   const { host, markersByMs } = loadedWith('PrepareCommit')
   assert.deepEqual([...markersByMs.values()], [32])
   host.advance(10)
@@ -53,7 +53,7 @@ test('many transactions that run out of time are aborted over several turns', ()
   assert.equal(statesOf(host), 'CompleteAbort')
 })
 
-test('a log that refuses is not asked again before the next check', () => {
+test('a refused write is not retried before the next check', () => {
   const { host } = loadedWith('Ongoing')
   let appends = 0
   host.onAppend = () => appends++

@@ -125,7 +125,7 @@ export class TransactionScript {
     return { transactionalId: name, producerId: values.number('id', producerId), producerEpoch: values.number('epoch', producerEpoch) }
   }
 
-  /** A record in the log; the producer goes on with its id and epoch. */
+  /** A record is written, and the producer continues with its id and epoch. */
   #metadata(name: string, values: Values): TransactionMetadata {
     const producer = { producerId: values.number('id', 7), producerEpoch: values.number('epoch', 0) }
     this.#producers.set(name, producer)

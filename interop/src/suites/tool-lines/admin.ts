@@ -20,7 +20,7 @@ const files: TwinStep = async (node) => {
   })
 }
 
-/** What belongs to a node and not to the tool: ids, sizes, times. */
+/** Values that depend on the node and not on the tool: ids, sizes, times. */
 const anyNumbers = (text: string): string =>
   text
     .replaceAll(/samsa-interop-\w+-\w+/g, 'DIR')

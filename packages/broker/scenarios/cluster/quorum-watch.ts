@@ -70,7 +70,7 @@ export class QuorumWatch {
     const { lastContainedOffset: offset, lastContainedEpoch: epoch } = provenance
     assert(epoch === raft.epoch, () => `committed too early: offset ${offset} of epoch ${epoch} by the leader of epoch ${raft.epoch}`)
     const voters = raft.voters.ids()
-    // What lies before the start of a log is in a snapshot.
+    // The records before the start of a log are in a snapshot.
     const flushed = voters.filter((id) => this.#logs.get(id)?.some((log) => Math.max(log.recoveryPoint, log.logStartOffset) > offset))
     assert(
       2 * flushed.length > voters.length,

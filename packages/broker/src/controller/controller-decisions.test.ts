@@ -35,7 +35,7 @@ test('a request without time left gets REQUEST_TIMED_OUT for each of its parts',
   })
 })
 
-test('with time left, or nothing asked, the controller decides', () => {
+test('a request with time left, or without parts, reaches the controller', () => {
   assert.equal(answerOf(createTopicsApi, 7, { topics: [{ name: 'a' }], timeoutMs: 1 }), undefined)
   assert.equal(answerOf(createTopicsApi, 7, { topics: [], timeoutMs: 0 }), undefined)
   assert.equal(answerOf(electLeadersApi, 2, { topicPartitions: [], timeoutMs: 0 }), undefined)

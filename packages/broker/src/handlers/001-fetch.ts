@@ -80,7 +80,7 @@ function serve(
     }
     bytes += read.slice?.sizeBytes ?? 0
     if (read.errorCode !== 0 || read.divergingEpoch !== undefined || read.preferredReadReplica >= 0) mustAnswer = true
-    // What is written there is not for consumers until other replicas have it.
+    // Consumers cannot read its records until other replicas have them.
     if (parameters.follower === undefined && read.partition?.isReplicated === true) mustMeasure = true
   }
   if (mustAnswer || context.targets.length === 0 || bytes >= parameters.minBytes) {

@@ -174,7 +174,7 @@ test('below min.insync.replicas acks=all is refused, and acks=1 stays invisible 
   })
 })
 
-test('a leader that resigns answers those who wait', async () => {
+test('a leader that resigns answers the waiting producers', async () => {
   await onReplicatedPartition([1, 2], async (scene) => {
     const answers: string[] = []
     write(scene, answers, 'a', -1)

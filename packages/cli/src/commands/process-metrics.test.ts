@@ -12,7 +12,7 @@ test('a scrape contains CPU, memory and files of the process', () => {
   assert.ok(valueOf(text, 'jvm_memory_bytes_used') > 1_000_000)
 })
 
-test('what Linux counts of files and disks has the names of Kafka', { skip: !existsSync('/proc/self/io') }, () => {
+test('the file and disk counters of Linux have the metric names of Kafka', { skip: !existsSync('/proc/self/io') }, () => {
   const registry = processRegistry(0)
   const before = valueOf(registry.expose(), 'kafka_server_kafkaserver_linux_disk_rchar')
   readFileSync(import.meta.filename)

@@ -47,7 +47,7 @@ test('an unknown or missing tool is an error with the reason', async () => {
   assert.match(said, /^samsa: kafka-jmx is not available: .*\/metrics/)
 })
 
-test('names that every object inherits are no verbs and no tools', async () => {
+test('inherited members of Object are not verbs or tools', async () => {
   const terminal: unknown = {}
   const options: unknown = { output: 'table' }
   for (const verb of ['constructor', 'toString']) {

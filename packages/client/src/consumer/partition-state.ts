@@ -48,7 +48,7 @@ export class PartitionState {
   highWatermark = -1
   lastStableOffset = -1
   logStartOffset = -1
-  /** The follower from which the leader told the client to fetch (KIP-392), until `preferredUntilMs` of the monotonic clock. */
+  /** The follower that the leader has selected for this client (KIP-392), until `preferredUntilMs` of the monotonic clock. */
   preferredReplica = -1
   preferredUntilMs = 0
   /** Fetched records that have not been returned yet, in order. */

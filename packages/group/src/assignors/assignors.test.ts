@@ -41,7 +41,7 @@ function inputOf(step: Step, targets: ReadonlyMap<string, Partitions>): Assignor
   return { members, isHomogeneous: step.homogeneous, partitionCount: (topicId) => counts.get(topicId) ?? 0, isAssigned }
 }
 
-test('the assignors make of a group what Apache Kafka makes of it', () => {
+test('the assignors return the same assignments as those of Apache Kafka', () => {
   let targets = new Map<string, Partitions>()
   let sequence = -1
   for (const step of golden) {
@@ -114,7 +114,7 @@ function checkComplete(step: Step, made: ReadonlyMap<string, Partitions>): void 
   assert.equal(owners.size, expected)
 }
 
-test('every partition has one owner, who subscribes to its topic', () => {
+test('every partition has one owner, which subscribes to its topic', () => {
   fc.assert(
     fc.property(scene, scene, fc.boolean(), fc.constantFrom(assignUniformly, assignRanges), (before, after, isAlike, assign) => {
       const first = assign(inputOf(stepOf(before, isAlike), new Map()))
@@ -128,7 +128,7 @@ test('every partition has one owner, who subscribes to its topic', () => {
   )
 })
 
-test('uniform: loads differ by one at most where all want the same, and nothing moves without need', () => {
+test('uniform: with equal subscriptions loads differ by at most one, and no partition moves unnecessarily', () => {
   fc.assert(
     fc.property(scene, fc.integer({ min: 1, max: 9 }), (before, memberCount) => {
       const step = stepOf(before, true)

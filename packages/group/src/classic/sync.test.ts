@@ -36,7 +36,7 @@ function syncOfLeader(isDisturbed: boolean): SyncBody | undefined {
   return answer
 }
 
-test('an assignment comes with the protocol that was chosen, an error without', () => {
+test('a response with an assignment has the chosen protocol, and one with an error has none', () => {
   assert.deepEqual(syncOfLeader(false), { errorCode: 0, protocolType: 'consumer', protocolName: 'range', assignment: Uint8Array.of(1) })
   const errorCode = errors.REBALANCE_IN_PROGRESS.code
   assert.deepEqual(syncOfLeader(true), { errorCode, protocolType: null, protocolName: null, assignment: new Uint8Array(0) })

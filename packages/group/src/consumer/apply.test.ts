@@ -52,7 +52,7 @@ test('an unknown member state makes the member start over', () => {
   assert.equal(group.members.get('m')?.state, 'UNKNOWN')
 })
 
-test('what Kafka before 4.1 wrote of topics is remembered until it is removed', () => {
+test('the topic metadata that Kafka wrote before 4.1 is kept until its tombstone', () => {
   const topics = [{ topicId: TOPIC, topicName: 't', numPartitions: 1, partitionMetadata: [] }]
   const written: GroupRecord = { type: 'ConsumerGroupPartitionMetadata', key: { groupId: 'g' }, value: { topics } }
   assert.equal(loaded([current(1, 0, null), written]).hasPartitionMetadataRecord, true)
@@ -66,7 +66,7 @@ test('the hash of the metadata may be any 64 bits', () => {
   assert.equal(group.groupEpoch, 7)
 })
 
-test('tombstones of what is not there are passed over', () => {
+test('tombstones of missing entries are ignored', () => {
   const shard = new GroupShard(defaultGroupSettings)
   shard.apply({ type: 'ConsumerGroupMemberMetadata', key: member, value: null }, 0, -1)
   shard.apply({ type: 'ConsumerGroupMetadata', key: { groupId: 'g' }, value: null }, 1, -1)

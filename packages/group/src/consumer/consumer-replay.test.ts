@@ -257,7 +257,7 @@ function checkOwners(group: ConsumerGroup): void {
   }
 }
 
-/** What the group counts while members change equals what its members have. */
+/** The counters of the group agree with its members. */
 function checkCounts(group: ConsumerGroup): void {
   const members = [...group.members.values()]
   const regexes = new Set(members.flatMap(({ subscribedTopicRegex }) => subscribedTopicRegex || []))
@@ -281,7 +281,7 @@ function checkHost(host: ScriptedHost, group: ConsumerGroup): void {
     for (const { memberId } of members) assert.ok(host.timers.has(`session:1:g:${memberId}`), `${memberId} has no session`)
 }
 
-test('a loaded coordinator equals the one that wrote, and nothing has two owners', () => {
+test('a loaded coordinator equals the one that wrote the log, and no partition has two owners', () => {
   let compared = 0
   let mixed = 0
   fc.assert(
@@ -307,7 +307,7 @@ test('a loaded coordinator equals the one that wrote, and nothing has two owners
   assert.ok(compared > 2000 && mixed > 50, `only ${compared} groups were compared, ${mixed} of them mixed`)
 })
 
-test('members that are left alone come to rest with every partition', () => {
+test('without further changes the group becomes stable and owns every partition', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), (steps) => {
       const model = new Model()

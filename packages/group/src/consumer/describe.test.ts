@@ -29,7 +29,7 @@ function assignments(group: DescribedConsumerGroup | undefined): string[] {
   )
 }
 
-test('a described consumer group shows what members own and are to own, without topics that are gone', () => {
+test('a described consumer group shows current and target assignments, without deleted topics', () => {
   const host = new ScriptedHost(settings)
   const consumers = new ConsumerScript()
   host.setTopic('t', 2)
@@ -37,7 +37,7 @@ test('a described consumer group shows what members own and are to own, without 
   const topics = new Values(new Map([['topics', 't,u']]))
   consumers.join(host, 'a', topics, () => {})
   consumers.join(host, 'b', topics, () => {})
-  // Told to give up a part of it, the first member owns that until it has confirmed.
+  // The first member owns the revoked partitions until it confirms the revocation.
   consumers.beat(host, 'a', new Values(new Map()), () => {})
   assert.deepEqual(assignments(describe(host, 'g')), ['b has  wants t:1', 'a has u:0 t:0,1 wants u:0 t:0'])
   host.setTopic('u', 0)

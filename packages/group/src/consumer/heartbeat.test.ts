@@ -5,7 +5,7 @@ import { Values } from '../../test/script-values.ts'
 import { ScriptedHost } from '../../test/scripted-host.ts'
 import { defaultGroupSettings } from '../group-settings.ts'
 
-test('a heartbeat without changes looks at no other member', () => {
+test('a heartbeat without changes reads no other member', () => {
   const timesOf = () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 0 })
   const host = new ScriptedHost({ ...defaultGroupSettings, consumer: { ...defaultGroupSettings.consumer, timesOf } })
   host.setTopic('t', 6)

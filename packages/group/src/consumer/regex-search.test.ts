@@ -11,7 +11,7 @@ function run(search: RegexSearch): { readonly turns: number; readonly found: Rec
   return { turns, found: Object.fromEntries(Array.from(search.matches, ([regex, matched]) => [regex, matched.size])) }
 }
 
-test('expressions are matched whole, and one that cannot be read matches nothing', () => {
+test('expressions match whole names, and an invalid one matches nothing', () => {
   const search = new RegexSearch(['t-1.*', 't', '(', 'x|t-2a*'], { names: names(12), version: 3 }, 7)
   assert.deepEqual(run(search).found, { 't-1.*': 3, t: 0, '(': 0, 'x|t-2a*': 1 })
   assert.deepEqual([search.version, search.startedMs], [3, 7])
@@ -19,12 +19,12 @@ test('expressions are matched whole, and one that cannot be read matches nothing
   assert.match(syntaxProblem('(') ?? '', /missing/)
 })
 
-test('nothing to look at takes one turn', () => {
+test('an empty search takes one turn', () => {
   assert.deepEqual(run(new RegexSearch([], { names: names(3), version: 0 }, 0)), { turns: 1, found: {} })
   assert.deepEqual(run(new RegexSearch(['a'], { names: [], version: 0 }, 0)), { turns: 1, found: { a: 0 } })
 })
 
-test('a turn is short however many topics there are, and however an expression is made', () => {
+test('a turn is short with any number of topics and any expression', () => {
   const plain = run(new RegexSearch(['t-.*'], { names: names(5000), version: 0 }, 0))
   assert.equal(plain.found['t-.*'], 5000)
   assert.ok(plain.turns >= 5 && plain.turns <= 20, `${plain.turns} turns`)

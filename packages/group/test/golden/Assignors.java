@@ -4,7 +4,7 @@ import org.apache.kafka.coordinator.group.api.assignor.*;
 import org.apache.kafka.coordinator.group.assignor.*;
 import org.apache.kafka.coordinator.group.modern.*;
 
-/** Writes what Kafka's assignors make of random groups: `java -cp '<kafka>/libs/*' Assignors.java > ../../testdata/assignors.jsonl` */
+/** Writes the results of Kafka's assignors for random groups: `java -cp '<kafka>/libs/*' Assignors.java > ../../testdata/assignors.jsonl` */
 public class Assignors {
     static final Random random = new Random(848);
 

@@ -221,7 +221,7 @@ class Model {
       assert.equal(original?.status, 'visible', `the record at ${offset}`)
     }
     const visible = this.written.filter(({ status, offset }) => status === 'visible' && offset < log.lastStableOffset)
-    // What a reader would know that keeps to the log's start.
+    // The state of a reader that begins at the log start offset.
     assert.deepEqual(
       [...stateOf(found)].sort(),
       [...stateOf(visible.filter(({ offset }) => offset >= log.logStartOffset))].sort(),
@@ -230,7 +230,7 @@ class Model {
   }
 }
 
-test('whatever is cleaned, cut short or recovered, readers end up with the same state, and nothing aborted is seen', () => {
+test('after any cleaning, interruption and recovery, readers get the same state and no aborted records', () => {
   fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
@@ -282,7 +282,7 @@ function prepared(seed: number): Model {
   return model
 }
 
-test('a crash before any operation of the disk leaves a log that says the same', () => {
+test('a crash before any disk operation leaves a log with the same last values', () => {
   let swaps = 0
   for (let seed = 1; seed <= Number(process.env['RUNS'] ?? 2); seed++) {
     for (let operations = 0, isOver = false; !isOver; operations++) {

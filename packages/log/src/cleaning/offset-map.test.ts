@@ -12,7 +12,7 @@ function find(map: OffsetMap, bytes: Uint8Array, at: number, length: number): nu
   return map.answers()[0]
 }
 
-test('it answers as a map of strings does, nearly full, with offsets past 32 bits, and after its state has travelled', () => {
+test('it behaves like a Map: when nearly full, with offsets beyond 32 bits, and after its state was cloned', () => {
   const operation = fc.record({ key: fc.nat(30), offset: fc.nat(2 ** 53 - 2) })
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 200 }), fc.constantFrom(37, 41, 1009), (operations, slots) => {
@@ -37,7 +37,7 @@ test('it answers as a map of strings does, nearly full, with offsets past 32 bit
   )
 })
 
-test('keys that are put together, the same one several times, have their last offsets', () => {
+test('a key that occurs several times in one put has its last offset', () => {
   const map = emptyMap(2003)
   const offsets = Array.from({ length: 1500 }, (_, offset) => offset)
   for (const offset of offsets) map.put(Buffer.from(`${offset % 700}`), 0, `${offset % 700}`.length, offset)
@@ -52,7 +52,7 @@ test('keys that are put together, the same one several times, have their last of
   }
 })
 
-test('marks say which offsets are the last of their keys, as the look-up does', () => {
+test('the marks of the last offset of each key agree with the look-up', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 600 }), fc.nat(1000), (keys, firstOffset) => {
       const slots = 1009
@@ -82,7 +82,7 @@ test('clearing forgets every key', () => {
   assert.deepEqual([map.entries, map.latestOffset], [0, -1])
 })
 
-test('the number of slots is bounded by the memory allowed and by the keys that can come', () => {
+test('the number of slots is limited by the memory and by the possible number of keys', () => {
   assert.equal(offsetMapSlots(24 * 1000, 1e9, 0.9), 997)
   assert.ok(offsetMapSlots(128 * 1024 * 1024, 100, 0.9) < 400)
   for (const keys of [0, 1, 10, 12345]) {

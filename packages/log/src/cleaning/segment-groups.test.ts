@@ -31,7 +31,7 @@ test('segments join while they fit into one', () => {
   )
 })
 
-test('a segment larger than that stands alone', () => {
+test('a larger segment forms its own group', () => {
   assert.deepEqual(
     bases([
       [0, 150],
@@ -41,7 +41,7 @@ test('a segment larger than that stands alone', () => {
   )
 })
 
-test('indexes count by themselves', () => {
+test('the size of each index also limits a group', () => {
   assert.deepEqual(
     bases([
       [0, 1, 40],

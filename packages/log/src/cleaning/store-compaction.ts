@@ -24,7 +24,7 @@ export interface StoreCompactionOptions {
 /** Which logs of a store are being cleaned, how far each one is, and the memory for it. */
 export class StoreCompaction implements Compaction {
   readonly #options: StoreCompactionOptions
-  /** By folder: a deleted topic may come back under its name while the last slice of the old one is at work. */
+  /** By folder: a deleted topic may be created again while the last slice of the old one is running. */
   readonly #running = new Map<string, LogCleaning>()
   readonly #whenIdle: (() => void)[] = []
   /**

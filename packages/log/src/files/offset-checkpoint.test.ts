@@ -31,7 +31,7 @@ test("the file is Kafka's, and reads back", () => {
   )
 })
 
-test('a write that is asked for while another is under way follows it, and only the newest does', () => {
+test('of the writes that are requested during another one, only the newest is carried out', () => {
   const disk = directory()
   const checkpoint = new OffsetCheckpoint(disk, PATH, assert.ifError)
   for (const offset of [1, 2, 3]) checkpoint.write([{ topic: 'words', partition: 0, offset }])
@@ -48,7 +48,7 @@ test('the last write overtakes one that is under way', () => {
   assert.equal(text(disk), '0\n1\nwords 0 2\n')
 })
 
-test('a damaged file is refused with the reason, so that no wrong recovery point is believed', () => {
+test('a damaged file is refused with the reason, so that no wrong recovery point is used', () => {
   const disk = directory()
   for (const damaged of ['1\n0\n', '0\n2\nwords 0 12\n', '0\n1\nwords 12\n', '0\n1\nwords 0 l2\n', '0\n1\nwords x 12\n', '0\n\n']) {
     disk.writeFile(PATH, new TextEncoder().encode(damaged))

@@ -6,7 +6,7 @@ import { SegmentFile } from '../segments/segment-file.ts'
 import { OpenFiles } from './segment-files.ts'
 import { sparingDisk } from './sparing-disk.ts'
 
-test('where descriptors run out, idle files are closed instead of failing, and room is left from then on', () => {
+test('if descriptors run out, idle files are closed and the limit is lowered', () => {
   const disk = new MemoryDisk()
   disk.makeDirectory('/d')
   const files = new OpenFiles(disk, 1000)

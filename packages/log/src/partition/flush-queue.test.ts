@@ -6,7 +6,7 @@ function appendTo(world: LogWorld, endOffset: number): void {
   while (world.log.logEndOffset < endOffset) assert.equal(world.append({ values: ['value'] }).errorCode, 0)
 }
 
-test('a flush that began before the log was cut vouches for nothing that was appended since', () => {
+test('a flush that began before a truncation does not cover later appends', () => {
   const world = new LogWorld()
   const answers: [number, boolean][] = []
   const ask = (offset: number): void => world.log.whenFlushed(offset, (durable) => answers.push([offset, durable]))

@@ -76,7 +76,7 @@ test('end offsets by epoch agree with a list of the epoch of every record, also 
   )
 })
 
-test('a checkpoint that cannot be read says why', () => {
+test('a checkpoint that cannot be read reports the reason', () => {
   const disk = new MemoryDisk()
   disk.makeDirectory('/log')
   for (const text of ['1\n0\n', '0\n2\n0 0\n', '0\n1\n0 0 0\n', '0\n1\nO 0\n', '0\n1\n0 x\n', 'x']) {

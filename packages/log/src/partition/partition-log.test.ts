@@ -85,7 +85,7 @@ class Model {
         this.durable = this.end
         return
       case 'settle':
-        // What is under way in the background ends.
+        // The background work finishes.
         return world.disk.settle()
       case 'whenFlushed': {
         const { end } = this
@@ -120,7 +120,7 @@ class Model {
         assert.ok(world.log.logEndOffset >= this.durable, `lost durable offsets: ${world.log.logEndOffset} of ${this.durable}`)
         assert.ok(world.log.logEndOffset <= this.end)
         this.cut(world.log.logEndOffset)
-        // What recovery cut off may come back with the next loss of power, as after any cut.
+        // Records that recovery has truncated may reappear after the next loss of power, as after any truncation.
         assert.ok(world.log.flushNow())
         this.durable = this.end
         return this.check(1000)
@@ -183,7 +183,7 @@ class Model {
   }
 }
 
-test('a log is the array of what was appended, through rolls, cuts, crashes and loss of power', () => {
+test('a log equals the list of its appended records after rolls, truncations, crashes and loss of power', () => {
   fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
@@ -194,7 +194,7 @@ test('a log is the array of what was appended, through rolls, cuts, crashes and 
   )
 })
 
-test('bytes that are no batch are reported, not skipped', () => {
+test('damaged bytes are reported, not skipped', () => {
   const world = new LogWorld({ segmentBytes: 200 })
   for (let i = 0; i < 12; i++) world.append({ values: [`value ${i}`] })
   const [first = ''] = world.disk.list(world.path).filter((name) => name.endsWith('.log'))

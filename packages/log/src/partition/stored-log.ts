@@ -68,7 +68,7 @@ export class StoredLog implements PartitionLog {
   firstUnstableOffset: number | undefined
   lastFlushMs: number
   readonly flushQueue: FlushQueue
-  /** Compaction is at work: it reads sealed segments and may replace them. */
+  /** Set while compaction runs: it reads sealed segments and may replace them. */
   cleaning: { abort(): void } | undefined
   readonly #options: StoredLogOptions
   readonly #producers: ProducerState

@@ -29,7 +29,7 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { minLength: 5, maxLength: 40 },
 )
 
-/** What is done to a file: it is gone, has lost its end, or a byte of it is wrong. */
+/** The damage to a file: it is deleted, truncated, or has a wrong byte. */
 type Damage = 'removed' | 'torn' | 'flipped'
 const damages = fc.array(fc.tuple(fc.nat(), fc.constantFrom<Damage>('removed', 'torn', 'flipped')), { minLength: 1, maxLength: 8 })
 
@@ -131,7 +131,7 @@ class History {
   }
 }
 
-test('producers, transactions, epochs and indexes are made again from the batches, whatever was lost or damaged of their files', () => {
+test('producers, transactions, epochs and indexes are rebuilt from the batches if their files are lost or damaged', () => {
   fc.assert(
     fc.property(steps, damages, (script, harm) => {
       const history = new History()
@@ -150,7 +150,7 @@ test('producers, transactions, epochs and indexes are made again from the batche
   )
 })
 
-test('a restart changes none of it, after a clean stop as after a kill with some of it flushed', () => {
+test('the derived state is the same after a clean stop, and after a kill of a partly flushed log', () => {
   fc.assert(
     fc.property(steps, steps, fc.boolean(), (first, second, isClean) => {
       const history = new History()

@@ -27,7 +27,7 @@ function indexFile(): { disk: MemoryDisk; file: IndexFile } {
   return { disk, file: new IndexFile(disk, { path: '/log' }, { base: '', suffix: '' }, 'index') }
 }
 
-test('offset index: floor look-ups, cuts and what is read again agree with a list', () => {
+test('offset index: look-ups, truncations and reloaded entries agree with a list', () => {
   fc.assert(
     fc.property(entries, fc.nat(1000), fc.nat(1000), (list, first, second) => {
       const { disk, file } = indexFile()
@@ -59,7 +59,7 @@ test('offset index: floor look-ups, cuts and what is read again agree with a lis
   )
 })
 
-test('time index: only growing timestamps are kept; floor look-ups and cuts agree with a list', () => {
+test('time index: only increasing timestamps are kept; look-ups and truncations agree with a list', () => {
   const noted = fc.array(fc.tuple(fc.integer({ min: -1, max: 1000 }), fc.integer({ min: 1, max: 9 })), { maxLength: 100 })
   fc.assert(
     fc.property(noted, fc.integer({ min: -2, max: 1001 }), fc.nat(1000), (list, when, share) => {

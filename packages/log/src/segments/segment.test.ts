@@ -121,7 +121,7 @@ class Model {
   }
 }
 
-test('a segment agrees with a list of its batches, through cuts, restarts and rebuilt indexes', () => {
+test('a segment agrees with a list of its batches after truncations, restarts and rebuilt indexes', () => {
   fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
@@ -143,7 +143,7 @@ test('an index entry comes with the first batch after each interval', () => {
   )
 })
 
-test('an index entry that points to another batch is not believed', () => {
+test('an index entry that points to another batch is not used', () => {
   const model = new Model()
   for (let count = 0; count < 6; count++) model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 120 })
   model.run({ do: 'reopen' })

@@ -38,7 +38,7 @@ describe('log store', () => {
     for (const log of world.store.logs()) assert.equal(log.logEndOffset, 1)
   })
 
-  test('a changed expiration of producers holds for all logs, those made before and after', () => {
+  test('a changed expiration of producers applies to existing and new logs', () => {
     const world = new StoreWorld(['/a'])
     const produce = (log: PartitionLog): void => {
       const nowMs = world.clock.timeMs
@@ -250,7 +250,7 @@ describe('log store', () => {
     assert.equal(recreated.logEndOffset, 0)
     world.clock.advance(60_000)
     assert.deepEqual(world.folders('/a'), ['words-0'])
-    // What a crash left to be removed goes after the next start.
+    // Folders that a crash left behind are removed after the next start.
     world.store.deleteLog('words', 0)
     world.kill()
     world.open()
@@ -308,7 +308,7 @@ describe('log store', () => {
     assert.equal(outcomes.at(-1), 'cleaned')
   })
 
-  test('a log that was cut since it was examined is cleaned as it is now', () => {
+  test('a log that was truncated since it was examined is examined again before cleaning', () => {
     const world = new StoreWorld(['/a'], { cleanupPolicy: ['compact'] })
     const log = world.create('words', 0, TOPIC_ID)
     for (const value of ['one', 'two', 'three']) {
@@ -338,7 +338,7 @@ describe('log store', () => {
     assert.match(world.folders('/a').join(), /^gone-0\.[0-9a-f]{32}-stray,words-0$/)
   })
 
-  test('retention, checkpoints and expiry run by themselves', () => {
+  test('retention, checkpoints and expiry run periodically', () => {
     const world = new StoreWorld(['/a'], { segmentBytes: 200, retentionMs: 1000 })
     const log = world.create('words', 0, TOPIC_ID)
     for (let index = 0; index < 6; index++) append(world, log, 'v'.repeat(50))
@@ -373,7 +373,7 @@ describe('log store', () => {
     assert.equal(world.store.log('words', 0)?.logStartOffset, 2)
   })
 
-  test('a store that has stopped waits for nothing', () => {
+  test('a stopped store has no timers', () => {
     const world = new StoreWorld(['/a'])
     append(world, world.create('words', 0, TOPIC_ID), 'value')
     // The files of a new partition are created.

@@ -16,7 +16,7 @@ test('a log is flushed when flush.ms has passed since its last flush', () => {
   assert.equal(log.recoveryPoint, 1)
 })
 
-test('idle producers expire by themselves', () => {
+test('idle producers expire periodically', () => {
   const world = new StoreWorld(['/a'], {}, { producerIdExpirationCheckIntervalMs: 10, producerIdExpirationMs: () => 100 })
   const log = world.create('words', 0, TOPIC_ID)
   const nowMs = world.clock.timeMs
@@ -119,7 +119,7 @@ test('a store that stops before it is loaded does not mark the stop as clean', (
   append(world, world.create('words', 0, TOPIC_ID), 'one')
   world.kill()
   world.store = world.openSecond()
-  world.store.load({ configFor: () => world.config }, () => assert.fail('the loading went on'))
+  world.store.load({ configFor: () => world.config }, () => assert.fail('the loading continued'))
   world.close(1)
   assert.equal(world.open().directories[0]?.wasCleanShutdown, false)
 })

@@ -174,7 +174,7 @@ test('preferred replicas lead again at the next leader balance', () => {
   assert.equal(leader(), 1)
 })
 
-test('a controller that leads again remembers no heartbeats of its earlier reign', () => {
+test('a controller that becomes active again has no heartbeats of its earlier epoch', () => {
   const scripted = new ScriptedController().begin().addBrokers([1, 2])
   scripted.controller.activate(scripted.controller.image, scripted.log.length, 0)
   const topics = [
@@ -210,7 +210,7 @@ test('a topic that allows unclean elections from now on gets its leader at once'
   assert.equal(scripted.controller.image.topics.byName.get('t')?.partitions[0]?.leader, 1)
 })
 
-test('a change of configs is judged by what the resource would have', () => {
+test('a change of configs is validated with the resulting values', () => {
   const judged: unknown[] = []
   const configValidator = {
     validate(_resource: unknown, proposed: ReadonlyMap<string, string | null>): undefined {

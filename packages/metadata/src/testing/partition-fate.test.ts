@@ -15,7 +15,7 @@ test('leader, ISR and eligible leaders of a partition are those of Apache Kafka,
   }
 })
 
-test('a broker that is no replica any more is not eligible to lead: the last replica leads again after a crash', () => {
+test('a former replica is not eligible to lead: the last replica leads again after a crash', () => {
   const partition = new PartitionFate({ brokers: 3, min: 2, elr: true, unclean: false })
   const events: readonly FateEvent[] = [
     ['create', [1, 2, 3]],

@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.CloseableIterator;
 
-/** Reads lines `name hex` and prints what Apache Kafka's library sees in each: one line per batch, checked against ours. The README tells how to run it. */
+/** Reads lines `name hex` and prints each batch as Apache Kafka's library parses it, for comparison with ours. See the README for the command. */
 public class ReadRecords {
     public static void main(String[] args) throws Exception {
         for (String line : Files.readAllLines(Path.of(args[0]))) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Prints records.json: batches that Apache Kafka's own library wrote, with what they hold. The README tells how to run it. */
+/** Prints records.json: batches that Apache Kafka's own library wrote, with their content. See the README for the command. */
 public class WriteRecords {
     private static final List<String> cases = new ArrayList<>();
     private static final long T = 1_700_000_000_000L;

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogValidator;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 
-/** Prints records-validation.json: produced batches, right and wrong, and what Apache Kafka's LogValidator answers. The README tells how to run it. */
+/** Prints records-validation.json: valid and invalid batches with the results of Apache Kafka's LogValidator. See the README for the command. */
 public class WriteValidation {
     private static final List<String> cases = new ArrayList<>();
     private static final long T = 1_700_000_000_000L;

@@ -86,7 +86,7 @@ function outcome(decode: () => unknown): unknown {
   }
 }
 
-/** What the steps come to, and how many pauses they made. */
+/** The result of the steps, and the number of pauses. */
 function lastOf<T>(steps: Iterator<void, T>): { readonly value: T; readonly pauses: number } {
   for (let pauses = 0; ; pauses++) {
     const step = steps.next()
@@ -105,7 +105,7 @@ function commitOf(topics: number, partitions: number): Buffer {
   return Buffer.concat(encodeMessage(OffsetCommitRequest, 9, input))
 }
 
-test('a long message is decoded in steps, whatever its lists are like', () => {
+test('a long message is decoded in steps, with any shape of lists', () => {
   for (const [topics, partitions] of [
     [1, 20_000],
     [20_000, 0],

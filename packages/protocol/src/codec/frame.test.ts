@@ -18,7 +18,7 @@ test('a request frame is size, header and body, with the header of its version',
   assert.equal(flexible.toString('hex'), '00000015000c000400000007ffff00026700000003026d0000')
 })
 
-test('every request and response comes back from its frame', () => {
+test('every request and response is decoded from its frame', () => {
   for (const { key, request, response } of Object.values(apis)) {
     for (const version of versionsOf(request)) {
       const asked = Buffer.concat(encodeRequestFrame(request, version, { correlationId: -5, clientId: 'client' }, {}))
@@ -54,7 +54,7 @@ test('records stay outside the slab, and the size counts them', () => {
   assert.deepEqual(message.responses[0]?.partitions[0]?.records, Buffer.concat(records))
 })
 
-test('a header that is none, and an API that does not exist, are ProtocolErrors', () => {
+test('a malformed header and an unknown API raise ProtocolErrors', () => {
   for (const hex of ['', '0003', '00030001000000', '7fff00010000000100016d', '0004000100000001ffff', '000300010000000100056d'])
     assert.throws(() => decodeRequestHeader(Buffer.from(hex, 'hex')), ProtocolError, hex)
 })

@@ -87,7 +87,7 @@ test('null is accepted only in nullable fields', () => {
   )
 })
 
-test('a count is held against the bytes that are left, before anything is allocated', () => {
+test('a count is checked against the remaining bytes before anything is allocated', () => {
   assert.match(
     errorOf(() => decodeMessage(MetadataRequest, 0, hex('7fffffff0001'))),
     /^topics: 2147483647 elements do not fit into 2 bytes/,
@@ -126,7 +126,7 @@ test('a million elements and ten thousand tagged fields are the most that is dec
   )
 })
 
-test('int64 saturates beyond 2^53 and comes back as the extreme', () => {
+test('int64 saturates beyond 2^53 and is encoded as the extreme value', () => {
   const bytes = bytesOf(ListOffsetsResponse, 6, { topics: [{ name: 't', partitions: [{ offset: 0 }] }] })
   const at = bytes.length - 15
   const offset = (text: string): number | undefined => {
@@ -181,7 +181,7 @@ test('defaults are those of Kafka, also where JSON says null and Kafka means non
   assert.equal(member.rebalanceTimeoutMs, -1)
 })
 
-test('bytes and records of a decoded message are views, and large ones leave as they came', () => {
+test('bytes and records of a decoded message are views, and large ones are encoded without a copy', () => {
   const records = Buffer.alloc(2000, 1)
   const chunks = encodeMessage(ProduceRequest, 9, { topicData: [{ name: 't', partitionData: [{ index: 0, records }] }] })
   assert.equal(chunks.length, 3)
@@ -193,7 +193,7 @@ test('bytes and records of a decoded message are views, and large ones leave as 
   assert.deepEqual(view, records)
 })
 
-test('a field of one version leaves another alone', () => {
+test('a field of one version does not affect another version', () => {
   const response = decodeMessage(
     FetchResponse,
     4,

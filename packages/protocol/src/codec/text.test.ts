@@ -6,7 +6,7 @@ function viewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-test('strings come back, however many share a place in the table', () => {
+test('strings are decoded correctly when they collide in the table', () => {
   for (let round = 0; round < 2; round++) {
     for (let i = 0; i < 10_000; i++) {
       const text = `${'x'.repeat(i % 70)}${i}`
@@ -16,12 +16,12 @@ test('strings come back, however many share a place in the table', () => {
   }
 })
 
-test('strings whose hashes are equal are told apart', () => {
+test('strings with equal hashes are distinguished', () => {
   // Java's "Aa" and "BB", the classic pair of the factor 31.
   for (const text of ['Aa', 'BB', 'Aa', 'AaAa', 'BBBB', 'AaBB', 'BBAa']) assert.equal(readString(Buffer.from(text), 0, text.length), text)
 })
 
-test('what is not ASCII is UTF-8, malformed or not', () => {
+test('non-ASCII bytes are decoded as UTF-8, also if malformed', () => {
   for (const text of ['ü', 'naïve topic', '主题', '😀', 'ü'.repeat(50)]) {
     const bytes = Buffer.from(text)
     assert.equal(readString(bytes, 0, bytes.length), text)
@@ -32,7 +32,7 @@ test('what is not ASCII is UTF-8, malformed or not', () => {
   assert.equal(readString(Buffer.from([0xc3, 0xa9]), 0, 2), 'é')
 })
 
-test('uuids are read and written, however many share a place in the tables', () => {
+test('uuids are read and written correctly when they collide in the tables', () => {
   const bytes = Buffer.alloc(24)
   const out = Buffer.alloc(24)
   for (let round = 0; round < 2; round++) {
@@ -54,7 +54,7 @@ test('the zero uuid is zeros', () => {
   assert.equal(readUuid(out, viewOf(out), 0), 'AAAAAAAAAAAAAAAAAAAAAA')
 })
 
-test('what is no uuid is refused', () => {
+test('an invalid uuid is refused', () => {
   const out = Buffer.alloc(16)
   for (const text of ['', 'AAAA', '!!!!!!!!!!!!!!!!!!!!!!', 'AAAAAAAAAAAAAAAAAAAAAAA', 'AAAAAAAAAA AAAAAAAAAAA', 'AAAAAAAAAAAAAAAAAAAA=='])
     assert.equal(writeUuid(out, viewOf(out), 0, text), false, text)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Writer } from './writer.ts'
 
-test('what has left is not written again', () => {
+test('chunks that were handed out are not overwritten', () => {
   const writer = new Writer()
   const messages = Array.from({ length: 500 }, (_, i) => {
     writer.bytes(Buffer.alloc(900, i))
@@ -11,7 +11,7 @@ test('what has left is not written again', () => {
   for (const [i, chunks] of messages.entries()) assert.deepEqual(Buffer.concat(chunks), Buffer.alloc(900, i))
 })
 
-test('a slab is written again once all of it has come back', () => {
+test('a slab is reused once all of its chunks are released', () => {
   const writer = new Writer()
   const seen = new Set<ArrayBufferLike>()
   for (let i = 0; i < 2000; i++) {
@@ -25,7 +25,7 @@ test('a slab is written again once all of it has come back', () => {
   assert.equal(seen.size, 2)
 })
 
-test('a chunk that is still out keeps its slab', () => {
+test('an unreleased chunk keeps its slab', () => {
   const writer = new Writer()
   writer.bytes(Buffer.alloc(900, 1))
   const kept = writer.finish()
@@ -36,7 +36,7 @@ test('a chunk that is still out keeps its slab', () => {
   assert.deepEqual(Buffer.concat(kept), Buffer.alloc(900, 1))
 })
 
-test('bytes of a slab that go by reference keep it too', () => {
+test('bytes that are passed by reference also keep their slab', () => {
   const writer = new Writer()
   writer.bytes(Buffer.alloc(1000, 1))
   writer.uvarint(0)
@@ -54,14 +54,14 @@ test('bytes of a slab that go by reference keep it too', () => {
   assert.equal(inner[0], 1)
 })
 
-test('a message beyond the slab stays whole, before and behind chunks of their own', () => {
+test('a message larger than the slab stays complete, also around separate chunks', () => {
   const writer = new Writer()
   const parts = Array.from({ length: 300 }, (_, i) => Buffer.alloc(i % 50 === 0 ? 5000 : 1000, i))
   for (const part of parts) writer.bytes(part)
   assert.deepEqual(Buffer.concat(writer.finish()), Buffer.concat(parts))
 })
 
-test('a tagged field gets its size in front, whatever that takes', () => {
+test('a tagged field is prefixed with its size, of any length', () => {
   for (const size of [0, 1, 127, 128, 5000, 16384, 70000, 3000000]) {
     const writer = new Writer()
     writer.uvarint(9)
@@ -81,7 +81,7 @@ test('a tagged field gets its size in front, whatever that takes', () => {
   }
 })
 
-test('rolling back forgets what came since, chunks included', () => {
+test('a rollback discards the later bytes and chunks', () => {
   const writer = new Writer()
   writer.bytes(Buffer.from('head'))
   const { chunkCount, unfinished } = writer

@@ -24,7 +24,7 @@ function large(): Buffer {
 
 describe('every codec', () => {
   for (const type of compressionTypes) {
-    test(`${type}: what goes in comes out`, () => {
+    test(`${type}: decompression returns the original bytes`, () => {
       const into = new DecompressionBuffer(16)
       fc.assert(
         fc.property(data, (bytes) => {
@@ -49,7 +49,7 @@ describe('every codec', () => {
       assert.equal(decompress(type, bomb, { maxBytes: 4_000_000 }).length, 4_000_000)
     })
 
-    test(`${type}: changed or cut input is a CompressionError or other data, never anything else`, () => {
+    test(`${type}: changed or truncated input results in a CompressionError or other data`, () => {
       const into = new DecompressionBuffer()
       const packed = Buffer.from(compress(type, large().subarray(0, 90_000)))
       fc.assert(

@@ -36,8 +36,8 @@ function gzipCodec(calls: string[] = []): SystemCodec {
   }
 }
 
-describe('codecs of the machine', () => {
-  test('one is loaded when there is much to do, and used for both ways', () => {
+describe('codecs of the system', () => {
+  test('one is loaded for large amounts of data, and used in both directions', () => {
     const calls: string[] = []
     const loaded: string[] = []
     offerSystemCodecs((name) => {
@@ -56,7 +56,7 @@ describe('codecs of the machine', () => {
     assert.deepEqual(loaded, ['gzip'])
   })
 
-  test('one that does not write what is read here is left alone', () => {
+  test('one with incompatible output is not used', () => {
     const right = gzipCodec()
     for (const wrong of [
       { ...right, compress: () => 12 },
@@ -69,7 +69,7 @@ describe('codecs of the machine', () => {
     }
   })
 
-  test('where it has no room or sees nothing but harm the code here has the last word', () => {
+  test('the built-in codec decides if that of the system lacks room or reports damage', () => {
     let isWilling = true
     const right = gzipCodec()
     offerSystemCodecs((name) =>
@@ -106,7 +106,7 @@ describe('compressing into memory', () => {
   const noise = Uint8Array.from({ length: 300_000 }, () => (state = (Math.imul(state, 1103515245) + 12345) & 0x7fffffff) >>> 9)
 
   for (const type of compressionTypes) {
-    test(`${type}: what does not compress stays within the bound, whatever lies before`, () => {
+    test(`${type}: incompressible data stays within the bound at any position`, () => {
       for (const length of [0, 1, 7, 300, 5000, 32 * 1024, 65_537, noise.length]) {
         const bytes = noise.subarray(0, length)
         for (const recordBytes of [10, 2000, Infinity]) {

@@ -19,7 +19,7 @@ test('known vectors (RFC 3720, B.4, and the check value)', () => {
   }
 })
 
-test('ranges and seeds agree whichever version computes', () => {
+test('all implementations agree for ranges and seeds', () => {
   // Large enough to load the native module; from then on it takes smaller ones, too.
   const large = Uint8Array.from({ length: 5000 }, (_, index) => (index * 7) & 0xff)
   assert.equal(crc32c(large), crc32cSlicing(large, 0, large.length, 0))

@@ -65,7 +65,7 @@ describe('the log validator', () => {
     assert.deepEqual([outcome.batch.baseOffset, outcome.batch.partitionLeaderEpoch, outcome.batch.crc], [1000, 4, crc])
   })
 
-  test('drops bytes behind that are no whole batch', () => {
+  test('drops trailing bytes that are not a whole batch', () => {
     const one = batch()
     const outcome = validateProducedBatch(Buffer.concat([one, batch().subarray(0, 40)]), defaults)
     assert.ok(outcome.errorCode === 0)
@@ -111,7 +111,7 @@ describe('the log validator', () => {
     assert.equal(validateProducedBatch(unknown, defaults).errorCode, errors.UNKNOWN_SERVER_ERROR.code)
   })
 
-  test('sets offset deltas right that an uncompressed batch has wrong', () => {
+  test('corrects wrong offset deltas of an uncompressed batch', () => {
     const bytes = batch()
     // The second record's offset delta, after its length, attributes and timestamp delta.
     bytes[61 + (bytes[61] as number) / 2 + 1 + 3] = 8
@@ -125,7 +125,7 @@ describe('the log validator', () => {
     )
   })
 
-  test('keeps what a producer wrote, whatever codec the topic wants', () => {
+  test('keeps the records with any codec of the topic', () => {
     for (const source of compressionTypes) {
       for (const target of compressionTypes) {
         const bytes = batch({ compression: source, producerId: 9, producerEpoch: 1, baseSequence: 5, isTransactional: true }, 50)
@@ -147,7 +147,7 @@ describe('the log validator', () => {
     }
   })
 
-  test('a batch with any bytes changed and a CRC that is right is accepted readable, or refused', () => {
+  test('a batch with changed bytes and a valid CRC is either readable or refused', () => {
     const change = fc.tuple(fc.nat(), fc.nat(255))
     fc.assert(
       fc.property(

@@ -95,7 +95,7 @@ describe('a batch that grows beyond memory', () => {
       assert.ok(after.arrayBuffers - before.arrayBuffers < 8 * MIB, `${(after.arrayBuffers - before.arrayBuffers) / MIB} MiB`)
     })
 
-    test(`is left for later by a brief look, unchanged: ${compression}`, () => {
+    test(`is deferred unchanged by the brief validation: ${compression}`, () => {
       const bytes = bomb(compression, 3, 2 * MIB)
       const copy = Buffer.from(bytes)
       assert.equal(validateBriefly(bytes, defaults), undefined)
@@ -105,7 +105,7 @@ describe('a batch that grows beyond memory', () => {
     })
   }
 
-  test('is refused for the record that is larger than it may be, however the batch is read', () => {
+  test('is refused if a record is too large, however the batch is read', () => {
     for (const compression of packed) {
       for (const maxWholeBytes of [1000, 16 * MIB]) {
         const options = { ...defaults, maxWholeBytes, maxRecordBytes: 50_000 }

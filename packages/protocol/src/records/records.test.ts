@@ -47,7 +47,7 @@ function plain(value: Uint8Array | string | null | undefined): string | null {
 }
 
 describe('a batch', () => {
-  test('holds what was put in', () => {
+  test('contains the appended records', () => {
     const into = new DecompressionBuffer()
     fc.assert(
       fc.property(options, records, (chosen, written) => {
@@ -99,7 +99,7 @@ describe('a batch', () => {
     }
   })
 
-  test('changed bytes are read, or refused, never worse; walk and cursor agree on which', () => {
+  test('changed bytes are either read or refused, and walk and cursor agree', () => {
     const walk = new RecordWalk()
     fc.assert(
       fc.property(
@@ -121,7 +121,7 @@ describe('a batch', () => {
     )
   })
 
-  test('changed compressed bytes are read, or refused, never worse', () => {
+  test('changed compressed bytes are either read or refused', () => {
     fc.assert(
       fc.property(
         options,
@@ -192,7 +192,7 @@ describe('the builder', () => {
     )
   })
 
-  test('is reused, and gives memory away by take', () => {
+  test('is reused, and take hands over its memory', () => {
     const builder = new BatchBuilder()
     builder.append(1, Buffer.from('a'), null)
     const first = builder.take()

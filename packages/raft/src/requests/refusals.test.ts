@@ -160,7 +160,7 @@ test('a leader that is no known voter is followed once its address is known', ()
   assert.deepEqual([role, leaderId, epoch], ['unattached', 0, 99], 'the address is not stored')
 })
 
-test('a voter that fetches a snapshot keeps its leader in office', () => {
+test('a voter that fetches a snapshot keeps its leader from resigning', () => {
   const quorum = new Quorum()
   const { follower, epoch } = quorum
   const leader = quorum.node(quorum.leader())

@@ -8,7 +8,7 @@ test('hashes of texts are those of Java', () => {
   assert.equal(stringHash('polygenelubricants'), -2147483648)
 })
 
-test('a map gives back its items by bucket, and grows', () => {
+test('a map returns its items in bucket order, and grows', () => {
   assert.deepEqual(hashOrder(['banana', 'apple', 'cherry'], stringHash), ['banana', 'apple', 'cherry'])
   assert.deepEqual(
     hashOrder([17, 1, 16], (n) => n),
@@ -21,7 +21,7 @@ test('a map gives back its items by bucket, and grows', () => {
   )
 })
 
-test('partitions come by the hash of TopicPartition', () => {
+test('partitions are ordered by the hash of TopicPartition', () => {
   const partitions = [2, 0, 1].map((partition) => ({ topic: 'a', partition }))
   assert.deepEqual(
     inMapOrder(partitions).map(({ partition }) => partition),

@@ -69,6 +69,6 @@ test('errors are those of argparse4j', () => {
   assert.equal(refusal('--server a bogus'), "invalid choice: 'bogus' (choose from 'count')")
 })
 
-test('help ends the reading', () => {
+test('the help option ends the parsing', () => {
   assert.throws(() => parse('--help'), HelpShown)
 })

@@ -8,13 +8,13 @@ const first = (distribution: string, seed = 0, count = 40): (string | undefined)
   return Array.from({ length: count }, (_, at) => keyOf(at)).map((key) => (key === null ? undefined : Buffer.from(key).toString()))
 }
 
-test('keys go round in their range, are drawn from it, or are not there', () => {
+test('keys cycle through their range, are random within it, or are absent', () => {
   assert.deepEqual(first('none', 0, 2), [undefined, undefined])
   assert.deepEqual(first('range', 0, 5), ['0', '1', '2', '0', '1'])
   assert.deepEqual([...new Set(first('random'))].toSorted(), ['0', '1', '2'])
 })
 
-test('the seed decides what is random', () => {
+test('the seed determines the random values', () => {
   assert.deepEqual(first('random', 7), first('random', 7))
   assert.notDeepEqual(first('random', 7), first('random', 8))
 })

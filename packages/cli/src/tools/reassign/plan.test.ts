@@ -15,7 +15,7 @@ test('replicas and, where they are named, log directories', () => {
   assert.deepEqual(plan.moves, [{ topic: 'a', partition: 0, brokerId: 2, path: '/x' }])
 })
 
-test('what cannot be carried out is refused in the words of Kafka', () => {
+test('an invalid plan is refused with the message of Kafka', () => {
   assert.throws(() => parseExecutablePlan(file()), /Partition reassignment list cannot be empty/)
   assert.throws(() => parseExecutablePlan(file({ topic: 'a', partition: 0, replicas: [] })), /Partition replica list cannot be empty/)
   assert.throws(() => parseExecutablePlan(file({ topic: 'a', partition: 0, replicas: [1, 1] })), /a-0 contains multiple entries for 1$/)

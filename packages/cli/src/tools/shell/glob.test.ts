@@ -9,7 +9,7 @@ const root = directory({
 })
 const paths = (path: string, from = '/'): string[] => findNodes(root, from, path).map((found) => `/${found.path.join('/')}`)
 
-test('globs stand for names, dots for places', () => {
+test('globs match names, and dots refer to directories', () => {
   assert.deepEqual(paths('/image/topics/or?ers'), ['/image/topics/or.ers', '/image/topics/orders'])
   assert.deepEqual(paths('{image,local}/*'), ['/image/acls', '/image/topics', '/local/version'])
   assert.deepEqual(paths('../local//./version/', '/image'), ['/local/version'])
@@ -19,11 +19,11 @@ test('globs stand for names, dots for places', () => {
   assert.deepEqual(paths('../../..'), ['/'])
 })
 
-test('a group without an end is a name', () => {
+test('an unclosed group is a literal name', () => {
   assert.deepEqual(paths('/{image'), [])
 })
 
-test('what is in a node is printed by name, deeper each level', () => {
+test('the children of a node are sorted by name and indented by level', () => {
   let text = ''
   printNode(root, (line) => (text += line))
   assert.equal(text, 'image:\n  acls:\n  topics:\n    or.ers:\n      2\n    orders:\n      1\nlocal:\n  version:\n    1\n')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { topologyText } from './topology-text.ts'
 
-test('a topology is printed node by node, with what is before and after each', () => {
+test('a topology is printed node by node, with predecessors and successors', () => {
   const node = { sourceTopics: [], sinkTopic: null, stores: [], successors: [] }
   const nodes = [
     { ...node, name: 'in', nodeType: 1, sourceTopics: ['b', 'a'], successors: ['count'] },

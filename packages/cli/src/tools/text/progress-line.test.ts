@@ -23,7 +23,7 @@ function watched(isWatched: boolean): { readonly io: ToolIo; readonly shown: str
   return { io, shown, tick: (ms) => (nowMs += ms) }
 }
 
-test('a line is drawn now and then, and goes at the end', () => {
+test('the progress line is drawn at intervals and removed at the end', () => {
   const { io, shown, tick } = watched(true)
   const line = new ProgressLine(io, 'a.log')
   line.at(1, 10)

@@ -139,7 +139,7 @@ export class LogCleaning {
       case 'turn':
         return this.#later(0)
       case 'flush':
-        return log.whenFlushed(log.logEndOffset, () => this.#later(0))
+        return log.whenFlushed(log.logEndOffset, (isDurable) => (isDurable ? this.#later(0) : this.abort()))
       case 'sync':
         return log.log.home.disk.syncDirectoryLater(log.place.path, (error) => {
           if (error === undefined) return this.#advance(undefined)

@@ -8,6 +8,7 @@ export const SNAPSHOT_SUFFIX = '.snapshot'
 export const DELETED_SUFFIX = '.deleted'
 export const CLEANED_SUFFIX = '.cleaned'
 export const SWAP_SUFFIX = '.swap'
+export const UNFLUSHED_SUFFIX = '.unflushed'
 
 export const DELETE_FOLDER_SUFFIX = '-delete'
 export const FUTURE_FOLDER_SUFFIX = '-future'

@@ -1,6 +1,5 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
-import { assert } from '@samsa/stdx'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
@@ -99,11 +98,11 @@ export class FlushQueue {
       for (const path of this.#takeOtherFiles()) syncFileNow(disk, path)
       epochs.settleNow()
       this.syncFolders()
+      log.flushedTo(log.logEndOffset)
     } catch (error) {
       this.#fail(error)
       return false
     }
-    log.recoveryPoint = log.logEndOffset
     this.#answer()
     return true
   }
@@ -153,8 +152,11 @@ export class FlushQueue {
     const named = (): void => {
       if (this.#dead) return
       this.#running = false
-      if (truncations === log.truncations) log.recoveryPoint = Math.max(log.recoveryPoint, target)
-      assert(log.recoveryPoint <= log.logEndOffset, () => `recovery point ${log.recoveryPoint} is past the log's end ${log.logEndOffset}`)
+      try {
+        if (truncations === log.truncations) log.flushedTo(target)
+      } catch (error) {
+        return this.#fail(error)
+      }
       this.#options.onFlushed(monotonicMs() - startedMs)
       this.#answer()
       if (this.#waiters.length > 0 && !this.#running) this.#start()

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes, RecordBatch } from '@samsa/protocol'
+import { readCommitted } from '@samsa/sim'
+import { Prng } from '@samsa/stdx'
 import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
 import type { TestBatch } from '../../test/log-world.ts'
 
@@ -94,4 +96,58 @@ test('the epoch of a new leader is written with its first record, and a truncati
   log.assignEpochStartOffset(5, 1)
   assert.deepEqual(log.endOffsetForEpoch(4), { leaderEpoch: 3, endOffset: 1 })
   assert.deepEqual([log.truncateTo(1), log.latestEpoch], [false, 3])
+})
+
+/** A compacted log with a segment for each list of offsets. Nothing is flushed. */
+function compacted(...segments: number[][]): LogWorld {
+  const keyed = (offset: number) => batch(offset, 1, { keys: ['key'] })
+  const world = new LogWorld({ cleanupPolicy: ['compact'], segmentBytes: 2 * keyed(0).length })
+  for (const offsets of segments) assert.equal(world.log.appendAsFollower(offsets.map(keyed), 1, 1000).errorCode, 0)
+  return world
+}
+
+function offsetsOf({ log }: LogWorld): number[] {
+  log.updateHighWatermark(log.logEndOffset)
+  return readCommitted(log, 1000).map(({ offset }) => offset)
+}
+
+const BEFORE_LOSS: Record<string, (world: LogWorld) => void> = {
+  'its rolls': () => {},
+  'a kill': (world) => {
+    world.crash()
+    assert.equal(world.open(false).logEndOffset, 12)
+  },
+  'a truncation': ({ log }) => {
+    log.flushNow()
+    log.truncateTo(3)
+  },
+}
+
+for (const [name, prepare] of Object.entries(BEFORE_LOSS)) {
+  test(`a compacted log that loses power after ${name} has only the gaps of its leader`, () => {
+    for (let seed = 0; seed < 30; seed++) {
+      const world = compacted([0, 1], [2, 3], [6, 7], [9, 11])
+      prepare(world)
+      world.crash((volume) => volume.losePower(new Prng(seed)))
+      const { logEndOffset } = world.open(false)
+      const expected = [0, 1, 2, 3, 6, 7, 9, 11].filter((offset) => offset < logEndOffset)
+      assert.deepEqual(offsetsOf(world), expected, `seed ${seed}`)
+    }
+  })
+}
+
+test('recovery keeps a gap that replaced the truncated end of an unflushed segment', () => {
+  const world = compacted([0, 3], [4, 5])
+  world.log.truncateTo(2)
+  world.log.appendAsFollower([batch(6), batch(7)], 1, 1000)
+  world.crash()
+  assert.equal(world.open(false).logEndOffset, 8)
+})
+
+test('a log that could not be flushed is not cleaned', () => {
+  const world = compacted([0, 1], [2, 3])
+  world.disk.settle()
+  world.log.updateHighWatermark(4)
+  world.volume.fault = (action, path) => (action === 'sync' && path.endsWith('.log') ? 'ENOMEM' : undefined)
+  assert.equal(world.clean(1000, 1000)?.state, 'aborted')
 })

@@ -48,6 +48,7 @@ export interface LoaderOptions {
 export function* loadLog(options: LoaderOptions): Loading<number> {
   const { log, producerState, epochs, nowMs } = options
   const names = tidyFolder(options)
+  log.unflushedEnds.load(names)
   const unusable = epochs.load()
   if (unusable !== undefined)
     options.logger.warn('Rebuilding the leader epochs from the log: their checkpoint cannot be read', {
@@ -77,6 +78,7 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
     log.logEndOffset = options.logStartOffset
     log.recoveryPoint = Math.min(log.recoveryPoint, log.logEndOffset)
   } else log.recoveryPoint = options.wasCleanShutdown ? log.logEndOffset : Math.min(options.recoveryPoint, log.logEndOffset)
+  log.unflushedEnds.keepOnly(log.recoveryPoint, log.logEndOffset)
   epochs.truncateFromEnd(log.logEndOffset)
   epochs.truncateFromStart(options.logStartOffset)
   const logStartOffset = Math.max(options.logStartOffset, log.segments.first.baseOffset)
@@ -230,10 +232,8 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
       yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset, options.nowMs())
     } else producerState.takeSnapshot(false)
     const truncatedBytes = yield* recoverSegment(options, segment)
-    // After a power failure a segment may be empty while a later one has data. Data after such a gap is invalid, unless compaction made the gap.
     const next = unflushed[index + 1]
-    const mayHaveHoles = log.config.cleanupPolicy.includes('compact') || (next?.baseOffset ?? 0) <= options.cleanedTo
-    const hasHole = next !== undefined && next.baseOffset !== producerState.mapEndOffset && !mayHaveHoles
+    const hasHole = next !== undefined && lostRecordsBetween(options, producerState.mapEndOffset, next.baseOffset)
     if (truncatedBytes === 0 && !hasHole) continue
     logger.warn('Truncated the log before damaged, incomplete or missing batches', {
       partition: topicPartition,
@@ -244,6 +244,12 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
     dropSegments(options, unflushed.slice(index + 1))
     break
   }
+}
+
+/** Whether a loss of power took the end of a segment and left the next one. Gaps that compaction made are valid. */
+function lostRecordsBetween({ log, cleanedTo }: LoaderOptions, endOffset: number, nextBaseOffset: number): boolean {
+  if (nextBaseOffset <= cleanedTo) return false
+  return log.config.cleanupPolicy.includes('compact') ? log.unflushedEnds.hasAnyIn(endOffset, nextBaseOffset) : nextBaseOffset !== endOffset
 }
 
 /** Reads every batch, rebuilding indexes, producer state and epochs; cuts the file after the last good one. Returns the bytes cut. */

@@ -4,6 +4,7 @@ import type { LogConfig } from '../log-config.ts'
 import { Segment } from './segment.ts'
 import type { SegmentHome } from './segment.ts'
 import { SegmentList } from './segment-list.ts'
+import { UnflushedEnds } from './unflushed-ends.ts'
 
 export interface SegmentedLogOptions {
   readonly home: SegmentHome
@@ -20,6 +21,7 @@ export interface SegmentedLogOptions {
 export class SegmentedLog {
   readonly home: SegmentHome
   readonly segments = new SegmentList()
+  readonly unflushedEnds: UnflushedEnds
   config: LogConfig
   logEndOffset = 0
   /** All offsets below it are durable. */
@@ -34,6 +36,7 @@ export class SegmentedLog {
     this.#options = options
     this.home = options.home
     this.config = options.config
+    this.unflushedEnds = new UnflushedEnds(options.home)
   }
 
   get active(): Segment {
@@ -53,9 +56,14 @@ export class SegmentedLog {
   /** A new active segment at `baseOffset` (at least the log end). An empty active segment of that name is replaced. */
   roll(baseOffset: number, nowMs: number): Segment {
     const base = Math.max(baseOffset, this.logEndOffset)
-    const active = this.segments.count === 0 ? undefined : this.active
-    if (active !== undefined && active.baseOffset === base && active.sizeBytes === 0) this.#dropNow(active)
-    else active?.seal()
+    const { active } = this
+    if (active.sizeBytes > 0 && this.config.cleanupPolicy.includes('compact')) {
+      // Below the log end if the log was truncated within a gap.
+      const endOffset = active.nextOffset()
+      if (endOffset > this.recoveryPoint) this.unflushedEnds.add(endOffset)
+    }
+    if (active.baseOffset === base && active.sizeBytes === 0) this.#dropNow(active)
+    else active.seal()
     const segment = this.createSegment(base, nowMs)
     this.segments.add(segment)
     this.logEndOffset = base
@@ -76,6 +84,13 @@ export class SegmentedLog {
     if (!this.active.hasFiles) this.folderDirty = true
     this.active.append(bytes, this.config.indexIntervalBytes)
     this.logEndOffset = lastOffset + 1
+  }
+
+  /** Raises the recovery point: everything below `offset` is on the device. */
+  flushedTo(offset: number): void {
+    assert(offset <= this.logEndOffset, () => `recovery point ${offset} is past the log's end ${this.logEndOffset}`)
+    this.unflushedEnds.keepOnly(offset, this.logEndOffset)
+    this.recoveryPoint = Math.max(this.recoveryPoint, offset)
   }
 
   /** The offset from which files would not survive a loss of power, looking also at sealed segments whose indexes were not synced. */
@@ -101,6 +116,9 @@ export class SegmentedLog {
   truncateTo(offset: number, nowMs: number): Segment[] {
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
     for (const segment of removed.toReversed()) this.#dropNow(segment)
+    this.unflushedEnds.keepOnly(this.recoveryPoint, offset)
+    // Otherwise a loss of power could bring them back behind the shortened segment.
+    if (removed.length > 0) this.home.disk.syncDirectory(this.home.folder.path)
     this.active.truncateTo(offset, nowMs)
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
@@ -112,6 +130,7 @@ export class SegmentedLog {
   truncateFullyAndStartAt(offset: number, nowMs: number): Segment[] {
     const removed = [...this.segments.all()]
     for (const segment of removed.toReversed()) this.#dropNow(segment)
+    this.unflushedEnds.keepOnly(offset, offset)
     this.segments.add(this.createSegment(offset, nowMs))
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)

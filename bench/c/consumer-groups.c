@@ -10,7 +10,7 @@ enum { CONSUMER_HEARTBEAT = 68, HIGHEST_PARTITION_COUNT = 1000 };
 typedef struct {
   Peer peer;
   char id[64];
-  int number, epoch, assigned, isTold;
+  int number, epoch, assigned, mustReport;
   uint8_t topicId[16];
   int32_t partitions[HIGHEST_PARTITION_COUNT];
 } Member;
@@ -31,7 +31,7 @@ static void beat(Member *m) {
   if (isFirst) putCompact(f, topic);
   putCompact(f, NULL), putCompact(f, NULL);
   if (isFirst) putVarint(f, 1);
-  else if (!m->isTold) putVarint(f, 0);
+  else if (!m->mustReport) putVarint(f, 0);
   else {
     putVarint(f, m->assigned > 0 ? 2 : 1);
     if (m->assigned > 0) {
@@ -41,7 +41,7 @@ static void beat(Member *m) {
     }
   }
   put8(f, 0);
-  m->isTold = 0;
+  m->mustReport = 0;
   sendRequest(&m->peer);
 }
 
@@ -57,7 +57,7 @@ static void answered(Peer *peer, Frame *in) {
   m->epoch = take32(in);
   take32(in);
   if (take8(in) == 1) {
-    m->isTold = 1, m->assigned = 0;
+    m->mustReport = 1, m->assigned = 0;
     for (uint32_t topics = takeVarint(in); topics > 1; topics--) {
       memcpy(m->topicId, take(in, 16), 16);
       for (uint32_t count = takeVarint(in); count > 1; count--) m->partitions[m->assigned++] = take32(in);
@@ -96,13 +96,13 @@ static void calm(void) {
 
 static void join(Member *m) {
   snprintf(m->id, sizeof m->id, "member-%08d-%s", m->number, name);
-  m->epoch = m->assigned = m->isTold = 0;
+  m->epoch = m->assigned = m->mustReport = 0;
   beat(m);
 }
 
 static void leave(Member *m) {
   m->epoch = -1;
-  m->isTold = 0;
+  m->mustReport = 0;
   beat(m);
 }
 

@@ -1,7 +1,7 @@
 // CPU seconds and resident memory of processes and their descendants, from /proc.
 import { readFileSync, readdirSync } from 'node:fs'
 
-const ticksPerSecond = 100 // sysconf(_SC_CLK_TCK) on Linux
+const TICKS_PER_SECOND = 100 // sysconf(_SC_CLK_TCK) on Linux
 
 interface Entry {
   parent: number
@@ -19,7 +19,7 @@ const entry = (pid: number): Entry | undefined => {
       .map(Number)
     return {
       parent: words[1] ?? 0,
-      cpuSeconds: ((words[11] ?? 0) + (words[12] ?? 0) + (words[13] ?? 0) + (words[14] ?? 0)) / ticksPerSecond,
+      cpuSeconds: ((words[11] ?? 0) + (words[12] ?? 0) + (words[13] ?? 0) + (words[14] ?? 0)) / TICKS_PER_SECOND,
       residentBytes: (words[21] ?? 0) * 4096,
     }
   } catch {

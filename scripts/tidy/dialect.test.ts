@@ -8,7 +8,7 @@ const findings = (path: string, ...lines: string[]): number[] =>
 
 test('constants are in capitals, and private members begin with #', () => {
   const lines = [
-    'const limit = 5',
+    'const limit = 0xffn // bytes',
     'export const NAME = 1_000',
     "const name = 'a'",
     'const made = make()',
@@ -17,5 +17,4 @@ test('constants are in capitals, and private members begin with #', () => {
     '  private readonly [key]: A',
   ]
   assert.deepEqual(findings('packages/log/src/a.ts', ...lines), [1, 3, 5])
-  assert.deepEqual(findings('packages/protocol/src/codec/a.ts', ...lines), [1, 3])
 })

@@ -1,9 +1,7 @@
 import type { Finding, Source } from './sources.ts'
 
-const LOWER_CONSTANT = /^(?:export )?const ([a-z]\w*) = (?:-?\d[\d_ *+.e-]*|'[^']*')$/
+const LOWER_CONSTANT = /^(?:export )?const ([a-z]\w*) = (?:-?\d[\da-fnx_ *+.-]*|'[^']*')(?: \/\/.*)?$/
 const PRIVATE_MEMBER = /^\s+private (?!constructor\b|readonly \[)/
-/** Compiled codecs reach into these objects, which `#` would not allow. */
-const HAS_GENERATED_CALLERS = /^packages\/protocol\/src\/codec\//
 
 /** One dialect: a module's constant that is a number or a text is written in capitals, and what a class hides begins with `#`. */
 export function dialectFindings(sources: ReadonlyMap<string, Source>): Finding[] {
@@ -12,7 +10,7 @@ export function dialectFindings(sources: ReadonlyMap<string, Source>): Finding[]
     for (const [index, line] of lines.entries()) {
       const constant = LOWER_CONSTANT.exec(line)?.[1]
       if (constant !== undefined) found.push({ path, line: index + 1, what: `the constant ${constant} is written in capitals: LIKE_THIS` })
-      if (PRIVATE_MEMBER.test(line) && !HAS_GENERATED_CALLERS.test(path)) {
+      if (PRIVATE_MEMBER.test(line)) {
         found.push({ path, line: index + 1, what: 'private members begin with #' })
       }
     }

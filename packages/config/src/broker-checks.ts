@@ -6,7 +6,7 @@ import { groupCoordinatorChecks } from './group-coordinator-checks.ts'
 /** The prefix of Scala's `require`. Tools show it if a dynamic change is refused. */
 const FAILED = 'requirement failed: '
 
-const hourMs = 3_600_000n
+const HOUR_MS = 3_600_000n
 
 /** Checks the rules for several keys. Returns all violations with Kafka's messages, in Kafka's order. */
 export function brokerChecks(config: BrokerConfig): readonly string[] {
@@ -27,18 +27,18 @@ function exact(config: BrokerConfig, name: BrokerKeyName): bigint | undefined {
 
 /** The value of log.roll.ms, or of log.roll.hours if that is not set. */
 export function logRollMs(config: BrokerConfig): bigint {
-  return exact(config, 'log.roll.ms') ?? BigInt(config.get('log.roll.hours')) * hourMs
+  return exact(config, 'log.roll.ms') ?? BigInt(config.get('log.roll.hours')) * HOUR_MS
 }
 
 export function logRollJitterMs(config: BrokerConfig): bigint {
-  return exact(config, 'log.roll.jitter.ms') ?? BigInt(config.get('log.roll.jitter.hours')) * hourMs
+  return exact(config, 'log.roll.jitter.ms') ?? BigInt(config.get('log.roll.jitter.hours')) * HOUR_MS
 }
 
 /** The value of log.retention.ms, or of the minutes or hours if that is not set. Every negative value means unlimited, -1. */
 export function logRetentionMs(config: BrokerConfig): bigint {
   const minutes = exact(config, 'log.retention.minutes')
   const ms =
-    exact(config, 'log.retention.ms') ?? (minutes === undefined ? BigInt(config.get('log.retention.hours')) * hourMs : minutes * 60_000n)
+    exact(config, 'log.retention.ms') ?? (minutes === undefined ? BigInt(config.get('log.retention.hours')) * HOUR_MS : minutes * 60_000n)
   return ms < 0n ? -1n : ms
 }
 

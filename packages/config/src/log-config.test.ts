@@ -91,7 +91,8 @@ test('invalid stored configurations are ignored and reported', () => {
 test('a topic must copy segments to remote storage before it deletes them', () => {
   const { current } = broker({ 'remote.log.storage.system.enable': 'true' })
   const problem = (configs: Readonly<Record<string, string>>): string | undefined =>
-    validateTopicConfigs(new Map(), new Map(Object.entries({ 'remote.storage.enable': 'true', ...configs })), current)?.errorMessage ?? undefined
+    validateTopicConfigs(new Map(), new Map(Object.entries({ 'remote.storage.enable': 'true', ...configs })), current)?.errorMessage ??
+    undefined
   assert.match(problem({ 'retention.ms': '10', 'remote.copy.lag.ms': '11' }) ?? '', /remote\.copy\.lag\.ms: .*effective value: 10/)
   assert.match(problem({ 'local.retention.bytes': '5', 'remote.copy.lag.bytes': '6' }) ?? '', /remote\.copy\.lag\.bytes/)
   assert.equal(problem({ 'retention.ms': '10', 'remote.copy.lag.ms': '10', 'remote.copy.lag.bytes': '-1' }), undefined)

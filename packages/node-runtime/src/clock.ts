@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@samsa/ports'
 
 /** The longest delay of setTimeout, 2^31 - 1 ms. Longer delays use several timeouts. */
-const longestLegMs = 0x7fff_ffff
+const LONGEST_LEG_MS = 0x7fff_ffff
 
 /** A turn of the loop that lasts longer than this fires timers between its reads. */
 const LONG_TURN_MS = 20
@@ -36,7 +36,7 @@ class NodeTimer implements Timer {
   }
 
   #wait(leftMs: number): void {
-    if (leftMs > longestLegMs) this.#timeout = setTimeout(() => this.#wait(this.dueMs - performance.now()), longestLegMs)
+    if (leftMs > LONGEST_LEG_MS) this.#timeout = setTimeout(() => this.#wait(this.dueMs - performance.now()), LONGEST_LEG_MS)
     // setTimeout uses the cached time of the event loop and truncates, so it may fire up to a millisecond early. The delay is rounded up.
     else this.#timeout = setTimeout(() => this.fire(), Math.max(0, Math.ceil(leftMs)))
   }

@@ -88,13 +88,13 @@ export class GroupCoordinator {
     this.#shards.metadataApplied(delta)
     this.#topic.look()
     if (delta === undefined || this.#shards.isStopped) return
-    this.#tellTopics(delta)
+    this.#notifyOfTopics(delta)
     if (delta.deletedTopics.size === 0) return
     const deleted = new Map(Array.from(delta.deletedTopics, ([id, name]) => [name, id]))
     this.#shards.askAll((shard, nowMs) => shard.topicsDeleted(nowMs, deleted))
   }
 
-  #tellTopics({ changedTopics, deletedTopics }: MetadataDelta): void {
+  #notifyOfTopics({ changedTopics, deletedTopics }: MetadataDelta): void {
     const changed = [...deletedTopics.values()]
     let hasCreated = false
     for (const { name, created } of changedTopics.values()) {

@@ -1,7 +1,7 @@
 import type { FetchRequest } from '@samsa/protocol'
 import { code } from '../error-codes.ts'
 import { FINAL_EPOCH, INITIAL_EPOCH, nextEpoch } from './fetch-session.ts'
-import type { FetchSession, FetchSessionCache, ToldPartition } from './fetch-session.ts'
+import type { FetchSession, FetchSessionCache, ReportedPartition } from './fetch-session.ts'
 import { FetchTarget } from './fetch-target.ts'
 
 /** The partitions of a fetch, including those of its session, and the form of its response (Kafka's FetchContext). */
@@ -42,14 +42,14 @@ export function fetchContext(
 export function beginSession(
   cache: FetchSessionCache,
   targets: readonly FetchTarget[],
-  told: readonly ToldPartition[],
+  reported: readonly ReportedPartition[],
   options: { readonly isFollower: boolean; readonly usesTopicIds: boolean; readonly nowMs: number },
 ): number {
   const session = cache.create(targets, options.isFollower, options.usesTopicIds, options.nowMs)
   if (session === undefined) return 0
   for (const [i, target] of targets.entries()) {
-    target.toldHighWatermark = told[i]?.highWatermark ?? -1
-    target.toldLogStartOffset = told[i]?.logStartOffset ?? -1
+    target.reportedHighWatermark = reported[i]?.highWatermark ?? -1
+    target.reportedLogStartOffset = reported[i]?.logStartOffset ?? -1
   }
   return session.id
 }

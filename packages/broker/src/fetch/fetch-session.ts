@@ -8,7 +8,7 @@ const NO_SESSION = 0
 const INT32_MAX = 0x7fffffff
 
 /** The values of a partition's response that determine whether an incremental response includes the partition. */
-export interface ToldPartition {
+export interface ReportedPartition {
   readonly errorCode: number
   readonly highWatermark: number
   readonly logStartOffset: number
@@ -72,21 +72,21 @@ export class FetchSession {
    * Returns whether the response must include the partition, and stores the values. Partitions with records move to the end of the order,
    * for fairness.
    */
-  tell(target: FetchTarget, told: ToldPartition): boolean {
-    const hasRecords = told.recordBytes > 0
-    let must = hasRecords || told.hasPreferredReplica || told.hasDivergingEpoch
-    if (target.toldHighWatermark !== told.highWatermark) {
+  report(target: FetchTarget, reported: ReportedPartition): boolean {
+    const hasRecords = reported.recordBytes > 0
+    let must = hasRecords || reported.hasPreferredReplica || reported.hasDivergingEpoch
+    if (target.reportedHighWatermark !== reported.highWatermark) {
       must = true
-      target.toldHighWatermark = told.highWatermark
+      target.reportedHighWatermark = reported.highWatermark
     }
-    if (target.toldLogStartOffset !== told.logStartOffset) {
+    if (target.reportedLogStartOffset !== reported.logStartOffset) {
       must = true
-      target.toldLogStartOffset = told.logStartOffset
+      target.reportedLogStartOffset = reported.logStartOffset
     }
-    if (told.errorCode !== 0) {
+    if (reported.errorCode !== 0) {
       must = true
       // The next response without an error must include the partition again.
-      target.toldHighWatermark = -1
+      target.reportedHighWatermark = -1
     }
     if (hasRecords) {
       const key = this.#key(target.topic, target.topicId, target.partition)

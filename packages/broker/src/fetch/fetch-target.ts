@@ -13,8 +13,8 @@ export class FetchTarget {
   currentLeaderEpoch = -1
   lastFetchedEpoch = -1
   logStartOffset = -1
-  toldHighWatermark = -1
-  toldLogStartOffset = -1
+  reportedHighWatermark = -1
+  reportedLogStartOffset = -1
   /** See `IdlePartitions`. */
   isIdle = false
 

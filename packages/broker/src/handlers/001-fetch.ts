@@ -8,7 +8,7 @@ import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
 import { beginSession, fetchContext } from '../fetch/fetch-context.ts'
 import type { FetchContext } from '../fetch/fetch-context.ts'
-import type { ToldPartition } from '../fetch/fetch-session.ts'
+import type { ReportedPartition } from '../fetch/fetch-session.ts'
 import type { FetchTarget } from '../fetch/fetch-target.ts'
 import type { IdlePartitions } from '../fetch/idle-partitions.ts'
 import { partitionReads, readPartitions } from '../fetch/partition-read.ts'
@@ -166,15 +166,15 @@ function answer(
     call.reply({ sessionId: context.kind === 'incremental' ? context.session.id : 0 })
     return
   }
-  const told = reads.map(toldOf)
+  const reported = reads.map(reportOf)
   let sessionId = 0
   let included: readonly PartitionRead[] = reads
   if (context.kind === 'incremental') {
     const { session } = context
     sessionId = session.id
     included = reads.filter((read, i) => {
-      const facts = told[i]
-      return facts !== undefined && session.tell(read.target, facts)
+      const facts = reported[i]
+      return facts !== undefined && session.report(read.target, facts)
     })
     if (parameters.follower !== undefined) idleOf(context, parameters)?.answered(reads, parameters.follower.brokerId)
   } else if (context.isNewSession) {
@@ -183,7 +183,7 @@ function answer(
       usesTopicIds: call.apiVersion >= 13,
       nowMs: parts.world.clock.monotonicMs(),
     }
-    sessionId = beginSession(parts.fetchSessions, context.targets, told, options)
+    sessionId = beginSession(parts.fetchSessions, context.targets, reported, options)
   }
   countBytes(parts, parameters, included)
   parts.recordBuffers.fill(
@@ -266,7 +266,7 @@ function partitionAnswer(
   // The disk may have failed after the partition was read.
   const diskFailed = records === undefined && (read.slice?.sizeBytes ?? 0) > 0
   const errorCode = diskFailed ? code.KAFKA_STORAGE_ERROR : read.errorCode
-  const told: PartitionAnswer = {
+  const reported: PartitionAnswer = {
     partitionIndex: target.partition,
     // Clients before version 6 do not support KAFKA_STORAGE_ERROR.
     errorCode: errorCode === code.KAFKA_STORAGE_ERROR && call.apiVersion <= 5 ? code.NOT_LEADER_OR_FOLLOWER : errorCode,
@@ -276,18 +276,18 @@ function partitionAnswer(
     abortedTransactions: read.abortedTransactions,
     records: records ?? NO_RECORDS,
   }
-  if (read.divergingEpoch !== undefined) return { ...told, divergingEpoch: read.divergingEpoch }
-  if (read.preferredReadReplica >= 0) return { ...told, preferredReadReplica: read.preferredReadReplica }
+  if (read.divergingEpoch !== undefined) return { ...reported, divergingEpoch: read.divergingEpoch }
+  if (read.preferredReadReplica >= 0) return { ...reported, preferredReadReplica: read.preferredReadReplica }
   const movedAway = errorCode === code.NOT_LEADER_OR_FOLLOWER || errorCode === code.FENCED_LEADER_EPOCH
-  if (call.apiVersion < 16 || !movedAway || target.topic === undefined) return told
+  if (call.apiVersion < 16 || !movedAway || target.topic === undefined) return reported
   const { leaderId, leaderEpoch, node } = parts.metadata.leader(target.topic, target.partition, call.listenerName)
   if (node !== undefined && !endpoints.some((each) => each.id === node.id)) endpoints.push(node)
-  return { ...told, currentLeader: { leaderId, leaderEpoch } }
+  return { ...reported, currentLeader: { leaderId, leaderEpoch } }
 }
 
 const NO_RECORDS = new Uint8Array(0)
 
-function toldOf(read: PartitionRead): ToldPartition {
+function reportOf(read: PartitionRead): ReportedPartition {
   return {
     errorCode: read.errorCode,
     highWatermark: read.highWatermark,

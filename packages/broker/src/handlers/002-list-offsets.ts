@@ -154,7 +154,7 @@ function lookUp(
       errorCode: 0,
       timestamp: -1,
       offset: bound,
-      leaderEpoch: toldEpoch(partition.leaderEpoch, apiVersion),
+      leaderEpoch: reportedEpoch(partition.leaderEpoch, apiVersion),
     })
   }
   const bounded = asked.timestamp !== EARLIEST && asked.timestamp !== EARLIEST_LOCAL
@@ -162,7 +162,7 @@ function lookUp(
     if (found instanceof Refusal) done(failed(asked, found.errorCode))
     else if (found === undefined || (bounded && found.offset >= bound)) done(failed(asked, lags && bounded ? lagError : 0))
     else {
-      const leaderEpoch = toldEpoch(found.leaderEpoch, apiVersion)
+      const leaderEpoch = reportedEpoch(found.leaderEpoch, apiVersion)
       done({ partitionIndex: asked.partitionIndex, errorCode: 0, timestamp: found.timestampMs, offset: found.offset, leaderEpoch })
     }
   }
@@ -171,7 +171,7 @@ function lookUp(
   else answer(log.offsetFor(special.point))
 }
 
-function toldEpoch(leaderEpoch: number, apiVersion: number): number {
+function reportedEpoch(leaderEpoch: number, apiVersion: number): number {
   return apiVersion >= 4 ? leaderEpoch : -1
 }
 

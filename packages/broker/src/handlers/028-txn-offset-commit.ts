@@ -72,12 +72,12 @@ function commit(
   }
   parts.verification.verify(batches, (verdicts) => {
     const verdict = verdicts.get(partition)
-    if (typeof verdict === 'number') answer(allPartitions(request, toldToProducer(verdict)))
+    if (typeof verdict === 'number') answer(allPartitions(request, errorForProducer(verdict)))
     else write(verdict)
   })
 }
 
-function toldToProducer(verdict: number): number {
+function errorForProducer(verdict: number): number {
   // Old clients do not expect NETWORK_EXCEPTION. After the other errors they look for the coordinator again.
   return verdict === code.NETWORK_EXCEPTION ? code.COORDINATOR_LOAD_IN_PROGRESS : coordinatorErrorOf(verdict)
 }

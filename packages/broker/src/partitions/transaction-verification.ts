@@ -129,7 +129,7 @@ export class TransactionVerification {
           const errorCode = errorAt(result, topic, at)
           if (errorCode === 0) return
           this.#failures.mark()
-          verdicts.set(partition, toldToProducer(errorCode, support))
+          verdicts.set(partition, errorForProducer(errorCode, support))
         })
       }
       done(verdicts)
@@ -145,7 +145,7 @@ function errorAt(result: AddPartitionsResult, topic: string, at: number): number
  * Converts an error for a producer. After INVALID_PRODUCER_EPOCH it can abort the transaction and continue; only the coordinator returns
  * PRODUCER_FENCED.
  */
-function toldToProducer(errorCode: number, support: TransactionSupport): number {
+function errorForProducer(errorCode: number, support: TransactionSupport): number {
   if (errorCode === code.PRODUCER_FENCED) return code.INVALID_PRODUCER_EPOCH
   return errorCode === code.TRANSACTION_ABORTABLE && support === 'verify' ? code.INVALID_TXN_STATE : errorCode
 }

@@ -71,12 +71,12 @@ function beat(scope: Scope, heartbeat: ConsumerHeartbeat): Refusal | undefined {
   // A full request, as sent after an error, gets the full assignment.
   const isFull =
     request.rebalanceTimeoutMs !== -1 && (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) && owned !== null
-  const isTold = mayJoin || isFull || !samePartitionEpochs(before.assigned, next.assigned)
+  const includesAssignment = mayJoin || isFull || !samePartitionEpochs(before.assigned, next.assigned)
   answerWith(scope, records, heartbeat.to, {
     memberId: next.memberId,
     memberEpoch: next.memberEpoch,
     heartbeatIntervalMs,
-    assignment: isTold ? { topicPartitions: listed(next.assigned) } : null,
+    assignment: includesAssignment ? { topicPartitions: listed(next.assigned) } : null,
   })
   return undefined
 }

@@ -40,7 +40,7 @@ export class StoreLoader {
   #loaded = 0
   #total = 0
   #startedMs = 0
-  #toldMs = 0
+  #reportedMs = 0
 
   constructor(around: LogSurroundings, logger: Logger, options: LoadOptions, host: LoaderHost) {
     this.#around = around
@@ -53,7 +53,7 @@ export class StoreLoader {
   lanes(directories: readonly LogDirectory[], perDirectory: number): Loading<void>[] {
     const queues = directories.filter(({ isOffline }) => !isOffline).map((directory) => this.#scan(directory))
     this.#total = queues.reduce((sum, queue) => sum + queue.length, 0)
-    this.#startedMs = this.#toldMs = this.#around.clock.monotonicMs()
+    this.#startedMs = this.#reportedMs = this.#around.clock.monotonicMs()
     if (this.#total > 0) this.#logger.info('Loading logs', { logs: this.#total, directories: directories.length })
     return queues.flatMap((queue) => Array.from({ length: Math.min(perDirectory, queue.length) }, () => this.#lane(queue)))
   }
@@ -68,8 +68,8 @@ export class StoreLoader {
       if (!next.directory.isOffline) yield* this.#loadOne(next)
       this.#loaded++
       const nowMs = this.#around.clock.monotonicMs()
-      if (nowMs - this.#toldMs > 1000) {
-        this.#toldMs = nowMs
+      if (nowMs - this.#reportedMs > 1000) {
+        this.#reportedMs = nowMs
         this.#logger.info('Loaded logs', { loaded: this.#loaded, total: this.#total })
       }
       this.#options.onProgress?.(this.#loaded, this.#total)

@@ -48,9 +48,9 @@ const SCOPE = { UNFIT, NOTHING: {}, TAGS: unknownTags, int64: writeInt64, byteLe
 
 class EncoderEmitter {
   readonly source: Source
-  private pending: Pending[] = []
+  #pending: Pending[] = []
   /** Bytes known to be free at this point of the code, so that most writes need no check. */
-  private budget = 0
+  #budget = 0
 
   constructor(source: Source) {
     this.source = source
@@ -61,64 +61,64 @@ class EncoderEmitter {
     source.line(`if (typeof ${from} !== 'object' || ${from} === null || ${from}[TAGS] !== undefined) throw UNFIT;`)
     for (const field of plan.fields) {
       const property = `${from}.${identifier(field.name)}`
-      if (field.presence === 'inline') this.field(field, this.load(property, field.name))
+      if (field.presence === 'inline') this.#field(field, this.#load(property, field.name))
       if (field.presence === 'absent' && !field.ignorable) source.line(`if (${differs(field, property)}) throw UNFIT;`)
     }
-    if (plan.flexible) this.tagged(plan, from)
+    if (plan.flexible) this.#tagged(plan, from)
   }
 
   /** Moves a property into a local, read once. */
-  private load(property: string, name: string): string {
+  #load(property: string, name: string): string {
     const local = this.source.local(name)
     this.source.line(`let ${local} = ${property};`)
     return local
   }
 
-  private tagged(plan: StructPlan, from: string): void {
+  #tagged(plan: StructPlan, from: string): void {
     const { source } = this
     const none: Pending = { size: 1, write: (at) => `v.setUint8(${at}, 0);` }
     if (plan.tagged.length === 0) {
-      this.pending.push(none)
+      this.#pending.push(none)
       return
     }
     this.flush()
     const fields = plan.tagged.map((field) => {
-      const value = this.load(`${from}.${identifier(field.name)}`, field.name)
+      const value = this.#load(`${from}.${identifier(field.name)}`, field.name)
       const present = source.local('present')
       source.line(`const ${present} = ${differs(field, value)};`)
       return { field, value, present }
     })
-    this.choose(
+    this.#choose(
       `!(${fields.map(({ present }) => present).join(' || ')})`,
-      () => this.pending.push(none),
+      () => this.#pending.push(none),
       () => {
-        this.call(`W.uvarint(${fields.map(({ present }) => `(${present} ? 1 : 0)`).join(' + ')})`)
-        for (const { field, value, present } of fields) this.taggedField(field, value, present)
+        this.#call(`W.uvarint(${fields.map(({ present }) => `(${present} ? 1 : 0)`).join(' + ')})`)
+        for (const { field, value, present } of fields) this.#taggedField(field, value, present)
       },
     )
   }
 
-  private taggedField(field: FieldPlan, value: string, present: string): void {
-    const { budget } = this
+  #taggedField(field: FieldPlan, value: string, present: string): void {
+    const budget = this.#budget
     const mark = this.source.local('mark')
     this.source.block(`if (${present})`, () => {
-      this.call(`const ${mark} = W.openTagged(${field.tag})`)
-      this.field(field, value)
-      this.call(`W.closeTagged(${mark})`)
+      this.#call(`const ${mark} = W.openTagged(${field.tag})`)
+      this.#field(field, value)
+      this.#call(`W.closeTagged(${mark})`)
     })
-    this.budget = Math.min(budget, this.budget)
+    this.#budget = Math.min(budget, this.#budget)
   }
 
-  private field(field: FieldPlan, value: string): void {
+  #field(field: FieldPlan, value: string): void {
     const { source } = this
     const { element } = field
     if (field.array) {
-      this.array(field, value)
+      this.#array(field, value)
       return
     }
     if (typeof element !== 'object') {
       if (field.defaultValue !== undefined) source.line(`if (${value} === undefined) ${value} = ${literal(field.defaultValue)};`)
-      this.scalar(element, field.compact, field.nullable, value)
+      this.#scalar(element, field.compact, field.nullable, value)
       return
     }
     source.line(`if (${value} === undefined) ${value} = ${field.defaultValue === null ? 'null' : 'NOTHING'};`)
@@ -128,17 +128,17 @@ class EncoderEmitter {
     }
     const [absent, marked] = field.presence === 'tagged' ? [0, 1] : [-1, 1]
     this.flush()
-    this.choose(
+    this.#choose(
       `${value} === null`,
-      () => this.pending.push({ size: 1, write: (at) => `v.setInt8(${at}, ${absent});` }),
+      () => this.#pending.push({ size: 1, write: (at) => `v.setInt8(${at}, ${absent});` }),
       () => {
-        this.pending.push({ size: 1, write: (at) => `v.setInt8(${at}, ${marked});` })
+        this.#pending.push({ size: 1, write: (at) => `v.setInt8(${at}, ${marked});` })
         this.struct(element, value)
       },
     )
   }
 
-  private array(field: FieldPlan, value: string): void {
+  #array(field: FieldPlan, value: string): void {
     const { source } = this
     const { element } = field
     this.flush()
@@ -148,131 +148,131 @@ class EncoderEmitter {
       const count = source.local('count')
       source.line(`if (!Array.isArray(${value})) throw UNFIT;`)
       source.line(`const ${count} = ${value}.length;`)
-      this.length(field.compact, 4, count)
+      this.#length(field.compact, 4, count)
       this.flush()
       const size = typeof element === 'object' ? undefined : FIXED_SIZES[element]
       // Fixed-size elements share one capacity check; other elements need one each.
-      if (size !== undefined) this.room(`${count} * ${size} + ${SLACK_BYTES}`)
-      this.budget = size ?? 0
+      if (size !== undefined) this.#room(`${count} * ${size} + ${SLACK_BYTES}`)
+      this.#budget = size ?? 0
       source.block(`for (let ${index} = 0; ${index} < ${count}; ${index}++)`, () => {
         source.line(source.perElement)
         source.line(`const ${item} = ${value}[${index}];`)
         if (typeof element === 'object') this.struct(element, item)
-        else this.scalar(element, field.compact, false, item)
+        else this.#scalar(element, field.compact, false, item)
         this.flush()
       })
-      this.budget = size === undefined ? 0 : SLACK_BYTES
+      this.#budget = size === undefined ? 0 : SLACK_BYTES
     }
     const nothing = field.defaultValue === null ? `${value} === undefined || ${value} === null` : `${value} === null`
     if (field.defaultValue !== null) source.line(`if (${value} === undefined) ${value} = [];`)
-    this.choose(nothing, () => this.none(field, 4), write)
+    this.#choose(nothing, () => this.#none(field, 4), write)
   }
 
   /** Null, or an error where the version has no null. */
-  private none(field: { readonly nullable: boolean; readonly compact: boolean }, size: 2 | 4): void {
-    if (field.nullable) this.length(field.compact, size, NULL_LENGTH)
+  #none(field: { readonly nullable: boolean; readonly compact: boolean }, size: 2 | 4): void {
+    if (field.nullable) this.#length(field.compact, size, NULL_LENGTH)
     else this.source.line('throw UNFIT;')
   }
 
-  private choose(condition: string, yes: () => void, no: () => void): void {
-    const { budget } = this
+  #choose(condition: string, yes: () => void, no: () => void): void {
+    const budget = this.#budget
     this.source.block(`if (${condition})`, () => {
       yes()
       this.flush()
     })
-    const after = this.budget
-    this.budget = budget
+    const after = this.#budget
+    this.#budget = budget
     this.source.block('else', () => {
       no()
       this.flush()
     })
-    this.budget = Math.min(this.budget, after)
+    this.#budget = Math.min(this.#budget, after)
   }
 
-  private scalar(type: Scalar, compact: boolean, nullable: boolean, value: string): void {
+  #scalar(type: Scalar, compact: boolean, nullable: boolean, value: string): void {
     const { source } = this
     switch (type) {
       case 'string':
         this.flush()
-        this.choose(
+        this.#choose(
           `${value} === null`,
-          () => this.none({ nullable, compact }, 2),
+          () => this.#none({ nullable, compact }, 2),
           () => {
             source.line(`if (typeof ${value} !== 'string') throw UNFIT;`)
-            this.call(`if (!W.string(${value}, ${compact})) throw UNFIT`)
+            this.#call(`if (!W.string(${value}, ${compact})) throw UNFIT`)
           },
         )
         return
       case 'uuid':
         this.flush()
-        this.call(`if (!W.uuid(${value})) throw UNFIT`)
+        this.#call(`if (!W.uuid(${value})) throw UNFIT`)
         return
       case 'bytes':
       case 'records':
         this.flush()
-        this.choose(
+        this.#choose(
           `${value} === null`,
-          () => this.none({ nullable, compact }, 4),
-          () => this.call(`if (!W.data(${value}, ${compact}, ${type === 'records'})) throw UNFIT`),
+          () => this.#none({ nullable, compact }, 4),
+          () => this.#call(`if (!W.data(${value}, ${compact}, ${type === 'records'})) throw UNFIT`),
         )
         return
       default:
-        this.fixed(type, value)
+        this.#fixed(type, value)
     }
   }
 
-  private fixed(type: keyof typeof FIXED, value: string): void {
+  #fixed(type: keyof typeof FIXED, value: string): void {
     const { size, unfit, write } = FIXED[type]
     if (unfit !== '') this.source.line(`if (${unfit.replaceAll('x', value)}) throw UNFIT;`)
-    this.pending.push({ size, write: (at) => write.replaceAll('x', value).replaceAll('@', at) })
+    this.#pending.push({ size, write: (at) => write.replaceAll('x', value).replaceAll('@', at) })
   }
 
-  private length(compact: boolean, size: 2 | 4, length: string): void {
+  #length(compact: boolean, size: 2 | 4, length: string): void {
     if (!compact) {
-      this.pending.push({ size, write: (at) => `v.setInt${size * 8}(${at}, ${length});` })
+      this.#pending.push({ size, write: (at) => `v.setInt${size * 8}(${at}, ${length});` })
       return
     }
     if (length === NULL_LENGTH) {
-      this.pending.push({ size: 1, write: (at) => `v.setUint8(${at}, 0);` })
+      this.#pending.push({ size: 1, write: (at) => `v.setUint8(${at}, 0);` })
       return
     }
     this.flush()
-    this.take(MAX_VARINT_BYTES)
-    const { budget } = this
+    this.#take(MAX_VARINT_BYTES)
+    const budget = this.#budget
     const { source } = this
     source.line(`if (${length} < 127) v.setUint8(p++, ${length} + 1);`)
     source.line(`else if (${length} < 16383) { v.setUint16(p, ((${length} + 1 << 8) & 32512) | 32768 | (${length} + 1 >> 7)); p += 2; }`)
-    source.block('else', () => this.call(`W.uvarint(${length} + 1)`))
-    this.budget = Math.min(budget, SLACK_BYTES)
+    source.block('else', () => this.#call(`W.uvarint(${length} + 1)`))
+    this.#budget = Math.min(budget, SLACK_BYTES)
   }
 
   /** Calls the writer, which may switch to another slab and always leaves spare capacity. */
-  private call(statement: string): void {
+  #call(statement: string): void {
     this.flush()
     this.source.line(`W.position = p; ${statement}; v = W.view; p = W.position; L = W.limit;`)
-    this.budget = SLACK_BYTES
+    this.#budget = SLACK_BYTES
   }
 
-  private room(size: string): void {
+  #room(size: string): void {
     this.source.line(`if (p + ${size} > L) { W.position = p; W.grow(${size}); v = W.view; p = W.position; L = W.limit; }`)
   }
 
   /** Reserves at least `size` bytes. */
-  private take(size: number): void {
-    if (this.budget < size) {
-      this.budget = Math.max(size, SLACK_BYTES)
-      this.room(String(this.budget))
+  #take(size: number): void {
+    if (this.#budget < size) {
+      this.#budget = Math.max(size, SLACK_BYTES)
+      this.#room(String(this.#budget))
     }
-    this.budget -= size
+    this.#budget -= size
   }
 
   /** Writes what is pending. */
   flush(): void {
-    const { pending } = this
+    const pending = this.#pending
     if (pending.length === 0) return
-    this.pending = []
+    this.#pending = []
     const size = pending.reduce((sum, each) => sum + each.size, 0)
-    this.take(size)
+    this.#take(size)
     let offset = 0
     for (const each of pending) {
       this.source.line(each.write(offset === 0 ? 'p' : `p + ${offset}`))

@@ -19,52 +19,52 @@ export function identifier(name: string): string {
 export class Source {
   /** The code that runs before each element of a list. */
   readonly perElement: string
-  private readonly lines: string[] = []
-  private locals = 0
+  readonly #lines: string[] = []
+  #locals = 0
 
   constructor(perElement = '') {
     this.perElement = perElement
   }
 
   line(text: string): void {
-    this.lines.push(text)
+    this.#lines.push(text)
   }
 
   block(head: string, body: () => void): void {
-    this.lines.push(`${head} {`)
+    this.#lines.push(`${head} {`)
     body()
-    this.lines.push('}')
+    this.#lines.push('}')
   }
 
   /** A new local's name. */
   local(name: string): string {
-    return `${identifier(name)}$${this.locals++}`
+    return `${identifier(name)}$${this.#locals++}`
   }
 
   decoder(scope: Readonly<Record<string, unknown>>): CompiledDecoder {
-    const made: unknown = this.compile('w, v, p, e', scope)
+    const made: unknown = this.#compile('w, v, p, e', scope)
     // The generated text defines a function of these parameters. Property tests compare it with the interpreter.
     return made as CompiledDecoder
   }
 
   /** For text with `yield` in it, as `encodingSteps`. */
   decodingSteps(scope: Readonly<Record<string, unknown>>): DecodingSteps {
-    const made: unknown = this.compile('w, v, p, e', scope, '*')
+    const made: unknown = this.#compile('w, v, p, e', scope, '*')
     return made as DecodingSteps
   }
 
   encoder(scope: Readonly<Record<string, unknown>>): CompiledEncoder {
-    const made: unknown = this.compile('W, m', scope)
+    const made: unknown = this.#compile('W, m', scope)
     return made as CompiledEncoder
   }
 
   encodingSteps(scope: Readonly<Record<string, unknown>>): EncodingSteps {
-    const made: unknown = this.compile('W, m', scope, '*')
+    const made: unknown = this.#compile('W, m', scope, '*')
     return made as EncodingSteps
   }
 
-  private compile(parameters: string, scope: Readonly<Record<string, unknown>>, generates: '*' | '' = ''): unknown {
-    const text = `'use strict';\nreturn function${generates} (${parameters}) {\n${this.lines.join('\n')}\n};`
+  #compile(parameters: string, scope: Readonly<Record<string, unknown>>, generates: '*' | '' = ''): unknown {
+    const text = `'use strict';\nreturn function${generates} (${parameters}) {\n${this.#lines.join('\n')}\n};`
     return new Function(...Object.keys(scope), text)(...Object.values(scope))
   }
 }

@@ -36,30 +36,30 @@ export class Writer {
   /** The end of the slab. */
   limit = SLAB_BYTES
   /** Positive while the bytes must stay contiguous: a tagged field's size is known only after it is written. */
-  private contiguous = 0
-  private start = 0
-  private chunks: Uint8Array[] = []
-  private slab: Slab
-  private readonly slabs = new WeakMap<ArrayBufferLike, Slab>()
-  private readonly spare: Slab[] = []
+  #contiguous = 0
+  #start = 0
+  #chunks: Uint8Array[] = []
+  #slab: Slab
+  readonly #slabs = new WeakMap<ArrayBufferLike, Slab>()
+  readonly #spare: Slab[] = []
   /** The memory of the current slab, and the last memory found not to be a slab. */
-  private memory: ArrayBufferLike
-  private foreign: ArrayBufferLike | undefined
+  #memory: ArrayBufferLike
+  #foreign: ArrayBufferLike | undefined
 
   constructor() {
-    this.slab = this.newSlab(SLAB_BYTES)
-    this.buffer = this.slab.buffer
-    this.view = this.slab.view
-    this.memory = this.buffer.buffer
+    this.#slab = this.#newSlab(SLAB_BYTES)
+    this.buffer = this.#slab.buffer
+    this.view = this.#slab.view
+    this.#memory = this.buffer.buffer
   }
 
   /** The number of finished chunks and of bytes written since. `rollback` takes both. */
   get chunkCount(): number {
-    return this.chunks.length
+    return this.#chunks.length
   }
 
   get unfinished(): number {
-    return this.position - this.start
+    return this.position - this.#start
   }
 
   /** Reserves `size` bytes at `position`, plus the spare capacity. */
@@ -69,19 +69,21 @@ export class Writer {
 
   /** Moves what was written since the last chunk to a new slab, with room for `size` bytes more. */
   grow(size: number): void {
-    const { slab, position, start } = this
+    const { position } = this
+    const slab = this.#slab
+    const start = this.#start
     const written = position - start
     const wanted = written + size
-    const next = wanted * 2 <= SLAB_BYTES ? (this.spare.pop() ?? this.newSlab(SLAB_BYTES)) : this.newSlab(wanted * 2)
+    const next = wanted * 2 <= SLAB_BYTES ? (this.#spare.pop() ?? this.#newSlab(SLAB_BYTES)) : this.#newSlab(wanted * 2)
     slab.buffer.copy(next.buffer, 0, start, position)
-    this.slab = next
+    this.#slab = next
     this.buffer = next.buffer
-    this.memory = next.buffer.buffer
+    this.#memory = next.buffer.buffer
     this.view = next.view
     this.limit = next.buffer.length
-    this.start = 0
+    this.#start = 0
     this.position = written
-    this.retire(slab)
+    this.#retire(slab)
   }
 
   uvarint(value: number): void {
@@ -95,10 +97,10 @@ export class Writer {
   }
 
   bytes(data: Uint8Array): void {
-    if (data.length >= REFERENCE_BYTES && this.contiguous === 0) {
-      this.flush()
-      this.chunks.push(data)
-      const slab = this.slabOf(data)
+    if (data.length >= REFERENCE_BYTES && this.#contiguous === 0) {
+      this.#flush()
+      this.#chunks.push(data)
+      const slab = this.#slabOf(data)
       if (slab !== undefined) slab.chunks++
       this.need(0)
       return
@@ -111,22 +113,22 @@ export class Writer {
   /** Writes length-prefixed bytes or, with `chunked`, a list of chunks. Returns false for other values. */
   data(value: unknown, compact: boolean, chunked: boolean): boolean {
     if (value === undefined) {
-      this.length(0, compact)
+      this.#length(0, compact)
       return true
     }
     if (isBytes(value)) {
-      this.length(value.length, compact)
+      this.#length(value.length, compact)
       this.bytes(value)
       return true
     }
     const size = chunked ? byteLength(value) : -1
     if (size < 0 || !Array.isArray(value)) return false
-    this.length(size, compact)
+    this.#length(size, compact)
     for (const chunk of value) this.bytes(chunk)
     return true
   }
 
-  private length(length: number, compact: boolean): void {
+  #length(length: number, compact: boolean): void {
     if (compact) {
       this.uvarint(length + 1)
       return
@@ -151,12 +153,12 @@ export class Writer {
     } else if (prefix === 1) {
       buffer[this.position] = size + 1
       this.position = at + size
-    } else this.closeLongString(at, size)
+    } else this.#closeLongString(at, size)
     return true
   }
 
   /** Puts the varint length in front of a compact string for which three bytes were left. */
-  private closeLongString(at: number, size: number): void {
+  #closeLongString(at: number, size: number): void {
     this.uvarint(size + 1)
     if (this.position !== at) this.buffer.copyWithin(this.position, at, at + size)
     this.position += size
@@ -173,32 +175,32 @@ export class Writer {
   /** Opens a tagged field: everything until `closeTagged` stays in one piece. Returns a mark for it. */
   openTagged(tag: number): number {
     this.uvarint(tag)
-    this.contiguous++
+    this.#contiguous++
     this.need(1)
     this.position++
-    return this.position - this.start
+    return this.position - this.#start
   }
 
   /** Writes the field's size at the mark. One byte was reserved; the field is moved if the size needs more. */
   closeTagged(mark: number): void {
-    const size = this.position - this.start - mark
+    const size = this.position - this.#start - mark
     const extra = size < 0x80 ? 0 : size < 0x4000 ? 1 : size < 0x200000 ? 2 : size < 0x10000000 ? 3 : 4
     // Reserve the longest size first. Writing it below must not switch to a new slab without the field.
     this.need(5)
-    const at = this.start + mark
+    const at = this.#start + mark
     if (extra > 0) this.buffer.copyWithin(at + extra, at, this.position)
     const end = this.position + extra
     this.position = at - 1
     this.uvarint(size)
     this.position = end
-    this.contiguous--
+    this.#contiguous--
   }
 
   /** All chunks since the last call, in order. */
   finish(): Uint8Array[] {
-    this.flush()
-    const { chunks } = this
-    this.chunks = []
+    this.#flush()
+    const chunks = this.#chunks
+    this.#chunks = []
     return chunks
   }
 
@@ -209,59 +211,59 @@ export class Writer {
 
   /** Forgets what was written since the writer had that many chunks and unfinished bytes. */
   rollback(chunkCount: number, unfinished: number): void {
-    this.contiguous = 0
-    const cut = this.chunks[chunkCount]
+    this.#contiguous = 0
+    const cut = this.#chunks[chunkCount]
     if (cut === undefined) {
-      this.position = this.start + unfinished
+      this.position = this.#start + unfinished
       return
     }
     const kept = Uint8Array.from(cut.subarray(0, unfinished))
-    this.position = this.start
-    this.release(this.chunks.splice(chunkCount))
-    this.contiguous++
+    this.position = this.#start
+    this.release(this.#chunks.splice(chunkCount))
+    this.#contiguous++
     this.bytes(kept)
-    this.contiguous--
+    this.#contiguous--
   }
 
   /** Releases the chunks of an encoded message, and empties the list so that they cannot be released twice. */
   release(chunks: Uint8Array[]): void {
     for (const chunk of chunks) {
-      const slab = this.slabOf(chunk)
+      const slab = this.#slabOf(chunk)
       if (slab === undefined) continue
       assert(slab.chunks > 0, 'a chunk came back twice')
       slab.chunks--
-      this.retire(slab)
+      this.#retire(slab)
     }
     chunks.length = 0
   }
 
-  private flush(): void {
-    if (this.position === this.start) return
-    this.chunks.push(this.buffer.subarray(this.start, this.position))
-    this.slab.chunks++
-    this.start = this.position
+  #flush(): void {
+    if (this.position === this.#start) return
+    this.#chunks.push(this.buffer.subarray(this.#start, this.position))
+    this.#slab.chunks++
+    this.#start = this.position
   }
 
   /** Keeps a slab for reuse if it is full and all its chunks are released. */
-  private retire(slab: Slab): void {
-    if (slab.chunks > 0 || slab === this.slab || slab.buffer.length !== SLAB_BYTES || this.spare.length >= SPARE_SLABS) return
-    if (!this.spare.includes(slab)) this.spare.push(slab)
+  #retire(slab: Slab): void {
+    if (slab.chunks > 0 || slab === this.#slab || slab.buffer.length !== SLAB_BYTES || this.#spare.length >= SPARE_SLABS) return
+    if (!this.#spare.includes(slab)) this.#spare.push(slab)
   }
 
   /** The slab that contains a chunk, if any. Most chunks are in the current slab or in one buffer of the caller. */
-  private slabOf(chunk: Uint8Array): Slab | undefined {
+  #slabOf(chunk: Uint8Array): Slab | undefined {
     const { buffer } = chunk
-    if (buffer === this.memory) return this.slab
-    if (buffer === this.foreign) return undefined
-    const slab = this.slabs.get(buffer)
-    if (slab === undefined) this.foreign = buffer
+    if (buffer === this.#memory) return this.#slab
+    if (buffer === this.#foreign) return undefined
+    const slab = this.#slabs.get(buffer)
+    if (slab === undefined) this.#foreign = buffer
     return slab
   }
 
-  private newSlab(size: number): Slab {
+  #newSlab(size: number): Slab {
     const buffer = Buffer.allocUnsafeSlow(size)
     const slab = { buffer, view: new DataView(buffer.buffer, buffer.byteOffset, size), chunks: 0 }
-    this.slabs.set(buffer.buffer, slab)
+    this.#slabs.set(buffer.buffer, slab)
     return slab
   }
 }

@@ -15,7 +15,7 @@ type SnapshotPartition = Extract<QuorumResponse, { api: 'FetchSnapshot' }>['body
 type EpochResponse = Exclude<QuorumResponse, { api: 'ApiVersions' | 'AddRaftVoter' | 'RemoveRaftVoter' }>
 
 /** The fields that all responses of the quorum have. */
-interface Told {
+interface CommonFields {
   readonly errorCode: number
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -58,9 +58,9 @@ function takeEpochResponse(nowMs: number, replica: Replica, roles: RoleChanges, 
     roles.toCandidate(nowMs)
     return true
   }
-  const told = errorCode === errors.NONE.code || response.api === 'UpdateRaftVoter' ? toldBy(response) : undefined
-  if (told === undefined) return false
-  const done = settleEpoch(nowMs, replica, roles, told, response)
+  const reported = errorCode === errors.NONE.code || response.api === 'UpdateRaftVoter' ? commonFieldsOf(response) : undefined
+  if (reported === undefined) return false
+  const done = settleEpoch(nowMs, replica, roles, reported, response)
   if (done !== undefined) return done
   const current = roles.current
   switch (response.api) {
@@ -73,7 +73,7 @@ function takeEpochResponse(nowMs: number, replica: Replica, roles: RoleChanges, 
     case 'BeginQuorumEpoch':
       return true
     case 'EndQuorumEpoch':
-      if (current.name === 'resigned') current.told(from)
+      if (current.name === 'resigned') current.acknowledged(from)
       return true
     case 'Fetch': {
       const [partition] = response.body.responses[0]?.partitions ?? []
@@ -89,7 +89,7 @@ function takeEpochResponse(nowMs: number, replica: Replica, roles: RoleChanges, 
   }
 }
 
-function toldBy(response: EpochResponse): Told | undefined {
+function commonFieldsOf(response: EpochResponse): CommonFields | undefined {
   if (response.api === 'UpdateRaftVoter') return { errorCode: response.body.errorCode, ...response.body.currentLeader }
   if (response.api === 'Fetch') {
     const [partition] = response.body.responses[0]?.partitions ?? []
@@ -107,7 +107,7 @@ function settleEpoch(
   nowMs: number,
   replica: Replica,
   roles: RoleChanges,
-  { errorCode, leaderId, leaderEpoch }: Told,
+  { errorCode, leaderId, leaderEpoch }: CommonFields,
   response: EpochResponse,
 ): boolean | undefined {
   if (leaderEpoch < replica.epoch || errorCode === errors.UNKNOWN_LEADER_EPOCH.code) return false

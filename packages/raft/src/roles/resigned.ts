@@ -15,14 +15,14 @@ export class Resigned implements Role {
   readonly #replica: Replica
   readonly #transitions: Transitions
   readonly #successors: readonly ReplicaKey[]
-  readonly #untold: Set<number>
+  readonly #unacknowledged: Set<number>
 
   /** `successors`: the other voters, in the order in which they should become leader. */
   constructor(replica: Replica, transitions: Transitions, successors: readonly ReplicaKey[], electionAtMs: number) {
     this.#replica = replica
     this.#transitions = transitions
     this.#successors = successors
-    this.#untold = new Set(replica.otherVoters().map(({ key }) => key.id))
+    this.#unacknowledged = new Set(replica.otherVoters().map(({ key }) => key.id))
     this.leader = { id: replica.key.id, endpoints: replica.options.localEndpoints }
     this.electionAtMs = electionAtMs
   }
@@ -32,8 +32,8 @@ export class Resigned implements Role {
   }
 
   /** A voter has acknowledged the EndQuorumEpoch request. */
-  told(voterId: number): void {
-    this.#untold.delete(voterId)
+  acknowledged(voterId: number): void {
+    this.#unacknowledged.delete(voterId)
   }
 
   poll(nowMs: number): number {
@@ -43,7 +43,7 @@ export class Resigned implements Role {
     }
     let nextMs = this.electionAtMs
     for (const voter of this.#replica.otherVoters()) {
-      const peer = this.#untold.has(voter.key.id) ? this.#replica.peerOf(voter) : undefined
+      const peer = this.#unacknowledged.has(voter.key.id) ? this.#replica.peerOf(voter) : undefined
       if (peer === undefined) continue
       nextMs = Math.min(
         nextMs,

@@ -18,7 +18,7 @@ import { Unattached } from './unattached.ts'
 export class RoleChanges implements Transitions {
   readonly #replica: Replica
   #current: AnyRole
-  #told = { leaderId: -1, epoch: 0 }
+  #reported = { leaderId: -1, epoch: 0 }
 
   constructor(replica: Replica) {
     this.#replica = replica
@@ -139,8 +139,8 @@ export class RoleChanges implements Transitions {
     // The epoch's leader has resigned, so the host gets no leader.
     const leaderId = role.name === 'resigned' ? -1 : (role.leader?.id ?? -1)
     const { epoch } = this.#replica
-    if (leaderId === this.#told.leaderId && epoch === this.#told.epoch) return
-    this.#told = { leaderId, epoch }
+    if (leaderId === this.#reported.leaderId && epoch === this.#reported.epoch) return
+    this.#reported = { leaderId, epoch }
     this.#replica.effect({ do: 'leader', leaderId, epoch, isLocal: role.name === 'leader' })
   }
 

@@ -28,7 +28,7 @@ export function dumpFiles(io: ToolIo, options: JoptOptions): void {
   const files = options.text('files').split(',')
   while (files.length > 1 && files.at(-1) === '') files.pop()
   for (const path of files) dumpFile(io, path, options, faults, gaps)
-  tellFaults(io, faults, gaps)
+  printFaults(io, faults, gaps)
 }
 
 function dumpFile(io: ToolIo, path: string, options: JoptOptions, faults: IndexFaults, gaps: OffsetGaps): void {
@@ -71,7 +71,7 @@ function dumpFile(io: ToolIo, path: string, options: JoptOptions, faults: IndexF
   }
 }
 
-function tellFaults(io: ToolIo, faults: IndexFaults, gaps: OffsetGaps): void {
+function printFaults(io: ToolIo, faults: IndexFaults, gaps: OffsetGaps): void {
   const each = <T>(map: ReadonlyMap<string, T>, heading: string, lines: (found: T) => string[]): void => {
     for (const [file, found] of hashOrder(map, ([name]) => stringHash(name))) io.err(`${heading}${file}\n${lines(found).join('')}`)
   }

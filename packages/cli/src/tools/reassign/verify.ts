@@ -16,7 +16,7 @@ export type MoveState =
 /** `--verify`: prints the plan's progress, and removes the throttles when all reassignments are complete. */
 export async function verify(io: ToolIo, admin: Admin, json: string, preserveThrottles: boolean): Promise<void> {
   const { partitions, moves } = parsePlan(json)
-  const ongoing = await tellPartitions(io, admin, partitions)
+  const ongoing = await printPartitions(io, admin, partitions)
   const states = await moveStates(admin, moves)
   const lines = moves.toSorted(byReplica).map((move) => moveText(move, states.get(replicaName(move))))
   io.out(`${lines.join('\n')}\n`)
@@ -25,7 +25,7 @@ export async function verify(io: ToolIo, admin: Admin, json: string, preserveThr
 }
 
 /** Prints the status of each partition. Returns whether any reassignment of the cluster is in progress. */
-async function tellPartitions(io: ToolIo, admin: Admin, targets: readonly PartitionTarget[]): Promise<boolean> {
+async function printPartitions(io: ToolIo, admin: Admin, targets: readonly PartitionTarget[]): Promise<boolean> {
   const moving = await javaFuture(admin.listPartitionReassignments())
   const movingNames = new Set(moving.map(nameOf))
   const present = await presentReplicas(

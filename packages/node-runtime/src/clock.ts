@@ -5,6 +5,8 @@ const LONGEST_LEG_MS = 0x7fff_ffff
 
 /** A turn of the loop that lasts longer than this fires timers between its reads. */
 const LONG_TURN_MS = 20
+/** Marking the start of a turn costs an immediate, which is too much for every small request. */
+const MARK_INTERVAL_MS = 2
 
 /** Timers that have neither fired nor been cancelled. */
 const pending = new Set<NodeTimer>()
@@ -59,6 +61,7 @@ let turnStartedMs = 0
 export function keepTime(): void {
   const nowMs = performance.now()
   if (!isTurnMarked) {
+    if (nowMs - turnStartedMs < MARK_INTERVAL_MS) return
     isTurnMarked = true
     turnStartedMs = nowMs
     // Immediates run when the event loop has finished reading.

@@ -1,6 +1,7 @@
 import { apiKeys, decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Connection, ConnectionHandler, Network, NetworkError, Timer } from '@samsa/ports'
+import { inMicrotask } from '@samsa/stdx'
 import { foreignPeer } from './foreign-peer.ts'
 import { FrameReader } from './frame-reader.ts'
 import { OwnedMemory, ReusedMemory } from './response-memory.ts'
@@ -242,7 +243,7 @@ export class RpcClient {
     for (const chunk of frame) this.#out.push(chunk)
     if (this.#state !== 'open' || this.#flushScheduled) return
     this.#flushScheduled = true
-    queueMicrotask(() => this.#flush())
+    inMicrotask(() => this.#flush())
   }
 
   #flush(): void {

@@ -1,4 +1,5 @@
 import { errorByCode, errors } from '@samsa/protocol'
+import { inMicrotask } from '@samsa/stdx'
 import type { Timer } from '@samsa/ports'
 import { backoffMs, pause } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
@@ -83,7 +84,7 @@ export class Sender {
   wake(): void {
     if (this.#isAwake || this.#isStopped) return
     this.#isAwake = true
-    queueMicrotask(() => {
+    inMicrotask(() => {
       this.#isAwake = false
       this.#run()
     })

@@ -54,6 +54,11 @@ export const producerKeys = {
     'The memory for records that are not acknowledged yet. When it is full, `send` waits for up to `max.block.ms`.',
     { unit: 'bytes' },
   ),
+  'buffer.memory.allocation.strategy': oneOf(
+    'incremental',
+    ['full', 'incremental'],
+    'Whether a new batch allocates all of `batch.size` at once (`full`, the default of Java), or grows with its records (KIP-1332). Both work with compression, and only records count towards `buffer.memory`.',
+  ),
   'compression.type': oneOf('none', compressionTypes, 'The compression of batches.'),
   'compression.gzip.level': intOr(-1, -1, { min: 1, max: 9 }, 'The compression level of gzip. -1 is the default level of the library.'),
   'compression.lz4.level': int(

@@ -14,6 +14,9 @@ import { settingComment, settingsSources, typedKeys } from './settings-source.ts
 const kafka: Readonly<Record<string, Readonly<Record<string, readonly [type: string, initial: string | null, allowed: string | null]>>>> =
   JSON.parse(readFileSync(new URL('../../testdata/kafka-client-configs.json', import.meta.url), 'utf8'))
 
+/** The recorded tables have only public keys. */
+const INTERNAL_IN_JAVA = new Set(['buffer.memory.allocation.strategy'])
+
 const tables: readonly (readonly [string, Definition])[] = [
   ['ProducerConfig', producerKeys],
   ['ConsumerConfig', consumerKeys],
@@ -22,7 +25,7 @@ const tables: readonly (readonly [string, Definition])[] = [
 
 for (const [name, keys] of tables) {
   test(`the keys are those of Kafka 4.4's ${name}`, () => {
-    const ours = Object.keys(keys).filter((key) => keys[key]?.isOwn === false)
+    const ours = Object.keys(keys).filter((key) => keys[key]?.isOwn === false && !INTERNAL_IN_JAVA.has(key))
     // The keys of share consumers are not supported yet.
     assert.deepEqual(
       ours.sort(),

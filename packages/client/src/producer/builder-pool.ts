@@ -10,12 +10,14 @@ const MOST_IDLE_BYTES = 8 * 1024 * 1024
 export class BuilderPool {
   readonly #options: BatchOptions
   readonly #largestBytes: number
+  readonly #smallestBytes: number
   readonly #isReusing: boolean
   readonly #idle: BatchBuilder[] = []
   #idleBytes = 0
 
-  /** Keeps builders of up to `largestBytes`. `isReusing` must be false with acks=0, because it is not known then when the socket has read the memory of a batch. */
-  constructor(options: BatchOptions, largestBytes: number, isReusing: boolean) {
+  /** Keeps builders of up to `largestBytes`; new ones have at least `smallestBytes`. `isReusing` must be false with acks=0, because it is not known then when the socket has read the memory of a batch. */
+  constructor(options: BatchOptions, largestBytes: number, isReusing: boolean, smallestBytes = 0) {
+    this.#smallestBytes = smallestBytes
     this.#isReusing = isReusing
     this.#options = options
     this.#largestBytes = 2 * (largestBytes + SLACK_BYTES)
@@ -24,7 +26,7 @@ export class BuilderPool {
   /** Returns a builder for about this many bytes. */
   take(expectedBytes: number): BatchBuilder {
     const idle = this.#idle.pop()
-    if (idle === undefined) return new BatchBuilder(this.#options, expectedBytes + SLACK_BYTES)
+    if (idle === undefined) return new BatchBuilder(this.#options, Math.max(expectedBytes, this.#smallestBytes) + SLACK_BYTES)
     this.#idleBytes -= idle.heldBytes
     return idle
   }

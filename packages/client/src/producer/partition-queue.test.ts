@@ -142,3 +142,9 @@ test('expired batches fail in order', () => {
   )
   assert.ok(queue.isEmpty)
 })
+
+test('a batch allocates its full size at once only if that is asked for (KIP-1332)', () => {
+  const size = 1024 * 1024
+  assert.ok(new BuilderPool({}, size, true).take(100).heldBytes < size / 100)
+  assert.ok(new BuilderPool({}, size, true, size).take(100).heldBytes >= size)
+})

@@ -99,6 +99,7 @@ export class Producer<K = Data, V = Data> {
       compressionOf(values),
       Math.max(bulkBytes, values.batchSize * (isCompressed ? MOST_COMPRESSION : 1)),
       settings.acks !== 0,
+      values.bufferMemoryAllocationStrategy === 'full' ? values.batchSize : 0,
     )
     const { transactionalId } = values
     this.#meters = new ProducerMeters(cluster.world.clock.monotonicMs(), transactionalId !== undefined)

@@ -19,6 +19,10 @@ export interface ProducerSettings {
   readonly bufferMemory?: Keys['bufferMemory']
   /** The memory for records that are not acknowledged yet. When it is full, `send` waits for up to `max.block.ms`. Default: 33554432 bytes. */
   readonly 'buffer.memory'?: Keys['buffer.memory']
+  /** Whether a new batch allocates all of `batch.size` at once (`full`, the default of Java), or grows with its records (KIP-1332). Both work with compression, and only records count towards `buffer.memory`. Default: `incremental`. */
+  readonly bufferMemoryAllocationStrategy?: Keys['bufferMemoryAllocationStrategy']
+  /** Whether a new batch allocates all of `batch.size` at once (`full`, the default of Java), or grows with its records (KIP-1332). Both work with compression, and only records count towards `buffer.memory`. Default: `incremental`. */
+  readonly 'buffer.memory.allocation.strategy'?: Keys['buffer.memory.allocation.strategy']
   /** The compression of batches. Default: `none`. */
   readonly compressionType?: Keys['compressionType']
   /** The compression of batches. Default: `none`. */

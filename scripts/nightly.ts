@@ -15,6 +15,7 @@ const passed = await runSteps([
     ['scripts/sim.ts', 'cluster', '--seed', `${firstSeed + 20_000}`, '--seeds', '10000', '--seconds', '14400', '--jobs', '2'],
   ],
   ['quorum', 'env', ['RAFT_SEEDS=1000', node, '--test', 'packages/raft/src/raft-cluster.test.ts']],
+  ['fairness', 'env', ['LOAD_PARTITIONS=20000', node, '--test', 'packages/broker/test/load/one-client.test.ts']],
   ['known bugs', node, ['scripts/sim-bugs.ts']],
   ['interop', node, ['interop/src/main.ts', '--nightly']],
 ])

@@ -106,7 +106,9 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
       call.answerInTurns(parts)
       const rest = inPlace ? decodeInSteps(definition.request, apiVersion, Buffer.from(frame), bodyOffset) : steps
       return (function* () {
-        handle(parts, call, yield* rest)
+        const message = yield* rest
+        yield
+        handle(parts, call, message)
       })()
     },
   }

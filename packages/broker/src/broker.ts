@@ -365,7 +365,7 @@ export class Broker implements MetadataPublisher {
     // This stops the servers after the coordinators have answered their pending requests, and before the replicas stop.
     this.#owned.add(() => this.#servers.stopBroker(STOP_GRACE_MS))
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
-    const groups = new GroupCoordinator({ ...shared, clock: this.#awake, log: groupLog })
+    const groups = new GroupCoordinator({ turns: turnParts.turns, ...shared, clock: this.#awake, log: groupLog })
     this.#owned.add(() => this.#turn.run(() => groups.stop()))
     const markers = new MarkerWriter({ turnParts, log: replicaLog, partitions: this.#partitions, groups })
     const producerIds = new ProducerIds(channels.forwarding, nodeId, brokerEpoch)

@@ -49,5 +49,11 @@ export function readVersion(bytes: Uint8Array): number | undefined {
 }
 
 function concat(prefix: number, chunks: readonly Uint8Array[]): Uint8Array {
-  return Buffer.concat([Uint8Array.of(prefix >> 8, prefix & 0xff), ...chunks])
+  const bytes = Buffer.allocUnsafe(chunks.reduce((sum, chunk) => sum + chunk.length, 2))
+  let at = bytes.writeInt16BE(prefix)
+  for (const chunk of chunks) {
+    bytes.set(chunk, at)
+    at += chunk.length
+  }
+  return bytes
 }

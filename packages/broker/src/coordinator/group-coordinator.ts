@@ -5,7 +5,8 @@ import type { Effect, GroupRecord, GroupSettings } from '@samsa/group'
 import type { MetadataDelta } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
 import { compressionTypeOf } from '@samsa/protocol'
-import type { ReplyTurn } from '@samsa/wire'
+import type { FairTurns, ReplyTurn } from '@samsa/wire'
+import { inTurns } from '../in-turns.ts'
 import { code } from '../error-codes.ts'
 import type { MetadataView } from '../metadata-view.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
@@ -29,6 +30,7 @@ export interface GroupCoordinatorOptions {
   readonly clock: Clock
   readonly log: Logger
   readonly turn: ReplyTurn
+  readonly turns: FairTurns
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
@@ -90,8 +92,15 @@ export class GroupCoordinator {
     if (delta === undefined || this.#shards.isStopped) return
     this.#notifyOfTopics(delta)
     if (delta.deletedTopics.size === 0) return
-    const deleted = new Map(Array.from(delta.deletedTopics, ([id, name]) => [name, id]))
-    this.#shards.askAll((shard, nowMs) => shard.topicsDeleted(nowMs, deleted))
+    const { clock, turn, turns } = this.#options
+    inTurns({ turn, turns, world: { clock } }, this.#deleteOffsets(delta), () => {})
+  }
+
+  *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
+    for (const [id, name] of deletedTopics) {
+      this.#shards.askAll((shard, nowMs) => shard.topicsDeleted(nowMs, new Map([[name, id]])))
+      yield
+    }
   }
 
   #notifyOfTopics({ changedTopics, deletedTopics }: MetadataDelta): void {

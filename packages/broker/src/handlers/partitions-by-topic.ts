@@ -2,11 +2,14 @@
 export function partitionsByTopic(
   asked: readonly { readonly name: string; readonly partitions: readonly number[] }[],
 ): Map<string, number[]> {
-  const topics = new Map<string, Set<number>>()
+  const topics = new Map<string, number[]>()
   for (const { name, partitions } of asked) {
-    let known = topics.get(name)
-    if (known === undefined) topics.set(name, (known = new Set()))
-    for (const partition of partitions) known.add(partition)
+    const known = topics.get(name)
+    if (known === undefined) topics.set(name, partitions.slice())
+    else for (const partition of partitions) known.push(partition)
   }
-  return new Map(Array.from(topics, ([name, partitions]) => [name, [...partitions]]))
+  topics.forEach((partitions, name) => {
+    if (partitions.length > 1) topics.set(name, [...new Set(partitions)])
+  })
+  return topics
 }

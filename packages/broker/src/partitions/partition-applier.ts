@@ -225,7 +225,7 @@ export class PartitionApplier {
   }
 
   #remove(partition: Partition): void {
-    partition.openLater(() => {})
+    partition.openLater(undefined)
     this.#options.replication.fetchers.unfollow(partition)
     this.#options.partitions.remove(partition)
     this.#deleteLog(partition.name)

@@ -82,7 +82,7 @@ export class Partition {
   }
 
   /** Sets the function that creates the log when it is first used, or when `openNow` is called. */
-  openLater(opening: () => void): void {
+  openLater(opening: (() => void) | undefined): void {
     this.#opening = opening
   }
 
@@ -160,7 +160,7 @@ export class Partition {
   }
 
   disturb(): void {
-    for (const watcher of this.#watchers ?? []) watcher.disturbed(this)
-    for (const watcher of this.#endWatchers ?? []) watcher.disturbed(this)
+    this.#watchers?.forEach((watcher) => watcher.disturbed(this))
+    this.#endWatchers?.forEach((watcher) => watcher.disturbed(this))
   }
 }

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
 import type { Socket } from 'node:net'
 import { before, after, test } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
 import {
+  AddPartitionsToTxnRequest,
   buildBatch,
+  ConsumerGroupHeartbeatRequest,
   CreateTopicsRequest,
   DeleteGroupsRequest,
   DeleteRecordsRequest,
@@ -26,7 +29,11 @@ import { connected, frameOf, QuietClient, RunningNode } from './running-node.ts'
  * response.
  */
 const MOST_MS = 50
-const PARTITIONS = 1000
+/** `npm run nightly` asks for 20,000. */
+const ALL_PARTITIONS = Number(process.env['LOAD_PARTITIONS'] ?? 2000)
+/** These topics share the partitions, because one request may create at most 10,000 metadata records. */
+const LARGE = ['a', 'b', 'c', 'd']
+const PARTITIONS = ALL_PARTITIONS / LARGE.length
 /** A resource of DescribeConfigs. */
 const TOPIC = 2
 
@@ -46,9 +53,9 @@ before(async () => {
   const topics = [
     { name: 'small', numPartitions: 1, replicationFactor: 1 },
     { name: 'compacted', numPartitions: 1, replicationFactor: 1, configs: [{ name: 'cleanup.policy', value: 'compact' }] },
-    { name: 'large', numPartitions: PARTITIONS, replicationFactor: 1 },
   ]
   await answerTo(frameOf(CreateTopicsRequest, 7, { topics, timeoutMs: 60_000 }))
+  await answerTo(frameOf(FindCoordinatorRequest, 4, { keyType: 0, coordinatorKeys: ['g'] }))
 })
 
 after(async () => {
@@ -82,7 +89,11 @@ async function assertQuick(begin: () => Promise<void>): Promise<void> {
   let isDone = false
   const done = begin().finally(() => (isDone = true))
   try {
-    while (!isDone) await assertQuickAnswer()
+    while (!isDone) {
+      await assertQuickAnswer()
+      // Without a pause the node would never be idle.
+      await delay(3)
+    }
   } finally {
     await done
   }
@@ -122,37 +133,41 @@ const requests = {
     transactionalId: null,
     acks: -1,
     timeoutMs: 30_000,
-    topicData: [{ name: 'large', partitionData: partitions.map((index) => ({ index, records })) }],
+    topicData: LARGE.map((name) => ({ name, partitionData: partitions.map((index) => ({ index, records })) })),
   }),
   fetch: frameOf(FetchRequest, 12, {
     maxWaitMs: 100,
     minBytes: 1,
     maxBytes: 50 << 20,
-    topics: [{ topic: 'large', partitions: partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 })) }],
+    topics: LARGE.map((topic) => ({
+      topic,
+      partitions: partitions.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 })),
+    })),
   }),
   'offsets by time': frameOf(ListOffsetsRequest, 7, {
     replicaId: -1,
-    topics: [{ name: 'large', partitions: partitions.map((partitionIndex) => ({ partitionIndex, timestamp: 1 })) }],
+    topics: LARGE.map((name) => ({ name, partitions: partitions.map((partitionIndex) => ({ partitionIndex, timestamp: 1 })) })),
   }),
   'offset commit': frameOf(OffsetCommitRequest, 8, {
     groupId: 'g',
-    topics: [
-      { name: 'large', partitions: partitions.map((partitionIndex) => ({ partitionIndex, committedOffset: 0, committedMetadata: '' })) },
-    ],
+    topics: LARGE.map((name) => ({
+      name,
+      partitions: partitions.map((partitionIndex) => ({ partitionIndex, committedOffset: 0, committedMetadata: '' })),
+    })),
   }),
   'creation of topics': frameOf(CreateTopicsRequest, 7, {
     topics: partitions.slice(0, 300).map((index) => ({ name: `topic-${index}`, numPartitions: 1, replicationFactor: 1 })),
     timeoutMs: 60_000,
   }),
   configurations: frameOf(DescribeConfigsRequest, 4, {
-    resources: partitions.map(() => ({ resourceType: TOPIC, resourceName: 'large', configurationKeys: null })),
+    resources: partitions.slice(0, 1000).map(() => ({ resourceType: TOPIC, resourceName: 'small', configurationKeys: null })),
   }),
   'transaction markers': frameOf(WriteTxnMarkersRequest, 1, {
-    markers: [1, 2, 3, 4].map((producerId) => ({ producerId, topics: [{ name: 'large', partitionIndexes: partitions }] })),
+    markers: LARGE.map((name, producerId) => ({ producerId, topics: [{ name, partitionIndexes: partitions }] })),
   }),
   'delete records': frameOf(DeleteRecordsRequest, 2, {
     timeoutMs: 30_000,
-    topics: [{ name: 'large', partitions: partitions.map((partitionIndex) => ({ partitionIndex, offset: -1 })) }],
+    topics: LARGE.map((name) => ({ name, partitions: partitions.map((partitionIndex) => ({ partitionIndex, offset: -1 })) })),
   }),
 }
 const names = Array.from({ length: 20_000 }, (_, index) => `name-${index}`)
@@ -161,6 +176,17 @@ const lists = {
   coordinators: frameOf(FindCoordinatorRequest, 4, { keyType: 0, coordinatorKeys: names }),
   'topics to configure': frameOf(IncrementalAlterConfigsRequest, 1, {
     resources: names.map((resourceName) => ({ resourceType: TOPIC, resourceName, configs: [{ name: 'unknown', value: '1' }] })),
+  }),
+  'topics of a transaction': frameOf(AddPartitionsToTxnRequest, 3, {
+    v3AndBelowTransactionalId: 't',
+    v3AndBelowTopics: names.slice(0, ALL_PARTITIONS).map((name) => ({ name, partitions: [0] })),
+  }),
+  'subscribed topics': frameOf(ConsumerGroupHeartbeatRequest, 1, {
+    groupId: 'h',
+    memberId: 'm',
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicNames: names.slice(0, ALL_PARTITIONS),
+    topicPartitions: [],
   }),
   'groups to describe': frameOf(DescribeGroupsRequest, 5, { groups: names }),
   'groups to delete': frameOf(DeleteGroupsRequest, 2, { groupsNames: names }),
@@ -192,9 +218,15 @@ test('more elements than any request needs', options, async () => {
   })
 })
 
+test('the creation of topics with thousands of partitions', options, async () => {
+  for (const name of LARGE) {
+    const topics = [{ name, numPartitions: PARTITIONS, replicationFactor: 1 }]
+    await assertQuick(async () => await answerTo(frameOf(CreateTopicsRequest, 7, { topics, timeoutMs: 60_000 })))
+  }
+})
+
 for (const [name, frame] of Object.entries(requests)) {
   test(`thousands of partitions in one request: ${name}`, options, async () => {
-    if (name === 'offset commit') await answerTo(frameOf(FindCoordinatorRequest, 4, { keyType: 0, coordinatorKeys: ['g'] }))
     await assertQuick(async () => await answerTo(frame))
   })
 }
@@ -207,9 +239,9 @@ test('a scrape of thousands of partitions, and pipelined scrapes', options, asyn
   })
 })
 
-test('the deletion of a topic with thousands of partitions', options, async () => {
+test('the deletion of topics with thousands of partitions', options, async () => {
   await assertQuick(async () => {
-    await answerTo(frameOf(DeleteTopicsRequest, 5, { topicNames: ['large'], timeoutMs: 60_000 }))
+    await answerTo(frameOf(DeleteTopicsRequest, 5, { topicNames: LARGE, timeoutMs: 60_000 }))
     await node.settled()
   })
 })

@@ -23,13 +23,16 @@ export interface MemberChange {
   readonly before: ConsumerMember
   readonly after: ConsumerMember
   readonly records: GroupRecord[]
+  /** The result of `subscribedTopicsAfter`, which takes long for thousands of topics. */
+  subscribedTopics?: SubscriptionCounts
 }
 
 /** The group's epoch after a change of subscriptions or topics, which an assignment must catch up with. */
-export function updateGroupEpoch(scope: Scope, { group, before, after, records }: MemberChange, isNeeded: boolean): number {
+export function updateGroupEpoch(scope: Scope, change: MemberChange, isNeeded: boolean): number {
+  const { group, records } = change
   const { decision, counters, hashes, topics } = scope
   const { groupId } = group
-  const hash = hashes.hashOf(topics, subscribedTopicsAfter(group, before, after).keys())
+  const hash = hashes.hashOf(topics, subscribedTopicsAfter(change).keys())
   let { groupEpoch } = group
   if (isNeeded || hash !== group.metadataHash) {
     groupEpoch++
@@ -42,14 +45,16 @@ export function updateGroupEpoch(scope: Scope, { group, before, after, records }
 }
 
 /** The subscribed topics after the member's change. An expression that no other member uses is dropped. */
-function subscribedTopicsAfter(group: ConsumerGroup, before: ConsumerMember, after: ConsumerMember): SubscriptionCounts {
+function subscribedTopicsAfter(change: MemberChange): SubscriptionCounts {
+  if (change.subscribedTopics !== undefined) return change.subscribedTopics
+  const { group, before, after } = change
   const subscriptions = new Subscriptions(group.subscribedTopics)
   subscriptions.replaceNames(before.subscribedTopicNames, after.subscribedTopicNames)
   const regex = regexOf(before)
   if (regex !== undefined && regex !== regexOf(after) && group.regexes.get(regex) === 1) {
     subscriptions.replaceMatches(group.resolvedRegexes.get(regex)?.topics ?? [], [])
   }
-  return subscriptions.topics
+  return (change.subscribedTopics = subscriptions.topics)
 }
 
 /** The assignment to be reached, and for which epoch. */
@@ -69,7 +74,7 @@ export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: num
   }
   const isNew = !group.members.has(after.memberId) && (after.instanceId === null || !group.staticMembers.has(after.instanceId))
   const counts = countRegexes(group.regexes, change.before, after)
-  const subscriptions = subscribedTopicsAfter(group, change.before, after)
+  const subscriptions = subscribedTopicsAfter(change)
   const members = assignorMembers(group, after, topics)
   const name = group.preferredAssignor(change.before, after) ?? settings.consumer.assignors[0] ?? 'uniform'
   const made = assignorOf(name)({

@@ -15,8 +15,8 @@ export function partitionFromRecord(record: PartitionRecord): PartitionRegistrat
     isr: shared(record.isr),
     removingReplicas: shared(record.removingReplicas),
     addingReplicas: shared(record.addingReplicas),
-    elr: shared(record.eligibleLeaderReplicas ?? []),
-    lastKnownElr: shared(record.lastKnownElr ?? []),
+    elr: shared(record.eligibleLeaderReplicas ?? EMPTY),
+    lastKnownElr: shared(record.lastKnownElr ?? EMPTY),
     leader: record.leader,
     leaderRecoveryState: record.leaderRecoveryState,
     leaderEpoch: record.leaderEpoch,
@@ -24,12 +24,15 @@ export function partitionFromRecord(record: PartitionRecord): PartitionRegistrat
   }
 }
 
+const EMPTY: readonly never[] = []
 const MAX_SHARED = 4096
-const sharedLists = new Map<string, readonly (number | string)[]>()
+const sharedLists = new Map<number | string, readonly (number | string)[]>()
 
 /** Returns the same object for equal lists. Each partition has seven lists, and only few of them differ. */
 function shared<T extends number | string>(list: readonly T[]): readonly T[] {
-  const key = list.join()
+  const first = list[0]
+  if (first === undefined) return EMPTY
+  const key = list.length === 1 ? first : list.join()
   const known = sharedLists.get(key)
   if (known?.length === list.length && list.every((each, i) => each === known[i])) return known as readonly T[]
   if (sharedLists.size >= MAX_SHARED) sharedLists.clear()

@@ -30,11 +30,11 @@ export function inJavaOrder<Key>(
   bucketCount: number,
   filledBy: 'put' | 'computeIfAbsent' = 'put',
 ): Key[] {
-  const sign = filledBy === 'put' ? 1 : -1
-  return Array.from(keys, (key, index) => {
+  const all = filledBy === 'put' ? [...keys] : [...keys].reverse()
+  // Bucket and position in one number, because a typed array is sorted many times faster than objects.
+  const places = Float64Array.from(all, (key, index) => {
     const hash = hashOf(key)
-    return { key, index, bucket: (hash ^ (hash >>> 16)) & (bucketCount - 1) }
-  })
-    .sort((a, b) => a.bucket - b.bucket || sign * (a.index - b.index))
-    .map(({ key }) => key)
+    return ((hash ^ (hash >>> 16)) & (bucketCount - 1)) * all.length + index
+  }).sort()
+  return all.map((key, at) => all[(places[at] ?? 0) % all.length] ?? key)
 }

@@ -5,6 +5,9 @@ import type { ProtocolCase } from './case.ts'
 /** Members of JavaScript's Object: a table that is a plain object always has them. */
 const NAMES = ['constructor', '__proto__', 'toString']
 
+/** Apache Kafka's broker learns of a change after its controller has answered. */
+const AFTER_CHANGE = { delayMs: 500 }
+
 const latest = (api: string, version: number, what: string, body: Body, extra: Partial<ProtocolCase> = {}): ProtocolCase =>
   fixed(api, what, body, { versions: [version], ...extra })
 
@@ -27,7 +30,7 @@ const casesOf = (name: string): readonly ProtocolCase[] => {
       7,
       name,
       { replicaId: -1, topics: [{ ...at, partitions: [{ partitionIndex: 0, timestamp: -1 }] }] },
-      { delayMs: 500 },
+      AFTER_CHANGE,
     ),
     latest('DeleteRecords', 2, name, { timeoutMs: 1000, topics: [{ name, partitions: [{ partitionIndex: 0, offset: 0 }] }] }),
     latest('OffsetForLeaderEpoch', 4, name, {
@@ -50,10 +53,16 @@ const casesOf = (name: string): readonly ProtocolCase[] => {
         ...resources([32], [{ name: 'consumer.session.timeout.ms', value: '50000', configOperation: 0 }]),
       ],
     }),
-    latest('DescribeConfigs', 4, name, {
-      resources: [2, 16, 32].map((resourceType) => ({ resourceType, resourceName: name, configurationKeys: keys })),
-      includeSynonyms: true,
-    }),
+    latest(
+      'DescribeConfigs',
+      4,
+      name,
+      {
+        resources: [2, 16, 32].map((resourceType) => ({ resourceType, resourceName: name, configurationKeys: keys })),
+        includeSynonyms: true,
+      },
+      AFTER_CHANGE,
+    ),
     latest('DescribeConfigs', 4, `${name} of the broker`, { resources: [{ resourceType: 4, resourceName: '1', configurationKeys: keys }] }),
     latest('IncrementalAlterConfigs', 1, `${name}, the broker's key back`, {
       resources: resources([4], [{ name, value: null, configOperation: 1 }]),
@@ -66,13 +75,19 @@ const casesOf = (name: string): readonly ProtocolCase[] => {
         { entity: [{ entityType: 'client-id', entityName: 'x' }], ops: [{ key: name, value: 1000, remove: false }] },
       ],
     }),
-    latest('DescribeClientQuotas', 1, name, { components: [{ entityType: 'user', matchType: 0, match: name }], strict: false }),
+    latest(
+      'DescribeClientQuotas',
+      1,
+      name,
+      { components: [{ entityType: 'user', matchType: 0, match: name }], strict: false },
+      AFTER_CHANGE,
+    ),
     latest('DescribeClientQuotas', 1, `type ${name}`, { components: [{ entityType: name, matchType: 2, match: null }], strict: false }),
     latest('AlterUserScramCredentials', 0, name, {
       deletions: [],
       upsertions: [{ name, mechanism: 1, iterations: 4096, salt: Buffer.from('salt'), saltedPassword: Buffer.from('salted') }],
     }),
-    latest('DescribeUserScramCredentials', 0, name, { users: [{ name }] }),
+    latest('DescribeUserScramCredentials', 0, name, { users: [{ name }] }, AFTER_CHANGE),
     latest('UpdateFeatures', 2, name, {
       timeoutMs: 1000,
       validateOnly: true,
@@ -97,4 +112,11 @@ const casesOf = (name: string): readonly ProtocolCase[] => {
   ]
 }
 
-export const nameCases: readonly ProtocolCase[] = NAMES.flatMap(casesOf)
+export const nameCases: readonly ProtocolCase[] = [
+  // Apache Kafka places groups by `offsets.topic.num.partitions`, even if the topic was created with fewer.
+  latest('CreatePartitions', 3, 'of the offsets', {
+    timeoutMs: 10_000,
+    topics: [{ name: '__consumer_offsets', count: 3, assignments: null }],
+  }),
+  ...NAMES.flatMap(casesOf),
+]

@@ -107,9 +107,10 @@ async function topics(context: SuiteContext, port: number, serverAssignor: strin
   for (const name of [t, u]) await group.learn(name)
   const [a, b, c] = [group.member('a'), group.member('b'), group.member('c')]
   await group.join(a, [t], { serverAssignor })
-  await group.join(b, [t, u], { serverAssignor: 'range' })
+  // No tie between assignors: Apache Kafka 4.4.0 would raise the epoch with each heartbeat (findings/kafka-assignor-tie.sh).
+  await group.join(b, [t, u], { serverAssignor })
   await group.settle(a, b)
-  await group.join(c, [u, v], { serverAssignor })
+  await group.join(c, [u, v], { serverAssignor: 'range' })
   await group.settle(a, b, c)
   await group.describe()
   await group.topic(v, 2)

@@ -150,7 +150,8 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
     const partition = join(node.logDirs[0] ?? '', 'files-0')
     context.log.check(`${label}: several segments`, readdirSync(partition).filter((name) => name.endsWith('.log')).length > 1)
     await dumpAll(context, partition, `${label}, ${first} wrote`)
-    await dumpAll(context, join(node.logDirs[0] ?? '', '__cluster_metadata-0'), `${label}, ${first} wrote metadata`)
+    // Apache Kafka may leave zeros in the empty index of its metadata log, which its tool reports as a mismatch.
+    if (first === 'samsa') await dumpAll(context, join(node.logDirs[0] ?? '', '__cluster_metadata-0'), `${label}, ${first} wrote metadata`)
     if (first === context.target) {
       await context.log.step(`${label}: files of the directory`, () =>
         readdirSync(node.logDirs[0] ?? '')

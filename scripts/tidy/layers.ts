@@ -7,7 +7,7 @@ import type { Finding, Source } from './sources.ts'
 const rows: readonly (readonly string[])[] = [
   ['stdx'],
   ['ports', 'protocol', 'config', 'metrics'],
-  ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth'],
+  ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
   ['wire', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'mirror', 'monitor', 'nestjs', 'testing', 'kafkajs'],
@@ -23,6 +23,10 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   group: ['metadata', 'coordinator'],
   txn: ['metadata', 'coordinator'],
   share: ['metadata', 'coordinator', 'group'],
+  registry: ['serde'],
+  streams: ['serde'],
+  connect: ['serde'],
+  testing: ['registry', 'serde'],
   samsa: ['cli', 'console'],
 }
 

@@ -6,9 +6,17 @@ const MAX_RESPONSE_BYTES = 1024 * 1024
 
 /** HTTP with Node's client, which is loaded at the first request. Each request has its own connection. */
 export const nodeWeb: Web = {
-  async request({ url, headers, body, timeoutMs, tls }) {
+  async request({
+    url,
+    headers,
+    body,
+    method = body === undefined ? 'GET' : 'POST',
+    timeoutMs,
+    maxResponseBytes = MAX_RESPONSE_BYTES,
+    tls,
+  }) {
     const { request } = url.startsWith('https:') ? await import('node:https') : await import('node:http')
-    const options = { method: body === undefined ? 'GET' : 'POST', headers, agent: false, signal: AbortSignal.timeout(timeoutMs) }
+    const options = { method, headers, agent: false, signal: AbortSignal.timeout(timeoutMs) }
     const secure = tls === undefined ? {} : { secureContext: new NodeTlsContext(tls).secureContext }
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { ...options, ...secure }, resolve)
@@ -19,7 +27,7 @@ export const nodeWeb: Web = {
     let bytes = 0
     for await (const chunk of response) {
       bytes += chunk.length
-      if (bytes > MAX_RESPONSE_BYTES) throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES} bytes`)
+      if (bytes > maxResponseBytes) throw new Error(`the response is larger than ${maxResponseBytes} bytes`)
       chunks.push(chunk)
     }
     return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }

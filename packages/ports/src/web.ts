@@ -4,10 +4,13 @@ export interface WebRequest {
   /** An `http:` or `https:` URL. */
   readonly url: string
   readonly headers: Readonly<Record<string, string>>
-  /** With a body the method is POST, otherwise GET. */
+  /** By default POST with a body, otherwise GET. */
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   readonly body?: string | undefined
   /** For the whole exchange. */
   readonly timeoutMs: number
+  /** 1 MiB by default. */
+  readonly maxResponseBytes?: number
   readonly tls?: TlsSettings | undefined
 }
 
@@ -18,6 +21,6 @@ export interface WebResponse {
 
 /** Small HTTP requests to other services, such as an identity provider. */
 export interface Web {
-  /** Does not follow redirects. Rejects if there is no complete response, or if it is larger than 1 MiB. */
+  /** Does not follow redirects. Rejects if there is no complete response, or if it is too large. */
   request(request: WebRequest): Promise<WebResponse>
 }

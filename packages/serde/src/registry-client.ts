@@ -1,0 +1,125 @@
+import type { Clock } from '@samsa/ports'
+import type {
+  CompatibilityLevel,
+  CompatibilityResult,
+  RegisteredSchema,
+  RegistryMode,
+  SchemaIdentity,
+  SchemaInfo,
+} from './registry-entities.ts'
+import { RegistryTransport } from './registry-transport.ts'
+import type { Method, RegistryConfig, RequestParts } from './registry-transport.ts'
+
+type Version = number | 'latest'
+/** Whether soft-deleted versions count. */
+type Deleted = { readonly deleted?: boolean | undefined }
+/** Whether the registry compares and stores the normalized form. */
+type Normalize = { readonly normalize?: boolean | undefined }
+/** A permanent deletion needs a soft one before it. */
+type Permanent = { readonly permanent?: boolean | undefined }
+
+/**
+ * A client for Confluent's REST API. Each call is a request; the caches belong to the serializers. A call rejects with a RegistryError if the registry
+ * refuses it, and with a RegistryUnavailableError after all retries. The client keeps no connection and does not have to be closed.
+ */
+export class SchemaRegistryClient {
+  readonly #transport: RegistryTransport
+
+  constructor(config: RegistryConfig) {
+    this.#transport = new RegistryTransport(config)
+  }
+
+  /** The clock by which caches expire. */
+  get clock(): Clock {
+    return this.#transport.clock
+  }
+
+  /** Any call of the API. The segments of `path` must be percent-encoded. The response is not checked against `T`. */
+  async request<T>(method: Method, path: string, parts: RequestParts = {}): Promise<T> {
+    return (await this.#transport.request(method, path, parts)) as T
+  }
+
+  /** Adds a version, unless the subject already has this schema. `id` and `version` need the mode IMPORT. Status 409: the schema is incompatible. */
+  async register(
+    subject: string,
+    schema: SchemaInfo & { readonly id?: number; readonly version?: number },
+    query: Normalize = {},
+  ): Promise<SchemaIdentity> {
+    return await this.request('POST', `${pathOf('subjects', subject)}/versions`, { query, body: schema })
+  }
+
+  /** The version of the subject that has this schema. Status 404: there is none. */
+  async lookUp(subject: string, schema: SchemaInfo, query: Normalize & Deleted = {}): Promise<RegisteredSchema> {
+    return await this.request('POST', pathOf('subjects', subject), { query, body: schema })
+  }
+
+  /** `subject` selects the context of the id. */
+  async schemaById(id: number, subject?: string): Promise<SchemaInfo & Partial<RegisteredSchema>> {
+    return await this.request('GET', `/schemas/ids/${id}`, { query: { subject } })
+  }
+
+  async schemaByGuid(guid: string): Promise<SchemaInfo & Partial<RegisteredSchema>> {
+    return await this.request('GET', pathOf('schemas/guids', guid))
+  }
+
+  async subjects(query: Deleted & { readonly subjectPrefix?: string | undefined } = {}): Promise<string[]> {
+    return await this.request('GET', '/subjects', { query })
+  }
+
+  async versions(subject: string, query: Deleted = {}): Promise<number[]> {
+    return await this.request('GET', `${pathOf('subjects', subject)}/versions`, { query })
+  }
+
+  async version(subject: string, version: Version = 'latest', query: Deleted = {}): Promise<RegisteredSchema> {
+    return await this.request('GET', `${pathOf('subjects', subject)}/versions/${version}`, { query })
+  }
+
+  /** The latest version whose metadata has all these properties. */
+  async latestWithMetadata(subject: string, properties: Readonly<Record<string, string>>): Promise<RegisteredSchema> {
+    const query = { key: Object.keys(properties), value: Object.values(properties) }
+    return await this.request('GET', `${pathOf('subjects', subject)}/metadata`, { query })
+  }
+
+  /** Compares a schema with one version, or by default with all versions that the subject's level requires. */
+  async testCompatibility(subject: string, schema: SchemaInfo, version?: Version): Promise<CompatibilityResult> {
+    const path = `${pathOf('compatibility/subjects', subject)}/versions${version === undefined ? '' : `/${version}`}`
+    const result = await this.request<{ is_compatible: boolean; messages?: string[] }>('POST', path, {
+      query: { verbose: true },
+      body: schema,
+    })
+    return { isCompatible: result.is_compatible, messages: result.messages ?? [] }
+  }
+
+  /** Resolves to the deleted versions. */
+  async deleteSubject(subject: string, query: Permanent = {}): Promise<number[]> {
+    return await this.request('DELETE', pathOf('subjects', subject), { query })
+  }
+
+  async deleteVersion(subject: string, version: Version, query: Permanent = {}): Promise<number> {
+    return await this.request('DELETE', `${pathOf('subjects', subject)}/versions/${version}`, { query })
+  }
+
+  /** The level that applies to the subject; without a subject the global one. */
+  async compatibility(subject?: string): Promise<CompatibilityLevel> {
+    const query = { defaultToGlobal: true }
+    return (await this.request<{ compatibilityLevel: CompatibilityLevel }>('GET', pathOf('config', subject), { query })).compatibilityLevel
+  }
+
+  async setCompatibility(compatibility: CompatibilityLevel, subject?: string): Promise<void> {
+    await this.request('PUT', pathOf('config', subject), { body: { compatibility } })
+  }
+
+  /** The mode that applies to the subject; without a subject the global one. */
+  async mode(subject?: string): Promise<RegistryMode> {
+    return (await this.request<{ mode: RegistryMode }>('GET', pathOf('mode', subject), { query: { defaultToGlobal: true } })).mode
+  }
+
+  /** `force` allows IMPORT although there are schemas. */
+  async setMode(mode: RegistryMode, subject?: string, query: { readonly force?: boolean } = {}): Promise<void> {
+    await this.request('PUT', pathOf('mode', subject), { query, body: { mode } })
+  }
+}
+
+function pathOf(collection: string, name: string | undefined): string {
+  return name === undefined ? `/${collection}` : `/${collection}/${encodeURIComponent(name)}`
+}

@@ -1,0 +1,29 @@
+/** The registry has refused a request. */
+export class RegistryError extends Error {
+  override readonly name = 'RegistryError'
+  /** The HTTP status. */
+  readonly status: number
+  /** Confluent's code, for example 40401 for an unknown subject; the HTTP status if the response has none. */
+  readonly errorCode: number
+
+  constructor(status: number, errorCode: number, message: string) {
+    super(message)
+    this.status = status
+    this.errorCode = errorCode
+  }
+}
+
+/** No node of the registry has processed a request, also after retries. `cause` is the last failure. */
+export class RegistryUnavailableError extends Error {
+  override readonly name = 'RegistryUnavailableError'
+
+  constructor(urls: readonly string[], cause: unknown) {
+    super(`The schema registry at ${urls.join(', ')} is not available: ${reasonOf(cause)}`, { cause })
+  }
+}
+
+/** A failed connection to a name with several addresses is an AggregateError without a message. */
+function reasonOf(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(reasonOf).join(', ')
+  return error instanceof Error ? error.message : String(error)
+}

@@ -1,0 +1,145 @@
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
+import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
+
+export interface RegistryConfig {
+  /** The URLs of the registry's nodes, as a list or separated by commas. A URL may contain `user:password@`. */
+  readonly url: string | readonly string[]
+  readonly basicAuth?: { readonly username: string; readonly password: string } | undefined
+  /** A function is called for each request. */
+  readonly bearerToken?: string | (() => string | Promise<string>) | undefined
+  /** Further headers for each request. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
+  /** For `https:`: a keystore and a truststore, or `{ nodeOptions: { ca, cert, key } }`. */
+  readonly tls?: TlsSettings | undefined
+  /** For one attempt at one node; the default is 10000. */
+  readonly timeoutMs?: number | undefined
+  /** How often all nodes are tried again after a network error or the status 408, 429 or 5xx; the default is 3. */
+  readonly maxRetries?: number | undefined
+  /** The longest wait before the first retry, which doubles with each further one; the default is 250. */
+  readonly retriesWaitMs?: number | undefined
+  /** Clock, HTTP and random numbers. By default those of the process. */
+  readonly world?: Pick<World, 'clock' | 'random' | 'web'> | undefined
+}
+
+export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
+
+export interface RequestParts {
+  /** A list repeats its parameter. */
+  readonly query?: Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>
+  /** Sent as JSON. */
+  readonly body?: unknown
+}
+
+interface RegistryNode {
+  /** Without user and password, so that it may appear in errors. */
+  readonly url: string
+  readonly authorization: string | undefined
+}
+
+const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
+const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
+const LONGEST_WAIT_MS = 20_000
+
+/** Sends a request to the node that responded last, then to the others, and retries. */
+export class RegistryTransport {
+  readonly clock: Clock
+  readonly #random: Random
+  readonly #web: Web
+  readonly #config: RegistryConfig
+  #nodes: readonly RegistryNode[]
+
+  constructor(config: RegistryConfig) {
+    const urls = typeof config.url === 'string' ? config.url.split(',') : (config.url ?? [])
+    if (urls.length === 0) throw new TypeError("A registry client needs a URL, for example { url: 'http://localhost:8081' }")
+    const { clock, random, web } = config.world ?? createNodeWorld()
+    if (web === undefined) throw new TypeError('A registry client needs a world with the Web port')
+    this.clock = clock
+    this.#random = random
+    this.#web = web
+    this.#config = config
+    this.#nodes = urls.map(nodeOf)
+  }
+
+  async request(method: Method, path: string, { query = {}, body }: RequestParts): Promise<unknown> {
+    const { maxRetries = 3, retriesWaitMs = 250 } = this.#config
+    const target = path + queryString(query)
+    let failure: unknown
+    for (let attempt = 0; ; attempt++) {
+      for (const node of this.#nodes) {
+        try {
+          const result = resultOf(await this.#send(node, method, target, body))
+          this.#nodes = [node, ...this.#nodes.filter((other) => other !== node)]
+          return result
+        } catch (error) {
+          if (error instanceof RegistryError && !isRetriable(error.status)) throw error
+          failure = error
+        }
+      }
+      if (attempt >= maxRetries) break
+      const waitMs = this.#random.below(Math.min(LONGEST_WAIT_MS, retriesWaitMs * 2 ** attempt) + 1)
+      await new Promise<void>((resolve) => this.clock.after(waitMs, resolve))
+    }
+    const urls = this.#nodes.map(({ url }) => url)
+    throw new RegistryUnavailableError(urls, failure)
+  }
+
+  async #send(node: RegistryNode, method: Method, target: string, body: unknown): Promise<WebResponse> {
+    const { headers, timeoutMs = 10_000, tls } = this.#config
+    const authorization = (await this.#authorization()) ?? node.authorization
+    return await this.#web.request({
+      url: node.url + target,
+      method,
+      headers: {
+        accept: MEDIA_TYPE,
+        'content-type': MEDIA_TYPE,
+        'confluent-accept-unknown-properties': 'true',
+        ...(authorization === undefined ? {} : { authorization }),
+        ...headers,
+      },
+      body: body === undefined ? undefined : JSON.stringify(body),
+      timeoutMs,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      tls,
+    })
+  }
+
+  async #authorization(): Promise<string | undefined> {
+    const { basicAuth, bearerToken } = this.#config
+    if (bearerToken !== undefined) return `Bearer ${typeof bearerToken === 'string' ? bearerToken : await bearerToken()}`
+    return basicAuth === undefined ? undefined : basic(`${basicAuth.username}:${basicAuth.password}`)
+  }
+}
+
+function nodeOf(text: string): RegistryNode {
+  const url = URL.parse(text.trim())
+  if (url === null || !/^https?:$/.test(url.protocol))
+    throw new TypeError(`The URL of a registry must begin with http:// or https://, not '${text.replace(/.*@/, '…@')}'`)
+  const authorization = url.username === '' ? undefined : basic(decodeURIComponent(`${url.username}:${url.password}`))
+  return { url: url.origin + url.pathname.replace(/\/$/, ''), authorization }
+}
+
+function basic(userInfo: string): string {
+  return `Basic ${Buffer.from(userInfo).toString('base64')}`
+}
+
+function queryString(query: NonNullable<RequestParts['query']>): string {
+  const pairs = Object.entries(query).flatMap(([name, given = []]) => [given].flat().map((value) => `${name}=${encodeURIComponent(value)}`))
+  return pairs.length === 0 ? '' : `?${pairs.join('&')}`
+}
+
+function isRetriable(status: number): boolean {
+  return status === 408 || status === 429 || status >= 500
+}
+
+function resultOf({ status, body }: WebResponse): unknown {
+  if (status === 204) return undefined
+  let parsed: { readonly error_code?: number; readonly message?: string } | null
+  try {
+    parsed = JSON.parse(body)
+  } catch {
+    throw new RegistryError(status, status, `The response with HTTP status ${status} is not JSON: '${body.slice(0, 200)}'`)
+  }
+  if (status < 300) return parsed
+  throw new RegistryError(status, parsed?.error_code ?? status, parsed?.message ?? `HTTP status ${status}`)
+}

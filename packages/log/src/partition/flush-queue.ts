@@ -37,7 +37,7 @@ export class FlushQueue {
   /** The count of `FolderNames` that must be synced for this log's folder to be safe. */
   #folderNumber = 0
   /** Files beside the segments that the next flush syncs: `partition.metadata` at first, the last producer snapshot at the end. */
-  #otherFiles: string[] = []
+  #otherFiles: readonly string[] = []
   /** Syncs of the folder under way. */
   #folderSyncs = 0
   #firstNameIsSafe = true
@@ -52,13 +52,13 @@ export class FlushQueue {
     this.#options.log.folderDirty = true
     this.#folderNumber = ++this.#options.names.made
     this.#firstNameIsSafe = false
-    this.#otherFiles.push('partition.metadata')
+    this.#otherFiles = [...this.#otherFiles, 'partition.metadata']
   }
 
   /** The log takes no more appends; `snapshot` was just written. The next flush covers everything that a clean stop needs. */
   beFinal(snapshot: string | undefined): void {
     this.#isFinal = true
-    if (snapshot !== undefined) this.#otherFiles.push(snapshot.slice(snapshot.lastIndexOf('/') + 1))
+    if (snapshot !== undefined) this.#otherFiles = [...this.#otherFiles, snapshot.slice(snapshot.lastIndexOf('/') + 1)]
   }
 
   /** After `beFinal` the whole volume was synced: nothing of this log is left to sync, unless a write is still under way. */
@@ -95,7 +95,8 @@ export class FlushQueue {
         segment.file.get().syncNow()
         if (this.#isSealed(segment)) this.#syncIndexesNow(segment)
       }
-      for (const path of this.#takeOtherFiles()) syncFileNow(disk, path)
+      for (const path of this.#otherPaths()) syncFileNow(disk, path)
+      this.#otherFiles = []
       epochs.settleNow()
       this.syncFolders()
       log.flushedTo(log.logEndOffset)
@@ -130,6 +131,7 @@ export class FlushQueue {
     const withActive = highest > log.active.baseOffset || this.#isFinal
     const target = withActive ? log.logEndOffset : log.active.baseOffset
     const truncations = log.truncations
+    const otherFiles = this.#otherFiles
     this.#running = true
     let pending = 1
     let failure: DiskError | undefined
@@ -152,6 +154,7 @@ export class FlushQueue {
     const named = (): void => {
       if (this.#dead) return
       this.#running = false
+      if (this.#otherFiles === otherFiles) this.#otherFiles = []
       try {
         if (truncations === log.truncations) log.flushedTo(target)
       } catch (error) {
@@ -166,7 +169,7 @@ export class FlushQueue {
         pending += this.#isSealed(segment) ? 4 : 1
         this.#syncSegment(segment, oneDone)
       }
-      for (const path of this.#takeOtherFiles()) {
+      for (const path of this.#otherPaths()) {
         pending++
         this.#options.disk.syncFileLater(path, oneDone)
       }
@@ -198,10 +201,9 @@ export class FlushQueue {
   }
 
   /** Paths of those that exist. */
-  #takeOtherFiles(): string[] {
+  #otherPaths(): string[] {
     const { disk, log } = this.#options
     const paths = this.#otherFiles.map((name) => `${log.home.folder.path}/${name}`)
-    this.#otherFiles = []
     return paths.filter((path) => disk.stat(path) !== undefined)
   }
 

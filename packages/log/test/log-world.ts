@@ -1,6 +1,7 @@
 import type { Clock, Compute, Disk, Logger, Timer } from '@samsa/ports'
 import { BatchBuilder, buildEndTxnMarker } from '@samsa/protocol'
 import { MemoryDisk, MemoryVolume } from '@samsa/sim'
+import { Prng } from '@samsa/stdx'
 import { StoreCompaction } from '../src/cleaning/store-compaction.ts'
 import { LogDirectory } from '../src/store/log-directory.ts'
 import { StoredLog } from '../src/partition/stored-log.ts'
@@ -236,4 +237,21 @@ export class LogWorld {
     const marker = buildEndTxnMarker({ type, producerId, producerEpoch, coordinatorEpoch, timestampMs: nowMs })
     return this.log.append(marker, { origin: 'coordinator', leaderEpoch, nowMs, transactionVersion })
   }
+}
+
+/** Makes a loss of power undo every write and every change of a folder that was not synced. */
+export class WorstCase extends Prng {
+  constructor() {
+    super(0)
+  }
+
+  override below(): number {
+    return 0
+  }
+}
+
+/** The files of a folder whose names match, with their content. */
+export function filesOf(disk: Disk, folder: string, pattern = /./): Record<string, string> {
+  const names = disk.list(folder).filter((name) => pattern.test(name))
+  return Object.fromEntries(names.map((name) => [name, Buffer.from(disk.readFile(`${folder}/${name}`)).toString('latin1')]))
 }

@@ -31,3 +31,17 @@ test('if descriptors run out, idle files are closed and the limit is lowered', (
     (error) => error instanceof DiskError && error.code === 'EMFILE',
   )
 })
+
+test('no more files are open than the limit allows, and at most 32 are synced at a time', () => {
+  const disk = new MemoryDisk()
+  disk.makeDirectory('/d')
+  const files = new OpenFiles(disk, 3)
+  const counts = [0, 1, 2, 3, 4].map((base) => {
+    new SegmentFile(disk, files, { path: '/d' }, { base: `${base}`, suffix: '' }).get()
+    return disk.openFiles.size
+  })
+  assert.deepEqual(counts, [1, 2, 3, 3, 3])
+  let started = 0
+  for (let sync = 0; sync < 40; sync++) files.whenSyncing(() => started++)
+  assert.equal(started, 32)
+})

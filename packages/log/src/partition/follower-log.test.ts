@@ -151,3 +151,24 @@ test('a log that could not be flushed is not cleaned', () => {
   world.volume.fault = (action, path) => (action === 'sync' && path.endsWith('.log') ? 'ENOMEM' : undefined)
   assert.equal(world.clean(1000, 1000)?.state, 'aborted')
 })
+
+test('an open transaction keeps its producer, and is unstable from the log start', () => {
+  const { log } = new LogWorld()
+  log.appendAsFollower([batch(0, 1, TRANSACTION), batch(1)], 1, 1000)
+  log.removeExpiredProducers(Number.MAX_SAFE_INTEGER)
+  log.updateHighWatermark(2)
+  log.deleteRecordsBefore(1)
+  assert.deepEqual([log.producerIdCount, log.firstUnstableOffset], [1, 1])
+})
+
+test('a read with a limit of exactly one batch returns it', () => {
+  const { log } = new LogWorld()
+  log.appendAsFollower([batch(0), batch(1)], 1, 1000)
+  const read = log.read(0, batch(0).length, { isolation: 'logEnd', minOneMessage: false })
+  assert.equal('records' in read && read.records.sizeBytes, batch(0).length)
+})
+
+test('the refusal of a corrupt batch names its stored checksum', () => {
+  const outcome = new LogWorld().log.appendAsFollower(batch(0).fill(1, 17, 21), 1, 1000)
+  assert.match('reason' in outcome ? outcome.reason : '', /stored crc = 16843009/)
+})

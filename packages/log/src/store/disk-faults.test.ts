@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DiskError } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
+import { LogWorld, WorstCase } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+import { adviceOn, readMetaProperties, writeMetaProperties } from '../files/meta-properties.ts'
+import { openPartitionLog } from '../index.ts'
 import type { PartitionLog } from '../index.ts'
 
 const READ_ALL = { isolation: 'logEnd', minOneMessage: true } as const
@@ -122,4 +126,46 @@ test('a log that is being cleaned is not offered for cleaning', () => {
   assert.ok(compaction.examine(log, world.clock.timeMs))
   compaction.clean(log, LIMITS, world.clock.timeMs, () => {})
   assert.equal(compaction.examine(log, world.clock.timeMs), undefined)
+})
+
+test('meta.properties is durable when it is written, and an invalid one gets advice for its error', () => {
+  const world = new StoreWorld(['/a'])
+  const properties = { version: 1, clusterId: 'cluster', nodeId: -1, directoryId: undefined }
+  writeMetaProperties(world.disk, '/a', properties, new Date(0))
+  assert.equal(world.disk.openFiles.size, 0)
+  world.losePower(new WorstCase())
+  assert.equal(readMetaProperties(world.disk, '/a'), 'No valid node.id in /a/meta.properties')
+  for (const [code, advice] of Object.entries({ EINVAL: /Do not format/, EACCES: /chown/, EPERM: /chown/, EIO: /Check the disk/ })) {
+    assert.match(adviceOn(new DiskError(code, '/a', '')), advice)
+  }
+})
+
+test('a log without a store reports a removal that fails in the background', () => {
+  const world = new LogWorld()
+  const { disk, clock, logger, path } = world
+  const failures: string[] = []
+  world.log = openPartitionLog({
+    disk,
+    clock,
+    logger,
+    path,
+    topicId: TOPIC_ID,
+    wasCleanShutdown: true,
+    onFailed: ({ code }) => failures.push(code),
+  })
+  world.append({ values: ['value'] })
+  world.log.updateHighWatermark(1)
+  world.log.deleteOldSegments(Number.MAX_SAFE_INTEGER)
+  world.volume.fault = () => 'EIO'
+  clock.advance(60_000)
+  assert.deepEqual(failures, ['EIO'])
+})
+
+test('a flush is counted, and one that waits while its log is deleted fails', () => {
+  const { world, log } = prepared()
+  assert.ok(world.flushes > 0)
+  const results: boolean[] = []
+  log.flush((isDurable) => results.push(isDurable))
+  world.store.deleteLog('words', 0)
+  assert.deepEqual(results, [false])
 })

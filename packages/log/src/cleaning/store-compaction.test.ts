@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { readCommitted } from '@samsa/sim'
+import { buildTestBatch, filesOf, WorstCase } from '../../test/log-world.ts'
+import type { TestBatch } from '../../test/log-world.ts'
+import { StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+import type { CleaningLimits, CleaningOutcome, LogConfig } from '../index.ts'
+
+const FOLDER = '/a/words-0'
+const LIMITS: CleaningLimits = { dedupeBufferBytes: 10_000, loadFactor: 0.9, ioBufferBytes: 300, sliceBytes: 300, pace: () => 0 }
+const keyed = (key: string): TestBatch => ({ keys: [key], values: ['value'] })
+const distinct = (count: number): TestBatch[] => Array.from({ length: count }, (_, at) => keyed(`${10 + at}`))
+const BATCH_BYTES = buildTestBatch(keyed('10'), 0).length
+
+/** A store with one compacted log. */
+class CleanedWorld extends StoreWorld {
+  readonly log = this.create('words', 0, TOPIC_ID)
+  outcomes: CleaningOutcome[] = []
+
+  constructor(segments: readonly TestBatch[][], config: Partial<LogConfig> = {}) {
+    super(['/a', '/b'], { cleanupPolicy: ['compact'], indexIntervalBytes: BATCH_BYTES, ...config })
+    const nowMs = this.clock.timeMs
+    for (const batches of segments) {
+      for (const batch of batches) this.log.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
+      this.log.roll(nowMs)
+    }
+    this.log.updateHighWatermark(this.log.logEndOffset)
+    this.pass(0)
+  }
+
+  /** Starts a round and runs at most `turns` of its steps. */
+  clean(limits: Partial<CleaningLimits> = {}, turns = 1000): CleaningOutcome | undefined {
+    this.outcomes = []
+    this.store.compaction.clean(this.log, { ...LIMITS, ...limits }, this.clock.timeMs, (outcome) => this.outcomes.push(outcome))
+    for (let turn = 0; turn < turns && this.outcomes.length === 0; turn++) {
+      this.disk.settle()
+      this.clock.advanceOne()
+    }
+    return this.outcomes[0]
+  }
+
+  offsets(): number[] {
+    return readCommitted(this.log, 10_000).map(({ offset }) => offset)
+  }
+
+  checkpoints(): string[] {
+    this.pass(0)
+    return ['/a', '/b'].map((directory) => this.text(`${directory}/cleaner-offset-checkpoint`).split('\n').slice(2).join(''))
+  }
+}
+
+/** Each with the end offset of the log after it. */
+const INTERRUPTIONS: Record<string, readonly [(world: CleanedWorld) => unknown, number | undefined]> = {
+  'an abort': [({ store, log }) => store.compaction.abort(log), 3],
+  'a truncation': [({ log }) => log.truncateTo(1), 1],
+  'a new start of the log': [({ log }) => log.truncateFullyAndStartAt(0), 0],
+  'a deletion': [({ store }) => store.deleteLog('words', 0), undefined],
+  'a move': [({ store, config }) => store.createLog('words', 0, { topicId: TOPIC_ID, config, future: true }), 3],
+}
+
+for (const [name, [interrupt, logEndOffset]] of Object.entries(INTERRUPTIONS)) {
+  test(`${name} at any step of a round ends it, and leaves no temporary or open file`, () => {
+    for (let turns = 0; ; turns++) {
+      const world = new CleanedWorld(distinct(3).map((batch) => [batch]))
+      if (world.clean({}, turns) !== undefined) break
+      const temporary = () => world.folders('/a').flatMap((folder) => Object.keys(filesOf(world.disk, `/a/${folder}`, /cleaned|swap/)))
+      interrupt(world)
+      assert.deepEqual(temporary(), [], `after ${turns} turns`)
+      world.close(1)
+      assert.deepEqual([world.outcomes, temporary(), world.disk.openFiles.size, world.failures], [[{ state: 'aborted' }], [], 0, []])
+      assert.equal(world.open().log('words', 0)?.logEndOffset, logEndOffset)
+    }
+  })
+}
+
+test('a store stops without waiting for the pause of a throttled round', () => {
+  const world = new CleanedWorld([distinct(2)])
+  world.clean({ pace: () => 1e9 }, 10)
+  world.close(1)
+  assert.deepEqual(world.outcomes, [{ state: 'aborted' }])
+})
+
+test('a throttled round continues after each pause', () => {
+  const world = new CleanedWorld([distinct(2)])
+  assert.equal(world.clean({ pace: () => 50 }), undefined)
+  for (let turn = 0; turn < 10; turn++) world.pass(50)
+  assert.equal(world.outcomes[0]?.state, 'cleaned')
+})
+
+test('a segment that keeps all its records gets the same files, on the device', () => {
+  const batches = distinct(20).map((batch, at) => ({ ...batch, timestampMs: 1000 + (at >> 2) }))
+  const world = new CleanedWorld([[...batches, { keys: ['large'], values: ['v'.repeat(3000)], timestampMs: 2000 }]])
+  const files = () => filesOf(world.disk, FOLDER, /^0+\.\w+$/)
+  const before = files()
+  assert.equal(world.clean()?.state, 'cleaned')
+  world.losePower(new WorstCase())
+  assert.deepEqual(files(), before)
+})
+
+test('a round that begins within a segment finds its first batch in the index', () => {
+  for (const firstDirtyOffset of [1, 2, 9, 10]) {
+    const world = new CleanedWorld([distinct(12)])
+    world.log.deleteRecordsBefore(firstDirtyOffset)
+    const outcome = world.clean()
+    assert.ok(outcome?.state === 'cleaned')
+    // Every second batch has an entry.
+    assert.equal(outcome.stats.mapMessagesRead, 12 - firstDirtyOffset + (firstDirtyOffset % 2))
+    world.close(1)
+    assert.equal(world.disk.openFiles.size, 0)
+  }
+})
+
+test('an empty key is compacted like any other', () => {
+  const world = new CleanedWorld([[keyed(''), keyed('')]])
+  world.clean()
+  assert.deepEqual(world.offsets(), [1])
+})
+
+test('a record above max.decompressed.message.bytes fails the round', () => {
+  const world = new CleanedWorld([[{ keys: ['key'], values: ['v'.repeat(5000)], compression: 'gzip' }]])
+  world.log.updateConfig({ ...world.config, maxDecompressedMessageBytes: 1000 })
+  assert.equal(world.clean()?.state, 'failed')
+})
+
+test('a damaged segment fails the round, and its output is removed', () => {
+  const world = new CleanedWorld([distinct(8)])
+  world.log.deleteRecordsBefore(7)
+  const magicOfFifthBatch = 4 * BATCH_BYTES + 16
+  world.volume.corrupt(`${FOLDER}/00000000000000000000.log`, magicOfFifthBatch)
+  assert.equal(world.clean({ sliceBytes: 10_000 })?.state, 'failed')
+  world.close(1)
+  assert.deepEqual([filesOf(world.disk, FOLDER, /cleaned/), world.disk.openFiles.size], [{}, 0])
+})
+
+test('the checkpoint follows its log to another directory, and is deleted with it', () => {
+  const world = new CleanedWorld([distinct(2)])
+  world.clean()
+  assert.deepEqual(world.checkpoints(), ['words 0 2', ''])
+  world.store.createLog('words', 0, { topicId: TOPIC_ID, config: world.config, future: true })
+  world.store.replaceCurrentWithFuture('words', 0)
+  assert.deepEqual(world.checkpoints(), ['', 'words 0 2'])
+  world.store.markStray('words', 0)
+  assert.deepEqual(world.checkpoints(), ['', ''])
+})
+
+test('a checkpoint outside of the log is reset with a warning, and one of an unknown log is dropped', () => {
+  for (const [stored, expected] of [
+    [0, 'words 0 0gone 0 1'],
+    [9, 'words 0 0'],
+  ] as const) {
+    const world = new CleanedWorld([distinct(2)])
+    world.close(1)
+    world.disk.writeFile('/a/cleaner-offset-checkpoint', Buffer.from(`0\n2\nwords 0 ${stored}\ngone 0 1\n`))
+    const store = world.open()
+    store.compaction.examine(store.log('words', 0) ?? assert.fail(), world.clock.timeMs)
+    world.close(1)
+    assert.deepEqual([world.checkpoints()[0], world.logger.lines.join().includes('outside the log')], [expected, stored === 9])
+  }
+})
+
+test('a segment can be cleaned exactly min.compaction.lag.ms after its last record', () => {
+  const { store, log, clock } = new CleanedWorld([distinct(2)], { minCompactionLagMs: 100 })
+  assert.deepEqual(
+    [99, 100].map((ageMs) => store.compaction.examine(log, clock.timeMs + ageMs)?.firstUncleanableOffset),
+    [undefined, 2],
+  )
+})

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { filesOf, LogWorld, WorstCase } from '../../test/log-world.ts'
+
+/** Three segments of two records, each in its own leader epoch, from producer 0. Nothing is flushed. */
+function written(): LogWorld {
+  const world = new LogWorld({ indexIntervalBytes: 1 })
+  for (let offset = 0; offset < 6; offset++) {
+    if (offset === 2 || offset === 4) world.log.roll(world.clock.timeMs)
+    world.append({ values: ['value'], producerId: 0, producerEpoch: 0, baseSequence: offset }, { leaderEpoch: offset >> 1 })
+  }
+  world.log.updateHighWatermark(6)
+  return world
+}
+
+const offsetsOf = ({ disk, path }: LogWorld, suffix: string): number[] =>
+  disk
+    .list(path)
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => Number.parseInt(name, 10))
+
+function storedEpochs({ disk, path }: LogWorld): string[] {
+  disk.settle()
+  return Buffer.from(disk.readFile(`${path}/leader-epoch-checkpoint`))
+    .toString()
+    .split('\n')
+    .slice(2, -1)
+}
+
+const FLUSHED = /log$|[02]\.(time)?index$|checkpoint$|metadata$/
+const SYNCS: Record<string, readonly [(world: LogWorld) => unknown, RegExp]> = {
+  'a flush at once': [({ log }) => log.flushNow(), FLUSHED],
+  'a flush in the background': [
+    ({ log, disk }) => {
+      log.flush()
+      disk.settle()
+    },
+    FLUSHED,
+  ],
+  'a clean stop': [({ log }) => log.close(), /log$|index$|checkpoint$|metadata$/],
+}
+
+for (const [name, [sync, pattern]] of Object.entries(SYNCS)) {
+  test(`${name} makes the files durable, also those that a killed process has written`, () => {
+    for (const isKilled of [false, true]) {
+      const single = new LogWorld()
+      single.append({ values: ['value'] })
+      for (const [world, names] of [
+        [written(), pattern],
+        [single, /log$|checkpoint$/],
+      ] as const) {
+        if (isKilled) {
+          world.crash()
+          world.open(false)
+        }
+        sync(world)
+        const before = filesOf(world.disk, world.path, names)
+        world.crash((volume) => volume.losePower(new WorstCase()))
+        assert.deepEqual(filesOf(world.disk, world.path, names), before)
+      }
+    }
+  })
+}
+
+test('a clean stop of a flushed log makes its last snapshot durable', () => {
+  const world = written()
+  world.log.flushNow()
+  world.disk.settle()
+  world.log.close()
+  const before = filesOf(world.disk, world.path, /6.snapshot/)
+  world.crash((volume) => volume.losePower(new WorstCase()))
+  assert.deepEqual([filesOf(world.disk, world.path, /6.snapshot/), storedEpochs(world)], [before, ['0 0', '1 2', '2 4']])
+})
+
+test('a log that ends before its start offset begins there, without epochs and producers', () => {
+  const world = written()
+  world.crash()
+  const log = world.open(false, 0, 9)
+  assert.deepEqual([log.logEndOffset, log.producerIdCount, offsetsOf(world, '.log'), storedEpochs(world)], [9, 0, [9], []])
+})
+
+test('epochs and snapshots follow the start of the log', () => {
+  const world = written()
+  world.log.deleteRecordsBefore(4)
+  world.log.deleteOldSegments(world.clock.timeMs)
+  assert.deepEqual([storedEpochs(world), offsetsOf(world, '.snapshot')], [['2 4'], [4]])
+  world.log.close()
+  world.open(true, 6, 4).close()
+  assert.deepEqual(offsetsOf(world, '.snapshot'), [6])
+  world.open(true, 6, 5)
+  assert.deepEqual(storedEpochs(world), ['2 5'])
+  world.log.truncateFullyAndStartAt(9)
+  assert.deepEqual(storedEpochs(world), [])
+})
+
+test('a start without snapshots writes those of the last two segments and of the end', () => {
+  for (const isClean of [true, false]) {
+    const world = written()
+    world.log.close()
+    for (const name of Object.keys(filesOf(world.disk, world.path, /snapshot/))) world.disk.remove(`${world.path}/${name}`)
+    assert.equal(world.open(isClean, 5).producerIdCount, isClean ? 0 : 1)
+    assert.deepEqual(offsetsOf(world, '.snapshot'), [2, 4, 6])
+  }
+})
+
+test('producer state is replayed from a batch that is larger than the read buffer', () => {
+  const world = new LogWorld({ maxMessageBytes: 2_000_000 })
+  for (const [baseSequence, length] of [1, 1_100_000, 1, 1].entries()) {
+    world.append({ values: ['v'.repeat(length)], producerId: 0, producerEpoch: 0, baseSequence })
+  }
+  world.log.updateHighWatermark(4)
+  world.log.truncateTo(3)
+  assert.deepEqual([world.log.activeProducers()[0]?.lastSequence, world.log.highWatermark], [2, 3])
+  world.crash()
+  assert.equal(world.open(false).logEndOffset, 3)
+})
+
+test('producer state is replayed from a last batch whose records were all cleaned', () => {
+  const world = new LogWorld({ cleanupPolicy: ['compact'] })
+  world.append({ keys: ['key'], values: ['old'], producerId: 0, producerEpoch: 0, baseSequence: 0 })
+  world.append({ keys: ['key'], values: ['new'] })
+  world.log.roll(world.clock.timeMs)
+  world.log.updateHighWatermark(2)
+  world.clean(1000, 1000)
+  world.truncate(1)
+  assert.deepEqual([world.log.sizeInBytes, world.log.producerIdCount], [61, 1])
+  const follower = new LogWorld()
+  follower.log.appendAsFollower(world.disk.readFile(`${world.path}/00000000000000000000.log`), 0, 0)
+  follower.crash()
+  assert.equal(follower.open(false).logEndOffset, 1)
+})

@@ -2,177 +2,16 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
 import * as protocol from '@samsa/protocol'
-import { decodeMessage, encodeMessage } from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { DiskError } from '@samsa/ports'
 import { MemoryDisk } from '@samsa/sim'
 
-import { MemoryLog } from './memory-log.ts'
-import type { OutgoingRequest, QuorumResponse, RaftEffect } from './messages.ts'
+import { DIRECTORY_ID, received, records, Replica, TOPIC_NAME, voterOf } from '../test/driven-replica.ts'
 import { QuorumStateFile } from './quorum-state-file.ts'
-import { RaftNode } from './raft-node.ts'
 import { BatchWriter } from './record-batches.ts'
-import { usualTiming } from './replica.ts'
+import type { OffsetAndEpoch } from './replicated-log.ts'
 import { SnapshotStore } from './snapshot-store.ts'
+import { encodeSnapshot } from './snapshot.ts'
 import { VoterSet } from './voter-set.ts'
-import type { Voter } from './voter-set.ts'
-
-const TOPIC_NAME = '__cluster_metadata'
-const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
-const DIRECTORY_ID = 'sNvtmdjaT4i63g_BzTBQ8A'
-const voterOf = (id: number): Voter => ({
-  key: { id, directoryId: undefined },
-  endpoints: [{ listener: 'CONTROLLER', host: `replica-${id}`, port: 9093 }],
-  minKRaftVersion: 0,
-  maxKRaftVersion: 1,
-})
-
-/** Encodes and decodes a message, so that absent fields get their defaults. */
-function received<S extends MessageSchema>(schema: S, version: number, input: Input<S>): Message<S> {
-  return decodeMessage(schema, version, Buffer.concat(encodeMessage(schema, version, input)))
-}
-
-/** One batch with one record for each of the leader epochs, starting at `offset`. */
-function records(offset: number, ...epochs: number[]): Uint8Array {
-  return Buffer.concat(
-    epochs.flatMap((epoch, index) => {
-      const writer = new BatchWriter(offset + index, epoch)
-      writer.append([new TextEncoder().encode(`record ${offset + index}`)], 0, true)
-      return writer.drain()
-    }),
-  )
-}
-
-/** Voter 1 of three. The test acts as the other two voters and as the disk. */
-class Replica {
-  readonly log = new MemoryLog()
-  readonly disk = new MemoryDisk()
-  node: RaftNode
-  #nowMs = 0
-  /** Effects that the test has not taken yet. */
-  #effects: RaftEffect[] = []
-
-  constructor(...epochs: number[]) {
-    this.disk.makeDirectory('/meta')
-    this.log.append(records(0, ...epochs))
-    this.node = this.restart()
-  }
-
-  restart(): RaftNode {
-    this.node = new RaftNode({
-      nodeId: 1,
-      directoryId: DIRECTORY_ID,
-      clusterId: 'cluster',
-      log: this.log,
-      snapshots: new SnapshotStore(this.disk, '/meta'),
-      quorumState: new QuorumStateFile(this.disk, '/meta'),
-      staticVoters: [1, 2, 3].map(voterOf),
-      localEndpoints: voterOf(1).endpoints,
-      bootstrapServers: [],
-      timing: usualTiming,
-      random: { bytes: (length) => new Uint8Array(length), below: () => 0 },
-      snapshotPolicy: { maxBytesBetween: 1, maxIntervalMs: 0, retentionBytes: 1, retentionMs: -1 },
-    })
-    this.#effects = [...this.node.start(this.#now)]
-    return this.node
-  }
-
-  get #now(): { readonly wallMs: number; readonly steadyMs: number } {
-    return { wallMs: this.#nowMs, steadyMs: this.#nowMs }
-  }
-
-  wait(ms: number): void {
-    this.#nowMs += ms
-    this.#effects.push(...this.node.tick(this.#now))
-  }
-
-  /** The end offsets of the flushes that were requested since the last call. */
-  flushes(): number[] {
-    const asked = this.#effects.flatMap((effect) => (effect.do === 'flush' ? [effect.endOffset] : []))
-    this.#effects = this.#effects.filter((effect) => effect.do !== 'flush')
-    return asked
-  }
-
-  flushed(endOffset: number): void {
-    this.#effects.push(...this.node.flushed(this.#now, endOffset))
-  }
-
-  hasAsked(api: OutgoingRequest['api'], to: number): boolean {
-    return this.#sent(api, to) !== undefined
-  }
-
-  /** The id of the last request of this API to the replica `to`. */
-  #sent(api: OutgoingRequest['api'], to: number): number | undefined {
-    const sent = this.#effects.findLast((effect) => effect.do === 'send' && effect.to.id === to && effect.request.api === api)
-    return sent?.do === 'send' ? sent.id : undefined
-  }
-
-  answer(to: number, response: QuorumResponse): void {
-    const id = this.#sent(response.api, to)
-    assert(id !== undefined, `${to} was not sent a ${response.api} request`)
-    this.#effects = this.#effects.filter((effect) => effect.do !== 'send')
-    this.#effects.push(...this.node.answered(this.#now, id, response))
-  }
-
-  /** Voter 2 votes for this replica, first in the pre-vote and then in the election. */
-  win(): void {
-    this.wait(5000)
-    for (let votes = 0; votes < 2; votes++) this.voted(this.node.epoch, true)
-    assert.equal(this.node.role, 'leader')
-  }
-
-  /** Voter 2 answers the question for its vote. It knows no leader. */
-  voted(leaderEpoch: number, voteGranted: boolean): void {
-    const partitions = [{ leaderEpoch, leaderId: -1, voteGranted }]
-    this.answer(2, { api: 'Vote', body: received(protocol.VoteResponse, 2, { topics: [{ topicName: TOPIC_NAME, partitions }] }) })
-  }
-
-  /** Requests a vote for `replicaId`, whose log ends at `lastOffset`, and returns whether it was granted. */
-  votesFor(replicaId: number, replicaEpoch: number, lastOffset = 100): boolean {
-    const partitions = [{ replicaId, replicaEpoch, lastOffset, lastOffsetEpoch: replicaEpoch - 1 }]
-    const body = received(protocol.VoteRequest, 2, { clusterId: 'cluster', voterId: 1, topics: [{ topicName: TOPIC_NAME, partitions }] })
-    for (const effect of this.node.request(this.#now, { api: 'Vote', apiVersion: 2, body }, 1)) {
-      if (effect.do === 'reply' && effect.reply.api === 'Vote') return effect.reply.body.topics?.[0]?.partitions?.[0]?.voteGranted === true
-    }
-    throw new Error('no answer')
-  }
-
-  /** Another voter announces that it leads the epoch. */
-  follow(leaderId: number, leaderEpoch: number): void {
-    assert.equal(this.begins(leaderId, leaderEpoch), 0)
-    assert.equal(this.node.leaderId, leaderId)
-  }
-
-  /** Sends BeginQuorumEpoch and returns the error code of the response. */
-  begins(leaderId: number, leaderEpoch: number): number | undefined {
-    const topics = [{ topicName: TOPIC_NAME, partitions: [{ leaderId, leaderEpoch }] }]
-    // Requests of the previous epoch no longer count.
-    this.#effects = this.#effects.filter((effect) => effect.do !== 'send')
-    const body = received(protocol.BeginQuorumEpochRequest, 1, { clusterId: 'cluster', voterId: 1, topics })
-    const effects = this.node.request(this.#now, { api: 'BeginQuorumEpoch', apiVersion: 1, body }, 1)
-    this.#effects.push(...effects)
-    const reply = effects.find((effect) => effect.do === 'reply')?.reply
-    return reply?.api === 'BeginQuorumEpoch' ? reply.body.topics?.[0]?.partitions?.[0]?.errorCode : undefined
-  }
-
-  /** The leader responds to this replica's fetch. */
-  fetched(leaderId: number, partition: object): void {
-    const currentLeader = { leaderId, leaderEpoch: this.node.epoch }
-    const responses = [{ topicId: TOPIC_ID, partitions: [{ currentLeader, highWatermark: 0, records: new Uint8Array(0), ...partition }] }]
-    this.answer(leaderId, { api: 'Fetch', body: received(protocol.FetchResponse, 17, { responses }) })
-  }
-
-  /** Another voter asks for records; returns what it is answered at once. */
-  fetchFrom(replicaId: number, fetchOffset: number, lastFetchedEpoch: number): Input<typeof protocol.FetchResponse> | undefined {
-    const partitions = [{ currentLeaderEpoch: this.node.epoch, fetchOffset, lastFetchedEpoch, partitionMaxBytes: 1e6 }]
-    const asked = { clusterId: 'cluster', replicaState: { replicaId }, maxBytes: 1e6, topics: [{ topicId: TOPIC_ID, partitions }] }
-    const body = received(protocol.FetchRequest, 17, asked)
-    const effects = this.node.request(this.#now, { api: 'Fetch', apiVersion: 17, body }, 1)
-    this.#effects.push(...effects)
-    const reply = effects.find((effect) => effect.do === 'reply')?.reply
-    return reply?.api === 'Fetch' ? reply.body : undefined
-  }
-}
 
 test('a voter that knows no leader fetches only when its log is durable', () => {
   const replica = new Replica(1, 1)
@@ -374,4 +213,138 @@ test('a follower names the leader, and where it listens, to a replica that asks 
     [protocol.errors.NOT_LEADER_OR_FOLLOWER.code, { leaderId: 2, leaderEpoch: 4 }],
   )
   assert.deepEqual(answer?.nodeEndpoints, [{ nodeId: 2, host: 'replica-2', port: 9093 }])
+})
+
+test('a new epoch is stored, and so is a vote for replica 0', () => {
+  const replica = new Replica(1, 4)
+  const stored = () => new QuorumStateFile(replica.disk, '/meta').read()?.epoch
+  assert.equal(stored(), 4)
+  assert.deepEqual([replica.votesFor(2, 5, 0), stored()], [false, 5])
+  assert.equal(replica.votesFor(0, 5), true)
+  replica.restart()
+  assert.equal(replica.votesFor(2, 5), false)
+})
+
+test('a vote belongs to the directory of the candidate', () => {
+  const replica = new Replica()
+  const votes = [DIRECTORY_ID, 'anotherDirectoryId000A', DIRECTORY_ID].map((directoryId) => replica.votesFor(2, 5, 100, directoryId))
+  assert.deepEqual(votes, [true, false, true])
+})
+
+test('a leader follows the leader of a later epoch', () => {
+  const replica = new Replica()
+  replica.win()
+  replica.follow(2, 9)
+})
+
+test('a refused pre-vote names the leader of the epoch', () => {
+  const replica = new Replica()
+  replica.wait(5000)
+  const topics = [{ topicName: TOPIC_NAME, partitions: [{ leaderEpoch: 0, leaderId: 0 }] }]
+  const nodeEndpoints = [{ nodeId: 0, host: 'replica-0', port: 9093 }]
+  replica.answer(2, { api: 'Vote', body: received(protocol.VoteResponse, 2, { topics, nodeEndpoints }) })
+  assert.deepEqual([replica.node.role, replica.node.leaderId], ['follower', 0])
+})
+
+test('a follower truncates its whole log if it shares no epoch with the leader', () => {
+  const replica = new Replica(1)
+  replica.follow(2, 2)
+  replica.flushed(1)
+  replica.fetched(2, { divergingEpoch: { epoch: 0, endOffset: 0 } })
+  assert.equal(replica.node.endOffset, 0)
+})
+
+describe('a static voter that has described itself', () => {
+  const answered = (response: protocol.Input<typeof protocol.UpdateRaftVoterResponse>): Replica => {
+    const replica = new Replica()
+    replica.follow(2, 2)
+    for (let fetches = 0; fetches < 2; fetches++) {
+      replica.wait(1000)
+      replica.fetched(2, {})
+    }
+    replica.wait(1500)
+    replica.answer(2, { api: 'UpdateRaftVoter', body: received(protocol.UpdateRaftVoterResponse, 0, response) })
+    return replica
+  }
+
+  test('does not repeat it for the same leader', () => {
+    const replica = answered({ currentLeader: { leaderId: 2, leaderEpoch: 2 } })
+    replica.wait(1500)
+    replica.fetched(2, {})
+    assert.deepEqual([replica.node.role, replica.hasAsked('UpdateRaftVoter', 2)], ['follower', false])
+  })
+
+  test('follows the leader that a refusal names', () => {
+    const currentLeader = { leaderId: 7, leaderEpoch: 3, host: 'replica-7', port: 9093 }
+    assert.equal(answered({ errorCode: protocol.errorCodes.FENCED_LEADER_EPOCH, currentLeader }).hasAsked('Fetch', 7), true)
+  })
+})
+
+/** A snapshot with the voters 1 to 4. */
+function snapshotAt(id: OffsetAndEpoch): Uint8Array {
+  const voters = new VoterSet([1, 2, 3, 4].map((voter) => ({ ...voterOf(voter), key: { id: voter, directoryId: DIRECTORY_ID } })))
+  return Buffer.concat(encodeSnapshot(id, { lastContainedLogTimestampMs: 0, kraftVersion: 1, voters }, [], 0))
+}
+
+function startedWith(id: OffsetAndEpoch, replica = new Replica(1, 1, 2)): Replica {
+  new SnapshotStore(replica.disk, '/meta').write(id, [snapshotAt(id)])
+  replica.restart()
+  return replica
+}
+
+describe('after a restart', () => {
+  const rangeOf = ({ node }: Replica) => [node.startOffset, node.highWatermark, node.endOffset]
+
+  test('the log is kept only if it continues the snapshot', () => {
+    assert.deepEqual(rangeOf(startedWith({ offset: 2, epoch: 1 })), [0, 2, 3])
+    assert.deepEqual(rangeOf(startedWith({ offset: 3, epoch: 1 })), [3, 3, 3])
+    assert.deepEqual(rangeOf(startedWith({ offset: 2, epoch: 3 })), [2, 2, 2])
+  })
+
+  test('an empty log has the epoch of its snapshot', () => {
+    const replica = new Replica()
+    replica.log.truncateFullyAndStartAt({ offset: 5, epoch: 0 })
+    assert.equal(startedWith({ offset: 5, epoch: 4 }, replica).log.lastFetchedEpoch(), 4)
+  })
+})
+
+describe('a snapshot that is being fetched', () => {
+  const snapshotId = { endOffset: 9, epoch: 2 }
+  const bytes = snapshotAt({ offset: 9, epoch: 2 })
+  const files = ({ disk }: Replica) => disk.list('/meta').filter((name) => name.includes('checkpoint'))
+  const piece = (replica: Replica, fields: object): void => {
+    const partitions = [{ snapshotId, size: bytes.length, currentLeader: { leaderId: 2, leaderEpoch: 2 }, ...fields }]
+    replica.wait(1500)
+    replica.answer(2, { api: 'FetchSnapshot', body: received(protocol.FetchSnapshotResponse, 1, { topics: [{ partitions }] }) })
+  }
+  const halfFetched = (): Replica => {
+    const replica = new Replica(1)
+    replica.follow(2, 2)
+    replica.flushed(1)
+    replica.fetched(2, { highWatermark: 1 })
+    replica.node.writeSnapshot({ wallMs: 0, steadyMs: 0 }, { offset: 1, epoch: 1 }, 0, [])
+    replica.fetched(2, { snapshotId })
+    piece(replica, { unalignedRecords: bytes.subarray(0, 50) })
+    assert.equal(files(replica).length, 2)
+    return replica
+  }
+
+  test('replaces the log, the voters and older snapshots', () => {
+    const replica = halfFetched()
+    piece(replica, { position: 50, unalignedRecords: bytes.subarray(50) })
+    assert.deepEqual([replica.node.highWatermark, replica.node.voters.ids()], [9, [1, 2, 3, 4]])
+    assert.deepEqual(files(replica), ['00000000000000000009-0000000002.checkpoint'])
+  })
+
+  test('is removed if the leader has deleted it, and the next request follows at once', () => {
+    const replica = halfFetched()
+    piece(replica, { errorCode: protocol.errorCodes.SNAPSHOT_NOT_FOUND, unalignedRecords: new Uint8Array(0) })
+    assert.deepEqual([files(replica).length, replica.hasAsked('UpdateRaftVoter', 2)], [1, true])
+  })
+
+  test('is removed when the leader changes', () => {
+    const replica = halfFetched()
+    replica.follow(3, 3)
+    assert.equal(files(replica).length, 1)
+  })
 })

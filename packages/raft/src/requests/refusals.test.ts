@@ -6,6 +6,9 @@ import { errorByCode, ZERO_UUID } from '@samsa/protocol'
 
 import { RaftCluster, received, transported } from '../../test/raft-cluster.ts'
 import type { QuorumRequest, RaftEffect } from '../messages.ts'
+import { Peers } from '../peers.ts'
+import { usualTiming } from '../replica.ts'
+import { successorDelayMs } from './end-quorum-epoch.ts'
 import { METADATA_TOPIC as topicName, METADATA_TOPIC_ID as topicId } from './checks.ts'
 
 type Request = Parameters<typeof received>[0]
@@ -179,5 +182,44 @@ test('a voter that fetches a snapshot keeps its leader from resigning', () => {
     quorum.nowMs += laterMs
     leader.tick(quorum.now)
     assert.equal(leader.role, role)
+  }
+})
+
+test('each successor waits twice as long as the one before, and other voters wait longest', () => {
+  assert.deepEqual(
+    [0, 1, 2, 3, -1].map((position) => successorDelayMs(usualTiming, position, 4)),
+    [0, 125, 250, 500, 1000],
+  )
+})
+
+test('a request that has timed out is reported once', () => {
+  const peers = new Peers(100, 10)
+  peers.sent(1, 0)
+  assert.deepEqual(
+    [99, 100, 100].map((nowMs) => peers.isInTrouble(1, nowMs)),
+    [false, true, false],
+  )
+})
+
+test('only the leader counts observers, and new voters are committed with their record', () => {
+  const quorum = new Quorum()
+  const leader = quorum.node(quorum.leader())
+  assert.deepEqual([leader.observerCount(quorum.now), quorum.node(quorum.follower).observerCount(quorum.now)], [1, 0])
+  assert.equal(leader.votersAreCommitted, true)
+  quorum.errorOf({ api: 'RemoveRaftVoter', body: quorum.voter(quorum.follower) })
+  assert.equal(leader.votersAreCommitted, false)
+})
+
+test('the leader of two voters resigns without the other, and the leader of one does not', () => {
+  for (const [voters, isLeader] of [
+    [[1], true],
+    [[1, 2], false],
+  ] as const) {
+    const cluster = new RaftCluster(voters)
+    for (const id of voters) cluster.start(id)
+    cluster.advance(5000)
+    const leader = cluster.node(cluster.leader())
+    leader.tick({ wallMs: 0, steadyMs: cluster.nowMs + 5000 })
+    assert.equal(leader.isLeader, isLeader)
   }
 })

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import type { EncodedRecord, AppendEffect } from '@samsa/coordinator'
 import { unreachable } from '@samsa/stdx'
 import { ScriptedEffects } from '@samsa/coordinator/testing'
@@ -63,6 +64,7 @@ export class ScriptedHost extends ScriptedEffects<GroupRecord> {
   }
 
   protected override write({ records, isApplied, producer }: AppendEffect<GroupRecord>): void {
+    assert.ok(records.length > 0, 'an append has records')
     const producerId = producer?.producerId ?? -1
     for (const record of records) {
       this.log.push({ ...encodeGroupRecord(record), producerId })

@@ -48,6 +48,7 @@ test('the assignors return the same assignments as those of Apache Kafka', () =>
     if (step.sequence !== sequence) targets = new Map()
     sequence = step.sequence
     const made = (step.assignor === 'range' ? assignRanges : assignUniformly)(inputOf(step, targets))
+    for (const topics of made.values()) for (const partitions of topics.values()) assert.ok(partitions.size > 0)
     const shown = step.members.map(([memberId]) => [
       memberId,
       step.topics

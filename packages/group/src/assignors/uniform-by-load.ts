@@ -141,6 +141,5 @@ function byPartitionsPerSubscriber(a: Topic, b: Topic): number {
   if (order !== 0) return order
   const [high, low] = a.sortKey
   const [otherHigh, otherLow] = b.sortKey
-  if (high !== otherHigh) return high < otherHigh ? -1 : 1
-  return low < otherLow ? -1 : low > otherLow ? 1 : 0
+  return Number(high - otherHigh || low - otherLow)
 }

@@ -4,6 +4,8 @@ import { decodeGroupRecord, encodeGroupRecord } from '../record.ts'
 import type { GroupRecord } from '../record.ts'
 import { GroupShard } from '../shard.ts'
 import { defaultGroupSettings } from '../group-settings.ts'
+import { newMember } from './consumer-member.ts'
+import { countRegexes, isHomogeneous, Subscriptions } from './subscriptions.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 
 const TOPIC = 'mmmmmmmmmmmmmmmmmmmmmA'
@@ -71,4 +73,47 @@ test('tombstones of missing entries are ignored', () => {
   shard.apply({ type: 'ConsumerGroupMemberMetadata', key: member, value: null }, 0, -1)
   shard.apply({ type: 'ConsumerGroupMetadata', key: { groupId: 'g' }, value: null }, 1, -1)
   assert.equal(shard.group('g'), undefined)
+})
+
+test('the tombstone of a current assignment releases the partitions', () => {
+  assert.deepEqual(epochsOf(loaded([current(4, 0, null), { ...current(4, 0, null), value: null }])), [])
+})
+
+test('a removed member releases its instance id', () => {
+  const group = loaded([current(4, 0, null)])
+  group.updateMember({ ...newMember('s'), instanceId: 'i' })
+  group.removeMember('s')
+  assert.equal(group.staticMembers.size, 0)
+})
+
+test('the assignor that most members prefer is used, and of two equal ones the last by name', () => {
+  const group = loaded([current(4, 0, null)])
+  const uniform = { ...newMember('a'), serverAssignor: 'uniform' }
+  group.updateMember(uniform)
+  group.updateMember({ ...newMember('b'), serverAssignor: 'range' })
+  assert.deepEqual([group.preferredAssignor(), group.preferredAssignor(uniform, newMember('a'))], ['uniform', 'range'])
+})
+
+test('an empty group accepts any classic member with a protocol', () => {
+  const group = loaded([current(4, 0, null)])
+  group.removeMember('m')
+  assert.deepEqual(
+    [['range'], []].map((names) => group.supportsClassicProtocols('consumer', names)),
+    [true, false],
+  )
+})
+
+test('subscriptions with an expression are homogeneous if all members have only that', () => {
+  const subscriptions = new Subscriptions()
+  const regexes = new Map([['t.*', 2]])
+  subscriptions.replaceMatches([], ['t1', 't2'])
+  subscriptions.replaceMatches(['t1', 't2'], ['t2'])
+  assert.deepEqual([...subscriptions.topics.keys()], ['t2'])
+  assert.deepEqual(
+    [2, 3].map((members) => isHomogeneous(regexes, subscriptions.topics, members)),
+    [true, false],
+  )
+  subscriptions.replaceNames([], ['t2'])
+  assert.equal(isHomogeneous(regexes, subscriptions.topics, 2), false)
+  assert.equal(countRegexes(regexes, { ...newMember('a'), subscribedTopicRegex: 't.*' }, undefined).get('t.*'), 1)
 })

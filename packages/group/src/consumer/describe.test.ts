@@ -49,3 +49,48 @@ test('only consumer groups are described', () => {
   const { errorCode, errorMessage } = describe(host, 'g') ?? {}
   assert.deepEqual([errorCode, errorMessage], [69, 'Group g not found.'])
 })
+
+function joined(host: ScriptedHost, ...values: [string, string][]) {
+  new ConsumerScript().join(host, 'a', new Values(new Map(values)), () => {})
+  const group = host.shard.group('g')
+  assert.ok(group?.type === 'consumer')
+  return group
+}
+
+test('DescribeGroups reports other groups as dead, and from version 6 with the reason', () => {
+  const host = new ScriptedHost(settings)
+  joined(host)
+  const messages: unknown[] = []
+  for (const version of [5, 6]) {
+    host.perform(
+      host.shard.describe(host.nowMs, ['g', 'h'], version, (groups) => messages.push(...groups.map((each) => each.errorMessage))),
+    )
+  }
+  assert.deepEqual(messages, [undefined, undefined, 'Group g is not a classic group.', 'Group h not found.'])
+  assert.equal(describe(host, 'g')?.members?.[0]?.memberType, 1)
+})
+
+test('the topics of a group are checked again only after a change, or if its new epoch was not written', () => {
+  const host = new ScriptedHost(settings)
+  host.setTopic('t', 1)
+  joined(host)
+  const group = joined(host, ['regex', 't.*'])
+  assert.equal(group.isMetadataStale(host.nowMs), false)
+  host.refusal = 15
+  host.advance(0)
+  assert.equal(group.isMetadataStale(host.nowMs), true)
+})
+
+test('the next rebalance removes the topic metadata that Kafka wrote before 4.1', () => {
+  const host = new ScriptedHost(settings)
+  host.shard.apply({ type: 'ConsumerGroupPartitionMetadata', key: { groupId: 'g' }, value: { topics: [] } }, 0, -1)
+  assert.equal(joined(host).hasPartitionMetadataRecord, false)
+})
+
+test('an expression is resolved over several turns if there are many topics', () => {
+  const host = new ScriptedHost(settings)
+  for (let topic = 0; topic < 500; topic++) host.setTopic(`${topic}`.padEnd(240, 't'), 1)
+  const group = joined(host, ['regex', '7t.*'])
+  host.advance(0)
+  assert.equal(group.subscribedTopics.size, 1)
+})

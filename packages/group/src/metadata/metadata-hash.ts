@@ -20,7 +20,7 @@ export class TopicHashes {
     for (const name of subscribed) if (topics.topic(name) !== undefined) names.push(name)
     if (names.length === 0) return 0n
     // Java compares UTF-16 units, as `<` does.
-    names.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))
+    names.sort()
     const bytes = Buffer.allocUnsafe(names.length * 8)
     names.forEach((name, index) => bytes.writeBigUInt64LE(this.#topicHash(topics, name), index * 8))
     return BigInt.asIntN(64, xxh3(bytes))

@@ -3,8 +3,10 @@ import { test } from 'node:test'
 import * as protocol from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { filled } from '../../test/messages.ts'
+import { makeRecord } from '../records/make-record.ts'
 import { ScriptedController, uuidOf } from '../testing/scripted-controller.ts'
 import { activationRecords } from './activation.ts'
+import { completeReassignment, planReassignment } from './reassignment.ts'
 
 const code = protocol.errorCodes
 const context = { nowMs: 0, apiVersion: 3 }
@@ -35,9 +37,9 @@ class Cluster extends ScriptedController {
     return this.apply(this.controller.registerBroker(context, filled(protocol.BrokerRegistrationRequest, request))).errorCode
   }
 
-  heartbeat(brokerId: number, more: Input<typeof protocol.BrokerHeartbeatRequest> = {}) {
+  heartbeat(brokerId: number, more: Input<typeof protocol.BrokerHeartbeatRequest> = {}, nowMs = 0) {
     const request = { brokerId, brokerEpoch: this.epochOf(brokerId), currentMetadataOffset: this.log.length - 1, ...more }
-    return this.apply(this.controller.brokerHeartbeat(context, filled(protocol.BrokerHeartbeatRequest, request)))
+    return this.apply(this.controller.brokerHeartbeat({ ...context, nowMs }, filled(protocol.BrokerHeartbeatRequest, request)))
   }
 
   create(name: string, ...replicas: number[][]) {
@@ -197,4 +199,70 @@ test('a new cluster without ELR stores no min.insync.replicas, and an open trans
     records.map(({ type }) => type),
     ['AbortTransactionRecord', 'BeginTransactionRecord', 'FeatureLevelRecord', 'EndTransactionRecord'],
   )
+})
+
+test('a broker must support the kraft.version of the quorum', () => {
+  const older = features.filter(({ name }) => name !== 'kraft.version')
+  assert.equal(new Cluster().begin().register(2, { features: older }), code.UNSUPPORTED_VERSION)
+})
+
+test('a fenced broker does not delay the controlled shutdown of another', () => {
+  for (const isDead of [true, false]) {
+    const cluster = new Cluster().begin().addBrokers([1, 2, 3])
+    const heartbeat = (brokerId: number, wantShutDown: boolean) => cluster.heartbeat(brokerId, { wantShutDown }, 8000).shouldShutDown
+    cluster.create('t', [1, 2])
+    cluster.heartbeat(3)
+    heartbeat(1, true)
+    heartbeat(2, false)
+    if (isDead) cluster.apply(cluster.controller.fenceDeadBroker(context, 3, cluster.epochOf(3)))
+    else cluster.replay(cluster.controller.tick(11_000))
+    assert.equal(heartbeat(1, true), true)
+  }
+})
+
+test('a reassignment is listed by topic, and another one with the same replication factor may replace it', () => {
+  const cluster = new Cluster().begin().addBrokers([1, 2, 3])
+  cluster.create('t', [1])
+  for (const replicas of [[2], [3]]) {
+    const request = {
+      timeoutMs: 1,
+      allowReplicationFactorChange: false,
+      topics: [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }],
+    }
+    cluster.apply(cluster.controller.alterPartitionReassignments(context, request))
+  }
+  const topics = ['t', 'unknown'].map((name) => ({ name, partitionIndexes: [0, 9] }))
+  assert.deepEqual(cluster.controller.listPartitionReassignments(context, { timeoutMs: 1, topics }).response.topics, [
+    { name: 't', partitions: [{ partitionIndex: 0, replicas: [3, 1, 2], addingReplicas: [3], removingReplicas: [1, 2] }] },
+  ])
+  assert.equal(completeReassignment(planReassignment([1], []), [1]), undefined)
+})
+
+test('unclean elections are held for 1,000 partitions at a time, and continue soon', () => {
+  const cluster = new Cluster({ brokerSessionTimeoutMs: Infinity }).begin().addBrokers([0, 1])
+  cluster.create('t', ...Array.from({ length: 1001 }, () => [0, 1]))
+  for (const brokerId of [0, 1]) cluster.heartbeat(brokerId, { wantFence: true })
+  cluster.heartbeat(0)
+  cluster.replay([
+    makeRecord('ConfigRecord', 0, { resourceType: 2, resourceName: 't', name: 'unclean.leader.election.enable', value: 'true' }),
+  ])
+  cluster.failOver()
+  const elections = [300_000, 300_010].map((nowMs) => {
+    const records = cluster.controller.tick(nowMs)
+    cluster.replay(records)
+    return records.length
+  })
+  assert.deepEqual(elections, [1000, 1])
+})
+
+test('a deleted configuration leaves the others of its resource', () => {
+  const cluster = new Cluster().begin()
+  for (const [name, value] of [
+    ['a', '1'],
+    ['b', '2'],
+    ['a', null],
+  ] as const) {
+    cluster.replay([makeRecord('ConfigRecord', 0, { resourceType: 4, resourceName: '', name, value })])
+  }
+  assert.deepEqual(cluster.controller.image.configs.get('4:')?.values, new Map([['b', '2']]))
 })

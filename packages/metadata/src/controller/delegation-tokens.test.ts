@@ -102,3 +102,10 @@ test('expired tokens are removed at an interval, 1000 at a time', () => {
     ],
   )
 })
+
+test('an HMAC finds only its own token', () => {
+  const { create, expire, renew } = scene()
+  assert.equal(expire('alice', 5000, -1), 5000)
+  create()
+  assert.equal(renew('alice', 5000, 0), -ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
+})

@@ -5,8 +5,12 @@ import fc from 'fast-check'
 
 import { PersistentMap } from './persistent-map.ts'
 
-/** Few keys, some with equal hashes or equal lower bits, so that the test covers all kinds of nodes. */
-const key = fc.oneof(fc.constantFrom('Aa', 'BB', 'AaAa', 'BBBB', 'AaBB', 'BBAa'), fc.string({ maxLength: 3 }), fc.nat(2000).map(String))
+/** Few keys, some with equal FNV-1a hashes or equal lower bits, so that the test covers all kinds of nodes. */
+const key = fc.oneof(
+  fc.constantFrom('costarring', 'liquid', 'declinate', 'macallums'),
+  fc.string({ maxLength: 3 }),
+  fc.nat(2000).map(String),
+)
 const change = fc.record({ key, value: fc.option(fc.integer(), { nil: undefined }) })
 
 describe('a persistent map', () => {
@@ -55,5 +59,6 @@ describe('a persistent map', () => {
     ])
     assert.equal(map.builder().build(), map)
     assert.equal(map.set('c', {}).get('a'), map.get('a'))
+    assert.deepEqual([map.set('c', {}).size, map.size], [3, 2])
   })
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
-import { decodeMessage, encodeMessage, VoteRequest, VoteResponse } from '@samsa/protocol'
+import { decodeMessage, encodeMessage, Refusal, VoteRequest, VoteResponse } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { MemoryLog, QuorumStateFile, RaftNode, SnapshotStore, usualTiming } from '@samsa/raft'
 import type { Moment, RaftEffect } from '@samsa/raft'
@@ -260,7 +260,7 @@ describe('the quorum controller', () => {
     assert.equal(answers.length, 0)
     node.run(node.controller.request(node.now, { api: 'Vote', apiVersion: 2, body }, 1))
     assert.equal(node.controller.isActive, false)
-    assert.deepEqual(answers, [{ errorCode: 41, errorMessage: 'No controller appears to be active.' }])
+    assert.deepEqual(answers, [new Refusal('NOT_CONTROLLER', 'No controller appears to be active.')])
     assert.deepEqual(node.createTopic('b'), answers)
   })
 
@@ -371,4 +371,17 @@ test('the host gets the effects that the controller has acted on itself', () => 
       { do: 'committed', highWatermark: 6 },
     ],
   )
+})
+
+test('an operation without records is answered at once if the log is committed', () => {
+  assert.equal(new Node().start().createTopic('invalid name').length, 1)
+})
+
+test('a controller starts from its snapshot if the log before it is deleted', () => {
+  const node = new Node().start()
+  node.register()
+  for (let topic = 0; topic < 20; topic++) node.createTopic(`t${topic}`)
+  node.flush()
+  node.log.deleteBefore(node.raft.snapshot()?.id ?? assert.fail())
+  assert.deepEqual(contents(new Node(node.log, node.disk).start().loader), contents(node.loader))
 })

@@ -172,3 +172,9 @@ test('the refusal of a corrupt batch names its stored checksum', () => {
   const outcome = new LogWorld().log.appendAsFollower(batch(0).fill(1, 17, 21), 1, 1000)
   assert.match('reason' in outcome ? outcome.reason : '', /stored crc = 16843009/)
 })
+
+test('a follower appends what its leader wrote before segment.bytes was lowered', () => {
+  const { log } = new LogWorld({ segmentBytes: batch(0).length })
+  for (const offset of [0, 2]) assert.equal(log.appendAsFollower([batch(offset), batch(offset + 1)], 1, 1000).errorCode, 0)
+  assert.deepEqual([log.logEndOffset, log.segmentCount], [4, 2])
+})

@@ -102,7 +102,8 @@ export class LogAppender {
   #write(bytes: Uint8Array, placed: Placed, logAppendTimeMs: number, options: AppendOptions): AppendOutcome {
     const { log, name, producers, isVerificationEnabled, failed } = this.#options
     const { segmentBytes } = log.config
-    if (bytes.length > segmentBytes) {
+    // A follower may fetch from a segment that was written with a larger `segment.bytes`.
+    if (bytes.length > segmentBytes && options.origin !== 'replication') {
       return this.#refuse(
         RECORD_LIST_TOO_LARGE,
         `Message batch size is ${bytes.length} bytes in append to partition ${name}, which exceeds the maximum configured segment size of ${segmentBytes}.`,
@@ -128,6 +129,8 @@ export class LogAppender {
     const { firstOffset, lastOffset, maxTimestampMs } = placed
     this.#assignEpochs(bytes)
     if (log.shouldRoll(bytes.length, maxTimestampMs, lastOffset, nowMs)) rollAt(firstOffset, nowMs)
+    // Reading the index can fail, which must happen before the marker is written.
+    if (updates.completed.length > 0) log.active.transactionIndex.entries()
     log.append(bytes, lastOffset)
     this.#applyProducers(updates, lastOffset + 1)
     const awaitsFlush = log.logEndOffset - log.recoveryPoint >= log.config.flushMessages

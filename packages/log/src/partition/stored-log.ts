@@ -275,7 +275,7 @@ export class StoredLog implements PartitionLog {
 
   truncateTo(offset: number): boolean {
     if (this.isOffline) return false
-    return this.#guard(false, () => {
+    return this.#truncating(false, () => {
       const { log, logEndOffset } = this
       if (offset >= logEndOffset) {
         this.#epochs.truncateFromEnd(logEndOffset)
@@ -302,7 +302,7 @@ export class StoredLog implements PartitionLog {
 
   truncateFullyAndStartAt(offset: number, logStartOffset: number = offset): void {
     if (this.isOffline) return
-    this.#guard(undefined, () => {
+    this.#truncating(undefined, () => {
       this.#swap?.finishNow()
       this.log.truncateFullyAndStartAt(offset, this.#options.clock.nowMs())
       this.flushQueue.truncated(0)
@@ -470,12 +470,17 @@ export class StoredLog implements PartitionLog {
     this.#options.onFailed(error)
   }
 
-  #guard<T>(onFailure: T, run: () => T): T {
+  /** After an incomplete truncation the producers and epochs do not match the segments. Only recovery repairs that, so no fault is temporary. */
+  #truncating<T>(onFailure: T, run: () => T): T {
+    return this.#guard(onFailure, run, ({ path, message }) => new DiskError('EIO', path, `A truncation is incomplete: ${message}`))
+  }
+
+  #guard<T>(onFailure: T, run: () => T, escalate?: (passing: DiskError) => DiskError): T {
     try {
       return run()
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
-      this.fail(error)
+      this.fail(escalate !== undefined && isPassing(error) ? escalate(error) : error)
       return onFailure
     }
   }

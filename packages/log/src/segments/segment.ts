@@ -139,10 +139,10 @@ export class Segment {
    */
   append(bytes: Uint8Array, indexIntervalBytes: number): void {
     if (this.#isNew) this.#makeFiles()
+    if (!this.#indexesHaveRoom) this.#makeRoom()
     this.file.get().write([bytes], this.sizeBytes)
     this.isDirty = true
     this.heat.wrote(bytes.length)
-    if (!this.#indexesHaveRoom) this.#makeRoom()
     this.noteBatches(bytes, indexIntervalBytes)
   }
 
@@ -182,6 +182,7 @@ export class Segment {
   }
 
   writeIndexes(): void {
+    this.transactionIndex.writeOut()
     if (this.offsetIndex.unwrittenCount === 0 && this.timeIndex.unwrittenCount === 0) return
     this.offsetIndex.writeOut()
     this.timeIndex.writeOut()
@@ -329,6 +330,7 @@ export class Segment {
     this.timeIndex.maybeAppend(timestampMs, offset)
     this.offsetIndex.trim()
     this.timeIndex.trim()
+    this.transactionIndex.writeOut()
     this.indexesDirty = true
     this.#indexesHaveRoom = false
   }

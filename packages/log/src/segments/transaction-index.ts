@@ -1,3 +1,4 @@
+import { DiskError, isPassing } from '@samsa/ports'
 import { readInt16, readInt64, writeInt16, writeInt64 } from '@samsa/protocol'
 import type { IndexFile } from './index-file.ts'
 
@@ -31,6 +32,7 @@ export class TransactionIndex {
   readonly file: IndexFile
   #entries: AbortedEntry[] | undefined
   #isReadable = true
+  #unwrittenCount = 0
 
   constructor(file: IndexFile, knownEmpty: boolean) {
     this.file = file
@@ -51,12 +53,26 @@ export class TransactionIndex {
   }
 
   append(entry: AbortedEntry): void {
+    this.#loaded().push(entry)
+    this.#unwrittenCount++
+    try {
+      this.writeOut()
+    } catch (error) {
+      // The marker is in the log, so readers need the entry now. The file needs it before the next flush.
+      if (!(error instanceof DiskError && isPassing(error))) throw error
+    }
+  }
+
+  writeOut(): void {
+    if (this.#unwrittenCount === 0) return
     const entries = this.#loaded()
-    this.file.write(encodeAborted([entry]), entries.length * ABORTED_ENTRY_BYTES)
-    entries.push(entry)
+    const first = entries.length - this.#unwrittenCount
+    this.file.write(encodeAborted(entries.slice(first)), first * ABORTED_ENTRY_BYTES)
+    this.#unwrittenCount = 0
   }
 
   truncateTo(offset: number): void {
+    this.writeOut()
     const entries = this.#loaded()
     const count = entries.findIndex((entry) => entry.lastOffset >= offset)
     if (count < 0) return
@@ -66,6 +82,7 @@ export class TransactionIndex {
 
   reset(): void {
     this.#entries = []
+    this.#unwrittenCount = 0
     this.#isReadable = true
     if (this.file.exists()) this.file.resize(0)
   }

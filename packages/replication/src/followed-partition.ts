@@ -6,6 +6,7 @@ import { assert } from '@samsa/stdx'
 /** The log operations that a follower needs. */
 export type FollowerLog = Pick<
   PartitionLog,
+  | 'isOffline'
   | 'logStartOffset'
   | 'logEndOffset'
   | 'highWatermark'
@@ -36,7 +37,10 @@ type EpochEnd = FetchedPartition['divergingEpoch']
 /** The result of a fetch. `retry`: fetch again after a pause. `outOfRange`: first request the leader's end offset. `failed`: wait for new metadata or a working disk. */
 export type FetchOutcome = 'fetched' | 'truncated' | 'outOfRange' | 'retry' | 'failed'
 
-const { CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, INVALID_RECORD, OFFSET_OUT_OF_RANGE } = errorCodes
+const { CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, INVALID_RECORD, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE } = errorCodes
+
+/** A storage error is temporary if the log stays online. */
+const RETRIED_APPENDS: ReadonlySet<number> = new Set([CORRUPT_MESSAGE, INVALID_RECORD, KAFKA_STORAGE_ERROR])
 
 /** A replica that follows its leader in one leader epoch (Kafka's PartitionFetchState, and the decisions of its AbstractFetcherThread). */
 export class FollowedPartition {
@@ -144,7 +148,7 @@ export class FollowedPartition {
         log.truncateFullyAndStartAt(batchHeader.baseOffset(records, 0))
         outcome = log.appendAsFollower(records, this.leaderEpoch, nowMs)
       }
-      if (outcome.errorCode !== 0) return outcome.errorCode === CORRUPT_MESSAGE || outcome.errorCode === INVALID_RECORD ? 'retry' : 'failed'
+      if (outcome.errorCode !== 0) return RETRIED_APPENDS.has(outcome.errorCode) && !log.isOffline ? 'retry' : 'failed'
       if ('awaitsFlush' in outcome && outcome.awaitsFlush) this.awaitsFlush = true
     }
     this.#goOn()
@@ -170,10 +174,10 @@ export class FollowedPartition {
     return own.leaderEpoch === epoch ? Math.min(own.endOffset, endOffset) : own.endOffset
   }
 
-  #truncate(offset: number): 'truncated' {
+  #truncate(offset: number): FetchOutcome {
     this.log.truncateTo(Math.min(offset, this.log.logEndOffset))
     this.#goOn()
-    return 'truncated'
+    return this.log.isOffline ? 'failed' : 'truncated'
   }
 
   #goOn(): void {

@@ -163,8 +163,8 @@ export class ReplicaFetcher {
         else if (partition.asksFor === 'leaderEnd') partition.leaderEndsAt(offset)
         else partition.leaderStartsAt(offset)
         if (partition.asksFor !== 'records') continue
-        this.#lost.delete(partition)
-        if (errorCode === 0) this.#changed.add(partition)
+        // A partition whose truncation has failed is no longer followed.
+        if (this.#lost.delete(partition) && errorCode === 0) this.#changed.add(partition)
       }
     }
   }

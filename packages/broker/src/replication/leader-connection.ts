@@ -31,6 +31,7 @@ const listOffsets = { request: ListOffsetsRequest, response: ListOffsetsResponse
 const REPLICA_STATE_VERSION = 15
 /** How long a new partition waits for the response to a fetch that was sent without it. */
 const PATIENCE_MS = 20
+const FLUSH_RETRY_MS = 50
 
 /** Replicates partitions from one leader over one connection, one request at a time: the sockets and timers of a `ReplicaFetcher`. */
 export class LeaderConnection {
@@ -178,11 +179,20 @@ export class LeaderConnection {
     if (missing === 0) this.#done()
     for (const partition of partitions) {
       partition.awaitsFlush = false
-      partition.log.whenFlushed(partition.fetchOffset, () => {
+      this.#flush(partition, () => {
         missing--
         if (missing === 0) this.#done()
       })
     }
+  }
+
+  /** Repeats a flush that failed temporarily. A log that is offline is no longer fetched. */
+  #flush(partition: FollowedPartition, done: () => void): void {
+    const { log, fetchOffset } = partition
+    log.whenFlushed(fetchOffset, (isDurable) => {
+      if (isDurable || log.isOffline || this.#isClosed) done()
+      else this.#options.turnParts.world.clock.after(FLUSH_RETRY_MS, () => this.#flush(partition, done))
+    })
   }
 
   #done(): void {

@@ -69,6 +69,20 @@ test('a replica with a new disk is no eligible leader after a clean stop, and co
   assert.equal(cluster.nodes.metric(9, 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total'), 1)
 })
 
+test('a last leader with a new disk does not erase the records of the other replicas', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('t', [2, 1])
+  await cluster.write(2, 't', { count: 3 })
+  await cluster.stop(1)
+  await cluster.stop(2)
+  replaceDirectory(cluster, 2)
+  await cluster.restart(2)
+  await cluster.restart(1)
+  assert.deepEqual([cluster.replica(1, 't').registration.leader, cluster.replica(1, 't').log?.logEndOffset], [-1, 3])
+  await cluster.configure({ 'unclean.leader.election.enable': 'true' }, 't')
+  await cluster.timeUntil(() => cluster.replica(2, 't').log?.logEndOffset === 3)
+})
+
 test('the only replica leads again with a new disk, as an unclean election', async () => {
   const cluster = await OperatedCluster.start()
   await cluster.create('t', [2])
@@ -128,4 +142,27 @@ test('a record on which a follower has failed is committed without a further wri
   failDirectory(cluster, 2)
   await cluster.write(1, 't', { acks: 1 })
   assert.ok((await cluster.timeUntil(() => cluster.replica(1, 't').log?.highWatermark === 1)) < 4000)
+})
+
+test('a follower continues after a write that failed for lack of memory', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('t', [1, 2])
+  const { volume } = cluster.nodes.machine(2)
+  volume.fault = (action, path) => (action === 'write' && path.includes('/t-0/') ? 'ENOMEM' : undefined)
+  await cluster.write(1, 't', { acks: 1 })
+  await cluster.run(200)
+  volume.fault = undefined
+  await cluster.timeUntil(() => cluster.replica(2, 't').log?.logEndOffset === 1)
+})
+
+test('a follower reports a record only after the flush that its topic requires has succeeded', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('t', [1, 2], { 'flush.messages': '1' })
+  const { volume } = cluster.nodes.machine(2)
+  volume.fault = (action, path) => (action === 'sync' && path.includes('/t-0/') ? 'ENOMEM' : undefined)
+  await cluster.write(1, 't', { acks: 1 })
+  await cluster.run(500)
+  assert.equal(cluster.replica(1, 't').log?.highWatermark, 0)
+  volume.fault = undefined
+  assert.ok((await cluster.timeUntil(() => cluster.replica(1, 't').log?.highWatermark === 1)) < 1000)
 })

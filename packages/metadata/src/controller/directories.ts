@@ -2,6 +2,8 @@ import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, Input }
 import { pushAll } from '@samsa/stdx'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { isOnlineDirectory } from '../image/directory-id.ts'
+import type { PartitionRegistration } from '../image/metadata-image.ts'
+import { directoryOf } from '../image/partition-registration.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ErrorCode } from './api-error.ts'
 import { staleEpoch } from './brokers.ts'
@@ -39,7 +41,9 @@ export function assignReplicasToDirs(
         // A partition without a leader may have waited for this replica, whose old directory was replaced.
         const moved = { ...partition, directories: partition.directories.with(partition.replicas.indexOf(brokerId), id) }
         const context = partitionContext(state, partition.leader < 0 ? { ...ref, partition: moved } : ref)
-        const record = changePartition(partition, context, { directory: { brokerId, id } })
+        const isReplaced = isOnlineDirectory(id, broker.directories) && !state.hasOnlineDirectory(brokerId, directoryOf(partition, brokerId))
+        const lastKnownElr = isReplaced ? demoteEmptyLeader(partition, brokerId) : undefined
+        const record = changePartition(partition, context, { directory: { brokerId, id }, ...(lastKnownElr && { lastKnownElr }) })
         if (record !== undefined) records.push(record)
         if (!isOnlineDirectory(id, broker.directories)) offline.push(ref)
         return { partitionIndex, errorCode: ErrorCode.NONE }
@@ -48,4 +52,14 @@ export function assignReplicasToDirs(
   }))
   pushAll(records, leaderAndIsrUpdates(state, { remove: brokerId }, offline))
   return { records, atomic: false, response: { errorCode: ErrorCode.NONE, directories } }
+}
+
+/**
+ * The last known ELR after the directory of a replica was replaced; undefined if it stays. If the last leader were elected with an empty log,
+ * the other replicas would delete all their records. A list of several replicas prevents that election, also in Apache Kafka's controller,
+ * and gives the order for an unclean one.
+ */
+function demoteEmptyLeader({ replicas, lastKnownElr }: PartitionRegistration, brokerId: number): number[] | undefined {
+  if (replicas.length === 1 || !lastKnownElr.includes(brokerId)) return undefined
+  return [...(lastKnownElr.length > 1 ? lastKnownElr : replicas).filter((replica) => replica !== brokerId), brokerId]
 }

@@ -23,6 +23,8 @@ export interface PartitionChangeTarget {
   readonly uncleanShutdown?: readonly number[]
   /** The directory that a broker reported for its replica. */
   readonly directory?: { readonly brokerId: number; readonly id: string }
+  /** Replaces the last known ELR of a partition without a leader. */
+  readonly lastKnownElr?: readonly number[]
 }
 
 export interface PartitionContext {
@@ -60,7 +62,7 @@ export function changePartition(
     removing: target.removing ?? partition.removingReplicas,
     adding: target.adding ?? partition.addingReplicas,
     elr: partition.elr,
-    lastKnownElr: partition.lastKnownElr,
+    lastKnownElr: target.lastKnownElr ?? partition.lastKnownElr,
   }
   const completed = completeReassignment(wanted, wanted.isr)
   if (completed !== undefined) Object.assign(wanted, completed, { removing: [], adding: [] })
@@ -79,6 +81,7 @@ export function changePartition(
     !containsAll(record.isr, partition.isr)
   )
     record.leader = partition.leader
+  if (target.lastKnownElr !== undefined) record.lastKnownElr = [...target.lastKnownElr]
   setLastKnownLeader(partition, context.elrEnabled, record)
   setAssignment(partition, wanted, context, target, record)
   const recovery = target.leaderRecoveryState ?? partition.leaderRecoveryState
@@ -93,14 +96,11 @@ export function changePartition(
 function populateElr(partition: PartitionRegistration, wanted: Wanted, minIsr: number, uncleanShutdown: readonly number[]): void {
   if (wanted.isr.length >= minIsr) {
     wanted.elr = []
-    wanted.lastKnownElr = []
     return
   }
   // Apache Kafka also keeps brokers that are no replicas any more. An eligible leader that never comes back then leaves the partition offline.
   const candidates = ascending([...wanted.elr, ...partition.isr]).filter((replica) => wanted.replicas.includes(replica))
   wanted.elr = candidates.filter((replica) => !wanted.isr.includes(replica) && !uncleanShutdown.includes(replica))
-  const known = ascending([...candidates, ...wanted.lastKnownElr])
-  wanted.lastKnownElr = known.filter((replica) => !wanted.isr.includes(replica) && !wanted.elr.includes(replica))
 }
 
 function elect(
@@ -136,11 +136,13 @@ function chooseLeader(
   if (canLead(partition.leader)) return { leader: partition.leader, unclean: false }
   const online = wanted.replicas.find(canLead)
   if (online !== undefined) return { leader: online, unclean: false }
-  const lastKnown = partition.lastKnownElr.length === 1 ? partition.lastKnownElr[0] : undefined
+  const lastKnown = wanted.lastKnownElr.length === 1 ? wanted.lastKnownElr[0] : undefined
   const nobodyEligible = wanted.elr.length === 0 && wanted.isr.length === 0
   if (context.elrEnabled && nobodyEligible && lastKnown !== undefined && context.isAcceptableLeader(lastKnown))
     return { leader: lastKnown, unclean: true }
-  const any = election === 'unclean' ? wanted.replicas.find(context.isAcceptableLeader) : undefined
+  // A last known ELR with several replicas ends with those that have lost their disks.
+  const ranked = wanted.lastKnownElr.length > 1 ? wanted.lastKnownElr.filter((replica) => wanted.replicas.includes(replica)) : []
+  const any = election === 'unclean' ? [...ranked, ...wanted.replicas].find(context.isAcceptableLeader) : undefined
   return any === undefined ? { leader: NO_LEADER, unclean: false } : { leader: any, unclean: true }
 }
 

@@ -18,7 +18,7 @@ export interface LedPartition {
   readonly turn: ReplyTurn
   readonly elect: (leaderEpoch: number) => void
   /** Makes disk operations of this kind fail; undefined: none fail any more. */
-  readonly fail: (action: 'sync' | undefined, error?: 'EIO' | 'ENOMEM') => void
+  readonly fail: (action: 'sync' | 'read' | undefined, error?: 'EIO' | 'ENOMEM') => void
 }
 
 export function openLog({ disk, clock }: World, path: string, flushMessages: number): ReturnType<typeof openPartitionLog> {

@@ -6,8 +6,10 @@ import type { BatchProducer, CoordinatorEffect } from '@samsa/coordinator'
 import { onLedPartition, openLog, sleep } from '../../test/led-partition.ts'
 import type { LedPartition } from '../../test/led-partition.ts'
 import { code } from '../error-codes.ts'
+import { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { CoordinatorShard } from './coordinator-shard.ts'
 import { HostedShard } from './hosted-shard.ts'
+import { HostedShards } from './hosted-shards.ts'
 
 const LONGEST = 200_000
 
@@ -87,6 +89,38 @@ async function onPartition(flushMessages: number, story: (scene: ShardScene) => 
     })
   })
 }
+
+test('a shard stays loaded in the next leader epoch, and is loaded again after a skipped one', async () => {
+  await onPartition(1_000_000, async ({ world, partition, elect, host }) => {
+    const partitions = new HostedPartitions()
+    partitions.add(partition)
+    const shards = new HostedShards(partition.topic, partitions, () => host().hosted)
+    const states = []
+    for (const leaderEpoch of [3, 4, 6]) {
+      elect(leaderEpoch)
+      shards.metadataApplied(undefined)
+      states.push(shards.get(0)?.state)
+      await sleep(world, 100)
+    }
+    assert.deepEqual(states, ['loading', 'active', 'loading'])
+  })
+})
+
+test('loading continues after a temporary disk fault', async () => {
+  await onPartition(1_000_000, async ({ world, fail, host }) => {
+    const [first, next] = [host(), host()]
+    first.hosted.load()
+    await sleep(world, 100)
+    first.hosted.ask((shard) => shard.put(['a'], () => {}))
+    fail('read', 'ENOMEM')
+    next.hosted.load()
+    await sleep(world, 300)
+    assert.equal(next.hosted.state, 'loading')
+    fail(undefined)
+    await sleep(world, 300)
+    assert.deepEqual([next.hosted.state, next.ledger.texts], ['active', ['a']])
+  })
+})
 
 test('another shard loads the records, with committed transactions and without aborted and open ones', async () => {
   await onPartition(1_000_000, async ({ world, log, host }) => {

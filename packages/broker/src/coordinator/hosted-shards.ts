@@ -68,8 +68,8 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
     const hosted = this.#partitions.topic(this.#topic)
     for (const [index, shard] of this.#shards) {
       const partition = hosted?.partitions[index]
-      if (partition === shard.partition && partition.isLeader) {
-        // This node was elected again, and no other broker has written meanwhile: the shard stays loaded.
+      // The shard stays loaded if this node was elected again. In a skipped epoch another coordinator may have fenced its markers.
+      if (partition === shard.partition && partition.isLeader && partition.leaderEpoch <= shard.leaderEpoch + 1) {
         shard.leaderEpoch = partition.leaderEpoch
         continue
       }

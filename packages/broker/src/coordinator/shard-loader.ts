@@ -2,10 +2,12 @@ import type { PartitionLog } from '@samsa/log'
 import { BatchReader, controlRecordTypeOf, ProtocolError } from '@samsa/protocol'
 import type { RecordBatch } from '@samsa/protocol'
 import type { Clock, Timer } from '@samsa/ports'
+import { code } from '../error-codes.ts'
 import type { CoordinatorShard, RecordFormat } from './coordinator-shard.ts'
 
 /** The bytes that are read and applied in one turn of the event loop. This takes about two milliseconds. */
 const SLICE_BYTES = 128 * 1024
+const RETRY_MS = 100
 
 /** Applies the log of a partition to an empty shard, one slice in each turn (Kafka's CoordinatorLoader). */
 export class ShardLoader<Record> {
@@ -48,10 +50,15 @@ export class ShardLoader<Record> {
     this.#timer?.cancel()
   }
 
+  /** A storage error is temporary unless the log has gone offline. */
+  #retry(): void {
+    this.#timer = this.#clock.after(RETRY_MS, () => this.#step())
+  }
+
   #step(): void {
     if (this.#isCancelled) return
     const log = this.#logOf()
-    if (log === undefined) {
+    if (log === undefined || log.isOffline) {
       this.#done('its directory is offline')
       return
     }
@@ -62,7 +69,8 @@ export class ShardLoader<Record> {
     }
     const read = log.read(this.#position, SLICE_BYTES, { isolation: 'logEnd', minOneMessage: true })
     if (!('records' in read)) {
-      this.#done(`reading at offset ${this.#position} failed with error ${read.errorCode}`)
+      if (read.errorCode === code.KAFKA_STORAGE_ERROR) this.#retry()
+      else this.#done(`reading at offset ${this.#position} failed with error ${read.errorCode}`)
       return
     }
     const { records } = read
@@ -73,8 +81,9 @@ export class ShardLoader<Record> {
 
   #apply(bytes: Buffer, count: number): void {
     if (this.#isCancelled) return
+    if (count < 0) return this.#retry()
     const before = this.#position
-    const problem = count < 0 ? 'the disk failed' : this.#applyBatches(bytes.subarray(0, count))
+    const problem = this.#applyBatches(bytes.subarray(0, count))
     if (problem !== undefined) this.#done(problem)
     else if (this.#position === before) this.#done(`no batch at offset ${before}`)
     else this.start()

@@ -41,7 +41,8 @@ export function assignReplicasToDirs(
         // A partition without a leader may have waited for this replica, whose old directory was replaced.
         const moved = { ...partition, directories: partition.directories.with(partition.replicas.indexOf(brokerId), id) }
         const context = partitionContext(state, partition.leader < 0 ? { ...ref, partition: moved } : ref)
-        const isReplaced = isOnlineDirectory(id, broker.directories) && !state.hasOnlineDirectory(brokerId, directoryOf(partition, brokerId))
+        const isReplaced =
+          isOnlineDirectory(id, broker.directories) && !state.hasOnlineDirectory(brokerId, directoryOf(partition, brokerId))
         const lastKnownElr = isReplaced ? demoteEmptyLeader(partition, brokerId) : undefined
         const record = changePartition(partition, context, { directory: { brokerId, id }, ...(lastKnownElr && { lastKnownElr }) })
         if (record !== undefined) records.push(record)

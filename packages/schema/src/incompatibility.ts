@@ -1,0 +1,37 @@
+/** One reason why a schema cannot read the data of another. */
+export interface Incompatibility {
+  /** The `errorType` of Confluent's registry, such as READER_FIELD_MISSING_DEFAULT_VALUE. */
+  readonly type: string
+  /** Avro: `/fields/1/type`. JSON Schema: `#/properties/price`. Protobuf: `#/Order/3`, with the field's number. */
+  readonly path: string
+  /** A sentence for the reviewer of the change. */
+  readonly description: string
+  /** The text that the REST API returns. */
+  readonly message: string
+}
+
+/** What the texts call the two schemas. */
+export interface Roles {
+  readonly reader: 'new' | 'old'
+  readonly writer: 'new' | 'old'
+}
+
+/** A type that is used in many places repeats its problems in each of them, so a list could grow exponentially. */
+export const MAX_INCOMPATIBILITIES = 100
+
+/** Results by the pair of types that was compared. */
+export class PairMap<Key, Value> {
+  readonly #byReader = new Map<Key, Map<Key, Value>>()
+
+  get(reader: Key, writer: Key): Value | undefined {
+    return this.#byReader.get(reader)?.get(writer)
+  }
+
+  set(reader: Key, writer: Key, value: Value): void {
+    this.#byReader.set(reader, (this.#byReader.get(reader) ?? new Map<Key, Value>()).set(writer, value))
+  }
+
+  delete(reader: Key, writer: Key): void {
+    this.#byReader.get(reader)?.delete(writer)
+  }
+}

@@ -1,0 +1,78 @@
+// A JSON Schema in one form for all drafts. Each shape constrains one kind of value; a schema that mixes kinds is an `allOf` of shapes.
+import { invalid } from '../invalid-schema.ts'
+import type { JsonNumber } from '../json-number.ts'
+import type { JsonNode } from '../json-text.ts'
+
+interface Sourced {
+  /** The schema that the shape comes from, with its annotations. */
+  readonly node: JsonNode
+}
+
+interface Constrained extends Sourced {
+  /** `type` names this kind. Otherwise only keywords imply it, and values of other kinds are valid. */
+  readonly typed: boolean
+  /** The upper and lower limits by keyword, such as `maxLength`. */
+  readonly limits: ReadonlyMap<string, number>
+}
+
+export interface StringShape extends Constrained {
+  readonly kind: 'string'
+  readonly pattern: string | undefined
+}
+
+export interface NumberShape extends Constrained {
+  readonly kind: 'number'
+  readonly integer: boolean
+  readonly multipleOf: JsonNumber | undefined
+}
+
+/** What an object or array allows besides the members that it lists. Undefined allows everything. */
+export interface ContentModel {
+  readonly additional: Shape | undefined
+  readonly unevaluated: Shape | undefined
+}
+
+export interface ObjectShape extends Constrained, ContentModel {
+  readonly kind: 'object'
+  readonly properties: ReadonlyMap<string, Shape>
+  readonly patterns: ReadonlyMap<string, Shape>
+  readonly required: ReadonlySet<string>
+  readonly dependentNames: ReadonlyMap<string, ReadonlySet<string>>
+  readonly dependentShapes: ReadonlyMap<string, Shape>
+}
+
+export interface ArrayShape extends Constrained, ContentModel {
+  readonly kind: 'array'
+  readonly items: Shape | undefined
+  readonly tuple: readonly Shape[]
+  readonly unique: boolean
+}
+
+export interface Combination extends Sourced {
+  readonly kind: 'allOf' | 'anyOf' | 'oneOf'
+  readonly members: readonly Shape[]
+}
+
+export type DirectShape =
+  | StringShape
+  | NumberShape
+  | ObjectShape
+  | ArrayShape
+  | Combination
+  | (Sourced & { readonly kind: 'any' | 'never' | 'null' | 'boolean' | 'conditional' })
+  | (Sourced & { readonly kind: 'enum' | 'const'; readonly values: readonly JsonNode[] })
+  | (Sourced & { readonly kind: 'not'; readonly excluded: Shape })
+
+export type Shape = DirectShape | (Sourced & { readonly kind: 'ref'; readonly ref: string; readonly target: () => Shape })
+
+/** Follows references. Throws InvalidSchemaError if they lead only to each other. */
+export function direct(shape: Shape): DirectShape {
+  const seen = new Set<Shape>()
+  let current = shape
+  while (current.kind === 'ref') {
+    if (seen.has(current)) invalid(`Invalid JSON schema: $ref "${current.ref}" leads back to itself`)
+    seen.add(current)
+    current = current.target()
+  }
+  return current
+}

@@ -32,7 +32,10 @@ export interface SchemaSource<Type extends SchemaType = SchemaType> {
  * Parses a schema. Throws InvalidSchemaError. Pass `validate: false` for a schema that a registry already holds: Avro's names and
  * defaults are then not checked, and the other formats resolve their names only when they are used.
  */
-export function parseSchema<Type extends SchemaType>(source: SchemaSource<Type>, options?: { readonly validate?: boolean }): Extract<Schema, { type: Type }>
+export function parseSchema<Type extends SchemaType>(
+  source: SchemaSource<Type>,
+  options?: { readonly validate?: boolean },
+): Extract<Schema, { type: Type }>
 export function parseSchema({ type, text, references = [] }: SchemaSource, { validate = true } = {}): Schema {
   const foreign = references.find(({ schema }) => schema.type !== type)
   if (foreign !== undefined) invalid(`The reference ${foreign.name} is of type ${foreign.schema.type}, not ${type}`)
@@ -61,8 +64,11 @@ function protobufSchemaOf(file: ProtoFile, references: readonly ResolvedReferenc
 export function normalizeSchema(schema: Schema): Schema {
   const { references } = schema
   return withinStack(() => {
-    if (schema.type === 'AVRO') return parseAvro(printAvro(schema.root, referencedNames(references), { normalize: true }), references, false)
-    return schema.type === 'JSON' ? jsonSchemaOf(sortedJson(schema.document), references) : protobufSchemaOf(normalProtoFile(schema), references)
+    if (schema.type === 'AVRO')
+      return parseAvro(printAvro(schema.root, referencedNames(references), { normalize: true }), references, false)
+    return schema.type === 'JSON'
+      ? jsonSchemaOf(sortedJson(schema.document), references)
+      : protobufSchemaOf(normalProtoFile(schema), references)
   })
 }
 
@@ -84,7 +90,12 @@ export function formatSchema(schema: Schema, format: string): string {
  * Returns up to 100 reasons why a change is incompatible. BACKWARD: `next` must read the records of `previous`. FORWARD: the reverse.
  * `lenient` is the registry's `compatibilityPolicy` for JSON Schema. Throws InvalidSchemaError if the schemas are too complex to compare.
  */
-export function incompatibilities(next: Schema, previous: Schema, direction: 'BACKWARD' | 'FORWARD', { lenient = false } = {}): Incompatibility[] {
+export function incompatibilities(
+  next: Schema,
+  previous: Schema,
+  direction: 'BACKWARD' | 'FORWARD',
+  { lenient = false } = {},
+): Incompatibility[] {
   const [reader, writer] = direction === 'BACKWARD' ? [next, previous] : [previous, next]
   const roles: Roles = direction === 'BACKWARD' ? { reader: 'new', writer: 'old' } : { reader: 'old', writer: 'new' }
   return withinStack(() => {

@@ -64,7 +64,9 @@ export function printJson(node: JsonNode, spell = (number: JsonNumber): string =
   if (node instanceof Map) return `{${Array.from(node, ([key, value]) => `${printJson(key)}:${printJson(value, spell)}`).join(',')}}`
   if (Array.isArray(node)) return `[${node.map((item) => printJson(item, spell)).join(',')}]`
   // Jackson writes the digits of an escape in capitals.
-  return JSON.stringify(node).replace(/\\(?:u(\w{4})|.)/g, (escape, hex?: string) => (hex === undefined ? escape : `\\u${hex.toUpperCase()}`))
+  return JSON.stringify(node).replace(/\\(?:u(\w{4})|.)/g, (escape, hex?: string) =>
+    hex === undefined ? escape : `\\u${hex.toUpperCase()}`,
+  )
 }
 
 /** Returns a copy in which every object has its keys in order. */

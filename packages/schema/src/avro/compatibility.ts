@@ -61,11 +61,14 @@ class Resolution {
 
   #compare(reader: AvroType, writer: AvroType, place: Place): Incompatibility[] {
     if (writer.kind === 'union')
-      return writer.branches.flatMap((branch, index) => reader.kind === 'union' ? this.#branch(reader, branch, below(place, index)) : this.check(reader, branch, below(place, index)))
+      return writer.branches.flatMap((branch, index) =>
+        reader.kind === 'union' ? this.#branch(reader, branch, below(place, index)) : this.check(reader, branch, below(place, index)),
+      )
     if (reader.kind === 'union') return this.#branch(reader, writer, place)
     if (reader.kind === 'array' && writer.kind === 'array') return this.check(reader.items, writer.items, below(place, 'items'))
     if (reader.kind === 'map' && writer.kind === 'map') return this.check(reader.values, writer.values, below(place, 'values'))
-    if ('name' in reader && 'name' in writer && reader.kind === writer.kind) return [...this.#name(reader, writer, place), ...this.#body(reader, writer, place)]
+    if ('name' in reader && 'name' in writer && reader.kind === writer.kind)
+      return [...this.#name(reader, writer, place), ...this.#body(reader, writer, place)]
     if (reader.kind === writer.kind || PROMOTIONS[reader.kind]?.includes(writer.kind) === true) return []
     const words = `the ${this.#roles.reader} type ${branchName(reader)} cannot read the ${this.#roles.writer} type ${branchName(writer)}`
     return [this.#problem('TYPE_MISMATCH', place, mismatch(reader, writer), words)]
@@ -117,7 +120,8 @@ class Resolution {
       if (field.default !== undefined) return []
       const words = `the field has no default in the ${this.#roles.reader} schema, and ${this.#roles.writer} records do not have it`
       // Java reports this case as a mismatch between the enum and the writer's record.
-      if (field.type.kind === 'enum' && field.type.default !== undefined) return [this.#problem('TYPE_MISMATCH', below(place, 'type'), mismatch(field.type, writer), words)]
+      if (field.type.kind === 'enum' && field.type.default !== undefined)
+        return [this.#problem('TYPE_MISMATCH', below(place, 'type'), mismatch(field.type, writer), words)]
       return [this.#problem('READER_FIELD_MISSING_DEFAULT_VALUE', place, field.name, words)]
     })
   }

@@ -3,9 +3,10 @@ import { invalid } from '../invalid-schema.ts'
 import { JsonNumber } from '../json-number.ts'
 import { parseJson, printJson, textAt } from '../json-text.ts'
 import type { JsonNode, JsonObject } from '../json-text.ts'
-import { firstDuplicate, qualify, scopeOf, simpleName } from '../names.ts'
+import { firstDuplicate, scopeOf, simpleName } from '../names.ts'
 import type { AvroSchema, ResolvedReference } from '../schema.ts'
 import { fitsBits, isValidDefault } from './defaults.ts'
+import { fullName } from './names.ts'
 import { printAvro, referencedNames } from './print.ts'
 import { AVRO_PRIMITIVES, branchName } from './types.ts'
 import type { AvroEnum, AvroField, AvroFixed, AvroNamed, AvroRecord, AvroType } from './types.ts'
@@ -148,10 +149,6 @@ function refuse(problem: string, node: JsonNode): never {
   invalid(`${problem}: ${printJson(node)}`)
 }
 
-function fullName(name: string, namespace: string): string {
-  return name.includes('.') ? name.replace(/^\./, '') : qualify(namespace, name)
-}
-
 function without(node: JsonObject, keys: readonly string[]): JsonObject {
   return new Map([...node].filter(([key]) => !keys.includes(key)))
 }
@@ -176,7 +173,8 @@ function defaultOf({ kind }: AvroType, value: JsonNode | undefined): JsonNode | 
 }
 
 function checkDefault({ name, type, default: value }: AvroField): void {
-  if (value !== undefined && !isValidDefault(type, value)) invalid(`Invalid default for field ${name}: ${printJson(value)} not a ${printAvro(type)}`)
+  if (value !== undefined && !isValidDefault(type, value))
+    invalid(`Invalid default for field ${name}: ${printJson(value)} not a ${printAvro(type)}`)
 }
 
 /** A name may be defined twice with the same structure. A canonical text does so for the types that are nested in a reference. */

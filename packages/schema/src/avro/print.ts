@@ -13,7 +13,9 @@ const LOGICAL_TYPES = /^(?:(?:big-)?decimal|uuid|date|duration|time-(?:millis|mi
 
 /** Returns the names of the types that are the roots of the references. */
 export function referencedNames(references: readonly ResolvedReference[]): string[] {
-  return [...allReferences(references).values()].flatMap((schema) => (schema.type === 'AVRO' && 'name' in schema.root ? [schema.root.name] : []))
+  return [...allReferences(references).values()].flatMap((schema) =>
+    schema.type === 'AVRO' && 'name' in schema.root ? [schema.root.name] : [],
+  )
 }
 
 /** Defines each named type at its first use, except the `external` ones. `normalize` sorts properties, aliases and the keys of defaults. */
@@ -23,7 +25,8 @@ export function printAvro(root: AvroType, external: readonly string[] = [], { no
     if (aliases.length === 0) return undefined
     return normalize ? aliases.toSorted() : [...aliases]
   }
-  const propertiesOf = (type: Exclude<AvroType, AvroUnion>): ReadonlyMap<string, JsonNode> => (normalize ? normalProperties(type.properties) : type.properties)
+  const propertiesOf = (type: Exclude<AvroType, AvroUnion>): ReadonlyMap<string, JsonNode> =>
+    normalize ? normalProperties(type.properties) : type.properties
 
   const fieldNode = (field: AvroField, namespace: string): JsonNode => {
     const head = members({
@@ -49,7 +52,9 @@ export function printAvro(root: AvroType, external: readonly string[] = [], { no
       ...(type.kind === 'enum' && { symbols: [...type.symbols], default: type.default }),
       ...(type.kind === 'fixed' && { size: new JsonNumber(String(type.size)) }),
     })
-    const aliases = aliasesOf(type.aliases)?.map((alias) => (scopeOf(alias) === '' && namespace !== '' ? `.${alias}` : relativeName(alias, namespace)))
+    const aliases = aliasesOf(type.aliases)?.map((alias) =>
+      scopeOf(alias) === '' && namespace !== '' ? `.${alias}` : relativeName(alias, namespace),
+    )
     return new Map([...head, ...propertiesOf(type), ...members({ aliases })])
   }
 
@@ -95,7 +100,8 @@ function normalDefault(type: AvroType | undefined, value: JsonNode): JsonNode {
       return Array.isArray(value) ? value.map((item) => normalDefault(type.items, item)) : value
     case 'map':
     case 'record': {
-      const typeAt = (key: string): AvroType | undefined => (type.kind === 'map' ? type.values : type.fields.find(({ name }) => name === key)?.type)
+      const typeAt = (key: string): AvroType | undefined =>
+        type.kind === 'map' ? type.values : type.fields.find(({ name }) => name === key)?.type
       return value instanceof Map ? new Map([...value].map(([key, item]) => [key, normalDefault(typeAt(key), item)])) : value
     }
     default:

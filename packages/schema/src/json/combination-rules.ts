@@ -6,8 +6,10 @@ import type { Combination, DirectShape, Shape } from './shape.ts'
 
 /** Decides for two shapes of which only one is a combination. */
 export function readsThroughMember(reader: DirectShape, writer: DirectShape, compare: Compare): boolean {
-  if ('members' in reader && (reader.kind !== 'allOf' || reader.members.length === 1)) return reader.members.some((member) => compare(member, writer).length === 0)
-  if ('members' in writer && (writer.kind === 'allOf' || writer.members.length === 1)) return writer.members.some((member) => compare(reader, member).length === 0)
+  if ('members' in reader && (reader.kind !== 'allOf' || reader.members.length === 1))
+    return reader.members.some((member) => compare(member, writer).length === 0)
+  if ('members' in writer && (writer.kind === 'allOf' || writer.members.length === 1))
+    return writer.members.some((member) => compare(reader, member).length === 0)
   return false
 }
 
@@ -17,8 +19,10 @@ export function* combinationProblems(reader: Combination, writer: Combination, c
     return
   }
   const [readers, writers] = [distinctMembers(reader), distinctMembers(writer)]
-  if (reader.kind === 'allOf' && readers.length > writers.length) yield problem('PRODUCT_TYPE_EXTENDED', '', 'has more constraints than the other')
-  if (writer.kind !== 'allOf' && readers.length < writers.length) yield problem('SUM_TYPE_NARROWED', '', 'has fewer alternatives than the other')
+  if (reader.kind === 'allOf' && readers.length > writers.length)
+    yield problem('PRODUCT_TYPE_EXTENDED', '', 'has more constraints than the other')
+  if (writer.kind !== 'allOf' && readers.length < writers.length)
+    yield problem('SUM_TYPE_NARROWED', '', 'has fewer alternatives than the other')
   const pairs = maximumMatching(readers, writers, (read, written) => compare(read, written).length === 0)
   const paired = new Set(pairs.values())
   const [read, written] = [readers.find((member) => !pairs.has(member)), writers.find((member) => !paired.has(member))]

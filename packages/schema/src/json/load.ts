@@ -9,7 +9,11 @@ import type { ArrayShape, NumberShape, ObjectShape, Shape, StringShape } from '.
 
 /** The keywords that imply a kind: in all drafts, until draft 7, and since 2019-09. */
 const IMPLYING = {
-  array: { all: ['items', 'minItems', 'maxItems', 'uniqueItems', 'contains'], old: ['additionalItems'], modern: ['prefixItems', 'unevaluatedItems'] },
+  array: {
+    all: ['items', 'minItems', 'maxItems', 'uniqueItems', 'contains'],
+    old: ['additionalItems'],
+    modern: ['prefixItems', 'unevaluatedItems'],
+  },
   object: {
     all: ['properties', 'required', 'minProperties', 'maxProperties', 'patternProperties', 'additionalProperties', 'propertyNames'],
     old: ['dependencies'],
@@ -23,24 +27,26 @@ const loaded = new WeakMap<JsonSchema, Shape>()
 
 /** Throws InvalidSchemaError for a malformed keyword or a `$ref` without a target. */
 export function shapeOf(schema: JsonSchema): Shape {
-  const shape = loaded.get(schema) ?? new ShapeLoader(new Documents(schema)).load(schema.document)
+  const shape = loaded.get(schema) ?? new ShapeLoader(schema).load(schema.document)
   loaded.set(schema, shape)
   return shape
 }
 
-class ShapeLoader {
+export class ShapeLoader {
   readonly #documents: Documents
   readonly #shapes = new Map<JsonNode, Shape>()
   readonly #refs: Shape[] = []
 
-  constructor(documents: Documents) {
-    this.#documents = documents
+  constructor(schema: JsonSchema) {
+    this.#documents = new Documents(schema)
   }
 
-  load(document: JsonNode): Shape {
-    const root = this.#shape(document, '#')
+  /** Loads a subschema and everything that it refers to. */
+  load(node: JsonNode): Shape {
+    const root = this.#shape(node, '#')
     // The list grows while the targets load.
     for (const ref of this.#refs) direct(ref)
+    this.#refs.length = 0
     return root
   }
 
@@ -146,7 +152,9 @@ class ShapeLoader {
     if (!this.#isModern(keywords)) return { items: this.#child(keywords, 'items'), tuple: [], additional }
     const tuple = this.#list(keywords, 'prefixItems')
     const rest = this.#restriction(keywords, 'items')
-    return tuple.length > 0 || rest?.kind === 'never' ? { items: undefined, tuple, additional: rest } : { items: rest, tuple, additional: undefined }
+    return tuple.length > 0 || rest?.kind === 'never'
+      ? { items: undefined, tuple, additional: rest }
+      : { items: rest, tuple, additional: undefined }
   }
 
   #object(keywords: Keywords, typed: boolean): ObjectShape {

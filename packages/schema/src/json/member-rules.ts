@@ -22,7 +22,8 @@ export function* objectProblems(reader: ObjectShape, writer: ObjectShape, compar
   const [readerAllows, writerAllows] = [propertyAllowances(reader), propertyAllowances(writer)]
   for (const [name, written] of writer.properties) {
     const read = reader.properties.get(name)
-    const found = read === undefined ? readerAllows(name).flatMap((allowed) => removed('PROPERTY', allowed, written, compare)) : compare(read, written)
+    const found =
+      read === undefined ? readerAllows(name).flatMap((allowed) => removed('PROPERTY', allowed, written, compare)) : compare(read, written)
     yield* under(`/properties/${name}`, found)
   }
   for (const [name, read] of reader.properties) {
@@ -74,17 +75,32 @@ function addedProperty(read: Shape, required: boolean, allowed: Allowance, compa
   if (hasDefault(read)) return added('PROPERTY', read, allowed, compare, 'REQUIRED_PROPERTY_WITH_DEFAULT')
   const found = added('PROPERTY', read, allowed, compare, 'REQUIRED_PROPERTY')
   if (allowed === 'open') return found
-  return [...found, problem('REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL', '', 'requires this property without a default, and the other does not list it')]
+  return [
+    ...found,
+    problem(
+      'REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL',
+      '',
+      'requires this property without a default, and the other does not list it',
+    ),
+  ]
 }
 
 function uncovered(change: string, causes: readonly Problem[]): Problem[] {
   if (causes.length === 0) return []
-  return [...causes, problem(`${change}_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL`, '', 'refuses values here, where one schema has only its rule for unlisted members')]
+  return [
+    ...causes,
+    problem(
+      `${change}_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL`,
+      '',
+      'refuses values here, where one schema has only its rule for unlisted members',
+    ),
+  ]
 }
 
 function restProblems(keyword: string, reader: Shape | undefined, writer: Shape | undefined, compare: Compare): Problem[] {
   if (reader === undefined || writer?.kind === 'never') return []
-  if (reader.kind === 'never') return [problem(`${constantCase(keyword)}_REMOVED`, `/${keyword}`, 'forbids unlisted members, and the other allows them')]
+  if (reader.kind === 'never')
+    return [problem(`${constantCase(keyword)}_REMOVED`, `/${keyword}`, 'forbids unlisted members, and the other allows them')]
   if (writer !== undefined && (writer.node !== true || reader.kind === 'any')) return under(`/${keyword}`, compare(reader, writer))
   return [problem(`${constantCase(keyword)}_NARROWED`, `/${keyword}`, 'constrains unlisted members, and the other does not')]
 }
@@ -98,7 +114,8 @@ function* dependencyProblems(reader: ObjectShape, writer: ObjectShape, compare: 
   }
   for (const [name, read] of reader.dependentShapes) {
     const written = writer.dependentShapes.get(name)
-    if (written === undefined) yield problem('DEPENDENCY_SCHEMA_ADDED', `/dependencies/${name}`, `has more constraints if ${name} is present`)
+    if (written === undefined)
+      yield problem('DEPENDENCY_SCHEMA_ADDED', `/dependencies/${name}`, `has more constraints if ${name} is present`)
     else yield* under(`/dependencies/${name}`, compare(read, written))
   }
 }

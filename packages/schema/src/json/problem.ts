@@ -15,7 +15,8 @@ export type Compare = (reader: Shape, writer: Shape) => readonly Problem[]
 
 export const problem = (type: string, path: string, words: string): Problem => ({ type, path, words })
 
-export const under = (path: string, problems: readonly Problem[]): Problem[] => problems.map((each) => ({ ...each, path: path + each.path }))
+export const under = (path: string, problems: readonly Problem[]): Problem[] =>
+  problems.map((each) => ({ ...each, path: path + each.path }))
 
 /** The texts of the REST API. The first pattern that matches the problem's type applies. */
 const wording = ({ reader, writer }: Roles, path: string): [RegExp, string][] => [
@@ -27,16 +28,36 @@ const wording = ({ reader, writer }: Roles, path: string): [RegExp, string][] =>
   [/_CHANGED$/, `The value at path '${path}' is different between the ${reader} and ${writer} schema`],
   [/_NARROWED$/, `An array or combined type at path '${path}' has fewer elements in the ${reader} schema than the ${writer} schema`],
   [/_EXTENDED$/, `An array or combined type at path '${path}' has more elements in the ${reader} schema than the ${writer} schema`],
-  [/TO_OPEN/, `The ${reader} schema has an open content model and has a property or item at path '${path}' which is missing in the ${writer} schema`],
-  [/TO_UNOPEN/, `The ${reader} schema has an unopen content model and has a required property at path '${path}' which is missing in the ${writer} schema`],
-  [/FROM_CLOSED/, `The ${reader} has a closed content model and is missing a property or item present at path '${path}' in the ${writer} schema`],
-  [/REMOVED_NOT_COVERED/, `A property or item is missing in the ${reader} schema but present at path '${path}' in the ${writer} schema and is not covered by its partially open content model`],
-  [/ADDED_NOT_COVERED/, `The ${reader} schema has a property or item at path '${path}' which is missing in the ${writer} schema and is not covered by its partially open content model`],
+  [
+    /TO_OPEN/,
+    `The ${reader} schema has an open content model and has a property or item at path '${path}' which is missing in the ${writer} schema`,
+  ],
+  [
+    /TO_UNOPEN/,
+    `The ${reader} schema has an unopen content model and has a required property at path '${path}' which is missing in the ${writer} schema`,
+  ],
+  [
+    /FROM_CLOSED/,
+    `The ${reader} has a closed content model and is missing a property or item present at path '${path}' in the ${writer} schema`,
+  ],
+  [
+    /REMOVED_NOT_COVERED/,
+    `A property or item is missing in the ${reader} schema but present at path '${path}' in the ${writer} schema and is not covered by its partially open content model`,
+  ],
+  [
+    /ADDED_NOT_COVERED/,
+    `The ${reader} schema has a property or item at path '${path}' which is missing in the ${writer} schema and is not covered by its partially open content model`,
+  ],
 ]
 
 export function incompatibilityOf({ type, path: steps, words }: Problem, roles: Roles): Incompatibility {
   const path = `#${steps || '/'}`
   const text = wording(roles, path).find(([types]) => types.test(type))?.[1] ?? ''
   // Confluent's registry closes this text with the other kind of quote.
-  return { type, path, description: `${path}: the ${roles.reader} schema ${words}`, message: `{errorType:"${type}", description:"${text}'}` }
+  return {
+    type,
+    path,
+    description: `${path}: the ${roles.reader} schema ${words}`,
+    message: `{errorType:"${type}", description:"${text}'}`,
+  }
 }

@@ -12,9 +12,14 @@ export function* limitProblems(reader: ReadonlyMap<string, number>, writer: Read
   for (const [keyword, limit] of reader) {
     const written = writer.get(keyword)
     const isUpper = /max/i.test(keyword)
-    if (written === undefined) yield problem(`${constantCase(keyword)}_ADDED`, `/${keyword}`, `has the limit ${limit}, and the other has none`)
+    if (written === undefined)
+      yield problem(`${constantCase(keyword)}_ADDED`, `/${keyword}`, `has the limit ${limit}, and the other has none`)
     else if (isUpper ? limit < written : limit > written)
-      yield problem(`${constantCase(keyword)}_${isUpper ? 'DECREASED' : 'INCREASED'}`, `/${keyword}`, `has the limit ${limit}, which is stricter than ${written}`)
+      yield problem(
+        `${constantCase(keyword)}_${isUpper ? 'DECREASED' : 'INCREASED'}`,
+        `/${keyword}`,
+        `has the limit ${limit}, which is stricter than ${written}`,
+      )
   }
 }
 
@@ -39,5 +44,9 @@ export function* enumProblems(keyword: string, reader: readonly JsonNode[], writ
   const [allowed, written] = [texts(reader), texts(writer)]
   const missing = [...written.difference(allowed)]
   if (missing.length === 0) return
-  yield problem(allowed.isSubsetOf(written) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED', `/${keyword}`, `does not allow ${missing.join(', ')}`)
+  yield problem(
+    allowed.isSubsetOf(written) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED',
+    `/${keyword}`,
+    `does not allow ${missing.join(', ')}`,
+  )
 }

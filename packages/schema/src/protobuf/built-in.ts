@@ -21,10 +21,17 @@ const WELL_KNOWN = [
 
 /** The fields are numbered from 1. */
 const message = (name: string, fields: string, rest = ''): string =>
-  `message ${name} { ${fields.split('; ').map((field, index) => `${field} = ${index + 1};`).join(' ')} ${rest} }`
+  `message ${name} { ${fields
+    .split('; ')
+    .map((field, index) => `${field} = ${index + 1};`)
+    .join(' ')} ${rest} }`
 
 /** The values are numbered from 0. */
-const enumeration = (name: string, values: string): string => `enum ${name} { ${values.split(' ').map((value, index) => `${value} = ${index};`).join(' ')} }`
+const enumeration = (name: string, values: string): string =>
+  `enum ${name} { ${values
+    .split(' ')
+    .map((value, index) => `${value} = ${index};`)
+    .join(' ')} }`
 
 const meta = (options: string, name: string): string => `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
@@ -41,21 +48,31 @@ const DECLARED: Readonly<Record<string, readonly string[]>> = {
   ],
   'confluent/type/decimal.proto': [message('Decimal', 'bytes value; uint32 precision; int32 scale')],
   'confluent/type/variant.proto': [message('Variant', 'bytes metadata; bytes value')],
-  'google/type/calendar_period.proto': [enumeration('CalendarPeriod', 'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR')],
+  'google/type/calendar_period.proto': [
+    enumeration('CalendarPeriod', 'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR'),
+  ],
   'google/type/color.proto': [message('Color', 'float red; float green; float blue; google.protobuf.FloatValue alpha')],
   'google/type/date.proto': [message('Date', 'int32 year; int32 month; int32 day')],
   'google/type/datetime.proto': [
-    message('DateTime', 'int32 year; int32 month; int32 day; int32 hours; int32 minutes; int32 seconds; int32 nanos', 'oneof time_offset { google.protobuf.Duration utc_offset = 8; TimeZone time_zone = 9; }'),
+    message(
+      'DateTime',
+      'int32 year; int32 month; int32 day; int32 hours; int32 minutes; int32 seconds; int32 nanos',
+      'oneof time_offset { google.protobuf.Duration utc_offset = 8; TimeZone time_zone = 9; }',
+    ),
     message('TimeZone', 'string id; string version'),
   ],
-  'google/type/dayofweek.proto': [enumeration('DayOfWeek', 'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY')],
+  'google/type/dayofweek.proto': [
+    enumeration('DayOfWeek', 'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY'),
+  ],
   'google/type/decimal.proto': [message('Decimal', 'string value')],
   'google/type/expr.proto': [message('Expr', 'string expression; string title; string description; string location')],
   'google/type/fraction.proto': [message('Fraction', 'int64 numerator; int64 denominator')],
   'google/type/interval.proto': [message('Interval', 'google.protobuf.Timestamp start_time; google.protobuf.Timestamp end_time')],
   'google/type/latlng.proto': [message('LatLng', 'double latitude; double longitude')],
   'google/type/money.proto': [message('Money', 'string currency_code; int64 units; int32 nanos')],
-  'google/type/month.proto': [enumeration('Month', 'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER')],
+  'google/type/month.proto': [
+    enumeration('Month', 'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER'),
+  ],
   'google/type/phone_number.proto': [
     `message PhoneNumber {
       oneof kind { string e164_number = 1; ShortCode short_code = 2; }
@@ -64,8 +81,11 @@ const DECLARED: Readonly<Record<string, readonly string[]>> = {
     }`,
   ],
   'google/type/postal_address.proto': [
-    message('PostalAddress', 'int32 revision; string region_code; string language_code; string postal_code; string sorting_code; string administrative_area; ' +
-      'string locality; string sublocality; repeated string address_lines; repeated string recipients; string organization'),
+    message(
+      'PostalAddress',
+      'int32 revision; string region_code; string language_code; string postal_code; string sorting_code; string administrative_area; ' +
+        'string locality; string sublocality; repeated string address_lines; repeated string recipients; string organization',
+    ),
   ],
   'google/type/quaternion.proto': [message('Quaternion', 'double x; double y; double z; double w')],
   'google/type/timeofday.proto': [message('TimeOfDay', 'int32 hours; int32 minutes; int32 seconds; int32 nanos')],

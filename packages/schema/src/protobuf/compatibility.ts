@@ -7,9 +7,21 @@ import type { ProtoField, ProtoMessage, ProtoScalar } from './types.ts'
 
 /** Scalars with the same encoding can replace each other. An enum is a varint. */
 const ENCODINGS: Readonly<Record<ProtoScalar, string>> = {
-  int32: 'varint', int64: 'varint', uint32: 'varint', uint64: 'varint', bool: 'varint',
-  sint32: 'zigzag', sint64: 'zigzag', string: 'bytes', bytes: 'bytes',
-  fixed32: 'fixed32', sfixed32: 'fixed32', fixed64: 'fixed64', sfixed64: 'fixed64', float: 'float', double: 'double',
+  int32: 'varint',
+  int64: 'varint',
+  uint32: 'varint',
+  uint64: 'varint',
+  bool: 'varint',
+  sint32: 'zigzag',
+  sint64: 'zigzag',
+  string: 'bytes',
+  bytes: 'bytes',
+  fixed32: 'fixed32',
+  sfixed32: 'fixed32',
+  fixed64: 'fixed64',
+  sfixed64: 'fixed64',
+  float: 'float',
+  double: 'double',
 }
 
 /** The texts of the REST API. */
@@ -34,7 +46,12 @@ export function protobufIncompatibilities(reader: ProtobufSchema, writer: Protob
   const [readers, writers] = [new Linker(reader).messagesOf(effectiveFile(reader)), new Linker(writer).messagesOf(effectiveFile(writer))]
   const comparison = new Comparison(roles, new Set([...readers, ...writers].flatMap(withNested)))
   const [read, written] = [reader.file.package, writer.file.package]
-  if (read !== written) comparison.report('PACKAGE_CHANGED', '#/', `the package is "${read}" in the ${roles.reader} schema and "${written}" in the ${roles.writer} one`)
+  if (read !== written)
+    comparison.report(
+      'PACKAGE_CHANGED',
+      '#/',
+      `the package is "${read}" in the ${roles.reader} schema and "${written}" in the ${roles.writer} one`,
+    )
   comparison.messages(readers, writers)
   return comparison.found.slice(0, MAX_INCOMPATIBILITIES)
 }
@@ -60,7 +77,8 @@ class Comparison {
     for (const writer of writers) {
       const reader = byName.get(writer.localName)
       if (reader !== undefined) this.#message(reader, writer)
-      else if (!writer.isMapEntry) this.report('MESSAGE_REMOVED', pathOf(writer), `${writer.localName}: the ${this.#roles.reader} schema lacks this message`)
+      else if (!writer.isMapEntry)
+        this.report('MESSAGE_REMOVED', pathOf(writer), `${writer.localName}: the ${this.#roles.reader} schema lacks this message`)
     }
   }
 
@@ -84,9 +102,14 @@ class Comparison {
     for (const [oneof, members] of Map.groupBy(reader.fields, (field) => field.oneof)) {
       const sources = members.flatMap(({ number }) => written.get(number) ?? [])
       if (oneof === undefined || new Set(sources.map((field) => field.oneof ?? field.number)).size < 2) continue
-      const change = sources.filter((field) => field.oneof === undefined).length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF'
+      const change =
+        sources.filter((field) => field.oneof === undefined).length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF'
       const words = `the ${this.#roles.reader} oneof keeps only one of ${sources.map(({ name }) => name).join(', ')}`
-      this.report(change, `${pathOf(reader)}/${oneof}`, `${reader.localName}.${oneof}: ${words}, but ${this.#roles.writer} records can have several`)
+      this.report(
+        change,
+        `${pathOf(reader)}/${oneof}`,
+        `${reader.localName}.${oneof}: ${words}, but ${this.#roles.writer} records can have several`,
+      )
     }
   }
 
@@ -100,16 +123,21 @@ class Comparison {
     for (const [number, field] of [...new Map([...writers, ...readers])].sort(([left], [right]) => left - right)) {
       const written = writers.get(number)
       if (written === undefined) {
-        if (field.cardinality === 'required') report('REQUIRED_FIELD_ADDED', field, `the field is required, and ${roles.writer} records do not have it`)
+        if (field.cardinality === 'required')
+          report('REQUIRED_FIELD_ADDED', field, `the field is required, and ${roles.writer} records do not have it`)
       } else if (readers.has(number)) {
-        for (const change of this.#changes(field, written)) report(change, field, `the ${roles.reader} type ${describe(field)} cannot read the ${roles.writer} type ${describe(written)}`)
-      } else if (field.cardinality === 'required') report('REQUIRED_FIELD_REMOVED', field, `the ${roles.reader} schema lacks this required field`)
-      else if (field.oneof !== undefined && remainingOneofs.has(field.oneof)) report('ONEOF_FIELD_REMOVED', field, `the ${roles.reader} schema lacks this member of the oneof ${field.oneof}`)
+        for (const change of this.#changes(field, written))
+          report(change, field, `the ${roles.reader} type ${describe(field)} cannot read the ${roles.writer} type ${describe(written)}`)
+      } else if (field.cardinality === 'required')
+        report('REQUIRED_FIELD_REMOVED', field, `the ${roles.reader} schema lacks this required field`)
+      else if (field.oneof !== undefined && remainingOneofs.has(field.oneof))
+        report('ONEOF_FIELD_REMOVED', field, `the ${roles.reader} schema lacks this member of the oneof ${field.oneof}`)
     }
   }
 
   #changes(reader: ProtoField, writer: ProtoField): Change[] {
-    if (reader.mapKey !== undefined && writer.mapKey !== undefined) return [...this.#typeChanges(reader.mapKey, writer.mapKey), ...this.#typeChanges(reader.type, writer.type)]
+    if (reader.mapKey !== undefined && writer.mapKey !== undefined)
+      return [...this.#typeChanges(reader.mapKey, writer.mapKey), ...this.#typeChanges(reader.type, writer.type)]
     if (reader.mapKey !== writer.mapKey || reader.delimited !== writer.delimited) return ['FIELD_KIND_CHANGED']
     const changes = this.#typeChanges(reader.type, writer.type)
     const isNumeric = !isMessage(reader.type) && encodingOf(reader.type) !== 'bytes'

@@ -20,11 +20,18 @@ const META: Layout = [
 ]
 
 /** `EnumValueOptions` has `(confluent.enum_value_meta)`. */
-const metaName = ({ name }: DescMessage): string => `(confluent.${name.replace('Options', 'Meta').replace(/\B[A-Z]/g, '_$&').toLowerCase()})`
+const metaName = ({ name }: DescMessage): string =>
+  `(confluent.${name
+    .replace('Options', 'Meta')
+    .replace(/\B[A-Z]/g, '_$&')
+    .toLowerCase()})`
 
 /** Returns the `options` of a descriptor, or undefined if none is set. */
 export function encodeOptions<Desc extends DescMessage>(schema: Desc, options: readonly Option[]): MessageShape<Desc> | undefined {
-  const json = jsonOf(schema, options.map((option) => new Map([[option.path[0] ?? '', aggregateOf(option)]])))
+  const json = jsonOf(
+    schema,
+    options.map((option) => new Map([[option.path[0] ?? '', aggregateOf(option)]])),
+  )
   const meta = valuesAt(options, metaName(schema))
   if (Object.keys(json).length + meta.length === 0) return undefined
   try {
@@ -39,7 +46,9 @@ export function encodeOptions<Desc extends DescMessage>(schema: Desc, options: r
 
 export function decodeOptions<Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc> | undefined): Option[] {
   if (message === undefined) return []
-  const standard = [...aggregateFrom(schema, toJson<DescMessage>(schema, message))].flatMap(([name, values]) => listOf(values).map((value) => ({ path: [name], value })))
+  const standard = [...aggregateFrom(schema, toJson<DescMessage>(schema, message))].flatMap(([name, values]) =>
+    listOf(values).map((value) => ({ path: [name], value })),
+  )
   const meta = (message.$unknown ?? [])
     .filter(({ no, wireType }) => no === META_FIELD_NUMBER && wireType === WireType.LengthDelimited)
     .map(({ data }) => ({ path: [metaName(schema)], value: readMeta(META, new BinaryReader(data).bytes()) }))
@@ -56,7 +65,8 @@ function jsonOf(schema: DescMessage, aggregates: readonly OptionValue[]): JsonOb
   const json: JsonObject = {}
   for (const field of schema.fields) {
     const values = membersAt(aggregates, field.name)
-    if (values.length > 0) json[field.name] = field.fieldKind === 'list' ? values.map((value) => single(field, [value])) : single(field, values)
+    if (values.length > 0)
+      json[field.name] = field.fieldKind === 'list' ? values.map((value) => single(field, [value])) : single(field, values)
   }
   return json
 }
@@ -68,7 +78,11 @@ function aggregateFrom(schema: DescMessage, json: JsonValue): Map<string, Option
     return typeof value === 'string' && field.enum === undefined ? quote(value) : String(value)
   }
   const members = new Map<string, JsonValue>(Object.entries(json ?? {}))
-  return new Map(schema.fields.filter(({ jsonName }) => members.has(jsonName)).map((field) => [field.name, convert(field, members.get(field.jsonName) ?? null)]))
+  return new Map(
+    schema.fields
+      .filter(({ jsonName }) => members.has(jsonName))
+      .map((field) => [field.name, convert(field, members.get(field.jsonName) ?? null)]),
+  )
 }
 
 function writeMeta(layout: Layout, aggregates: readonly OptionValue[]): Uint8Array {

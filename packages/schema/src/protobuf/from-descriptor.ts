@@ -31,7 +31,10 @@ export function fileFromBase64(text: string): ProtoFile | undefined {
 
 export function fileFromDescriptor(file: pb.FileDescriptorProto): ProtoFile {
   const syntax = syntaxOf(file)
-  const modifiers = new Map([...file.publicDependency.map((index) => [index, 'public'] as const), ...file.weakDependency.map((index) => [index, 'weak'] as const)])
+  const modifiers = new Map([
+    ...file.publicDependency.map((index) => [index, 'public'] as const),
+    ...file.weakDependency.map((index) => [index, 'weak'] as const),
+  ])
   return {
     syntax,
     package: file.package,
@@ -54,7 +57,11 @@ function typesByName(messages: readonly pb.DescriptorProto[], syntax: Syntax): M
   return new Map(messages.map((message) => [message.name, messageOf(message, syntax)]))
 }
 
-function declarationsOf(parent: pb.FileDescriptorProto | pb.DescriptorProto, nested: Map<string, MessageNode>, syntax: Syntax): Omit<Declarations, 'options'> {
+function declarationsOf(
+  parent: pb.FileDescriptorProto | pb.DescriptorProto,
+  nested: Map<string, MessageNode>,
+  syntax: Syntax,
+): Omit<Declarations, 'options'> {
   const byExtendee = Map.groupBy(parent.extension, ({ extendee }) => extendee)
   const blocks = [...byExtendee].map(([extendee, fields]) => ({ extendee, fields: fields.map((field) => fieldOf(field, nested, syntax)) }))
   return { extends: blocks, messages: [...nested.values()], enums: parent.enumType.map(enumOf) }
@@ -63,7 +70,11 @@ function declarationsOf(parent: pb.FileDescriptorProto | pb.DescriptorProto, nes
 function messageOf(message: pb.DescriptorProto, syntax: Syntax): MessageNode {
   const nested = typesByName(message.nestedType, syntax)
   const fields: FieldNode[] = []
-  const oneofs: MessageNode['oneofs'] = message.oneofDecl.map(({ name, options }) => ({ name, options: decodeOptions(pb.OneofOptionsSchema, options), fields: [] }))
+  const oneofs: MessageNode['oneofs'] = message.oneofDecl.map(({ name, options }) => ({
+    name,
+    options: decodeOptions(pb.OneofOptionsSchema, options),
+    fields: [],
+  }))
   for (const field of message.field) {
     const oneof = has(field, 'oneofIndex') && !field.proto3Optional ? oneofs[field.oneofIndex] : undefined
     const node = fieldOf(field, nested, syntax)
@@ -77,7 +88,10 @@ function messageOf(message: pb.DescriptorProto, syntax: Syntax): MessageNode {
     fields,
     oneofs: oneofs.filter((oneof) => oneof.fields.length > 0),
     reserved: [...message.reservedRange.map(({ start, end }) => rangeOf(start, end - 1)), ...message.reservedName].map((item) => [item]),
-    extensionRanges: message.extensionRange.map(({ start, end, options }) => ({ ranges: [rangeOf(start, end - 1)], options: decodeOptions(pb.ExtensionRangeOptionsSchema, options) })),
+    extensionRanges: message.extensionRange.map(({ start, end, options }) => ({
+      ranges: [rangeOf(start, end - 1)],
+      options: decodeOptions(pb.ExtensionRangeOptionsSchema, options),
+    })),
     ...declarationsOf(message, nested, syntax),
   }
 }

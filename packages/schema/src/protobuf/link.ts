@@ -92,7 +92,8 @@ export class Linker {
       mapKey: mapKey !== undefined && isScalar(mapKey) ? mapKey : undefined,
       oneof,
       packed: packable && isPacked(options, file),
-      delimited: field.group !== undefined || (isMessage && mapKey === undefined && feature('message_encoding', options, file) === 'DELIMITED'),
+      delimited:
+        field.group !== undefined || (isMessage && mapKey === undefined && feature('message_encoding', options, file) === 'DELIMITED'),
     }
   }
 

@@ -5,7 +5,18 @@ import type { ProtobufSchema } from '../schema.ts'
 import { aggregateOf, integerOf, isMapEntry, listOf } from './options.ts'
 import { Symbols } from './symbols.ts'
 import { allFields } from './syntax-tree.ts'
-import type { Declarations, EnumNode, FieldNode, MessageNode, Option, OptionValue, ProtoFile, Range, Reserved, ServiceNode } from './syntax-tree.ts'
+import type {
+  Declarations,
+  EnumNode,
+  FieldNode,
+  MessageNode,
+  Option,
+  OptionValue,
+  ProtoFile,
+  Range,
+  Reserved,
+  ServiceNode,
+} from './syntax-tree.ts'
 import { isScalar } from './types.ts'
 
 /** Throws InvalidSchemaError if the file uses an unknown type. */
@@ -30,12 +41,21 @@ class Normalizer {
   }
 
   declarations(parent: Declarations, scope: string): Declarations {
-    const byExtendee = Map.groupBy(parent.extends.filter(({ fields }) => fields.length > 0), ({ extendee }) => this.#symbols.qualified(extendee, scope))
+    const byExtendee = Map.groupBy(
+      parent.extends.filter(({ fields }) => fields.length > 0),
+      ({ extendee }) => this.#symbols.qualified(extendee, scope),
+    )
     return {
       options: this.#options(parent.options, scope),
       messages: parent.messages.filter((message) => !isMapEntry(message)).map((message) => this.#message(message, scope)),
       enums: parent.enums.map((node) => this.#enum(node, scope)),
-      extends: [...byExtendee].map(([extendee, blocks]) => ({ extendee, fields: this.#fields(blocks.flatMap(({ fields }) => fields), scope) })),
+      extends: [...byExtendee].map(([extendee, blocks]) => ({
+        extendee,
+        fields: this.#fields(
+          blocks.flatMap(({ fields }) => fields),
+          scope,
+        ),
+      })),
     }
   }
 
@@ -86,7 +106,9 @@ class Normalizer {
 
   /** The statements that set parts of one known extension become one statement. */
   #options(options: readonly Option[], scope: string): Option[] {
-    const byExtension = Map.groupBy(options, ({ path: [head = ''] }) => (head.startsWith('(') ? this.#symbols.extension(head.slice(1, -1), scope) : undefined))
+    const byExtension = Map.groupBy(options, ({ path: [head = ''] }) =>
+      head.startsWith('(') ? this.#symbols.extension(head.slice(1, -1), scope) : undefined,
+    )
     const sortKey = ({ path }: Option): string => path.join('.').replace(/^\(|\).*/g, '')
     return [...byExtension]
       .flatMap(([extension, statements]) => {
@@ -104,8 +126,20 @@ class Normalizer {
     if (values.length === 1 || isScalar(field.type) || !values.every((value) => value instanceof Map)) return values.at(-1) ?? []
     const { name, node } = this.#symbols.type(field.type, scope)
     const fields = new Map('fields' in node ? allFields(node).map((each) => [each.name, each]) : [])
-    const byKey = Map.groupBy(values.flatMap((value) => [...value]), ([key]) => key)
-    return new Map([...byKey].map(([key, members]) => [key, this.#merge(members.map(([, value]) => value), fields.get(key), name)]))
+    const byKey = Map.groupBy(
+      values.flatMap((value) => [...value]),
+      ([key]) => key,
+    )
+    return new Map(
+      [...byKey].map(([key, members]) => [
+        key,
+        this.#merge(
+          members.map(([, value]) => value),
+          fields.get(key),
+          name,
+        ),
+      ]),
+    )
   }
 
   #value(value: OptionValue, scope: string): OptionValue {

@@ -35,9 +35,11 @@ export function aggregateOf({ path, value }: Option): OptionValue {
   return path.slice(1).reduceRight<OptionValue>((inner, name) => new Map([[name.replace(/^\((.*)\)$/, '[$1]'), inner]]), value)
 }
 
+export const hasName = ({ path }: Option, name: string): boolean => path[0]?.replace('(.', '(') === name
+
 /** Returns all values that the options set at a path, in whichever notation. */
 export function valuesAt(options: readonly Option[], name: string, ...keys: string[]): OptionValue[] {
-  const values = options.filter(({ path }) => path[0]?.replace('(.', '(') === name).flatMap(aggregateOf)
+  const values = options.filter((option) => hasName(option, name)).flatMap(aggregateOf)
   return keys.reduce(membersAt, values)
 }
 

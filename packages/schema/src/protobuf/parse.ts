@@ -1,14 +1,35 @@
 // The grammar of proto2, proto3 and the editions 2023 and 2024 (protobuf.dev/reference/protobuf).
 import { acceptOption, readInlineOptions } from './parse-options.ts'
 import { EDITIONS, emptyMessage, isProto2, MAX_ENUM_NUMBER, MAX_FIELD_NUMBER, SYNTAXES, usesEditions } from './syntax-tree.ts'
-import type { Declarations, EnumNode, ExtendNode, FieldNode, MessageNode, MethodNode, OneofNode, ProtoFile, Range, Reserved, ServiceNode } from './syntax-tree.ts'
+import type {
+  Declarations,
+  EnumNode,
+  ExtendNode,
+  FieldNode,
+  MessageNode,
+  MethodNode,
+  OneofNode,
+  ProtoFile,
+  Range,
+  Reserved,
+  ServiceNode,
+} from './syntax-tree.ts'
 import { Tokens } from './tokens.ts'
 import { isScalar } from './types.ts'
 
 /** Throws InvalidSchemaError with the line and column. */
 export function parseProtoFile(text: string): ProtoFile {
   const tokens = new Tokens(text)
-  const file: ProtoFile = { syntax: readSyntax(tokens), package: '', imports: [], options: [], messages: [], enums: [], extends: [], services: [] }
+  const file: ProtoFile = {
+    syntax: readSyntax(tokens),
+    package: '',
+    imports: [],
+    options: [],
+    messages: [],
+    enums: [],
+    extends: [],
+    services: [],
+  }
   while (tokens.peek() !== '') {
     if (tokens.accept(';') || acceptDeclaration(tokens, file, file)) continue
     if (tokens.accept('service')) {
@@ -49,7 +70,10 @@ function readMessage(tokens: Tokens, file: ProtoFile, name: string): MessageNode
     if (tokens.accept('oneof')) message.oneofs.push(readOneof(tokens, file))
     else if (tokens.accept('reserved')) message.reserved.push(readReserved(tokens, file, MAX_FIELD_NUMBER))
     else if (tokens.accept('extensions')) {
-      message.extensionRanges.push({ ranges: tokens.separated(() => readRange(tokens, MAX_FIELD_NUMBER)), options: readInlineOptions(tokens) })
+      message.extensionRanges.push({
+        ranges: tokens.separated(() => readRange(tokens, MAX_FIELD_NUMBER)),
+        options: readInlineOptions(tokens),
+      })
       tokens.expect(';')
     } else message.fields.push(readLabelledField(tokens, file))
   })
@@ -73,8 +97,10 @@ function readLabelledField(tokens: Tokens, file: ProtoFile): FieldNode {
   if ((label === 'required' && !isProto2(file)) || (label === 'optional' && usesEditions(file)))
     tokens.fail(`'${label}' label forbidden in ${usesEditions(file) ? 'edition ' : ''}${file.syntax} field declarations`)
   const type = tokens.name()
-  if (type === 'map' && tokens.accept('<')) return label === undefined ? readMapField(tokens, file) : tokens.fail("'map' type cannot have label")
-  if (label === undefined && isProto2(file)) tokens.fail(`expected optional, required or repeated before ${type}, because the syntax is proto2`)
+  if (type === 'map' && tokens.accept('<'))
+    return label === undefined ? readMapField(tokens, file) : tokens.fail("'map' type cannot have label")
+  if (label === undefined && isProto2(file))
+    tokens.fail(`expected optional, required or repeated before ${type}, because the syntax is proto2`)
   return { ...readField(tokens, file, type), label }
 }
 
@@ -89,7 +115,8 @@ function readMapField(tokens: Tokens, file: ProtoFile): FieldNode {
 
 function readField(tokens: Tokens, file: ProtoFile, type: string): FieldNode {
   const { name, number, options } = readNumbered(tokens)
-  if (type === 'group' && isProto2(file)) return { label: undefined, type: name, name: name.toLowerCase(), number, options, group: readMessage(tokens, file, name) }
+  if (type === 'group' && isProto2(file))
+    return { label: undefined, type: name, name: name.toLowerCase(), number, options, group: readMessage(tokens, file, name) }
   tokens.expect(';')
   return { label: undefined, type, name, number, options }
 }

@@ -1,7 +1,19 @@
 // The canonical text. Its layout equals that of Confluent's registry, because a schema's guid is a hash of this text.
 import { quote } from './options.ts'
 import { MAX_ENUM_NUMBER, MAX_FIELD_NUMBER, usesEditions } from './syntax-tree.ts'
-import type { Declarations, EnumNode, ExtendNode, FieldNode, MessageNode, MethodNode, Option, OptionValue, ProtoFile, Range, Reserved } from './syntax-tree.ts'
+import type {
+  Declarations,
+  EnumNode,
+  ExtendNode,
+  FieldNode,
+  MessageNode,
+  MethodNode,
+  Option,
+  OptionValue,
+  ProtoFile,
+  Range,
+  Reserved,
+} from './syntax-tree.ts'
 
 const IMPORT_ORDER = [undefined, 'public', 'weak', 'option']
 
@@ -25,7 +37,8 @@ const prefix = (word: string | undefined): string => (word === undefined ? '' : 
 
 const indent = (text: string): string => `  ${text.replaceAll('\n', '\n  ')}`
 
-const sections = (all: readonly Section[]): string => all.map((section) => (section.length === 0 ? '' : `\n${section.join('\n')}\n`)).join('')
+const sections = (all: readonly Section[]): string =>
+  all.map((section) => (section.length === 0 ? '' : `\n${section.join('\n')}\n`)).join('')
 
 const block = (head: string, body: readonly Section[]): string => `${head} {${sections(body.map((section) => section.map(indent)))}}`
 
@@ -45,7 +58,9 @@ function messageBody(message: MessageNode, file: ProtoFile): Section[] {
     plain(message.fields),
     message.oneofs.map(({ name, options, fields }) => block(`oneof ${name}`, [optionStatements(options), plain(fields), groups(fields)])),
     groups(message.fields),
-    message.extensionRanges.map(({ ranges, options }) => `extensions ${ranges.map((each) => range(each, MAX_FIELD_NUMBER)).join(', ')}${inlineOptions(options)};`),
+    message.extensionRanges.map(
+      ({ ranges, options }) => `extensions ${ranges.map((each) => range(each, MAX_FIELD_NUMBER)).join(', ')}${inlineOptions(options)};`,
+    ),
     message.extends.map((each) => extend(each, file)),
     types(message, file),
   ]

@@ -65,18 +65,24 @@ class DescriptorBuilder {
       enumType: message.enums.map(enumOf),
       extension: this.#extensions(message, scope),
       extensionRange: message.extensionRanges.flatMap(({ ranges, options }) =>
-        ranges.map(({ first, last = first }) => ({ start: first, end: last + 1, options: encodeOptions(pb.ExtensionRangeOptionsSchema, options) ?? {} })),
+        ranges.map(({ first, last = first }) => ({
+          start: first,
+          end: last + 1,
+          options: encodeOptions(pb.ExtensionRangeOptionsSchema, options) ?? {},
+        })),
       ),
       options: encodeOptions(pb.MessageOptionsSchema, message.options),
     })
-    const addOneof = (name: string, options?: pb.OneofOptions): number => descriptor.oneofDecl.push(create(pb.OneofDescriptorProtoSchema, { name, options: options ?? {} })) - 1
+    const addOneof = (name: string, options?: pb.OneofOptions): number =>
+      descriptor.oneofDecl.push(create(pb.OneofDescriptorProtoSchema, { name, options: options ?? {} })) - 1
     for (const { name, options, fields } of message.oneofs) {
       const oneofIndex = addOneof(name, encodeOptions(pb.OneofOptionsSchema, options))
       for (const field of fields) descriptor.field.push(Object.assign(this.#field({ ...field, label: 'optional' }, scope), { oneofIndex }))
     }
     for (const field of message.fields) {
       const built = field.mapKey === undefined ? this.#field(field, scope) : this.#mapField(field, field.mapKey, descriptor, scope)
-      if (field.label === 'optional' && this.#schema.file.syntax === 'proto3') Object.assign(built, { proto3Optional: true, oneofIndex: addOneof(`_${field.name}`) })
+      if (field.label === 'optional' && this.#schema.file.syntax === 'proto3')
+        Object.assign(built, { proto3Optional: true, oneofIndex: addOneof(`_${field.name}`) })
       descriptor.field.push(built)
     }
     return descriptor
@@ -86,7 +92,10 @@ class DescriptorBuilder {
     const { type } = field
     if (isScalar(type)) return Object.assign(untypedField(field), { type: FieldType[upperCase(type)] })
     const kind = 'values' in this.#symbols.type(type, scope).node ? FieldType.ENUM : FieldType.MESSAGE
-    return Object.assign(untypedField(field), { type: field.group === undefined ? kind : FieldType.GROUP, typeName: this.#typeName(type, scope) })
+    return Object.assign(untypedField(field), {
+      type: field.group === undefined ? kind : FieldType.GROUP,
+      typeName: this.#typeName(type, scope),
+    })
   }
 
   /** Adds the message for the entries to `parent`. It comes after the declared messages, so their indexes stay. */
@@ -101,7 +110,9 @@ class DescriptorBuilder {
   }
 
   #extensions(parent: Declarations, scope: string): pb.FieldDescriptorProto[] {
-    return parent.extends.flatMap(({ extendee, fields }) => fields.map((field) => Object.assign(this.#field(field, scope), { extendee: this.#typeName(extendee, scope) })))
+    return parent.extends.flatMap(({ extendee, fields }) =>
+      fields.map((field) => Object.assign(this.#field(field, scope), { extendee: this.#typeName(extendee, scope) })),
+    )
   }
 
   #service(service: ServiceNode, scope: string): pb.ServiceDescriptorProto {
@@ -113,7 +124,11 @@ class DescriptorBuilder {
       serverStreaming: output.stream,
       options: encodeOptions(pb.MethodOptionsSchema, options),
     }))
-    return create(pb.ServiceDescriptorProtoSchema, { name: service.name, method, options: encodeOptions(pb.ServiceOptionsSchema, service.options) })
+    return create(pb.ServiceDescriptorProtoSchema, {
+      name: service.name,
+      method,
+      options: encodeOptions(pb.ServiceOptionsSchema, service.options),
+    })
   }
 
   #typeName(name: string, scope: string): string {
@@ -161,10 +176,15 @@ function enumOf(node: EnumNode): pb.EnumDescriptorProto {
 }
 
 /** The range of a message ends one after its last number, that of an enum on it. */
-function reservedOf(statements: readonly Reserved[], endOffset: 0 | 1): { reservedName: string[]; reservedRange: { start: number; end: number }[] } {
+function reservedOf(
+  statements: readonly Reserved[],
+  endOffset: 0 | 1,
+): { reservedName: string[]; reservedRange: { start: number; end: number }[] } {
   const items = statements.flat()
   return {
     reservedName: items.filter((item) => typeof item === 'string'),
-    reservedRange: items.filter((item) => typeof item !== 'string').map(({ first, last = first }) => ({ start: first, end: last + endOffset })),
+    reservedRange: items
+      .filter((item) => typeof item !== 'string')
+      .map(({ first, last = first }) => ({ start: first, end: last + endOffset })),
   }
 }

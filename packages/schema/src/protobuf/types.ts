@@ -1,7 +1,23 @@
 // Protobuf's types with names and features resolved. A recursive message is a cycle of objects.
 import type { Label } from './syntax-tree.ts'
 
-const PROTO_SCALARS = ['double', 'float', 'int64', 'uint64', 'int32', 'fixed64', 'fixed32', 'bool', 'string', 'bytes', 'uint32', 'sfixed32', 'sfixed64', 'sint32', 'sint64'] as const
+const PROTO_SCALARS = [
+  'double',
+  'float',
+  'int64',
+  'uint64',
+  'int32',
+  'fixed64',
+  'fixed32',
+  'bool',
+  'string',
+  'bytes',
+  'uint32',
+  'sfixed32',
+  'sfixed64',
+  'sint32',
+  'sint64',
+] as const
 
 export type ProtoScalar = (typeof PROTO_SCALARS)[number]
 

@@ -11,7 +11,8 @@ export function withoutExtensions(original: ProtoFile): ProtoFile {
 function strip(parent: ProtoFile | MessageNode): void {
   parent.extends = []
   if ('fields' in parent) parent.extensionRanges = []
-  const members = 'fields' in parent ? [...allFields(parent), ...parent.oneofs] : parent.services.flatMap((service) => [service, ...service.methods])
+  const members =
+    'fields' in parent ? [...allFields(parent), ...parent.oneofs] : parent.services.flatMap((service) => [service, ...service.methods])
   for (const element of [parent, ...members, ...parent.enums.flatMap((node) => [node, ...node.values])])
     element.options = element.options.filter(({ path: [head = ''] }) => !head.startsWith('(') || head.startsWith('(confluent.'))
   nestedMessages(parent).forEach(strip)

@@ -1,0 +1,27 @@
+import { textAt } from '../json-text.ts'
+import type { JsonNode } from '../json-text.ts'
+import { qualify, scopeOf } from '../names.ts'
+
+/** A name with a dot is already a full name. A leading dot means no namespace. */
+export function fullName(name: string, namespace: string): string {
+  return name.includes('.') ? name.replace(/^\./, '') : qualify(namespace, name)
+}
+
+/** Returns the full names that a document defines and those that it may use, without checking it. */
+export function avroNames(document: JsonNode): { defines: string[]; uses: string[] } {
+  const defines: string[] = []
+  const uses: string[] = []
+  const visit = (node: JsonNode | undefined, namespace: string): void => {
+    if (typeof node === 'string') uses.push(fullName(node, namespace))
+    if (Array.isArray(node)) for (const branch of node) visit(branch, namespace)
+    if (!(node instanceof Map)) return
+    visit(node.get('items') ?? node.get('values'), namespace)
+    const written = textAt(node, 'name')
+    if (written === undefined) return
+    const name = fullName(written, textAt(node, 'namespace') ?? namespace)
+    defines.push(name)
+    for (const field of [node.get('fields')].flat()) if (field instanceof Map) visit(field.get('type'), scopeOf(name))
+  }
+  visit(document, '')
+  return { defines, uses }
+}

@@ -83,7 +83,7 @@ if (interrupted.signal.aborted || problems.length > 0 || survived > planted * li
 async function examine(tally: Tally, mutants: readonly Mutant[]): Promise<void> {
   const paths = [...new Set(mutants.map(({ path }) => path))]
   const all = [...new Set(paths.flatMap((path) => testsOf(path, sources)))]
-  const usual = await runTests({ tests: all }, () => 300_000, interrupted.signal)
+  const usual = await runTests({ tests: all, places: mutants }, () => 300_000, interrupted.signal)
   if (interrupted.signal.aborted) return
   if (usual.outcome !== 'passed') throw new Error(`${usual.test} ${usual.outcome} without any fault`)
   const usualMs = (test: string): number => usual.tookMs.get(test) ?? 0
@@ -93,11 +93,13 @@ async function examine(tally: Tally, mutants: readonly Mutant[]): Promise<void> 
   /** By source: quick ones first. */
   const tests = new Map(paths.map((path) => [path, testsOf(path, sources).sort((a, b) => usualMs(a) - usualMs(b))]))
 
-  const waiting = mutants.values()
+  const waiting = mutants.entries()
   const work = async (): Promise<void> => {
-    for (const fault of waiting) {
+    for (const [index, fault] of waiting) {
       const own = tests.get(fault.path) ?? []
-      const { outcome, test } = await runTests({ tests: own, fault }, limitMs, interrupted.signal)
+      // The others run last: code that runs once in a process is covered only by the first test that needs it.
+      const reaching = own.filter((test) => usual.reached.get(test)?.has(index))
+      const { outcome, test } = await runTests({ tests: [...new Set([...reaching, ...own])], fault }, limitMs, interrupted.signal)
       if (interrupted.signal.aborted) return
       tally.planted++
       if (outcome === 'passed') {
@@ -105,6 +107,7 @@ async function examine(tally: Tally, mutants: readonly Mutant[]): Promise<void> 
         // The second line is its key in explained.json.
         console.log(`survived  ${fault.path}:${fault.line}  ${fault.kind}\n  ${JSON.stringify(keyOf(fault))}`)
       } else {
+        if (outcome === 'timed out') console.log(`timed out  ${fault.path}:${fault.line}  ${fault.before} -> ${fault.after}`)
         // The test that found a fault of this source probably finds the next one, too.
         tests.set(fault.path, [test, ...own.filter((each) => each !== test)])
       }

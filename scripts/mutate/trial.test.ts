@@ -14,7 +14,8 @@ test('a planted fault fails the test that covers it, and the test passes without
   const fault = mutantsOf(RING, sources.get(RING)?.text ?? '').find(({ before }) => before === 'this.#grow()')
   assert.ok(fault !== undefined)
   const tests = ['packages/stdx/src/heap.test.ts', RING_TEST]
-  const usual = await runTests({ tests }, () => 60_000)
+  const usual = await runTests({ tests, places: [fault] }, () => 60_000)
+  assert.deepEqual([...usual.reached.values()], [new Set(), new Set([0])])
   assert.deepEqual([usual.outcome, [...usual.tookMs.keys()]], ['passed', tests])
   const found = await runTests({ tests, fault }, () => 60_000)
   assert.deepEqual([found.outcome, found.test], ['failed', RING_TEST])

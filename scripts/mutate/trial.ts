@@ -5,10 +5,14 @@ import { compileCache, root } from '../command.ts'
 import type { Source } from '../tidy/sources.ts'
 import type { Mutant } from './mutants.ts'
 
+const SAMPLE_MS = 200
+
 /** The input of a trial's process. */
 export interface TrialInput {
   readonly tests: readonly string[]
   readonly fault?: Pick<Mutant, 'path' | 'start' | 'end' | 'after'> | undefined
+  /** Places in the sources whose coverage is reported. */
+  readonly places?: readonly Pick<Mutant, 'path' | 'start'>[]
 }
 
 export interface Trial {
@@ -17,6 +21,8 @@ export interface Trial {
   readonly test: string
   /** How long each test file took. */
   readonly tookMs: ReadonlyMap<string, number>
+  /** By test file: the indexes of the `places` that it has executed. */
+  readonly reached: ReadonlyMap<string, ReadonlySet<number>>
 }
 
 /** The test files of a source's package that import it, directly or through others, nearest first. */
@@ -36,38 +42,43 @@ export function testsOf(path: string, sources: ReadonlyMap<string, Source>): str
 
 /** Runs test files in one process, until one fails or takes longer than `limitMs` allows. */
 export function runTests(input: TrialInput, limitMs: (test: string) => number, signal?: AbortSignal): Promise<Trial> {
-  const env: NodeJS.ProcessEnv = { ...process.env, NODE_COMPILE_CACHE: compileCache, TRIAL: JSON.stringify(input) }
+  const env: NodeJS.ProcessEnv = { ...process.env, NODE_COMPILE_CACHE: compileCache }
   // Set where we ourselves run under Node's test runner; the child would then report in the runner's own format.
   delete env['NODE_TEST_CONTEXT']
   const program = new URL('./trial-process.ts', import.meta.url).pathname
-  // A fault may fill the memory.
-  const args = ['--max-old-space-size=2048', '--test-reporter=tap', program]
+  // A fault may fill the memory. With one collector thread, the process does not sleep while others wait for a core.
+  const args = ['--max-old-space-size=2048', '--single-threaded-gc', '--test-reporter=tap', program]
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, args, { cwd: root, env, stdio: ['ignore', 'pipe', 'ignore'] })
+    const child = spawn(process.execPath, args, { cwd: root, env, stdio: ['pipe', 'pipe', 'ignore'] })
+    // A process that is killed early does not read its input.
+    child.stdin.on('error', () => {}).end(JSON.stringify(input))
     const tookMs = new Map<string, number>()
     let outcome: Trial['outcome'] | undefined
     let running = ''
-    const nowMs = clockOf(child.pid)
-    let since = nowMs()
+    const reached = new Map<string, ReadonlySet<number>>()
+    const clock = new ProcessClock(child.pid)
+    let since = clock.nowMs()
     const end = (how: Trial['outcome']): void => {
       outcome ??= how
       child.kill('SIGKILL')
     }
     const next = (test: string): void => {
-      const now = nowMs()
+      const now = clock.nowMs()
       if (running !== '') tookMs.set(running, now - since)
       since = now
       running = test
     }
     const watch = setInterval(() => {
-      if (running !== '' && nowMs() - since > limitMs(running)) end('timed out')
-    }, 200)
+      clock.sample()
+      if (running !== '' && clock.nowMs() - since > limitMs(running)) end('timed out')
+    }, SAMPLE_MS)
     let tail = ''
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       const lines = (tail + text).split('\n')
       tail = lines.pop() ?? ''
       for (const line of lines) {
         if (line.startsWith('file ')) next(line.slice(5))
+        else if (line.startsWith('reached ')) reached.set(running, new Set(JSON.parse(line.slice(8))))
         else if (/^\s*not ok /.test(line)) end('failed')
       }
     })
@@ -78,20 +89,40 @@ export function runTests(input: TrialInput, limitMs: (test: string) => number, s
       clearInterval(watch)
       const test = running
       next('')
-      resolve({ outcome: outcome ?? (code === 0 ? 'passed' : 'failed'), test, tookMs })
+      resolve({ outcome: outcome ?? (code === 0 ? 'passed' : 'failed'), test, tookMs, reached })
     })
   })
 }
 
-/** A clock that stands still while the process waits for a core. Otherwise a busy machine would count survivors as timeouts. */
-function clockOf(pid: number | undefined): () => number {
-  let waitedMs = 0
-  return () => {
+/**
+ * The time that a process has run or slept, without its waits for a core. Otherwise a busy machine would count survivors as timeouts. Sleep is
+ * sampled, because Linux reports a wait for a core only after it has ended.
+ */
+class ProcessClock {
+  readonly #pid: number | undefined
+  #ranMs = 0
+  #sleptMs = 0
+
+  constructor(pid: number | undefined) {
+    this.#pid = pid
+  }
+
+  /** Call it every `SAMPLE_MS`. Without `/proc` all time counts as sleep. */
+  sample(): void {
+    if (!/\) [RD] /.test(this.#read('stat'))) this.#sleptMs += SAMPLE_MS
+  }
+
+  nowMs(): number {
+    this.#ranMs = Math.max(this.#ranMs, Number(this.#read('schedstat').split(' ')[0]) / 1e6)
+    return this.#ranMs + this.#sleptMs
+  }
+
+  #read(name: string): string {
     try {
-      waitedMs = Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+      return readFileSync(`/proc/${this.#pid}/${name}`, 'utf8')
     } catch {
       // The process has ended, or this is not Linux.
+      return ''
     }
-    return performance.now() - waitedMs
   }
 }

@@ -8,7 +8,7 @@ import { digests } from '@samsa/wire'
 import { parseMetadataVersion } from '../features/metadata-version.ts'
 import { seededRandom } from '../testing/scripted-controller.ts'
 import { readBootstrapRecords } from './bootstrap-file.ts'
-import { readDirectoryProperties } from './directory-properties.ts'
+import { readDirectoryProperties, writeDirectoryProperties } from './directory-properties.ts'
 import { completeFormatting, formatDurably } from './format-plan.ts'
 
 const DIRECTORIES = ['/data/a', '/data/b']
@@ -99,5 +99,16 @@ test('a damaged plan is reported', () => {
     disk.makeDirectory('/data/a')
     disk.writeFile('/data/a/.formatting', new TextEncoder().encode(plan))
     assert.throws(() => completeFormatting(disk, '/data/a'), /the plan of an interrupted formatting, is damaged/)
+  }
+})
+
+test('formatting and a change of meta.properties leave no open file, and the change is durable', () => {
+  for (let seed = 0; seed < 8; seed++) {
+    const disk = new MemoryDisk()
+    format(disk, '4.4')
+    writeDirectoryProperties(disk, '/data/b', { ...(readDirectoryProperties(disk, '/data/b') ?? assert.fail()), nodeId: 7 }, 0)
+    assert.equal(disk.openFiles.size, 0)
+    disk.volume.losePower(new Prng(seed))
+    assert.equal(readDirectoryProperties(new MemoryDisk(disk.volume), '/data/b')?.nodeId, 7)
   }
 })

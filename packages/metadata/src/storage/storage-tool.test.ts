@@ -348,3 +348,30 @@ test('format skips directories that cannot be read, and refuses those that contr
     assert.match(tool.format('-g').err, expected)
   }
 })
+
+test('info reports files, unformatted directories and a configuration without roles', () => {
+  const tool = new Tool({ ...several, processRoles: [] })
+  for (const directory of ['/data/a', '/data/b']) tool.disk.makeDirectory(directory)
+  tool.disk.writeFile('/data/a/meta.properties', Buffer.from('version=1\nnode.id=1\ncluster.id=other\n'))
+  tool.disk.writeFile('/data/c', new Uint8Array(0))
+  assert.match(tool.run('info', '-c', 'x').out, /b is not formatted.*c is not a directory.*appears to be for a legacy cluster/s)
+})
+
+test('format refuses the directory of another cluster, and lists the releases for an unknown one', () => {
+  const tool = new Tool(fixed)
+  assert.match(tool.format('--release-version', '9.9').err, /3\.3-IV3, .*4\.4-IV2/)
+  tool.format()
+  assert.match(tool.run('format', '-c', 'x', '-t', 'other', '--ignore-formatted').err, /Invalid cluster\.id/)
+})
+
+test('the usage has brackets around optional arguments only', () => {
+  assert.match(new Tool(fixed).run('format').err, /\[-h\] --config CONFIG/)
+})
+
+test('the standalone voter has the host of its listener, or localhost', () => {
+  for (const host of ['', 'node-1']) {
+    const tool = new Tool({ ...dynamic, controllerListeners: [{ listener: 'CONTROLLER', host, port: 9093 }] })
+    tool.format('--standalone')
+    assert.ok(tool.text('/data/a/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint').includes(host || 'localhost'))
+  }
+})

@@ -258,6 +258,7 @@ export class Replica {
   /** Raises the high watermark to `offset`. */
   commit(offset: number): void {
     if (offset <= this.#highWatermark) return
+    assert(offset <= this.options.log.endOffset(), 'only records of the log are committed')
     this.#highWatermark = offset
     this.options.log.updateHighWatermark(offset)
     this.effect({ do: 'committed', highWatermark: offset })

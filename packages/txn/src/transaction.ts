@@ -144,6 +144,7 @@ export class Transaction {
     const { metadata } = this
     assert(this.pendingState === undefined, 'one transition at a time')
     assert(canFollow(state, metadata.state), `${state} cannot follow ${metadata.state}`)
+    assert((changes.producerEpoch ?? 0) <= MAX_EPOCH, 'a producer epoch fits into an int16')
     this.pendingState = state
     return { ...metadata, ...changes, state, previousProducerId: metadata.producerId }
   }

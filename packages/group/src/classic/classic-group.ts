@@ -94,6 +94,7 @@ export class ClassicGroup {
   }
 
   add(member: ClassicMember, awaitingJoin?: Answer<JoinBody>): void {
+    assert(!this.members.has(member.memberId), 'a member is added once')
     if (member.groupInstanceId !== null) this.#staticMembers.set(member.groupInstanceId, member.memberId)
     if (this.members.size === 0) this.protocolType = member.protocolType
     this.leaderId ??= member.memberId
@@ -128,6 +129,7 @@ export class ClassicGroup {
     })
     this.completeSync(decision, old, { errorCode: errors.FENCED_INSTANCE_ID.code })
     this.members.delete(oldMemberId)
+    assert(!this.members.has(newMemberId), 'a static member gets an unused member id')
     const member = old.renamed(newMemberId)
     this.members.set(newMemberId, member)
     if (this.isLeader(oldMemberId)) this.leaderId = newMemberId
@@ -154,6 +156,7 @@ export class ClassicGroup {
     if (to === undefined) return false
     member.awaitingJoin = undefined
     this.#awaitingJoinCount--
+    assert(this.#awaitingJoinCount >= 0, 'each waiting JoinGroup is counted')
     decision.reply(to, body)
     return true
   }

@@ -1,4 +1,5 @@
 import { errors } from '@samsa/protocol'
+import { assert } from '@samsa/stdx'
 import type { Scope } from '../scope.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { NO_ASSIGNMENT } from './classic-member.ts'
@@ -95,6 +96,7 @@ export function completeJoinPhase(scope: Scope, group: ClassicGroup): void {
 
 /** Stores the leader's assignments and answers all waiting SyncGroup requests. */
 export function propagateAssignments(scope: Scope, group: ClassicGroup, assignments: ReadonlyMap<string, Uint8Array>): void {
+  assert(group.state === 'CompletingRebalance', 'assignments belong to the rebalance that is being completed')
   for (const member of group.members.values()) member.assignment = assignments.get(member.memberId) ?? NO_ASSIGNMENT
   answerSyncs(scope, group, 0)
 }

@@ -1,3 +1,4 @@
+import { assert } from '@samsa/stdx'
 import { CLEANED_SUFFIX, DELETED_SUFFIX, offsetName, SEGMENT_SUFFIXES, SWAP_SUFFIX } from '../files/file-name.ts'
 import { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
@@ -72,6 +73,7 @@ export class SegmentSwap {
       if (disk.stat(base + kind + CLEANED_SUFFIX) !== undefined) disk.rename(base + kind + CLEANED_SUFFIX, base + kind + SWAP_SUFFIX)
     }
     yield 'sync'
+    assert(!replaced.includes(log.active), 'the active segment is not cleaned')
     this.#isCommitted = true
     const segment = new Segment(log.home, cleaned.baseOffset, log.config, {
       suffix: SWAP_SUFFIX,

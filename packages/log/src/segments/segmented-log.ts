@@ -114,6 +114,7 @@ export class SegmentedLog {
 
   /** Truncates to `offset`, which must be within the log. Returns the removed segments. */
   truncateTo(offset: number, nowMs: number): Segment[] {
+    assert(offset >= this.segments.first.baseOffset, 'a truncation keeps the first segment')
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
     for (const segment of removed.toReversed()) this.#dropNow(segment)
     this.unflushedEnds.keepOnly(this.recoveryPoint, offset)
@@ -140,6 +141,7 @@ export class SegmentedLog {
 
   /** Takes segments out of the log: renamed `.deleted` now, removed after `file.delete.delay.ms`. */
   removeLater(segments: readonly Segment[]): void {
+    assert(!segments.includes(this.active), 'retention keeps the active segment')
     for (const segment of segments) {
       this.segments.remove(segment)
       segment.rename(DELETED_SUFFIX)

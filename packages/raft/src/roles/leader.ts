@@ -1,4 +1,5 @@
 import { errors, Refusal } from '@samsa/protocol'
+import { assert } from '@samsa/stdx'
 import type { Replica } from '../replica.ts'
 import { beginQuorumEpochRequest } from '../requests/begin-quorum-epoch.ts'
 import type { WaitingFetch } from '../requests/fetch.ts'
@@ -136,6 +137,7 @@ export class Leader implements Role {
   }
 
   beginChange(change: VoterChange): void {
+    assert(this.#change === undefined, 'one change of the voters at a time')
     this.#change = change
   }
 

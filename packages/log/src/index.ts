@@ -3,7 +3,7 @@ export { DEFAULT_LOG_CONFIG, logConfigOf } from './log-config.ts'
 export type { LogConfig, TopicConfigValue } from './log-config.ts'
 export { LongWork } from './partition/long-work.ts'
 export type { CheckedRecords } from './partition/records-check.ts'
-export { adviceOn, readMetaProperties, writeMetaProperties } from './files/meta-properties.ts'
+export { adviceOn, readMetaProperties } from './files/meta-properties.ts'
 export type { MetaProperties } from './files/meta-properties.ts'
 export type {
   AbortedTransaction,

@@ -85,3 +85,8 @@ test('the last offset must lie within 2^31 of the base, but an empty segment alw
     [[0, 2 ** 31]],
   )
 })
+
+test('indexes may fill a group exactly', () => {
+  const halves = [0, 1].map((baseOffset) => ({ baseOffset, sizeBytes: 1, offsetIndexBytes: 24, timeIndexBytes: 24 }))
+  assert.equal(groupSegments(halves, { segmentBytes: 100, indexBytes: 48, firstUncleanableOffset: 2 }).length, 1)
+})

@@ -42,30 +42,3 @@ export function adviceOn(error: DiskError): string {
   }
   return 'Check the disk. If the file is lost, bring it back from a backup.'
 }
-
-/** Replaces the file through `.tmp`; durable on return. `written` is the date in Java's comment line. */
-export function writeMetaProperties(disk: Disk, directory: string, properties: MetaProperties, written: Date): void {
-  const lines = ['#', `#${javaDate(written)}`]
-  if (properties.clusterId !== undefined) lines.push(`cluster.id=${escaped(properties.clusterId)}`)
-  if (properties.directoryId !== undefined) lines.push(`directory.id=${escaped(properties.directoryId)}`)
-  if (properties.nodeId !== undefined) lines.push(`node.id=${properties.nodeId}`)
-  lines.push(`version=${properties.version}`, '')
-  const path = `${directory}/${FILE_NAME}`
-  const temporary = `${path}.tmp`
-  disk.writeFile(temporary, new TextEncoder().encode(lines.join('\n')))
-  const file = disk.open(temporary)
-  file.syncNow()
-  file.close()
-  disk.rename(temporary, path)
-  disk.syncDirectory(directory)
-}
-
-function escaped(value: string): string {
-  return value.replace(/[\\=:#!]/g, (character) => `\\${character}`)
-}
-
-/** As Java's Date.toString in UTC: `Sat Nov 21 13:10:00 UTC 2026`. */
-function javaDate(date: Date): string {
-  const [weekday, day, month, year, time] = date.toUTCString().replace(',', '').split(' ')
-  return `${weekday} ${month} ${day} ${time} UTC ${year}`
-}

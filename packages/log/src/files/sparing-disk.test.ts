@@ -45,3 +45,17 @@ test('no more files are open than the limit allows, and at most 32 are synced at
   for (let sync = 0; sync < 40; sync++) files.whenSyncing(() => started++)
   assert.equal(started, 32)
 })
+
+test('a sync frees its place when it succeeds, fails or finds its file closed', () => {
+  for (const fate of ['succeeds', 'fails', 'closed']) {
+    const disk = new MemoryDisk()
+    disk.makeDirectory('/d')
+    const file = new SegmentFile(disk, new OpenFiles(disk, 3), { path: '/d' }, { base: '0', suffix: '' })
+    if (fate === 'fails') disk.volume.fault = () => 'ENOMEM'
+    if (fate === 'closed') file.close()
+    let ended = 0
+    for (let sync = 0; sync < 40; sync++) file.sync(() => ended++)
+    disk.settle()
+    assert.equal(ended, 40, fate)
+  }
+})

@@ -178,3 +178,30 @@ test('a follower appends what its leader wrote before segment.bytes was lowered'
   for (const offset of [0, 2]) assert.equal(log.appendAsFollower([batch(offset), batch(offset + 1)], 1, 1000).errorCode, 0)
   assert.deepEqual([log.logEndOffset, log.segmentCount], [4, 2])
 })
+
+test('the end of a segment is noted until it is flushed or truncated', () => {
+  const world = compacted([0, 1], [2, 3], [4, 5], [6, 7])
+  const noted = () => world.disk.list(world.path).filter((name) => name.endsWith('.unflushed')).length
+  world.log.truncateTo(4)
+  assert.equal(noted(), 2)
+  world.log.truncateFullyAndStartAt(0)
+  assert.equal(noted(), 0)
+})
+
+test('a segment is filled to its exact size and age, and an empty one is not rolled', () => {
+  const { log } = new LogWorld({ segmentBytes: 2 * batch(0).length, segmentMs: 10 })
+  log.appendAsFollower(batch(5), 1, Number.MAX_SAFE_INTEGER)
+  log.appendAsFollower(batch(6, 1, { timestampMs: 1010 }), 1, 1000)
+  assert.equal(log.segmentCount, 1)
+})
+
+test('a transaction whose abort marker was truncated is not reported as aborted', () => {
+  const world = new LogWorld()
+  world.log.appendAsFollower(batch(0, 0, TRANSACTION), 0, 1000)
+  world.endTransaction('ABORT', 1, 0)
+  assert.equal(world.log.abortedTransactions(0, 2).length, 1)
+  world.log.truncateTo(1)
+  assert.deepEqual(world.log.abortedTransactions(0, 2), [])
+  world.log.truncateFullyAndStartAt(5)
+  assert.equal(world.log.firstUnstableOffset, undefined)
+})

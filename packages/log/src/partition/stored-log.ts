@@ -358,7 +358,7 @@ export class StoredLog implements PartitionLog {
   #rollAt(baseOffset: number, nowMs: number): void {
     this.log.roll(baseOffset, nowMs)
     this.#producers.mapEndOffset = this.logEndOffset
-    this.#producers.takeSnapshot(false)
+    this.#producers.takeSnapshot()
     if (!this.flushQueue.firstNameIsSafe) this.flushQueue.syncFolders()
     this.flushQueue.flushTo(this.logEndOffset, () => {})
   }
@@ -439,7 +439,7 @@ export class StoredLog implements PartitionLog {
     this.isOffline = true
     this.#guard(undefined, () => {
       const { active } = this.log
-      const snapshot = this.#producers.takeSnapshot(false)
+      const snapshot = this.#producers.takeSnapshot()
       if (snapshot !== undefined) this.log.folderDirty = true
       active.finish()
       this.flushQueue.beFinal(snapshot)

@@ -49,7 +49,7 @@ export function* rebuildProducerState(
     if (state.mapEndOffset >= lastOffset || segment.baseOffset >= lastOffset) break
     const start = Math.max(segment.baseOffset, state.mapEndOffset, logStartOffset)
     state.mapEndOffset = start
-    if (index >= segments.length - 2) state.takeSnapshot(false)
+    if (index >= segments.length - 2) state.takeSnapshot()
     const end = log.boundPosition(segment, index, lastOffset)
     yield* scanBatches(segment, segment.positionOf(start), end, (bytes, at, _position, sizeBytes) => {
       replayBatch(state, bytes, at, sizeBytes, undefined)
@@ -57,5 +57,5 @@ export function* rebuildProducerState(
     })
   }
   state.mapEndOffset = lastOffset
-  state.takeSnapshot(false)
+  state.takeSnapshot()
 }

@@ -212,15 +212,10 @@ export class ProducerState {
   }
 
   /** Writes a snapshot as of `mapEndOffset`, if that is past the last one. Returns its path. */
-  takeSnapshot(sync: boolean): string | undefined {
+  takeSnapshot(): string | undefined {
     if (this.#mapEndOffset <= this.#lastSnapshotOffset) return undefined
     const path = this.#snapshotPath(this.#mapEndOffset)
     this.#options.disk.writeFile(path, encodeProducerSnapshot(this.#producers))
-    if (sync) {
-      const file = this.#options.disk.open(path)
-      file.syncNow()
-      file.close()
-    }
     if (this.#snapshots.at(-1) !== this.#mapEndOffset) {
       this.#snapshots = [...this.#snapshots.filter((offset) => offset !== this.#mapEndOffset), this.#mapEndOffset].sort((a, b) => a - b)
     }

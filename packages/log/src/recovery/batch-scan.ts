@@ -1,4 +1,4 @@
-import { batchHeader, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { Segment } from '../segments/segment.ts'
 
 const CHUNK_BYTES = 1024 * 1024
@@ -41,7 +41,6 @@ export function isIntact(bytes: Uint8Array, at: number, sizeBytes: number): bool
     sizeBytes >= RECORD_BATCH_OVERHEAD &&
     batchHeader.magic(bytes, at) === 2 &&
     batchHeader.sizeBytes(bytes, at) === sizeBytes &&
-    sizeBytes > LOG_OVERHEAD &&
     batchHeader.crc(bytes, at) === batchHeader.computeCrc(bytes, at)
   )
 }

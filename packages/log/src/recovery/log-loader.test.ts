@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { filesOf, LogWorld, WorstCase } from '../../test/log-world.ts'
+import { filesOf, LogWorld, manualCompute, WorstCase } from '../../test/log-world.ts'
+import { offsetName } from '../files/file-name.ts'
+import { runLoading } from './loading.ts'
+import type { Loading } from './loading.ts'
 
 /** Three segments of two records, each in its own leader epoch, from producer 0. Nothing is flushed. */
 function written(): LogWorld {
@@ -128,4 +131,73 @@ test('producer state is replayed from a last batch whose records were all cleane
   follower.log.appendAsFollower(world.disk.readFile(`${world.path}/00000000000000000000.log`), 0, 0)
   follower.crash()
   assert.equal(follower.open(false).logEndOffset, 1)
+})
+
+const pathOf = ({ path }: LogWorld, offset: number, suffix: string): string => `${path}/${offsetName(offset)}${suffix}`
+
+function recovered(world: LogWorld): void {
+  world.crash()
+  world.open(false).close()
+  world.disk.settle()
+  assert.equal(world.disk.openFiles.size, 0)
+}
+
+test('a swap is completed only if none of its files is still being written', () => {
+  for (const [suffix, segments] of [
+    ['.index.swap', [0, 4]],
+    ['.index.cleaned', [0, 2, 4]],
+  ] as const) {
+    const world = written()
+    const { disk } = world
+    disk.writeFile(pathOf(world, 0, '.log.swap'), Buffer.concat([0, 2].map((offset) => disk.readFile(pathOf(world, offset, '.log')))))
+    disk.writeFile(pathOf(world, 0, suffix), new Uint8Array(0))
+    recovered(world)
+    assert.deepEqual(offsetsOf(world, '.log'), segments)
+  }
+})
+
+test('a missing segment ends the log, and its indexes are removed', () => {
+  const world = written()
+  world.disk.remove(pathOf(world, 2, '.log'))
+  recovered(world)
+  assert.deepEqual([world.log.logEndOffset, offsetsOf(world, '.index')], [2, [0]])
+})
+
+test('recovery corrects stored epochs that the batches contradict', () => {
+  for (const stored of ['0 0\n7 1', '0 0\n2 4']) {
+    const world = written()
+    world.disk.writeFile(`${world.path}/leader-epoch-checkpoint`, Buffer.from(`0\n2\n${stored}\n`))
+    recovered(world)
+    assert.deepEqual(storedEpochs(world), ['0 0', '1 2', '2 4'])
+  }
+})
+
+test('an empty log keeps its start offset in the name of its segment', () => {
+  const world = new LogWorld()
+  assert.deepEqual(offsetsOf(world, '.log'), [])
+  world.log.truncateFullyAndStartAt(7)
+  recovered(world)
+  assert.equal(world.log.logEndOffset, 7)
+})
+
+test('loading pauses after two milliseconds', () => {
+  const { clock, disk } = new LogWorld()
+  let steps = 0
+  function* loading(): Loading<void> {
+    for (;;) {
+      steps++
+      clock.timeMs++
+      yield undefined
+    }
+  }
+  runLoading(
+    clock,
+    manualCompute(clock, () => disk),
+    loading(),
+    () => {},
+  )
+  for (const expected of [2, 4]) {
+    clock.advanceOne()
+    assert.equal(steps, expected)
+  }
 })

@@ -93,10 +93,10 @@ function* finishProducerState(options: LoaderOptions, logStartOffset: number): L
   if (producerState.latestSnapshotOffset === undefined && options.wasCleanShutdown) {
     for (const { baseOffset } of log.segments.all().slice(-2)) {
       producerState.mapEndOffset = baseOffset
-      producerState.takeSnapshot(false)
+      producerState.takeSnapshot()
     }
     producerState.mapEndOffset = log.logEndOffset
-    producerState.takeSnapshot(false)
+    producerState.takeSnapshot()
     return
   }
   yield* rebuildProducerState(log, producerState, logStartOffset, log.logEndOffset, options.nowMs())
@@ -230,7 +230,7 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
     if (index === 0) {
       log.logEndOffset = segment.baseOffset
       yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset, options.nowMs())
-    } else producerState.takeSnapshot(false)
+    } else producerState.takeSnapshot()
     const truncatedBytes = yield* recoverSegment(options, segment)
     const next = unflushed[index + 1]
     const hasHole = next !== undefined && lostRecordsBetween(options, producerState.mapEndOffset, next.baseOffset)

@@ -104,7 +104,7 @@ export class IndexEntries {
   /** Keeps the first `count` entries. */
   protected cut(count: number): void {
     const entries = this.loaded()
-    if (count < entries.count) entries.count = count
+    entries.count = Math.min(entries.count, count)
     if (this.#writtenCount <= count) return
     this.#resize(count)
     this.#writtenCount = count

@@ -4,7 +4,9 @@ import { MemoryDisk } from '@samsa/sim'
 import fc from 'fast-check'
 import { IndexFile } from './index-file.ts'
 import { OffsetIndex } from './offset-index.ts'
-import { TimeIndex } from './time-index.ts'
+import { TIME_ENTRIES, TimeIndex } from './time-index.ts'
+import { TransactionIndex } from './transaction-index.ts'
+import type { AbortedEntry } from './transaction-index.ts'
 
 const BASE = 1_000_000_000_000
 
@@ -14,7 +16,7 @@ interface Entry {
 }
 
 const entries: fc.Arbitrary<Entry[]> = fc
-  .array(fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1, max: 5000 })), { maxLength: 200 })
+  .array(fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1, max: 5000 })), { maxLength: 40, size: 'max' })
   .map((steps) => {
     let offset = BASE
     let position = 0
@@ -86,4 +88,82 @@ test('time index: only increasing timestamps are kept; look-ups and truncations 
       assert.deepEqual(again.lookup(when), kept.findLast((entry) => entry.timestampMs <= when) ?? none)
     }),
   )
+})
+
+test('offset index: it is full at its size, and an entry that does not grow ends its file', () => {
+  const { file } = indexFile()
+  const index = new OffsetIndex(file, 0, 16)
+  const full = [100, 200].map((position) => {
+    index.append(5, position)
+    return index.isFull
+  })
+  index.trim()
+  assert.deepEqual([full, index.floorByPosition(100)?.position, new OffsetIndex(file, 0, 16).count], [[false, true], 100, 1])
+})
+
+test('time index: the entries end at damage or at the zeros of a preallocated file', () => {
+  /** The entries are written as `timestamp:offset`. */
+  const countOf = (text: string): number => {
+    const { file } = indexFile()
+    for (const [slot, entry] of text.split(' ').entries()) {
+      const [timestampMs = 0, offset = 0] = entry.split(':').map(Number)
+      const bytes = new Uint8Array(12)
+      TIME_ENTRIES.write(bytes, 0, timestampMs, offset)
+      file.write(bytes, slot * 12)
+    }
+    return new TimeIndex(file, 0, 120).count
+  }
+  const counts = { '0:0': 1, '0:0 0:0': 0, '0:0 5:1': 2, '5:0 0:0': 1, '0:3 0:0': 1, '5:1 5:2': 1, '5:1 6:1': 2, '5:2 6:1': 1 }
+  for (const [text, count] of Object.entries(counts)) assert.equal(countOf(text), count, text)
+})
+
+test('time index: the last entry is read without the others, unless the file is preallocated', () => {
+  const { disk, file } = indexFile()
+  const index = new TimeIndex(file, BASE, 120)
+  index.create()
+  index.maybeAppend(7, BASE + 1)
+  index.writeOut()
+  let reads = 0
+  const read = file.read.bind(file)
+  file.read = () => {
+    reads++
+    return read()
+  }
+  for (let round = 0; round < 2; round++) {
+    index.unload()
+    assert.deepEqual([index.lastEntry, reads, disk.openFiles.size], [{ timestampMs: 7, offset: BASE + 1 }, 1, 0])
+    index.trim()
+  }
+})
+
+test('transaction index: ranges and truncations include their first offset and exclude their last', () => {
+  const { file } = indexFile()
+  const index = new TransactionIndex(file, true)
+  for (const firstOffset of [10, 20])
+    index.append({ producerId: 1, firstOffset, lastOffset: firstOffset + 5, lastStableOffset: firstOffset + 6 })
+  const collect = (from: number, to: number) => {
+    const found: AbortedEntry[] = []
+    return [index.collect(from, to, found), ...found.map(({ firstOffset }) => firstOffset)]
+  }
+  assert.deepEqual(
+    [collect(15, 20), collect(16, 26), collect(0, 27)],
+    [
+      [true, 10],
+      [true, 20],
+      [false, 10, 20],
+    ],
+  )
+  assert.deepEqual([index.isDamaged(15), index.isDamaged(16)], [false, true])
+  const stored = () => new TransactionIndex(file, false).entries().length
+  for (const [offset, count] of [
+    [26, 2],
+    [25, 1],
+    [15, 0],
+  ] as const) {
+    index.truncateTo(offset)
+    assert.equal(stored(), count)
+  }
+  index.append({ producerId: 1, firstOffset: 1, lastOffset: 2, lastStableOffset: 3 })
+  index.reset()
+  assert.equal(stored(), 0)
 })

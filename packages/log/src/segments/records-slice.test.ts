@@ -31,6 +31,8 @@ test('records are read in the background until reads have shown that they are ca
     assert.ok(reads < 100, 'fast reads teach nothing')
     assert.deepEqual(readCold(world, recordsOf(world)), { bytes: written, count: written.length })
   }
+  world.log.close()
+  assert.equal(world.disk.openFiles.size, 0)
 })
 
 test('a retained slice can be read after its segment was deleted, and holds its file no longer than that', () => {
@@ -58,4 +60,16 @@ test('a slice names its range of the file, unless it is empty', () => {
   world.append({ values: ['value'] })
   const records = recordsOf(world)
   assert.partialDeepStrictEqual(records.fileRange(), { position: 0, byteLength: records.bytes().length })
+})
+
+test('a read that stalls makes its segment cold, but for large slices the system decides', () => {
+  const world = new LogWorld()
+  world.append({ values: ['value'] })
+  world.volume.fault = () => void (world.clock.timeMs += 10)
+  recordsOf(world).bytes()
+  for (const file of world.disk.openFiles) Object.assign(file, { isCached: () => true })
+  assert.equal(recordsOf(world).hot, false)
+  world.append({ values: ['v'.repeat(70_000)] })
+  recordsOf(world).bytes()
+  assert.equal(recordsOf(world).hot, true)
 })

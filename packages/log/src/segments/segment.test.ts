@@ -184,3 +184,42 @@ test('a batch whose records were all cleaned counts, also as the last one', () =
   model.segment.append(empty, LIMITS.indexIntervalBytes)
   assert.equal(model.segment.nextOffset(), BASE + 1)
 })
+
+test('the age of a segment counts from its first timestamp, or without one from when it became empty', () => {
+  const { segment } = new Model()
+  const append = (timestampMs: number): void => {
+    const bytes = buildTestBatch({ values: ['value'] }, timestampMs)
+    batchHeader.setBaseOffset(bytes, 0, BASE)
+    segment.append(bytes, LIMITS.indexIntervalBytes)
+  }
+  append(0)
+  assert.equal(segment.ageMs(500, 30), 30)
+  segment.truncateTo(BASE, 400)
+  assert.equal(segment.ageMs(500, 30), 100)
+  assert.deepEqual([segment.canHold(BASE + 2 ** 31 - 1), segment.canHold(BASE + 2 ** 31)], [true, false])
+})
+
+test('index entries reach the file while the segment is active, and look-ups write nothing', () => {
+  const model = new Model()
+  for (let count = 0; count < 95; count++) model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 0 })
+  assert.ok(model.segment.offsetIndex.unwrittenCount < 4)
+  model.run({ do: 'reopen' })
+  model.segment.indexedPosition(BASE + 50)
+  model.segment.writeIndexes()
+  model.segment.finish()
+  assert.equal(model.segment.indexesDirty, false)
+  model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 0 })
+  assert.equal(model.segment.offsetIndex.file.read().length, LIMITS.segmentIndexBytes)
+})
+
+test('a rebuild discards wrong entries of the time index', () => {
+  const model = new Model()
+  model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 0 })
+  const { segment } = model
+  for (const rebuild of [() => segment.rebuildIndexes(), () => segment.resetForRecovery()]) {
+    segment.timeIndex.maybeAppend(999, BASE)
+    segment.writeIndexes()
+    rebuild()
+    assert.deepEqual([segment.timeIndex.count, segment.timeIndex.file.read().length], [0, 0])
+  }
+})

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DiskError } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
-import { LogWorld, WorstCase } from '../../test/log-world.ts'
+import { LogWorld } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
-import { adviceOn, readMetaProperties, writeMetaProperties } from '../files/meta-properties.ts'
+import { adviceOn, readMetaProperties } from '../files/meta-properties.ts'
 import { openPartitionLog } from '../index.ts'
 import type { PartitionLog } from '../index.ts'
 
@@ -128,12 +128,9 @@ test('a log that is being cleaned is not offered for cleaning', () => {
   assert.equal(compaction.examine(log, world.clock.timeMs), undefined)
 })
 
-test('meta.properties is durable when it is written, and an invalid one gets advice for its error', () => {
+test('an invalid meta.properties is reported, and each error has its advice', () => {
   const world = new StoreWorld(['/a'])
-  const properties = { version: 1, clusterId: 'cluster', nodeId: -1, directoryId: undefined }
-  writeMetaProperties(world.disk, '/a', properties, new Date(0))
-  assert.equal(world.disk.openFiles.size, 0)
-  world.losePower(new WorstCase())
+  world.disk.writeFile('/a/meta.properties', Buffer.from('version=1\nnode.id=-1'))
   assert.equal(readMetaProperties(world.disk, '/a'), 'No valid node.id in /a/meta.properties')
   for (const [code, advice] of Object.entries({ EINVAL: /Do not format/, EACCES: /chown/, EPERM: /chown/, EIO: /Check the disk/ })) {
     assert.match(adviceOn(new DiskError(code, '/a', '')), advice)

@@ -4,7 +4,7 @@ import { Refusal } from '@samsa/protocol'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
-import { readMetaProperties, writeMetaProperties } from '../index.ts'
+import { readMetaProperties } from '../index.ts'
 import type { PartitionLog } from '../index.ts'
 
 describe('log store', () => {
@@ -391,14 +391,12 @@ describe('log store', () => {
   })
 })
 
-test('meta.properties reads what Java writes and is written like it', () => {
+test('meta.properties is read in the format of Java', () => {
   const world = new StoreWorld(['/a'])
   const meta = { version: 1, clusterId: 'AAAAAAAAAAAAAAAAAAAAAQ', nodeId: 1, directoryId: 'o1xGXjSHgvdcOIqWWG9Crg' }
-  writeMetaProperties(world.disk, '/a', meta, new Date(Date.UTC(2026, 10, 21, 13, 59, 1)))
-  assert.equal(
-    world.text('/a/meta.properties'),
-    '#\n#Sat Nov 21 13:59:01 UTC 2026\ncluster.id=AAAAAAAAAAAAAAAAAAAAAQ\ndirectory.id=o1xGXjSHgvdcOIqWWG9Crg\nnode.id=1\nversion=1\n',
-  )
+  const text =
+    '#\n#Sat Nov 21 13:59:01 UTC 2026\ncluster.id=AAAAAAAAAAAAAAAAAAAAAQ\ndirectory.id=o1xGXjSHgvdcOIqWWG9Crg\nnode.id=1\nversion=1\n'
+  world.disk.writeFile('/a/meta.properties', Buffer.from(text))
   assert.deepEqual(readMetaProperties(world.disk, '/a'), meta)
   assert.equal(readMetaProperties(world.disk, '/b'), undefined)
   world.disk.writeFile('/a/meta.properties', new TextEncoder().encode('node.id=1\n'))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { WorstCase } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
 
 test('a log that is created again does not get the offsets of the deleted one after a kill', () => {
@@ -37,4 +38,20 @@ test('recovery drops an epoch that was truncated shortly before a kill', () => {
   append(world, log, 'of the leader', 1)
   world.kill()
   assert.equal(world.open().log('words', 0)?.latestEpoch, 1)
+})
+
+test('a log that starts again, or moves back, has lower checkpoints on the device at once', () => {
+  for (const isMoved of [false, true]) {
+    const world = new StoreWorld(['/a', '/b'])
+    append(world, world.create('words', 0, TOPIC_ID), 'old')
+    world.close(1)
+    const store = world.open()
+    if (!isMoved) store.log('words', 0)?.truncateFullyAndStartAt(0)
+    for (let moves = 0; isMoved && moves < 2; moves++) {
+      store.createLog('words', 0, { topicId: TOPIC_ID, config: world.config, future: true })
+      store.replaceCurrentWithFuture('words', 0)
+    }
+    world.losePower(new WorstCase())
+    assert.equal(world.text('/a/recovery-point-offset-checkpoint'), '0\n1\nwords 0 0\n')
+  }
 })

@@ -137,3 +137,47 @@ test('long work takes turns of two milliseconds', () => {
     assert.equal(`${clock.timeMs - startMs} ${isDone}`, expected)
   }
 })
+
+test('a checkpoint releases the indexes of sealed segments', () => {
+  const world = new StoreWorld(['/a'])
+  const log = world.create('words', 0, TOPIC_ID)
+  append(world, log, 'sealed')
+  log.roll(world.clock.timeMs)
+  world.store.checkpoint()
+  const used = new Set<string>()
+  world.volume.fault = (_action, path) => void used.add(path.slice(path.indexOf('.')))
+  log.search(0)
+  assert.deepEqual(used, new Set(['.log', '.index', '.timeindex']))
+})
+
+test('retention runs on request, and segment.jitter.ms rolls segments early', () => {
+  const world = new StoreWorld(['/a'], { segmentMs: 1000, segmentJitterMs: 1000, retentionMs: 500 })
+  const log = world.create('words', 0, TOPIC_ID)
+  append(world, log, 'old')
+  world.pass(1000)
+  append(world, log, 'new')
+  world.store.deleteOldSegments()
+  world.pass(0)
+  assert.equal(log.logStartOffset, 1)
+})
+
+test('a start reports what it loads, and sets the second copy of a partition aside', () => {
+  const world = new StoreWorld(['/a', '/b'])
+  assert.doesNotMatch(world.logger.lines.join(), /Recovering|Loading/)
+  append(world, world.create('words', 0, TOPIC_ID), 'value')
+  world.disk.makeDirectory('/b/words-0')
+  world.kill()
+  world.open().markStray('words', 0)
+  assert.match(
+    world.logger.lines.join(),
+    /Recovering the log directory.*Loading logs.*stray partition.*Loaded all logs.*Marked a log as stray/,
+  )
+})
+
+test('a store that finds a directory locked releases the others', () => {
+  const world = new StoreWorld(['/a', '/b'])
+  world.close(1)
+  world.disk.lock('/b/.lock')
+  assert.throws(() => world.openSecond(), /Failed to acquire lock/)
+  assert.ok(world.disk.lock('/a/.lock'))
+})

@@ -1,20 +1,15 @@
 import { plant } from '../mutate/plant.ts'
+import { coordinatorFaults } from './coordinator-faults.ts'
+import type { PlantedFault } from './coordinator-faults.ts'
 
-/** A bug that Apache Kafka had, as a change of Samsa's code: `code`, which stands once in the file, becomes `broken`. */
-interface KnownBug {
-  readonly what: string
+/** A bug that Apache Kafka had, as a change of Samsa's code. */
+interface KnownBug extends PlantedFault {
   /** The commit of github.com/apache/kafka that fixed it. */
   readonly fixedIn: string
-  /** Below `packages`. */
-  readonly file: string
-  readonly code: string
-  readonly broken: string
-  /** A seed that has caught it. The search begins there. */
-  readonly seed: number
 }
 
 /** By the issue or KIP that the fix names. */
-export const knownBugs: Readonly<Record<string, KnownBug>> = {
+const kafkaBugs: Readonly<Record<string, KnownBug>> = {
   'KIP-101': {
     what: 'a new follower truncates to its high watermark',
     fixedIn: '0baea2ac135',
@@ -136,6 +131,8 @@ export const knownBugs: Readonly<Record<string, KnownBug>> = {
     seed: 4,
   },
 }
+
+export const knownBugs: Readonly<Record<string, PlantedFault>> = { ...kafkaBugs, ...coordinatorFaults }
 
 /** Plants a bug in the modules that this process loads from now on. Loading throws if the code has changed. */
 export function plantBug(name: string): void {

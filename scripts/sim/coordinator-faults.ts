@@ -19,7 +19,7 @@ export const coordinatorFaults: Readonly<Record<string, PlantedFault>> = {
     code: 'this.partition.leader.whenCommitted(endOffset, settled, this)',
     broken: 'settled(0)',
     scenario: 'groups',
-    seed: 1,
+    seed: 9,
   },
   'old-sync': {
     what: 'a SyncGroup of an old generation gets an assignment',
@@ -35,7 +35,7 @@ export const coordinatorFaults: Readonly<Record<string, PlantedFault>> = {
     code: ' || member.hasSatisfiedHeartbeat',
     broken: '',
     scenario: 'groups',
-    seed: 1,
+    seed: 3,
   },
   'unissued-epoch': {
     what: 'an epoch that no producer has ends a transaction',

@@ -27,8 +27,13 @@ export function coordinatorSettings(
 /** Kills the broker or switches off its power, and restarts it after a random time. */
 export async function endBroker(cluster: SimCluster, prng: Prng, losesPower: boolean, mostMs: number): Promise<void> {
   const { broker, simulation } = cluster
-  if (losesPower && prng.chance(0.5)) broker.losePower()
-  else broker.kill()
+  if (losesPower && prng.chance(0.5)) {
+    // The disk stalls first, so that there are unflushed records to lose.
+    broker.diskSlowness = prng.pick([1, 1000])
+    await simulation.run(500)
+    broker.losePower()
+    broker.diskSlowness = 1
+  } else broker.kill()
   await simulation.run(prng.between(0, mostMs))
   broker.start()
   await cluster.ready()

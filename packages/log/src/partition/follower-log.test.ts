@@ -205,3 +205,28 @@ test('a transaction whose abort marker was truncated is not reported as aborted'
   world.log.truncateFullyAndStartAt(5)
   assert.equal(world.log.firstUnstableOffset, undefined)
 })
+
+test('an abort that a passing fault kept out of the index file is written by the next flush, roll or truncation', () => {
+  const steps = [({ log }: LogWorld) => log.flushNow(), ({ log }: LogWorld) => log.roll(1000), ({ log }: LogWorld) => log.truncateTo(2)]
+  for (const step of steps) {
+    const world = new LogWorld({ segmentMs: Infinity })
+    world.log.appendAsFollower(batch(0, 0, TRANSACTION), 0, 1000)
+    world.volume.fault = (_action, path) => (path.endsWith('.txnindex') ? 'EMFILE' : undefined)
+    world.endTransaction('ABORT', 1, 0)
+    world.append({ values: ['value'] })
+    world.volume.fault = undefined
+    step(world)
+    assert.equal(world.disk.stat(`${world.path}/00000000000000000000.txnindex`)?.sizeBytes, 34)
+  }
+})
+
+test('an aborted record does not supersede the committed value of its key', () => {
+  const world = compacted([0])
+  world.log.appendAsFollower(batch(1, 1, { ...TRANSACTION, keys: ['key'] }), 1, 1000)
+  world.endTransaction('ABORT', 1, 0, 0, 0, 1)
+  world.log.appendAsFollower(batch(3, 1, { ...TRANSACTION, keys: ['two'], baseSequence: 1 }), 1, 1000)
+  world.endTransaction('COMMIT', 1, 0, 0, 0, 1)
+  world.log.roll(1000)
+  world.log.updateHighWatermark(5)
+  assert.deepEqual([world.clean(1000, 1000)?.state, offsetsOf(world)], ['cleaned', [0, 3]])
+})

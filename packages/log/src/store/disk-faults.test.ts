@@ -72,7 +72,10 @@ for (const [name, run] of Object.entries(OPERATIONS)) {
         for (let turn = 0; turn < 30; turn++) world.pass(1)
         assert.equal(ends, 1, `${code} ${failed()}`)
         if (failed() === undefined) break
-        assert.deepEqual(world.failures, code === 'EIO' ? ['/a EIO'] : [], `${code} ${failed()}`)
+        // Only recovery repairs an incomplete truncation.
+        const isIncomplete = world.logger.lines.some((line) => line.includes('A truncation is incomplete'))
+        assert.ok(!isIncomplete || name === 'a truncation' || name === 'a new start')
+        assert.deepEqual(world.failures, code === 'EIO' || isIncomplete ? ['/a EIO'] : [], `${code} ${failed()}`)
         if (code === 'EIO') assert.equal(log.read(0, 1000, READ_ALL).errorCode, errorCodes.KAFKA_STORAGE_ERROR)
       }
     }

@@ -13,7 +13,7 @@ import { imageRecords } from '../image/image-records.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
-import { controllerOptions, uuidOf } from '../testing/scripted-controller.ts'
+import { controllerOptions, ScriptedController, uuidOf } from '../testing/scripted-controller.ts'
 import { MetadataLoader } from './metadata-loader.ts'
 import { QuorumController } from './quorum-controller.ts'
 import type { ControllerAnswer } from './quorum-controller.ts'
@@ -384,4 +384,25 @@ test('a controller starts from its snapshot if the log before it is deleted', ()
   node.flush()
   node.log.deleteBefore(node.raft.snapshot()?.id ?? assert.fail())
   assert.deepEqual(contents(new Node(node.log, node.disk).start().loader), contents(node.loader))
+})
+
+test('a tick appends the records of an expired session', () => {
+  const node = new Node().start()
+  const records = new ScriptedController()
+    .begin()
+    .addBrokers([2])
+    .log.slice(-1)
+    .map((record) => ({ ...record, version: 3 }))
+  node.run(
+    node.controller.submit(
+      node.now,
+      () => ({ records, atomic: true, response: undefined }),
+      () => {},
+    ),
+  )
+  const next = new Node(node.log, node.disk).start()
+  next.nowMs = 10_000
+  next.run(next.controller.tick(next.now))
+  next.flush()
+  assert.equal(next.loader.image.cluster.brokers.get(2)?.fenced, true)
 })

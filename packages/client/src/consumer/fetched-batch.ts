@@ -1,5 +1,6 @@
 import type { RecordBatch } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
+import type { AbortedTransactions } from './aborted-transactions.ts'
 
 /** The record batches of one partition from a fetch response. Records are decoded when they are read. */
 export class FetchedRecords {
@@ -17,12 +18,13 @@ export class FetchedRecords {
     place: { readonly topic: string; readonly partition: number; readonly fromOffset: number; readonly highWatermark: number },
     batches: readonly RecordBatch[],
     checkCrcs: boolean,
+    aborted?: AbortedTransactions,
   ) {
     this.topic = place.topic
     this.partition = place.partition
     this.highWatermark = place.highWatermark
     this.#fromOffset = place.fromOffset
-    this.#batches = batches
+    this.#batches = aborted === undefined ? batches : batches.filter((batch) => !aborted.includes(batch))
     this.#checkCrcs = checkCrcs
     this.nextOffset = batches.at(-1)?.nextOffset ?? place.fromOffset
     this.sizeBytes = batches.reduce((sum, batch) => sum + batch.sizeInBytes, 0)

@@ -1,5 +1,6 @@
 import { BatchReader, CorruptBatchError, RecordBatch, RecordCursor, decompress, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { FetchResponse } from '@samsa/protocol'
+import { AbortedTransactions } from './aborted-transactions.ts'
 import { modernRecords } from './legacy-records.ts'
 import { RecordSlice } from './record-slice.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -19,8 +20,6 @@ interface OpenBatch {
   remaining: number
 }
 
-const ABORT_MARKER = 0
-
 /** Kafka's CompletedFetch: the response of one fetch for one partition. Its batches are decompressed one after another, when records are taken. */
 export class FetchedPartition {
   readonly state: PartitionState
@@ -35,10 +34,7 @@ export class FetchedPartition {
   leaderEpoch = -1
   readonly #reader: BatchReader
   readonly #options: ReadOptions
-  /** The aborted transactions, sorted by first offset. */
-  readonly #aborted: { readonly producerId: number; readonly firstOffset: number }[]
-  #nextAborted = 0
-  readonly #abortedProducers = new Set<number>()
+  readonly #aborted: AbortedTransactions
   #open: OpenBatch | undefined
   readonly #batchCount: number
   #failure: unknown
@@ -61,7 +57,7 @@ export class FetchedPartition {
     this.endOffset = Math.max(endOffset, fetchOffset)
     this.#batchCount = batchCount
     this.#options = options
-    this.#aborted = [...(answer.abortedTransactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
+    this.#aborted = new AbortedTransactions(answer.abortedTransactions)
   }
 
   /**
@@ -178,25 +174,7 @@ export class FetchedPartition {
 
   /** Whether the caller must not see the batch: control batches, and with `read_committed` batches of aborted transactions. */
   #isHidden(batch: RecordBatch): boolean {
-    if (this.#options.readCommitted && batch.hasProducerId) {
-      const { lastOffset, producerId } = batch
-      for (let next = this.#aborted[this.#nextAborted]; next !== undefined && next.firstOffset <= lastOffset;) {
-        this.#abortedProducers.add(next.producerId)
-        next = this.#aborted[++this.#nextAborted]
-      }
-      if (batch.isControlBatch) {
-        if (this.#isAbortMarker(batch)) this.#abortedProducers.delete(producerId)
-        return true
-      }
-      if (batch.isTransactional && this.#abortedProducers.has(producerId)) return true
-    }
-    return batch.isControlBatch
-  }
-
-  #isAbortMarker(batch: RecordBatch): boolean {
-    const cursor = batch.cursor()
-    const key = cursor.next() ? cursor.key() : null
-    return key !== null && key.length >= 4 && key.readInt16BE(2) === ABORT_MARKER
+    return (this.#options.readCommitted && this.#aborted.includes(batch)) || batch.isControlBatch
   }
 
   #finish(): void {

@@ -2,6 +2,7 @@ import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, Reco
 import { backoffMs, pause } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
+import { AbortedTransactions } from './aborted-transactions.ts'
 import { FetchedRecords } from './fetched-batch.ts'
 import { offsetsFor } from './offsets.ts'
 import type { OffsetPosition } from './offsets.ts'
@@ -178,6 +179,7 @@ export class PartitionReader {
       { topic: asked.topic, partition: asked.partition, fromOffset: asked.offset, highWatermark: answer.highWatermark },
       batches,
       this.#options.checkCrcs,
+      this.#options.readCommitted ? new AbortedTransactions(answer.abortedTransactions) : undefined,
     )
     asked.offset = fetched.nextOffset
     return fetched

@@ -2,14 +2,16 @@ import { DynamicBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
-import { Disposables } from '@samsa/stdx'
+import { Disposables, present } from '@samsa/stdx'
 import { FairTurns } from '@samsa/wire'
 import { createAccessControl } from './access-control.ts'
-import type { Authorization } from './authorization/authorization.ts'
 import { Broker } from './broker.ts'
 import type { HttpRoute } from './http/http-connection.ts'
 import { HttpEndpoint } from './http/http-endpoint.ts'
 import { guarded, httpSecurityListener } from './http/http-guard.ts'
+import type { HttpGuardParts } from './http/http-guard.ts'
+import { serviceHost } from './http/service-host.ts'
+import type { ServiceHost } from './http/service-host.ts'
 import { NodeStartError } from './node-checks.ts'
 import { kafkaLoggerNames } from './kafka-logger-names.ts'
 import type { NodeHooks } from './node-hooks.ts'
@@ -46,6 +48,8 @@ export interface Node {
   /** The bound port of `/metrics` and `/health`. */
   readonly httpPort: number | undefined
   readonly clusterId: string | undefined
+  /** The TLS, logins and ACLs of a broker that is ready, for a service in its process. */
+  serviceHost(): ServiceHost
   /** Stops the node after a controlled shutdown: answers the current requests and flushes all logs. */
   stop(): Promise<void>
 }
@@ -68,6 +72,7 @@ class SingleNode implements Node {
   readonly #owned = new Disposables()
   #broker: Broker | undefined
   #http: HttpEndpoint | undefined
+  #guard: Omit<HttpGuardParts, 'listener'> | undefined
   #ticker: Timer | undefined
   #isReady = false
   #giveUpStart: (reason: Error) => void = () => {}
@@ -96,6 +101,10 @@ class SingleNode implements Node {
     return this.#broker?.port(listenerName)
   }
 
+  serviceHost(): ServiceHost {
+    return serviceHost(this.#options.config, present(this.#guard, 'the node is ready'))
+  }
+
   stop(): Promise<void> {
     this.#stopped ??= this.#stop()
     return this.#stopped
@@ -110,7 +119,8 @@ class SingleNode implements Node {
     const access = createAccessControl(shared, this.#options.hostName ?? 'localhost')
     this.#owned.add(() => access.audit?.stop())
     const tls = this.#owned.own(new NodeTls(shared))
-    await this.#startHttp(tls, access.authorization)
+    this.#guard = { clock: world.clock, tls, sasl: () => this.#broker?.sasl, authorization: access.authorization }
+    await this.#startHttp(this.#guard)
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
     failed.promise.catch(() => undefined)
@@ -139,15 +149,14 @@ class SingleNode implements Node {
     this.#isReady = true
   }
 
-  async #startHttp(tls: NodeTls, authorization: Authorization | undefined): Promise<void> {
+  async #startHttp(guard: Omit<HttpGuardParts, 'listener'>): Promise<void> {
     const { http, world, logging, config } = this.#options
     if (http === undefined) return
     const health = (): string => JSON.stringify({ live: true, ready: this.#isReady, state: this.#broker?.state ?? 'STARTING' })
     const metrics: HttpRoute = () => ({ status: 200, contentType: PROMETHEUS_TEXT, body: this.#registry.exposeInParts() })
     const listener = httpSecurityListener(config)
-    const guard = { clock: world.clock, tls, sasl: () => this.#broker?.sasl, authorization }
     this.#http = new HttpEndpoint({
-      network: listener === undefined ? world.network : tls.networkOf(listener.listenerName),
+      network: listener === undefined ? world.network : guard.tls.networkOf(listener.listenerName),
       clock: world.clock,
       turns: this.#turns,
       maxIdleMs: config.get('connections.max.idle.ms'),

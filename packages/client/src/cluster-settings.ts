@@ -1,3 +1,4 @@
+import type { SslConfig } from '@samsa/auth'
 import type { World } from '@samsa/ports'
 import { canonicalServers } from './bootstrap-resolution.ts'
 import type { ClusterOptions } from './cluster.ts'
@@ -60,4 +61,9 @@ export function clusterOptions(
 /** The options of a Cluster from the properties of a Java admin client. Unknown keys are ignored. Throws a ConfigError. */
 export function clusterOptionsOf(world: World, properties: ReadonlyMap<string, string>): ClusterOptions {
   return clusterOptions(world, readConfig(adminKeys, Object.fromEntries(properties)).values)
+}
+
+/** The values of Kafka's `ssl.*` keys in these properties. Throws a ConfigError. */
+export function sslConfigOf(properties: ReadonlyMap<string, string>): SslConfig {
+  return readConfig(adminKeys, Object.fromEntries(properties)).values
 }

@@ -1,17 +1,17 @@
 import { storeFilesStamp, tlsSettingsOf } from '@samsa/auth'
 import type { SslConfig } from '@samsa/auth'
 import { TlsSettingsError, withTls } from '@samsa/ports'
-import type { TlsContext, World } from '@samsa/ports'
+import type { TlsContext, TlsSettings, World } from '@samsa/ports'
 import { ConfigError } from './configuration/key.ts'
 import type { SslOptions } from './configuration/ssl-keys.ts'
 
 /**
- * Returns a world whose connections use TLS. New connections use renewed files; if these cannot be loaded, `warn` is called and the old
+ * Returns a world whose connections and listeners use TLS. New connections use renewed files; if these cannot be loaded, `warn` is called and the old
  * ones stay in use. Throws a ConfigError if the first ones cannot be loaded.
  */
 export function worldWithTls(
   world: World,
-  config: SslConfig & { readonly ssl: boolean | SslOptions },
+  config: SslConfig & Pick<TlsSettings, 'clientAuth'> & { readonly ssl: boolean | SslOptions },
   warn?: (message: string) => void,
 ): World {
   const { network, disk } = world
@@ -21,7 +21,10 @@ export function worldWithTls(
     const stamp = storeFilesStamp(config, disk)
     if (loaded?.stamp === stamp) return loaded.context
     try {
-      loaded = { stamp, context: network.tlsContext({ ...tlsSettingsOf(config, disk), nodeOptions }) }
+      loaded = {
+        stamp,
+        context: network.tlsContext({ ...tlsSettingsOf(config, disk), clientAuth: config.clientAuth ?? 'none', nodeOptions }),
+      }
     } catch (error) {
       if (!(error instanceof TlsSettingsError)) throw error
       if (loaded === undefined) throw new ConfigError('ssl', error.message)

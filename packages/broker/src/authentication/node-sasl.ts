@@ -76,6 +76,11 @@ export class NodeSasl {
     return this.#mechanisms.clients.get(listenerName)?.username()
   }
 
+  /** How this node logs in to that listener; undefined if it does not use SASL. */
+  ownLogin(listenerName: string): BuiltInClient | undefined {
+    return this.#mechanisms.clients.get(listenerName)
+  }
+
   /** The link to that listener of other nodes. */
   link(listenerName: string): NodeLink {
     const { clock, random } = this.#options.world

@@ -12,7 +12,7 @@ import type { BrokerConfig } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
 import type { Logger, World } from '@samsa/ports'
 import { digests, gssapiServers, scramNonce, unknownMechanism } from '@samsa/wire'
-import type { ServerMechanism } from '@samsa/wire'
+import type { HttpCredential, ServerMechanism } from '@samsa/wire'
 import { PasswordChecks } from './password-checks.ts'
 import { ScramAccounts } from './scram-accounts.ts'
 import { tokenValidator } from './token-validation.ts'
@@ -25,8 +25,6 @@ export interface MechanismParts {
   readonly listenerName: string
   readonly settings: SaslSettings
 }
-
-export type HttpCredential = { readonly user: string; readonly password: string } | { readonly token: string }
 
 export interface OfferedMechanism extends ServerMechanism {
   /** Checks the credential of an HTTP request. Rejects or resolves with undefined unless it is valid for this mechanism. */

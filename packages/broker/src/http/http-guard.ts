@@ -1,10 +1,10 @@
-import { ANONYMOUS, CLUSTER_NAME } from '@samsa/auth'
-import type { Login } from '@samsa/auth'
+import { ANONYMOUS, CLUSTER_NAME, unrestricted } from '@samsa/auth'
+import type { Access, Login } from '@samsa/auth'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import type { Clock } from '@samsa/ports'
+import { httpCredentialOf } from '@samsa/wire'
 import type { Session } from '@samsa/wire'
 import type { NodeSasl } from '../authentication/node-sasl.ts'
-import type { HttpCredential } from '../authentication/server-mechanisms.ts'
 import type { Authorization } from '../authorization/authorization.ts'
 import { NodeStartError } from '../node-checks.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
@@ -19,6 +19,13 @@ export interface HttpGuardParts {
   readonly authorization: Authorization | undefined
 }
 
+/** A client that could connect to the listener. */
+export interface HttpCaller {
+  /** Returns the access of one request. */
+  access(): Access
+  readonly expiresAtMs: number | undefined
+}
+
 const KEY = 'http.security.listener.name'
 
 /**
@@ -28,42 +35,51 @@ const KEY = 'http.security.listener.name'
 export function httpSecurityListener(config: BrokerConfig): Endpoint | undefined {
   const name = config.properties.get(KEY)?.trim().toUpperCase()
   if (name === 'NONE') return undefined
-  if (name === undefined) {
-    const all = config.isBroker ? config.brokerListeners : config.controllerListeners
-    const ofClients = all.filter(({ listenerName }) => all.length === 1 || listenerName !== config.interBrokerListenerName)
-    return all.find(({ securityProtocol }) => securityProtocol === 'PLAINTEXT') ?? ofClients[0]
-  }
+  if (name === undefined) return defaultSecurityListener(config)
   const named = config.listeners.find(({ listenerName }) => listenerName === name)
   if (named === undefined) throw new NodeStartError(`Invalid value ${name} for configuration ${KEY}: expected a name in listeners, or none`)
   return named
 }
 
+export function defaultSecurityListener(config: BrokerConfig): Endpoint | undefined {
+  const all = config.isBroker ? config.brokerListeners : config.controllerListeners
+  const ofClients = all.filter(({ listenerName }) => all.length === 1 || listenerName !== config.interBrokerListenerName)
+  return all.find(({ securityProtocol }) => securityProtocol === 'PLAINTEXT') ?? ofClients[0]
+}
+
 /** Serves a route only to clients that could connect to the listener and describe the cluster. */
 export function guarded(parts: HttpGuardParts, route: HttpRoute): HttpRoute {
-  const { listenerName, securityProtocol } = parts.listener
   return async (request) => {
-    const { tls, remoteHost, remotePort } = request.connection
-    if (securityProtocol.endsWith('SSL') && tls === undefined) return refusal(403, 'this path needs https')
-    const principal = securityProtocol === 'SSL' && tls !== undefined ? parts.tls.principalOf(listenerName, tls) : ANONYMOUS
-    if (principal === undefined) return refusal(403, 'no rule of ssl.principal.mapping.rules applies to the certificate')
-    const client = { clientHost: remoteHost, clientSoftwareName: 'unknown', clientSoftwareVersion: 'unknown' }
-    const session: Session = { connectionId: `http-${remoteHost}:${remotePort}`, listenerName, securityProtocol, principal, ...client }
-    if (securityProtocol.startsWith('SASL_')) {
-      const login = await logIn(parts, session, request)
-      if (login === undefined) return refusal(401, `this path needs a password (Basic) or a token (Bearer) of the listener ${listenerName}`)
-      session.login = login
-      session.principal = { type: 'User', name: login.user }
-    }
-    const access = parts.authorization?.accessOf(session, { apiKey: -1, clientId: 'http' })
-    if (access?.allows('Describe', 'Cluster', CLUSTER_NAME) === false) return refusal(403, 'this path needs Describe on the cluster')
+    const caller = await authenticate(parts, request)
+    if ('status' in caller) return caller
+    if (!caller.access().allows('Describe', 'Cluster', CLUSTER_NAME)) return refusal(403, 'this path needs Describe on the cluster')
     return await route(request)
   }
+}
+
+/** Resolves to the client, or to the reply that refuses it. */
+export async function authenticate(parts: HttpGuardParts, request: HttpRequest): Promise<HttpCaller | HttpReply> {
+  const { listenerName, securityProtocol } = parts.listener
+  const { tls, remoteHost, remotePort } = request.connection
+  if (securityProtocol.endsWith('SSL') && tls === undefined) return refusal(403, 'this path needs https')
+  const principal = securityProtocol === 'SSL' && tls !== undefined ? parts.tls.principalOf(listenerName, tls) : ANONYMOUS
+  if (principal === undefined) return refusal(403, 'no rule of ssl.principal.mapping.rules applies to the certificate')
+  const client = { clientHost: remoteHost, clientSoftwareName: 'unknown', clientSoftwareVersion: 'unknown' }
+  const session: Session = { connectionId: `http-${remoteHost}:${remotePort}`, listenerName, securityProtocol, principal, ...client }
+  if (securityProtocol.startsWith('SASL_')) {
+    const login = await logIn(parts, session, request)
+    if (login === undefined) return refusal(401, `this path needs a password (Basic) or a token (Bearer) of the listener ${listenerName}`)
+    session.login = login
+    session.principal = { type: 'User', name: login.user }
+  }
+  const access = (): Access => parts.authorization?.accessOf(session, { apiKey: -1, clientId: 'http' }) ?? unrestricted
+  return { access, expiresAtMs: session.login?.expiresAtMs }
 }
 
 /** A failure is counted, logged and delayed like one of SASL. */
 async function logIn({ sasl, clock }: HttpGuardParts, session: Session, request: HttpRequest): Promise<Login | undefined> {
   const listener = sasl()?.listener(session.listenerName)
-  const credential = credentialOf(request)
+  const credential = httpCredentialOf(request.authorization)
   if (listener === undefined || credential === undefined) return undefined
   for (const mechanism of listener.mechanisms().values()) {
     const login = await mechanism.verify?.(credential).catch(() => undefined)
@@ -72,14 +88,6 @@ async function logIn({ sasl, clock }: HttpGuardParts, session: Session, request:
   listener.observer.failed({ session, mechanism: 'HTTP', isReauthentication: false, durationMs: 0 }, 'invalid credentials')
   await new Promise<void>((resolve) => clock.after(listener.failureDelayMs, resolve))
   return undefined
-}
-
-/** RFC 7617 and RFC 6750. */
-function credentialOf({ authorization = '' }: HttpRequest): HttpCredential | undefined {
-  const [, scheme = '', value = ''] = /^(basic|bearer) +(\S+)$/i.exec(authorization) ?? []
-  if (scheme.toLowerCase() === 'bearer') return { token: value }
-  const [, user, password = ''] = /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
-  return user === undefined ? undefined : { user, password }
 }
 
 function refusal(status: 401 | 403, reason: string): HttpReply {

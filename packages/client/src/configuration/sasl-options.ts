@@ -5,12 +5,11 @@ export type TokenCallback = () => string | BearerToken | Promise<string | Bearer
 
 /** How a client logs in: with a built-in mechanism, or with a SaslClient of your own. See docs/authentication.md. */
 export type SaslOptions =
-  | { readonly mechanism: 'PLAIN'; readonly username: string; readonly password: string }
   | {
-      readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
+      readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
       readonly username: string
       readonly password: string
-      /** Whether `username` is the id of a delegation token, and `password` its HMAC in base64. */
+      /** With SCRAM: whether `username` is the id of a delegation token, and `password` its HMAC in base64. */
       readonly tokenAuth?: boolean
     }
   | { readonly mechanism: 'OAUTHBEARER'; readonly token: TokenCallback }

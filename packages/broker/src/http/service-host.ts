@@ -1,0 +1,32 @@
+import type { BrokerConfig, Endpoint } from '@samsa/config'
+import type { Connection, Network } from '@samsa/ports'
+import { present } from '@samsa/stdx'
+import type { SaslClient } from '@samsa/wire'
+import { authenticate, defaultSecurityListener, httpSecurityListener } from './http-guard.ts'
+import type { HttpCaller, HttpGuardParts } from './http-guard.ts'
+
+/** What an HTTP service in the process of a broker, such as the schema registry, takes from it. */
+export interface ServiceHost {
+  /** The listener whose TLS and logins the service has. */
+  readonly listener: Endpoint
+  readonly network: Network
+  /** Resolves to undefined if the listener would refuse the client. */
+  readonly authenticate: (connection: Connection, authorization: string | undefined) => Promise<HttpCaller | undefined>
+  /** Connects to the inter-broker listener with the identity of the node. */
+  readonly toBrokers: { readonly network: Network; readonly sasl: SaslClient | undefined }
+}
+
+export function serviceHost(config: BrokerConfig, parts: Omit<HttpGuardParts, 'listener'>): ServiceHost {
+  // `none` opens the metrics, but not a service that can change data.
+  const listener = httpSecurityListener(config) ?? present(defaultSecurityListener(config), 'a node has a listener')
+  const { interBrokerListenerName } = config
+  return {
+    listener,
+    network: parts.tls.networkOf(listener.listenerName),
+    authenticate: async (connection, authorization) => {
+      const caller = await authenticate({ ...parts, listener }, { connection, authorization })
+      return 'status' in caller ? undefined : caller
+    },
+    toBrokers: { network: parts.tls.networkOf(interBrokerListenerName), sasl: parts.sasl()?.ownLogin(interBrokerListenerName) },
+  }
+}

@@ -13,7 +13,7 @@ export interface TopicOptions {
 
 /** One line of the broker's log. */
 export interface KafkaLogLine {
-  /** The broker, or 1000 for the controller of a cluster. */
+  /** The broker, or 1000 for the controller of a cluster, or -1 for the schema registry. */
   readonly nodeId: number
   readonly atMs: number
   readonly level: LogLevel
@@ -35,6 +35,8 @@ export interface KafkaOptions {
   readonly port?: number
   /** Additional listeners besides `PLAINTEXT`: their ports by name, 0 for a free port. */
   readonly listeners?: Readonly<Record<string, number>>
+  /** Also starts a schema registry, on a free port: see `registryUrl`. */
+  readonly registry?: boolean
   /** Receives the lines of the broker log. By default nothing is logged. */
   readonly log?: (line: KafkaLogLine) => void
   /** The level for `log`; the default is INFO. */
@@ -42,7 +44,7 @@ export interface KafkaOptions {
 }
 
 const MAX_BROKERS = 32
-const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'log', 'logLevel']
+const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'registry', 'log', 'logLevel']
 const LEVELS: readonly LogLevel[] = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF']
 
 /** Throws if a setting is unknown, because it would have no effect. */

@@ -2,6 +2,7 @@ import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
+import type { RegistryServer } from '@samsa/registry'
 import { present } from '@samsa/stdx'
 import { durationMs } from './duration.ts'
 import type { Duration } from './duration.ts'
@@ -16,6 +17,7 @@ import { Replicas } from './replicas.ts'
 import { Rpc } from './rpc.ts'
 import { TestBroker } from './test-broker.ts'
 import { TestNodes } from './test-nodes.ts'
+import { startTestRegistry } from './test-registry.ts'
 import { Topics } from './topics.ts'
 import type { OutgoingRecord, PartitionReplicas, RecordsOptions, StoredRecord } from './topics.ts'
 import { AdvanceableClock } from './world/advanceable-clock.ts'
@@ -39,9 +41,12 @@ export class TestKafka implements AsyncDisposable {
   readonly #replicas: Replicas
   readonly #rpc: Rpc
   readonly #clients = new OwnedClients()
+  readonly #options: KafkaOptions
+  #registry: RegistryServer | undefined
 
   constructor(options: KafkaOptions) {
     checkKafkaOptions(options)
+    this.#options = options
     this.#world = createNodeWorld()
     const time = new AdvanceableClock(this.#world.clock, () => this.#nodes.all.some(({ life }) => life?.isBusy === true))
     const nodes = new TestNodes(options, this.#world, time, (node) => this.faults.hooksOf(node))
@@ -69,6 +74,12 @@ export class TestKafka implements AsyncDisposable {
 
   bootstrapServersOf(listener: string): string {
     return this.brokers.map((broker) => `${HOST}:${broker.port(listener)}`).join(',')
+  }
+
+  /** The URL of the schema registry. Throws without the option `registry`. */
+  get registryUrl(): string {
+    if (this.#registry === undefined) throw new Error('There is no schema registry: use startKafka({ registry: true })')
+    return this.#registry.url
   }
 
   /** The port of the first broker. */
@@ -150,6 +161,7 @@ export class TestKafka implements AsyncDisposable {
     if (stopped.length === 0) throw new Error('The broker is already running')
     await this.#nodes.start(stopped)
     if (this.brokers.length > 1) await this.inSync()
+    if (this.#options.registry === true) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */
@@ -174,6 +186,7 @@ export class TestKafka implements AsyncDisposable {
   async close(): Promise<void> {
     this.faults.clear()
     this.#rpc.close()
+    await this.#registry?.close()
     await this.#nodes.close(() => this.#clients.close())
     await this.#world.close()
   }

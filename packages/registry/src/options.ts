@@ -1,0 +1,67 @@
+import type { ClusterOptions } from '@samsa/client'
+import type { Connection, Logger, Network } from '@samsa/ports'
+import type { Permissions } from './rest/call.ts'
+import type { CompatibilityLevel } from './state/settings.ts'
+
+export interface RegistrySettings {
+  /** `kafkastore.topic`. */
+  readonly topic: string
+  /** `kafkastore.topic.replication.factor` of a new topic. It has fewer replicas if the cluster has fewer brokers. */
+  readonly replicationFactor: number
+  /** `schema.registry.group.id`: the group of the election, and the transactional id of the leader. */
+  readonly groupId: string
+  /** `kafkagroup.session.timeout.ms`: after this time another node replaces a leader that has failed. */
+  readonly sessionTimeoutMs: number
+  /** `leader.eligibility`. */
+  readonly canLead: boolean
+  /** `schema.compatibility.level`: the level of subjects for which none is set. */
+  readonly compatibilityLevel: CompatibilityLevel
+  /** `mode.mutability`. */
+  readonly canChangeModes: boolean
+}
+
+export const defaultSettings: RegistrySettings = {
+  topic: '_schemas',
+  replicationFactor: 3,
+  groupId: 'schema-registry',
+  sessionTimeoutMs: 10_000,
+  canLead: true,
+  compatibilityLevel: 'BACKWARD',
+  canChangeModes: true,
+}
+
+/** How long a request waits for each of: a leader, the cluster, a forwarded write. */
+export const TIMEOUT_MS = 30_000
+
+export interface NodeAddress {
+  readonly scheme: string
+  readonly host: string
+  readonly port: number
+}
+
+export function urlOf({ scheme, host, port }: NodeAddress): string {
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
+}
+
+/** A client that has logged in. */
+export interface Caller {
+  /** Returns the permissions for one request. */
+  access(): Permissions
+  /** When its credential expires, in milliseconds since the epoch. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** Checks a client's certificate or its Authorization header. Resolves to undefined if the client is refused. */
+export type Authenticate = (connection: Connection, authorization: string | undefined) => Promise<Caller | undefined>
+
+export interface RegistryOptions extends Partial<RegistrySettings> {
+  /** The cluster that stores the schemas. */
+  readonly cluster: ClusterOptions
+  /** The network for HTTP, to clients and to other nodes. With `https` it must use TLS. */
+  readonly network: Network
+  /** The address at which other nodes reach this one. */
+  readonly address: NodeAddress
+  readonly log: Logger
+  /** Without it every client may do everything. */
+  readonly authenticate?: Authenticate | undefined
+}

@@ -1,0 +1,152 @@
+import type { IncomingMessage } from 'node:http'
+import { unrestricted } from '@samsa/auth'
+import { Cluster } from '@samsa/client'
+import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
+import { errors, RestError } from './errors.ts'
+import { exchange } from './http/http-client.ts'
+import { checkMediaTypes, hasBody, HttpServer, readBody } from './http/http-server.ts'
+import type { Reply } from './http/http-server.ts'
+import { Logins } from './http/logins.ts'
+import { defaultSettings, urlOf } from './options.ts'
+import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
+import { Call, Write } from './rest/call.ts'
+import { Router } from './rest/router.ts'
+import { allRoutes } from './rest/routes.ts'
+import { SchemaParser } from './rules/schema-parser.ts'
+import type { RegistryView } from './rules/schema-parser.ts'
+import { Catalog } from './state/catalog.ts'
+import { Election } from './store/election.ts'
+import { LogReader } from './store/log-reader.ts'
+import { LogWriter } from './store/log-writer.ts'
+import { prepareTopic } from './store/schemas-topic.ts'
+import { inSlices } from './waiting.ts'
+
+/** A node of the schema registry. It starts at once, and serves the connections that `accept` is given. */
+export class Registry implements AsyncDisposable {
+  readonly url: string
+  /** Resolves when all schemas are in memory. Earlier requests wait for it. Rejects with the reason if the node cannot start. */
+  readonly ready: Promise<void>
+  /** Resolves to the reason if the node cannot start or continue. It then answers every request with this error until it is closed. */
+  readonly failed: Promise<unknown>
+  readonly #options: RegistryOptions & RegistrySettings
+  readonly #clock: Clock
+  readonly #cluster: Cluster
+  readonly #view: RegistryView
+  readonly #reader: LogReader
+  readonly #election: Election
+  readonly #writer: LogWriter
+  readonly #router: Router
+  readonly #logins: Logins | undefined
+  readonly #server: HttpServer
+  #state: 'loading' | 'ready' | 'closed' | RestError = 'loading'
+
+  constructor(given: RegistryOptions) {
+    const options = (this.#options = { ...defaultSettings, ...given })
+    const cluster = (this.#cluster = new Cluster(options.cluster))
+    const election = (this.#election = new Election(cluster, options))
+    const catalog = new Catalog(options.compatibilityLevel)
+    this.url = urlOf(options.address)
+    this.#clock = cluster.world.clock
+    this.#view = { catalog, parser: new SchemaParser(catalog) }
+    this.#reader = new LogReader(cluster, catalog, options)
+    this.#writer = new LogWriter(cluster, this.#reader, election, options)
+    this.#router = new Router(
+      allRoutes({ ...options, clusterId: () => cluster.clusterId, leaderUrl: () => election.leader && urlOf(election.leader) }),
+    )
+    this.#logins = options.authenticate && new Logins(this.#clock, options.authenticate)
+    this.#server = new HttpServer(this.#clock, (request, connection) =>
+      this.#serve(request, connection).catch((error: unknown) => this.#refusal(request, error)),
+    )
+
+    const loaded = Promise.withResolvers<void>()
+    const running = prepareTopic(cluster, options).then(() =>
+      Promise.all([this.#reader.run(loaded.resolve), loaded.promise.then(() => election.run())]),
+    )
+    this.ready = Promise.race([loaded.promise, running]).then(() => {
+      if (this.#state === 'loading') this.#state = 'ready'
+    })
+    this.failed = new Promise((resolve) => {
+      Promise.all([running, this.ready]).catch((error: unknown) => {
+        if (this.#state === 'closed') return
+        this.#state = errors.store(error)
+        resolve(error)
+      })
+    })
+  }
+
+  accept(connection: Connection): ConnectionHandler {
+    return this.#server.accept(connection)
+  }
+
+  /** Closes all connections and leaves the election. */
+  async close(): Promise<void> {
+    this.#state = 'closed'
+    this.#server.close()
+    await Promise.all([this.#election.close(), this.#writer.release(), this.#reader.close()])
+    await this.#cluster.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #serve(request: IncomingMessage, connection: Connection): Promise<Reply> {
+    const { method = '', url = '', headers } = request
+    // The root is the health check. It shows no data.
+    const logins = url === '/' && method === 'GET' ? undefined : this.#logins
+    const permissions = logins === undefined ? unrestricted : await logins.permissionsOf(connection, headers.authorization)
+    const target = this.#router.find(method, url)
+    checkMediaTypes(request)
+    const body = hasBody(request) ? await readBody(request) : ''
+    if (this.#state === 'loading') await this.ready.catch((error: unknown) => Promise.reject(errors.store(error)))
+    if (this.#state instanceof RestError) throw this.#state
+
+    const call = new Call(this.#view, target, body, permissions)
+    // A follower must not answer a registration with a version that the leader has just deleted.
+    if (hasBody(request) && !this.#writer.isCurrent) await this.#reader.catchUp()
+    let result: unknown
+    try {
+      result = target.handler(call)
+    } catch (error) {
+      if (this.#writer.isCurrent || hasBody(request) || !(error instanceof RestError) || error.status !== 404) throw error
+      // Another node may just have registered what is missing here.
+      await this.#reader.catchUp()
+      result = target.handler(call)
+    }
+    if (result instanceof Write) {
+      const leader = await this.#election.awaitLeader()
+      if (!this.#election.isSelf(leader)) return await this.#forward(leader, request, body)
+      result = await this.#writer.write(result.decide)
+      permissions.changed?.(`schema registry: ${method} ${url}`)
+    }
+    if (result instanceof Iterator) return { status: 200, body: await this.#jsonArray(result) }
+    return result === undefined
+      ? { status: 204, body: '' }
+      : { status: 200, body: typeof result === 'string' ? result : JSON.stringify(result) }
+  }
+
+  /** The leader checks the client's credential again. A request is forwarded only once. */
+  async #forward(leader: NodeAddress, { method = '', url: path = '', headers: given }: IncomingMessage, body: string): Promise<Reply> {
+    if (given['x-forward'] === 'true') throw errors.unknownLeader()
+    const headers = { 'x-forward': 'true', ...(given.authorization === undefined ? {} : { authorization: given.authorization }) }
+    const reply = await exchange(this.#options.network, this.#clock, leader, { method, path, headers, body }).catch((error: unknown) => {
+      throw errors.forwarding(urlOf(leader), error)
+    })
+    await this.#reader.catchUp()
+    return reply
+  }
+
+  async #jsonArray(items: Iterable<unknown>): Promise<string> {
+    const texts: string[] = []
+    await inSlices(this.#clock, items, (item) => {
+      if (item !== undefined) texts.push(JSON.stringify(item))
+    })
+    return `[${texts.join(',')}]`
+  }
+
+  #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
+    const { status, code, message } = error instanceof RestError ? error : errors.internal()
+    if (status === 500 && this.#state === 'ready') this.#options.log.warn('A request to the registry failed', { method, url, error })
+    return { status, body: JSON.stringify({ error_code: code, message }) }
+  }
+}

@@ -1,0 +1,107 @@
+// The records of the topic `_schemas`, in the JSON format of Confluent's registry and of Karapace.
+import { flag, int, objectOf, parseJson, text } from './json-shape.ts'
+import { asUuid, contentOf, guidOf, versionMembers } from './schema-content.ts'
+import type { SchemaVersion } from './schema-content.ts'
+import { configShape, modeShape } from './settings.ts'
+import type { Config, Mode } from './settings.ts'
+import { contextName, contextNamed } from './subject-name.ts'
+
+/** `subject` is a subject or a context. A record without `value` is a tombstone. */
+export type RegistryRecord = { readonly subject: string } & (
+  | { readonly type: 'SCHEMA'; readonly version: number; readonly value?: SchemaVersion | undefined }
+  | { readonly type: 'CONFIG'; readonly value?: Config | undefined }
+  | { readonly type: 'MODE'; readonly value?: Mode | undefined }
+  | { readonly type: 'CONTEXT'; readonly value?: true | undefined }
+  /** Soft-deletes the versions up to `value`. */
+  | { readonly type: 'DELETE_SUBJECT'; readonly value: number }
+  /** Removes the soft-deleted versions. */
+  | { readonly type: 'CLEAR_SUBJECT'; readonly value: true }
+  /** Keeps the highest id of a context through compaction. It is written as a NOOP, which other registries skip. */
+  | { readonly type: 'MAX_ID'; readonly value: number }
+)
+
+/** What a request changes, and its response. The response is sent when the records are committed. */
+export interface Change<Result = unknown> {
+  readonly records: readonly RegistryRecord[]
+  readonly result: Result
+}
+
+export interface EncodedRecord {
+  readonly key: string
+  readonly value: string | null
+}
+
+export const NOOP: EncodedRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
+
+export function encodeRecord(record: RegistryRecord): EncodedRecord {
+  const [key, value] = jsonOf(record)
+  return { key: JSON.stringify(key), value: record.value === undefined ? null : JSON.stringify(value) }
+}
+
+/** Compaction compares the bytes of keys, so the order of their members matters. */
+function jsonOf(record: RegistryRecord): [key: object, value: unknown] {
+  const subject = record.subject || undefined
+  const key = { keytype: record.type, subject, magic: 0 }
+  const context = { tenant: 'default', context: contextName(record.subject) }
+  switch (record.type) {
+    case 'SCHEMA':
+      return [{ keytype: 'SCHEMA', subject, version: record.version, magic: 1 }, record.value && schemaJson(record.value)]
+    case 'CONFIG':
+      return [key, { subject, ...record.value }]
+    case 'MODE':
+      return [key, { subject, mode: record.value }]
+    case 'CONTEXT':
+      return [{ keytype: 'CONTEXT', ...context, magic: 0 }, context]
+    case 'DELETE_SUBJECT':
+      return [key, { subject, version: record.value }]
+    case 'CLEAR_SUBJECT':
+      return [key, { subject }]
+    case 'MAX_ID':
+      return [{ keytype: 'NOOP', context: context.context, magic: 0 }, { maxId: record.value }]
+  }
+}
+
+function schemaJson(stored: SchemaVersion): object {
+  const { subject, version, id, guid, schemaType, deleted = false } = stored
+  const md5 = guid === guidOf(stored) ? undefined : Buffer.from(guid.replaceAll('-', ''), 'hex').toString('base64')
+  return { subject, version, id, md5, ...contentOf(stored), schemaType: schemaType === 'AVRO' ? undefined : schemaType, deleted }
+}
+
+const keyShape = objectOf({ keytype: text, subject: text, version: int, context: text })
+const valueShape = objectOf({ ...versionMembers, md5: text, deleted: flag, maxId: int })
+
+/** Returns undefined for a record without an effect, or of an unknown type. Throws if it is malformed. */
+export function decodeRecord(encoded: EncodedRecord, timestampMs: number): RegistryRecord | undefined {
+  const { keytype: type, subject = '', version, context } = keyShape(parseJson(encoded.key), 'key')
+  const read = <T>(shape: (value: unknown, path: string) => T): T | undefined =>
+    encoded.value ? shape(parseJson(encoded.value), 'value') : undefined
+  switch (type) {
+    case 'SCHEMA': {
+      if (version === undefined) throw new Error('The key has no version')
+      const value = read(valueShape)
+      return { type, subject, version, value: value && schemaVersionOf(subject, version, value, timestampMs) }
+    }
+    case 'CONFIG':
+      return { type, subject, value: read(configShape) }
+    case 'MODE':
+      return { type, subject, value: read(modeShape)?.mode }
+    case 'CONTEXT':
+      return { type, subject: contextNamed(context ?? ''), value: encoded.value ? true : undefined }
+    case 'DELETE_SUBJECT':
+      return { type, subject, value: read(valueShape)?.version ?? 0 }
+    case 'CLEAR_SUBJECT':
+      return encoded.value ? { type, subject, value: true } : undefined
+    case 'NOOP':
+      return context === undefined ? undefined : { type: 'MAX_ID', subject: contextNamed(context), value: read(valueShape)?.maxId ?? 0 }
+    default:
+      return undefined
+  }
+}
+
+function schemaVersionOf(subject: string, version: number, value: ReturnType<typeof valueShape>, ts: number): SchemaVersion {
+  const { id, md5, schemaType = 'AVRO', references, metadata, ruleSet, schema, deleted = false } = value
+  if (id === undefined || schema === undefined) throw new Error('The value has no id or no schema')
+  const guid =
+    md5 === undefined ? guidOf({ schemaType, references, metadata, ruleSet, schema }) : asUuid(Buffer.from(md5, 'base64').toString('hex'))
+  return { subject, version, id, guid, schemaType, references, metadata, ruleSet, schema, ts, deleted }
+}

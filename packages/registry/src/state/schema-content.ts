@@ -1,0 +1,84 @@
+import { createHash, hash } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
+import { errors } from '../errors.ts'
+import { metadataShape, ruleSetShape, rulesOf } from './data-contract.ts'
+import type { Metadata, Rule, RuleSet } from './data-contract.ts'
+import { int, listOf, objectOf, sortedEntries, text, unlessEmpty } from './json-shape.ts'
+
+export interface Reference {
+  readonly name: string
+  /** Without a context of its own, the subject is in the context of the schema that refers to it. */
+  readonly subject: string
+  readonly version: number
+}
+
+/** What an id stands for. */
+export interface SchemaContent {
+  readonly schemaType: string
+  readonly references?: readonly Reference[] | undefined
+  readonly metadata?: Metadata | undefined
+  readonly ruleSet?: RuleSet | undefined
+  readonly schema: string
+}
+
+/** A version of a subject, as the REST API returns it. */
+export interface SchemaVersion extends SchemaContent {
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+  readonly guid: string
+  /** The timestamp of its record, in milliseconds since the epoch. */
+  readonly ts?: number | undefined
+  readonly deleted?: boolean | undefined
+}
+
+/** The version number that stands for `latest`. */
+export const LATEST = -1
+
+const referenceMembers = objectOf({ name: text, subject: text, version: int })
+
+function referenceShape(value: unknown, path: string): Reference {
+  const { name, subject, version } = referenceMembers(value, path)
+  if (name !== undefined && subject !== undefined && version !== undefined) return { name, subject, version }
+  throw errors.invalidSchema(`Invalid reference: ${path} needs a name, a subject and a version`)
+}
+
+/** The members that requests and records have in common. */
+export const versionMembers = {
+  version: int,
+  id: int,
+  schemaType: text,
+  references: unlessEmpty(listOf(referenceShape)),
+  metadata: metadataShape,
+  ruleSet: ruleSetShape,
+  schema: text,
+}
+
+export function contentOf({ schemaType, references, metadata, ruleSet, schema }: SchemaContent): SchemaContent {
+  return { schemaType, references, metadata, ruleSet, schema }
+}
+
+export function isSameContent(a: SchemaContent, b: SchemaContent): boolean {
+  return a.schema === b.schema && isDeepStrictEqual(contentOf(a), contentOf(b))
+}
+
+/** The guid that Confluent's registry gives to the same content: an MD5 digest of its parts, without separators. */
+export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
+  if ((references ?? metadata ?? ruleSet) === undefined) return asUuid(hash('md5', schema))
+  const digest = createHash('md5').update(schema)
+  for (const { name, subject, version } of references ?? [])
+    digest.update(name + subject).update(version.toString(16).padStart(8, '0'), 'hex')
+  const parts = [
+    metadata && ['\x01', sortedEntries(metadata.tags), sortedEntries(metadata.properties), metadata.sensitive],
+    ruleSet && ['\x01', rulesOf(ruleSet).map(digestText), ruleSet.enableAt],
+  ]
+  return asUuid(digest.update(parts.flat(4).join('')).digest('hex'))
+}
+
+function digestText({ name, doc, kind, mode, type, tags, params, expr, onSuccess, onFailure, disabled }: Rule): string {
+  return [name, doc, kind, mode, type, tags, sortedEntries(params), expr, onSuccess, onFailure, disabled ? '\x01' : ''].flat(2).join('')
+}
+
+export function asUuid(hex: string): string {
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-')
+}

@@ -1,0 +1,58 @@
+import type { Clock } from '@samsa/ports'
+import { SHARE_MS } from '@samsa/wire'
+
+/** Lets callers wait for a condition on state that another task changes. */
+export class Conditions {
+  readonly #clock: Clock
+  readonly #checks = new Set<() => void>()
+  #isClosed = false
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** Resolves to true when `holds` does, and to false after the timeout or `close`. */
+  async until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (holds() || this.#isClosed) return holds()
+    const { promise, resolve } = Promise.withResolvers<boolean>()
+    const check = (): void => (holds() || this.#isClosed ? resolve(holds()) : undefined)
+    const timer = this.#clock.after(timeoutMs, () => resolve(false))
+    this.#checks.add(check)
+    const result = await promise
+    this.#checks.delete(check)
+    timer.cancel()
+    return result
+  }
+
+  /** Ends early at `close`. */
+  async sleep(durationMs: number): Promise<void> {
+    await this.until(() => false, durationMs)
+  }
+
+  changed(): void {
+    for (const check of this.#checks) check()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.changed()
+  }
+}
+
+const ITEMS_PER_CLOCK_READ = 32
+
+/** Visits all items, and lets other clients run between slices of the work. */
+export async function inSlices<T>(clock: Clock, items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+  let count = 0
+  let endMs = clock.monotonicMs() + SHARE_MS
+  for (const item of items) {
+    visit(item)
+    if (++count % ITEMS_PER_CLOCK_READ !== 0 || clock.monotonicMs() < endMs) continue
+    await new Promise<void>((resolve) => clock.after(0, resolve))
+    endMs = clock.monotonicMs() + SHARE_MS
+  }
+}

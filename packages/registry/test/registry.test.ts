@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import { Kafka } from '@samsa/client'
+import { BOOTSTRAP, schemaNamed, SimulatedRegistries } from '../scenarios/simulated-registries.ts'
+import type { SimulatedClient } from '../scenarios/simulated-registries.ts'
+import { startRegistry } from '../src/registry-server.ts'
+import { deleteSubject } from '../src/rules/deletion.ts'
+import { Catalog } from '../src/state/catalog.ts'
+import { decodeRecord, encodeRecord } from '../src/state/records.ts'
+import type { EncodedRecord } from '../src/state/records.ts'
+
+const testdata = (name: string): string => readFileSync(new URL(`../testdata/${name}`, import.meta.url), 'utf8')
+const kafkaOf = ({ world }: SimulatedClient): Kafka => new Kafka({ world, bootstrapServers: BOOTSTRAP })
+
+const shared = new SimulatedRegistries(1)
+shared.start('leader')
+shared.start('follower', { canLead: false })
+
+for (const [title = '', ...steps] of testdata('rest.txt')
+  .split('\n# ')
+  .slice(1)
+  .map((script) => script.trim().split('\n'))) {
+  test(title, () =>
+    shared.run(async (client) => {
+      for (const step of steps) {
+        const [, line = '', given, isPart, expected = ''] = /^(\S+ \S+)(?: (.*))? => (~)?(.*)$/.exec(step) ?? []
+        const body =
+          given && JSON.parse(given, (key, value) => (key === 'schema' && typeof value === 'object' ? JSON.stringify(value) : value))
+        const response = await client.send<unknown>('follower', line, body).catch((error) => error.code)
+        const compare = isPart ? assert.partialDeepStrictEqual : assert.deepEqual
+        assert.doesNotThrow(() => compare(response, JSON.parse(expected)), `${step}\nbut: ${JSON.stringify(response)}`)
+      }
+    }),
+  )
+}
+
+test('other media types and oversized schemas are refused, and the next write succeeds', () =>
+  shared.run(async (client) => {
+    await assert.rejects(client.send('leader', 'PUT /config', {}, { 'content-type': 'text/plain' }), { code: 415 })
+    await assert.rejects(client.send('leader', 'GET /config', undefined, { accept: 'text/xml' }), { code: 406 })
+    for (const length of [1_100_000, 2_200_000]) {
+      const body = { schema: '"int"', metadata: { properties: { padding: 'x'.repeat(length) } } }
+      await assert.rejects(client.send('leader', 'POST /subjects/large/versions', body), { code: 42209 })
+    }
+    const id = await client.register('leader', 'Small')
+    assert.equal((await client.send('follower', `GET /schemas/ids/${id}`)).schema, schemaNamed('Small'))
+  }))
+
+test('a leader that another writer has fenced commits nothing, and aborted records do not count', () =>
+  shared.run(async (client) => {
+    const id = await client.register('leader', 'Before')
+    await using kafka = kafkaOf(client)
+    const other = kafka.producer({ transactionalId: 'schema-registry' })
+    await other.transaction(() => other.send({ topic: '_schemas', ...schemaRecord('Committed', id + 1) }))
+    other.beginTransaction()
+    await other.send({ topic: '_schemas', ...schemaRecord('Aborted', id + 2) })
+    await assert.rejects(client.register('leader', 'Fenced'), { code: 50001 })
+    assert.equal(await client.register('leader', 'After'), id + 2)
+    await assert.rejects(other.commitTransaction())
+    for (const name of ['Aborted', 'Fenced'])
+      await assert.rejects(client.send('follower', `GET /subjects/${name}/versions`), { code: 40401 })
+  }))
+
+test('a topic that could lose schemas or their order is refused', () =>
+  shared.run(async (client) => {
+    await using kafka = kafkaOf(client)
+    const topics = [
+      { name: 'retained', configs: { 'cleanup.policy': 'delete' } },
+      { name: 'both', configs: { 'cleanup.policy': 'compact,delete' } },
+      { name: 'split', partitions: 2, configs: { 'cleanup.policy': 'compact' } },
+    ]
+    await kafka.admin().createTopics(topics)
+    for (const { name, partitions } of topics)
+      await assert.rejects(
+        startRegistry({ ...shared.optionsFor(client.world, client.host), topic: name }),
+        partitions ? /2 partitions/ : /retention would delete/,
+      )
+  }))
+
+test('the other node takes over from a dead leader, and reads continue without the broker', async () => {
+  const cluster = new SimulatedRegistries(2)
+  const leader = cluster.start('a')
+  cluster.start('b')
+  await cluster.run(async (client) => {
+    assert.deepEqual((await Promise.all(['A', 'B', 'C'].map((name) => client.register('b', name)))).sort(), [1, 2, 3])
+    leader.kill()
+    await assert.rejects(client.register('b', 'D'), { code: 50003 })
+    await client.sleep(12_000)
+    assert.equal(await client.register('b', 'D'), 4)
+    cluster.broker.kill()
+    await client.sleep(90_000)
+    assert.equal(await client.register('b', 'D'), 4)
+    await assert.rejects(client.send('b', 'GET /schemas/ids/5'), { code: 40403 })
+    cluster.broker.start()
+    assert.equal(await client.register('b', 'E'), 5)
+  })
+})
+
+test('the id of a removed schema stays used after compaction', () => {
+  const log = [schemaRecord('A', 1), schemaRecord('B', 2)]
+  for (const isPermanent of [false, true]) log.push(...deleteSubject(replayed(log), 'B', isPermanent).records.map(encodeRecord))
+  const compacted = log.filter((each) => each.value !== null && each === log.findLast(({ key }) => key === each.key))
+  assert.deepEqual([replayed(compacted).subjects, replayed(compacted).maxId('')], [['A'], 2])
+})
+
+test('a record cannot give an id to a second schema', () => {
+  assert.throws(() => replayed([schemaRecord('A', 1), schemaRecord('B', 1)]), /id 1 belongs to another schema/)
+})
+
+function schemaRecord(subject: string, id: number): EncodedRecord {
+  const key = `{"keytype":"SCHEMA","subject":"${subject}","version":1,"magic":1}`
+  return { key, value: JSON.stringify({ subject, version: 1, id, schema: schemaNamed(subject), deleted: false }) }
+}
+
+function replayed(log: readonly EncodedRecord[]): Catalog {
+  const catalog = new Catalog('BACKWARD')
+  for (const record of log.flatMap((each) => decodeRecord(each, 0) ?? [])) catalog.apply(record)
+  return catalog
+}

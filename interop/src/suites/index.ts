@@ -47,6 +47,8 @@ import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
+import { registryJudge } from './registry/registry-judge.ts'
+import { registryKills } from './registry/registry-kills.ts'
 import { rollingRestart } from './rolling-restart.ts'
 import { runtimes } from './runtimes.ts'
 import { securityGuideSuites } from './security-guide.ts'
@@ -120,6 +122,8 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   realInput,
+  registryJudge,
+  registryKills,
   apacheTests,
   ...clusterGuideSuites,
   ...securityGuideSuites,

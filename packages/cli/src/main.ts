@@ -44,5 +44,9 @@ const KNOWN_ERRORS = new Set([
   'ConfigProblems',
   'DiskError',
   'NetworkError',
+  'TlsSettingsError',
+  'RegistryError',
+  'RegistryUnavailableError',
+  'InvalidSchemaError',
   'Error',
 ])

@@ -3,6 +3,7 @@ import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
+import { registry } from './registry/command-line.ts'
 import { doctor, secure } from './security/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
@@ -32,6 +33,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   groups(root, terminal, exit)
   transactions(root, terminal, exit)
   access(root, terminal)
+  registry(root, terminal)
   tool(root, terminal)
   completion(root, terminal)
   return root
@@ -91,11 +93,11 @@ function start(root: Command, terminal: Terminal, exit: (code: number) => void):
   root
     .command('start')
     .description(
-      'run a node with broker and controller. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
+      'run a node with broker, controller and schema registry. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
     )
     .option(
       '-p, --port <port>',
-      'the port for clients; 0 selects a free one. The ports of the controller and of metrics change with it',
+      'the port for clients; 0 selects a free one. The ports of the controller, metrics and registry change with it',
       collect,
       [],
     )

@@ -18,7 +18,11 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   [
     'http.security.listener.name',
-    'The listener whose TLS, logins and ACLs /metrics takes; none leaves it open. The default is a plaintext listener if there is one, otherwise the first listener for clients.',
+    'The listener whose TLS, logins and ACLs /metrics and the schema registry take; none leaves /metrics open. The default is a plaintext listener if there is one, otherwise the first listener for clients.',
+  ],
+  [
+    'registry.listener',
+    'host:port of the schema registry in this process (docs/registry.md); empty disables it. A broker that is the only controller has 127.0.0.1:8081 by default.',
   ],
   [
     'metadata.log.start.empty',

@@ -5,9 +5,11 @@ import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
+import { EmbeddedRegistry, registryAddress } from '../registry/embedded-registry.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
+import { listenAddress } from '../start/listen-address.ts'
 import { portHolder } from '../start/port-holder.ts'
-import { choosePorts, portOf, takenPort } from '../start/ports.ts'
+import { choosePorts, nextFree, portOf, REGISTRY_PORT, takenPort } from '../start/ports.ts'
 import { startPage, TerminalLog } from '../start/start-page.ts'
 import { stopInOwnTime } from '../interruption.ts'
 import { CommandError } from '../terminal.ts'
@@ -33,7 +35,7 @@ interface HttpAddress {
 export async function startNodeCommand(terminal: Terminal, options: StartOptions): Promise<number> {
   stopInOwnTime()
   if (options.supervised === true) stopWithParent(terminal)
-  const { loaded, httpPort } = await configure(options)
+  const { loaded, httpPort, registryPort } = await configure(options)
   const { config } = loaded
   if (config === undefined) {
     throw new CommandError(`The configuration is invalid:\n${loaded.problems.map((problem) => `  ${problem}`).join('\n')}`)
@@ -51,6 +53,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const world = createNodeWorld()
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
+  const schemasAddress = registryAddress(config, registryPort)
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
   const node = startNode({
@@ -78,15 +81,24 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   offerSystemCodecs(loadSystemCodec)
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
+  const schemas = schemasAddress && new EmbeddedRegistry({ world, config, node, log: logging.logger('samsa.registry') }, schemasAddress)
+  const registry = await schemas?.listen()
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
   const isHttps = http !== undefined && httpSecurityListener(config)?.securityProtocol.endsWith('SSL') === true
   if (screen !== undefined)
-    await showPage(terminal, screen, node, { listeners: withProtocols(listeners, config), directories: config.logDirs, http, isHttps })
+    await showPage(terminal, screen, node, {
+      listeners: withProtocols(listeners, config),
+      directories: config.logDirs,
+      http,
+      isHttps,
+      registry,
+    })
   if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, COLLECT_AFTER_MS).unref()
   const fatal = await Promise.race([failed.promise, interruption(terminal)])
   if (fatal !== undefined) log.error('The node stops after a fatal error', { error: fatal.message })
+  await schemas?.stop()
   await node.stop()
   await world.close()
   screen?.flush()
@@ -106,12 +118,13 @@ async function configure({
   config = defaultFile(),
   override,
   port: given = [],
-}: StartOptions): Promise<{ loaded: LoadedConfig; httpPort?: number }> {
+}: StartOptions): Promise<{ loaded: LoadedConfig; httpPort?: number; registryPort?: number }> {
   const port = portOf(given)
   const loaded = readConfiguration(config, override, process.cwd())
   if (config === undefined && loaded.properties.get('listeners') === DEFAULT_LISTENERS) {
     const ports = await choosePorts(port)
-    return { loaded: readConfiguration(config, override, process.cwd(), listenersOn(ports)), httpPort: ports.http }
+    const registryPort = port === undefined ? REGISTRY_PORT : await nextFree(REGISTRY_PORT, Object.values(ports))
+    return { loaded: readConfiguration(config, override, process.cwd(), listenersOn(ports)), httpPort: ports.http, registryPort }
   }
   if (port !== undefined)
     throw new CommandError(
@@ -135,6 +148,7 @@ async function showPage(
     readonly directories: readonly string[]
     readonly http: HttpAddress | undefined
     readonly isHttps: boolean
+    readonly registry: string | undefined
   },
 ): Promise<void> {
   const { http, ...others } = facts
@@ -163,10 +177,7 @@ function collectStartGarbage(): void {
 /** The address of `/metrics` and `/health` from `http.listener`. The default is loopback, and is not served if its port is in use. */
 function httpAddress(text: string | undefined, freePort = 9404): HttpAddress | undefined {
   if (text === undefined) return { host: '127.0.0.1', port: freePort, optional: true }
-  if (text === '') return undefined
-  const match = /^(?:http:\/\/)?(?:(.*):)?(\d{1,5})$/i.exec(text)
-  if (match === null) throw new CommandError(`Invalid value ${text} for configuration http.listener: expected a port or host:port`)
-  return { host: match[1] ?? '127.0.0.1', port: Number(match[2]) }
+  return text === '' ? undefined : listenAddress('http.listener', text)
 }
 
 function interruption(terminal: Terminal): Promise<undefined> {

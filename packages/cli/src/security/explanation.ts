@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
+import { addressText } from '../start/listen-address.ts'
 import { table } from '../table.ts'
-import { addressText, ADMIN, LAST_STEP, MECHANISM, stepsDone } from './secure-settings.ts'
+import { ADMIN, LAST_STEP, MECHANISM, stepsDone } from './secure-settings.ts'
 
 export interface Outcome {
   readonly configs: readonly BrokerConfig[]

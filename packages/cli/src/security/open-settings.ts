@@ -3,9 +3,9 @@ import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import { critical, warning } from '../findings.ts'
 import type { Finding } from '../findings.ts'
-import { addressText, stepsDone } from './secure-settings.ts'
-
-const LOOPBACK = /^(localhost|127(\.\d+){3}|\[?::1\]?)$/
+import { addressText } from '../start/listen-address.ts'
+import { isLoopback } from '../start/listen-address.ts'
+import { stepsDone } from './secure-settings.ts'
 
 /** What a configuration leaves open. Something that only this machine can reach is a warning, not critical. */
 export function* openSettings(config: BrokerConfig): Generator<Finding> {
@@ -22,7 +22,7 @@ export function* openSettings(config: BrokerConfig): Generator<Finding> {
 
 function* ofListener(config: BrokerConfig, listener: Endpoint): Generator<Finding> {
   const { listenerName: name, securityProtocol: protocol, host } = listener
-  const [finding, who] = LOOPBACK.test(host) ? [warning, 'every user of this machine'] : [critical, 'everyone who can reach it']
+  const [finding, who] = isLoopback(host) ? [warning, 'every user of this machine'] : [critical, 'everyone who can reach it']
   const subject = `Listener ${name} (${addressText(listener)})`
   if (protocol === 'PLAINTEXT')
     yield finding(
@@ -59,7 +59,7 @@ function* ofListener(config: BrokerConfig, listener: Endpoint): Generator<Findin
 
 function* ofAuthorizer(config: BrokerConfig): Generator<Finding> {
   const { isEnabled, superUsers, allowsIfNoAcl } = authorizerConfig(config)
-  const finding = config.listeners.every(({ host }) => LOOPBACK.test(host)) ? warning : critical
+  const finding = config.listeners.every(({ host }) => isLoopback(host)) ? warning : critical
   if (!isEnabled) {
     yield finding(
       'There is no authorizer: every client may read, write and delete everything.',
@@ -83,7 +83,7 @@ function* ofHttp(config: BrokerConfig): Generator<Finding> {
   const address = config.properties.get('http.listener') ?? ''
   const host = /^(?:https?:\/\/)?(.*):\d+$/i.exec(address)?.[1] ?? 'localhost'
   const isOpen = (httpSecurityListener(config)?.securityProtocol ?? 'PLAINTEXT') === 'PLAINTEXT'
-  if (isOpen && !LOOPBACK.test(host))
+  if (isOpen && !isLoopback(host))
     yield warning(
       `Everyone who can reach ${address} can read the metrics, with the names of topics and groups.`,
       'Name a secure listener in http.security.listener.name.',

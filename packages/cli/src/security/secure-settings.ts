@@ -2,6 +2,7 @@
 import { authorizerConfig, STANDARD_AUTHORIZER } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import type { PropertyChanges } from '../properties-file.ts'
+import { addressText } from '../start/listen-address.ts'
 import { NODE_SUBJECT } from './authority.ts'
 import type { Stores } from './authority.ts'
 
@@ -155,8 +156,4 @@ function isOfController(config: BrokerConfig, { listenerName }: Endpoint): boole
 
 function listenersText(endpoints: readonly Endpoint[]): string {
   return endpoints.map((endpoint) => `${endpoint.listenerName}://${addressText(endpoint)}`).join(',')
-}
-
-export function addressText({ host, port }: { readonly host: string; readonly port: number }): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }

@@ -5,6 +5,7 @@ import { portHolder } from './port-holder.ts'
 const HOST = '127.0.0.1'
 const KAFKA_PORT = 9092
 const HTTP_PORT = 9404
+export const REGISTRY_PORT = 8081
 /** How many ports are tried before the system chooses one. */
 const TRIES = 10
 

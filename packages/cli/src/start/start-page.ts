@@ -4,13 +4,15 @@ export interface StartFacts {
   readonly listeners: readonly string[]
   readonly directories: readonly string[]
   readonly http: string | undefined
+  readonly registry?: string | undefined
   readonly isHttps?: boolean
 }
 
 /** The text that a node shows in a terminal after its start: addresses, data directories and how to stop it. */
-export function startPage({ listeners, directories, http, isHttps }: StartFacts): string {
+export function startPage({ listeners, directories, http, registry, isHttps }: StartFacts): string {
   return pageOf('Samsa is running.', [
     ['Kafka', listeners.join(', ')],
+    ...(registry === undefined ? [] : [['Schemas', registry] as const]),
     ['Data', directories.join(', ')],
     ['Metrics', http === undefined ? 'not served' : `${isHttps === true ? 'https' : 'http'}://${http}/metrics`],
     ['Stop', 'Ctrl-C'],

@@ -9,7 +9,7 @@ export function contextOf(subject: string): string {
   return subject.startsWith(':.') ? subject.slice(0, subject.indexOf(':', 1) + 1) : ''
 }
 
-export function withoutContext(subject: string): string {
+function withoutContext(subject: string): string {
   return subject.slice(contextOf(subject).length)
 }
 

@@ -1,0 +1,13 @@
+import type { Command } from 'commander'
+import { bootstrap, collect, integerFrom } from '../options.ts'
+import type { Terminal } from '../terminal.ts'
+import type { StandaloneOptions } from './standalone-registry.ts'
+
+export function registry(root: Command, terminal: Terminal): void {
+  bootstrap(root.command('registry'))
+    .description('run a node of the schema registry for any Kafka cluster, by default on 127.0.0.1:8081')
+    .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
+    .option('-c, --config <file>', 'a schema-registry.properties (docs/registry.md)')
+    .option('--override <key=value...>', 'set a configuration key; this overrides the file', collect, [])
+    .action(async (options: StandaloneOptions) => await (await import('./standalone-registry.ts')).registryCommand(terminal, options))
+}

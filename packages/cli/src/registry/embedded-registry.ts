@@ -1,0 +1,130 @@
+import { hostname } from 'node:os'
+import { isOnlyController } from '@samsa/broker'
+import type { Node, ServiceHost } from '@samsa/broker'
+import type { BrokerConfig } from '@samsa/config'
+import type { Connection, ConnectionHandler, Listener, Logger, World } from '@samsa/ports'
+import type { Registry } from '@samsa/registry'
+import { present } from '@samsa/stdx'
+import { addressText, isLoopback, isWildcard, listenAddress } from '../start/listen-address.ts'
+import type { HostAndPort } from '../start/listen-address.ts'
+import { REGISTRY_PORT } from '../start/ports.ts'
+import { messageOf } from '../words.ts'
+
+const KEY = 'registry.listener'
+/** For this time a failed registry reports its error to clients. Then the next connection starts it again. */
+const RESTART_MS = 5000
+
+/** The address of a node's registry. By default only a node that is its own cluster has one. */
+export function registryAddress(config: BrokerConfig, defaultPort = REGISTRY_PORT): HostAndPort | undefined {
+  const text = config.properties.get(KEY) ?? (isOnlyController(config, hostname()) ? String(defaultPort) : '')
+  return text === '' || !config.isBroker ? undefined : listenAddress(KEY, text)
+}
+
+interface Parts {
+  readonly world: World
+  readonly config: BrokerConfig
+  readonly node: Node
+  readonly log: Logger
+}
+
+/** The registry of `samsa start`. Until its first connection it is only a port: no code is loaded, and no topic is created. */
+export class EmbeddedRegistry {
+  readonly #parts: Parts
+  readonly #host: ServiceHost
+  readonly #scheme: string
+  /** After `listen`: the address for clients and other nodes. */
+  #address: HostAndPort
+  #listener: Listener | undefined
+  #registry: Promise<Registry> | undefined
+
+  constructor(parts: Parts, address: HostAndPort) {
+    this.#address = address
+    this.#parts = parts
+    this.#host = parts.node.serviceHost()
+    this.#scheme = this.#host.listener.securityProtocol.endsWith('SSL') ? 'https' : 'http'
+  }
+
+  /** Resolves to the URL, or to the reason why the address cannot be used. The broker continues in both cases. */
+  async listen(): Promise<string> {
+    const address = this.#address
+    const { config, log } = this.#parts
+    const { listener, network } = this.#host
+    try {
+      if (!isLoopback(address.host) && isLoopback(listener.host) && !listener.securityProtocol.startsWith('SASL_'))
+        throw new Error(`the listener ${listener.listenerName} is on loopback and has no logins, so the registry must be on loopback too`)
+      const port = await new Promise<number>((listening, failed) => {
+        this.#listener = network.listen({ ...address, backlog: 511 }, { listening, failed, accepted: (each) => this.#accept(each) })
+      })
+      const host = isWildcard(address.host) ? this.#advertised(listener.listenerName).host : address.host
+      this.#address = { host, port }
+      const url = `${this.#scheme}://${addressText(this.#address)}`
+      log.info('The schema registry is listening', { url })
+      return url
+    } catch (error) {
+      const level = config.properties.has(KEY) ? 'error' : 'info'
+      log[level](`The schema registry is not served: set ${KEY} to another address`, { ...address, reason: messageOf(error) })
+      return `not served (${messageOf(error)})`
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#listener?.close(() => {})
+    await this.#unload()
+  }
+
+  /** Keeps the events of the connection until the registry is loaded. */
+  #accept(connection: Connection): ConnectionHandler {
+    const early: Uint8Array[] = []
+    let isClosed = false
+    let handler: ConnectionHandler = {
+      data(chunk) {
+        early.push(Buffer.from(chunk))
+        connection.pause()
+      },
+      closed: () => void (isClosed = true),
+    }
+    const handOver = (registry: Registry): void => {
+      if (isClosed) return
+      handler = registry.accept(connection)
+      if (early.length > 0) connection.resume()
+      for (const chunk of early.splice(0)) handler.data(chunk)
+    }
+    this.#registry ??= this.#load()
+    this.#registry.then(handOver).catch((error: unknown) => {
+      this.#parts.log.error('The schema registry cannot be loaded', { error })
+      connection.destroy()
+    })
+    return { data: (chunk) => handler.data(chunk), drained: () => handler.drained?.(), closed: (error) => handler.closed(error) }
+  }
+
+  async #load(): Promise<Registry> {
+    const { world, config, log } = this.#parts
+    const { network, authenticate, toBrokers } = this.#host
+    const cluster = {
+      world: { ...world, network: toBrokers.network },
+      bootstrapServers: addressText(this.#advertised(config.interBrokerListenerName)),
+      clientId: 'samsa-registry',
+      ...(toBrokers.sasl === undefined ? {} : { sasl: toBrokers.sasl }),
+    }
+    const loaded = await import('@samsa/registry')
+    const registry = new loaded.Registry({ cluster, network, authenticate, log, address: { scheme: this.#scheme, ...this.#address } })
+    void registry.failed.then((error) => {
+      log.error('The schema registry has stopped', { reason: messageOf(error) })
+      setTimeout(() => void this.#unload(), RESTART_MS).unref()
+    })
+    return registry
+  }
+
+  async #unload(): Promise<void> {
+    const loading = this.#registry
+    this.#registry = undefined
+    await (await loading?.catch(() => undefined))?.close()
+  }
+
+  #advertised(name: string): HostAndPort {
+    const { config, node } = this.#parts
+    const endpoint = [...config.advertisedListeners, ...config.listeners].find(({ listenerName }) => listenerName === name)
+    const { host, port } = present(endpoint, 'the node has the listener')
+    return { host: isWildcard(host) ? hostname() : host, port: port || (node.port(name) ?? 0) }
+  }
+}

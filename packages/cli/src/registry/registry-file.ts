@@ -1,0 +1,73 @@
+import { compatibilityLevels, defaultSettings } from '@samsa/registry'
+import type { RegistrySettings } from '@samsa/registry'
+import { readProperties } from '../properties-file.ts'
+import { CommandError } from '../terminal.ts'
+
+/** The configuration of `samsa registry`, with the keys of Confluent's schema-registry.properties. Invalid values throw a CommandError. */
+export class RegistryFile {
+  readonly #properties: Map<string, string>
+  readonly #unread: Set<string>
+
+  constructor(path: string | undefined, overrides: readonly string[]) {
+    this.#properties = new Map(path === undefined ? [] : readProperties(path))
+    for (const override of overrides) {
+      const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(override) ?? []
+      if (key === undefined) throw new CommandError(`--override takes key=value, not ${override}`)
+      this.#properties.set(key, value)
+    }
+    this.#unread = new Set(this.#properties.keys())
+  }
+
+  /** The keys that have had no effect so far. */
+  get unread(): string[] {
+    return [...this.#unread]
+  }
+
+  settings(): RegistrySettings {
+    return {
+      topic: this.text('kafkastore.topic') ?? defaultSettings.topic,
+      replicationFactor: this.#positive('kafkastore.topic.replication.factor') ?? defaultSettings.replicationFactor,
+      groupId: this.text('schema.registry.group.id') ?? defaultSettings.groupId,
+      sessionTimeoutMs: this.#positive('kafkagroup.session.timeout.ms') ?? defaultSettings.sessionTimeoutMs,
+      canLead: this.flag('leader.eligibility') ?? defaultSettings.canLead,
+      compatibilityLevel: this.oneOf('schema.compatibility.level', compatibilityLevels) ?? defaultSettings.compatibilityLevel,
+      canChangeModes: this.flag('mode.mutability') ?? defaultSettings.canChangeModes,
+    }
+  }
+
+  /** Kafka's keys for the connection to the cluster. */
+  clientProperties(): Record<string, string> {
+    const entries = this.matching(/^kafkastore\.(?:bootstrap|security|ssl|sasl)\./)
+    return Object.fromEntries(Array.from(entries, ([key, value]) => [key.slice('kafkastore.'.length), value]))
+  }
+
+  matching(pattern: RegExp): Map<string, string> {
+    return new Map([...this.#properties.keys()].filter((key) => pattern.test(key)).map((key) => [key, this.text(key) ?? '']))
+  }
+
+  text(key: string): string | undefined {
+    this.#unread.delete(key)
+    return this.#properties.get(key)?.trim()
+  }
+
+  flag(key: string): boolean | undefined {
+    const value = this.oneOf(key, ['true', 'false'])
+    return value && value === 'true'
+  }
+
+  oneOf<const Name extends string>(key: string, names: readonly Name[]): Name | undefined {
+    return this.#parsed(key, `one of ${names.join(', ')}`, (text) => names.find((name) => name.toLowerCase() === text.toLowerCase()))
+  }
+
+  #positive(key: string): number | undefined {
+    return this.#parsed(key, 'a positive whole number', (text) => (/^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined))
+  }
+
+  #parsed<T>(key: string, expected: string, parse: (text: string) => T | undefined): T | undefined {
+    const text = this.text(key)
+    const value = text === undefined ? undefined : parse(text)
+    if (text !== undefined && value === undefined)
+      throw new CommandError(`Invalid value ${text} for configuration ${key}: expected ${expected}`)
+    return value
+  }
+}

@@ -1,4 +1,7 @@
 export type { AvroEnum, AvroField, AvroFixed, AvroNamed, AvroRecord, AvroType, AvroUnion } from './avro/types.ts'
+export { compileDecoder, compileEncoder, recordName, recordNameOfPayload } from './codec/codec.ts'
+export type { Decoder, DecoderOptions, Encoder, EncoderOptions, ValueOptions } from './codec/codec.ts'
+export { InvalidValueError } from './codec/value-error.ts'
 export { fieldNames, formatSchema, incompatibilities, normalizeSchema, parseSchema } from './formats.ts'
 export type { SchemaSource } from './formats.ts'
 export type { Incompatibility } from './incompatibility.ts'

@@ -1,0 +1,197 @@
+// Reads data of a writer's schema as values of a reader's schema (Avro 1.12, "Schema Resolution"). `from` is the writer's type, `to` the reader's.
+import { branchName } from '../avro/types.ts'
+import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
+import { defaultBytes } from './avro-default.ts'
+import { conversionOf, decimalOf } from './avro-logical.ts'
+import { needsTypeTag, TYPE_TAG } from './avro-union.ts'
+import { ByteReader } from './byte-reader.ts'
+import type { Read } from './byte-reader.ts'
+import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
+import { dateOf } from './value-checks.ts'
+import { fail, within } from './value-error.ts'
+
+const readString: Read = (reader) => reader.string(reader.zigzag32())
+const readBytes: Read = (reader) => reader.raw(reader.zigzag32())
+
+/** By the writer's and the reader's type: the primitives and their promotions. */
+const primitives: Readonly<Record<string, Read>> = {
+  'null null': () => null,
+  'boolean boolean': (reader) => {
+    const byte = reader.byte()
+    return byte > 1 ? fail(`the byte ${byte} is no boolean`) : byte === 1
+  },
+  'int int': (reader) => reader.zigzag32(),
+  'int long': (reader) => reader.zigzag64(),
+  'int float': (reader) => Math.fround(reader.zigzag32()),
+  'int double': (reader) => reader.zigzag32(),
+  'long long': (reader) => reader.zigzag64(),
+  'long float': (reader) => Math.fround(Number(reader.zigzag64())),
+  'long double': (reader) => Number(reader.zigzag64()),
+  'float float': (reader) => reader.float(),
+  'float double': (reader) => reader.float(),
+  'double double': (reader) => reader.double(),
+  'string string': readString,
+  'string bytes': readBytes,
+  'bytes bytes': readBytes,
+  'bytes string': readString,
+}
+
+/** Compiles the reader of a payload. Types that do not match fail only when a value has them, since a union's other branches can be read. */
+export function avroDecoder(from: AvroType, to: AvroType, logicalTypes: boolean): Read {
+  return new Resolver(logicalTypes, from).compile(from, to)
+}
+
+class Resolver {
+  readonly #logicalTypes: boolean
+  readonly #root: AvroType
+  readonly #records = new Map<string, Read>()
+  /** Compile the writer's fields that are skipped, and the reader's defaults. They have the same names for other pairs of types. */
+  #skipped: Resolver | undefined
+  #defaults: Resolver | undefined
+
+  constructor(logicalTypes: boolean, root: AvroType) {
+    this.#logicalTypes = logicalTypes
+    this.#root = root
+  }
+
+  compile(from: AvroType, to: AvroType, isTagged = false): Read {
+    if (from.kind === 'union') return unionReader(from.branches.map((branch) => this.compile(branch, to)))
+    if (to.kind === 'union') {
+      const branch = branchFor(from, to)
+      return branch === undefined ? mismatch(from, to) : this.compile(from, branch, needsTypeTag(to))
+    }
+    const read = this.#underlying(from, to, isTagged)
+    if (read === undefined) return mismatch(from, to)
+    // The writer's scale determines the amount of a decimal.
+    const conversion = this.#logicalTypes ? ((decimalOf(to) && decimalOf(from)) ?? conversionOf(to)) : undefined
+    if (conversion === undefined) return read
+    if (conversion.valueType === 'Date' && to.kind === 'long') return (reader) => dateOf(reader.zigzagNumber())
+    return (reader) => conversion.fromRaw(read(reader))
+  }
+
+  #underlying(from: AvroType, to: AvroType, isTagged: boolean): Read | undefined {
+    if (from.kind === 'bytes' && from === this.#root) {
+      // With Confluent's serializers a payload of the type `bytes` has no length.
+      if (to.kind === 'bytes') return (reader) => reader.raw(reader.end - reader.at)
+      if (to.kind === 'string') return (reader) => reader.string(reader.end - reader.at)
+    }
+    if (from.kind === 'array' && to.kind === 'array') return arrayReader(this.compile(from.items, to.items))
+    if (from.kind === 'map' && to.kind === 'map') return mapReader(this.compile(from.values, to.values))
+    if (!namesMatch(from, to)) return primitives[`${from.kind} ${to.kind}`]
+    if (from.kind === 'enum' && to.kind === 'enum') return enumReader(from, to)
+    if (from.kind === 'fixed' && to.kind === 'fixed' && from.size === to.size) return (reader) => reader.raw(from.size)
+    if (from.kind !== 'record' || to.kind !== 'record') return undefined
+    return compileOnce(this.#records, `${from.name} ${to.name} ${isTagged}`, () => this.#record(from, to, isTagged))
+  }
+
+  /** Reads the writer's fields in their order, then the defaults, and returns an object in the reader's order. */
+  #record(from: AvroRecord, to: AvroRecord, isTagged: boolean): Read {
+    const names = new Set(from.fields.map(({ name }) => name))
+    const sourceOf = (field: AvroField): string | undefined => [field.name, ...field.aliases].find((name) => names.has(name))
+    const targets = new Map(to.fields.map((field) => [sourceOf(field), field]))
+    const fields = [...new Set([...from.fields.map((field) => targets.get(field.name) ?? field), ...to.fields])]
+    const reads = fields.map((field, index) => {
+      const source = from.fields[index]
+      if (source === undefined) return this.#default(field)
+      const resolver = targets.has(source.name) ? this : (this.#skipped ??= new Resolver(false, this.#root))
+      return resolver.compile(source.type, field.type)
+    })
+    const properties = to.fields.map((field) => `${propertyKey(field.name)}: value${fields.indexOf(field)}`)
+    if (isTagged) properties.unshift(`${TYPE_TAG}: ${literal(to.name)}`)
+    return generate(
+      { within, fields, ...numbered('read', reads) },
+      `(reader) => {
+        reader.enter()
+        let field = 0
+        try {
+          ${fields.map((_field, index) => `field = ${index}; const value${index} = read${index}(reader)`).join('\n')}
+          reader.depth--
+          return { ${properties.join(', ')} }
+        } catch (error) {
+          throw within(error, fields[field].name)
+        }
+      }`,
+    ) as Read
+  }
+
+  /** Decodes the default for each record, so that records do not share arrays and objects. */
+  #default(field: AvroField): Read {
+    const bytes = defaultBytes(field)
+    if (bytes === undefined)
+      return () => fail("the writer's schema does not have this field, and the reader's schema has no default for it")
+    const read = (this.#defaults ??= new Resolver(this.#logicalTypes, this.#root)).compile(field.type, field.type)
+    return () => read(new ByteReader(bytes, 0, false))
+  }
+}
+
+function namesMatch(from: AvroType, to: AvroType): boolean {
+  if (from.kind !== to.kind || !('name' in from) || !('name' in to)) return false
+  return from.name.split('.').at(-1) === to.name.split('.').at(-1) || to.aliases.includes(from.name)
+}
+
+function branchFor(from: AvroType, { branches }: AvroUnion): AvroType | undefined {
+  return (
+    branches.find((to) => to.kind === from.kind && branchName(to) === branchName(from)) ??
+    branches.find((to) => namesMatch(from, to) || `${from.kind} ${to.kind}` in primitives)
+  )
+}
+
+function mismatch(from: AvroType, to: AvroType): Read {
+  const wanted = to.kind === 'union' ? to.branches.map(branchName).join(' or ') : branchName(to)
+  return () => fail(`the writer's ${branchName(from)} cannot be read as ${wanted}`)
+}
+
+function unionReader(reads: readonly Read[]): Read {
+  return (reader) => {
+    const index = reader.zigzag32()
+    return (reads[index] ?? fail(`the union has no branch ${index}`))(reader)
+  }
+}
+
+function enumReader(from: AvroEnum, to: AvroEnum): Read {
+  const known = new Set(to.symbols)
+  const symbols = from.symbols.map((symbol) => (known.has(symbol) ? symbol : to.default))
+  return (reader) => {
+    const index = reader.zigzag32()
+    return symbols[index] ?? fail(`the enum ${to.name} has no symbol ${from.symbols[index] ?? `with the index ${index}`}`)
+  }
+}
+
+/** The number of items in the next block of an array or map. A negative count is followed by the block's size. */
+function blockCount(reader: ByteReader): number {
+  const count = reader.zigzag32()
+  if (count < 0) reader.zigzag32()
+  reader.countItems(Math.abs(count))
+  return Math.abs(count)
+}
+
+function arrayReader(read: Read): Read {
+  return (reader) => {
+    const items: unknown[] = []
+    for (let count = blockCount(reader); count > 0; count = blockCount(reader)) {
+      try {
+        while (count-- > 0) items.push(read(reader))
+      } catch (error) {
+        throw within(error, items.length)
+      }
+    }
+    return items
+  }
+}
+
+function mapReader(read: Read): Read {
+  return (reader) => {
+    const map: Record<string, unknown> = {}
+    for (let count = blockCount(reader); count > 0; count = blockCount(reader)) {
+      while (count-- > 0) {
+        const key = reader.string(reader.zigzag32())
+        try {
+          setOwn(map, key, read(reader))
+        } catch (error) {
+          throw within(error, key)
+        }
+      }
+    }
+    return map
+  }
+}

@@ -1,0 +1,173 @@
+import { MAX_DEPTH } from './byte-reader.ts'
+import { fail } from './value-error.ts'
+
+const SLAB_BYTES = 32 * 1024
+/** Below this length a loop is faster than a call into Node, and the length of a string fits one byte in both formats. */
+const SHORT_LENGTH = 64
+
+const scratch = new DataView(new ArrayBuffer(8))
+
+export type Write = (writer: ByteWriter, value: unknown) => void
+
+/** Writes the primitives of Avro and Protobuf. Payloads follow each other in a slab, so a finished one is neither allocated nor copied. */
+export class ByteWriter {
+  depth = 0
+  #bytes = Buffer.alloc(0)
+  #slab = this.#bytes.buffer
+  /** The start of the current payload. */
+  #start = 0
+  #at = 0
+
+  /** The size of the current payload. A smaller value discards its end. */
+  get length(): number {
+    return this.#at - this.#start
+  }
+
+  set length(length: number) {
+    this.#at = this.#start + length
+  }
+
+  /** Returns the current payload and begins the next. */
+  finish(): Buffer {
+    const payload = Buffer.from(this.#slab, this.#start, this.length)
+    this.#start = this.#at
+    return payload
+  }
+
+  /** Begins a record or message. The caller decrements `depth` at its end. */
+  enter(): void {
+    if (++this.depth > MAX_DEPTH) fail(`the value contains itself or is nested more than ${MAX_DEPTH} levels deep`)
+  }
+
+  uint32(value: number): void {
+    const bytes = this.#reserve(5)
+    let at = this.#at
+    for (; value >>> 7 !== 0; value >>>= 7) bytes[at++] = value | 0x80
+    bytes[at] = value
+    this.#at = at + 1
+  }
+
+  zigzag32(value: number): void {
+    this.uint32((value << 1) ^ (value >> 31))
+  }
+
+  varint64(value: bigint | number): void {
+    split(value)
+    this.#varint(scratch.getInt32(0, true), scratch.getInt32(4, true))
+  }
+
+  zigzag64(value: bigint | number): void {
+    split(value)
+    const low = scratch.getInt32(0, true)
+    const high = scratch.getInt32(4, true)
+    this.#varint((low << 1) ^ (high >> 31), ((high << 1) | (low >>> 31)) ^ (high >> 31))
+  }
+
+  fixed32(value: number): void {
+    this.#at = this.#reserve(4).writeInt32LE(value | 0, this.#at)
+  }
+
+  fixed64(value: bigint | number): void {
+    split(value)
+    this.fixed32(scratch.getInt32(0, true))
+    this.fixed32(scratch.getInt32(4, true))
+  }
+
+  float(value: number): void {
+    this.#at = this.#reserve(4).writeFloatLE(value, this.#at)
+  }
+
+  double(value: number): void {
+    this.#at = this.#reserve(8).writeDoubleLE(value, this.#at)
+  }
+
+  raw(value: Uint8Array): void {
+    const { length } = value
+    const bytes = this.#reserve(length)
+    const at = this.#at
+    if (length >= SHORT_LENGTH) bytes.set(value, at)
+    else for (let index = 0; index < length; index++) bytes[at + index] = value[index] as number
+    this.#at = at + length
+  }
+
+  /** UTF-8 without a length. */
+  text(value: string): void {
+    const bytes = this.#reserve(value.length < SLAB_BYTES / 16 ? value.length * 3 : Buffer.byteLength(value))
+    this.#at += bytes.write(value, this.#at)
+  }
+
+  /** UTF-8 after its length. Avro shifts the length by 1 (zigzag), Protobuf by 0. */
+  string(value: string, lengthShift: 0 | 1): void {
+    const { length } = value
+    if (length < SHORT_LENGTH) {
+      const bytes = this.#reserve(length + 1)
+      let at = this.#at
+      let bits = 0
+      bytes[at++] = length << lengthShift
+      for (let index = 0; index < length; index++) bits |= bytes[at++] = value.charCodeAt(index)
+      if (bits < 0x80) {
+        this.#at = at
+        return
+      }
+    }
+    this.uint32(Buffer.byteLength(value) << lengthShift)
+    this.text(value)
+  }
+
+  /** Writes a value after its size as a varint. Reserves one byte for the size, and moves the value if that is too little. */
+  sized(write: Write, value: unknown): void {
+    this.uint32(0)
+    const mark = this.length
+    write(this, value)
+    const size = this.length - mark
+    const extra = size < 0x80 ? 0 : Math.floor((31 - Math.clz32(size)) / 7)
+    // With these 5 bytes `uint32` does not change the slab while the position is in front of the value.
+    const bytes = this.#reserve(5)
+    if (extra > 0) bytes.copyWithin(this.#start + mark + extra, this.#start + mark, this.#at)
+    this.length = mark - 1
+    this.uint32(size)
+    this.#at += size
+  }
+
+  #varint(low: number, high: number): void {
+    const bytes = this.#reserve(10)
+    for (; high !== 0; high >>>= 7) {
+      bytes[this.#at++] = low | 0x80
+      low = (low >>> 7) | (high << 25)
+    }
+    this.uint32(low)
+  }
+
+  /** Makes room, which may move the current payload to a new slab. */
+  #reserve(size: number): Buffer {
+    if (this.#at + size > this.#bytes.length) this.#grow(size)
+    return this.#bytes
+  }
+
+  #grow(size: number): void {
+    const bytes = Buffer.allocUnsafeSlow(SLAB_BYTES + 2 * this.length + size)
+    this.#at = this.#bytes.copy(bytes, 0, this.#start, this.#at)
+    this.#start = 0
+    this.#bytes = bytes
+    this.#slab = bytes.buffer
+  }
+}
+
+/** Stores the 64 bits of a value in `scratch`. */
+function split(value: bigint | number): void {
+  if (typeof value === 'bigint') return scratch.setBigInt64(0, value, true)
+  scratch.setInt32(0, value, true)
+  scratch.setInt32(4, Math.floor(value / 2 ** 32), true)
+}
+
+let idle: ByteWriter | undefined
+
+/** Returns what `write` writes. A getter of the value may encode another value meanwhile, which then gets its own writer. */
+export function written<T>(write: (writer: ByteWriter, value: T) => void, value: T, prefix?: Uint8Array): Buffer {
+  const writer = idle ?? new ByteWriter()
+  idle = undefined
+  if (prefix !== undefined) writer.raw(prefix)
+  write(writer, value)
+  idle = writer
+  return writer.finish()
+}

@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Prng } from '@samsa/stdx'
+import { compileDecoder, compileEncoder, InvalidValueError, parseSchema } from '../index.ts'
+import type { DecoderOptions, Schema } from '../index.ts'
+
+const avro = (schema: unknown): Schema => parseSchema({ type: 'AVRO', text: JSON.stringify(schema) })
+const json = (schema: unknown, references: Record<string, Schema> = {}): Schema =>
+  parseSchema({
+    type: 'JSON',
+    text: JSON.stringify(schema),
+    references: Object.entries(references).map(([name, schema]) => ({ name, schema })),
+  })
+const proto = (fields: string, head = 'syntax = "proto3";'): Schema =>
+  parseSchema({ type: 'PROTOBUF', text: `${head} message M { ${fields} }` })
+const record = (name: string, fields: Record<string, unknown>, ...more: object[]) => ({
+  type: 'record',
+  name,
+  fields: [...Object.entries(fields).map(([name, type]) => ({ name, type })), ...more],
+})
+const PROTO2 = 'syntax = "proto2";'
+
+const encode = (schema: Schema, value: unknown, options?: DecoderOptions): string =>
+  compileEncoder(schema, options).encode(value).toString('hex')
+const decode = (schema: Schema, hex: string, options?: DecoderOptions): unknown =>
+  compileDecoder(schema, options)(Buffer.from(hex, 'hex'), 0, Buffer.of(0))
+const resolved = (writer: Schema, value: unknown, reader: Schema): unknown => decode(writer, encode(writer, value), { reader })
+const refuses = (work: () => unknown, message: string | RegExp): void => assert.throws(work, { name: 'InvalidValueError', message })
+
+function both(schema: Schema, value: unknown, hex = encode(schema, value)): void {
+  assert.equal(encode(schema, value), hex)
+  assert.deepEqual(decode(schema, hex, { strict: true }), value)
+}
+
+test("Avro has the bytes of the specification's examples, and exact 64-bit integers", () => {
+  both(avro(record('test', { a: 'long', b: 'string' })), { a: 27n, b: 'foo' }, '3606666f6f')
+  both(avro({ type: 'array', items: 'long' }), [3n, 27n], '04063600')
+  both(avro(['null', 'string']), 'a', '020261')
+  both(avro('long'), -(2n ** 63n), 'ffffffffffffffffff01')
+  both(avro('int'), 2 ** 31 - 1, 'feffffff0f')
+  both(avro('bytes'), Buffer.of(0, 255), '00ff')
+  for (let bits = 0n; bits < 63n; bits++) for (const value of [2n ** bits, -(2n ** bits) - 1n]) both(avro('long'), value)
+  assert.equal(encode(avro('long'), -(2 ** 40) - 1), encode(avro('long'), -(2n ** 40n) - 1n))
+  assert.deepEqual(decode(avro({ type: 'array', items: 'int' }), '03040204020600'), [1, 2, 3])
+})
+
+test('logical types are strings, Dates and bigints, and are never rounded', () => {
+  const price = avro({ type: 'fixed', name: 'P', size: 3, logicalType: 'decimal', precision: 5, scale: 2 })
+  both(price, '-1.28', 'ffff80')
+  both(price, '0.05', '000005')
+  assert.equal(encode(price, '1.5000'), '000096')
+  refuses(() => encode(price, '1.005'), '$: expected at most 2 digits after the point, not "1.005"')
+  refuses(() => encode(price, '1000'), /at most 3 digits before/)
+  refuses(() => encode(price, 1.5), /as a string/)
+  const date = avro({ type: 'int', logicalType: 'date' })
+  both(date, new Date('1969-12-31'), '01')
+  refuses(() => encode(date, new Date('2030-01-01T00:00+01:00')), /midnight UTC/)
+  assert.equal(decode(date, '01', { logicalTypes: false }), -1)
+  both(avro({ type: 'long', logicalType: 'timestamp-millis' }), new Date(-8.64e15 + 1))
+  assert.equal(encode(avro({ type: 'long', logicalType: 'timestamp-micros' }), new Date(1)), 'd00f')
+  both(
+    avro({ type: 'fixed', name: 'U', size: 16, logicalType: 'uuid' }),
+    '00112233-4455-6677-8899-aabbccddeeff',
+    '00112233445566778899aabbccddeeff',
+  )
+  refuses(() => encode(avro({ type: 'string', logicalType: 'uuid' }), 'x'), /a UUID/)
+  both(
+    avro({ type: 'fixed', name: 'D', size: 12, logicalType: 'duration' }),
+    { months: 1, days: 2, milliseconds: 3 },
+    '010000000200000003000000',
+  )
+  both(avro(record('R', { d: { type: 'bytes', logicalType: 'big-decimal' } })), { d: '1.28' }, '0804008004')
+})
+
+test('a union takes the branch that returns the value unchanged, and names its records', () => {
+  const union = avro([
+    'long',
+    'float',
+    'double',
+    record('A', { x: 'int' }),
+    record('B', { x: 'int', y: 'int' }),
+    record('C', { x: 'string' }),
+  ])
+  for (const value of [1n, 1, 0.1, { $type: 'A', x: 1 }]) both(union, value)
+  assert.deepEqual(resolved(union, { x: 1, y: 2 }, union), { $type: 'B', x: 1, y: 2 })
+  assert.deepEqual(resolved(union, { x: 's' }, union), { $type: 'C', x: 's' })
+  refuses(() => encode(union, { $type: 'D' }), '$: expected one of long, float, double, A, B, C, not "D"')
+})
+
+test("a reader's schema reorders, skips, renames, promotes and adds defaults", () => {
+  const kinds = (symbols: string[]) => ({ type: 'enum', name: 'K', symbols, default: 'A' })
+  const writer = avro(record('Old', { gone: ['null', 'Old'], n: 'int', old: 'string', kind: kinds(['A', 'B']) }))
+  const added = {
+    name: 'added',
+    type: { type: 'map', values: record('P', { at: { type: 'int', logicalType: 'date' } }) },
+    default: { k: { at: 1 } },
+  }
+  const reader = avro({
+    ...record('New', { kind: kinds(['A']), n: ['null', 'long'] }, { name: 'new', aliases: ['old'], type: 'bytes' }, added),
+    aliases: ['Old'],
+  })
+  const value = { gone: { n: 0, old: '', kind: 'A' }, n: 5, old: 'x', kind: 'B' }
+  assert.deepEqual(resolved(writer, value, reader), {
+    kind: 'A',
+    n: 5n,
+    new: Buffer.from('x'),
+    added: { k: { at: new Date('1970-01-02') } },
+  })
+  refuses(() => resolved(writer, value, avro(record('Old', { other: 'int' }))), /^\$\.other: .* no default/)
+  assert.equal(resolved(avro(['null', 'int']), 1, avro('int')), 1)
+  refuses(() => resolved(avro(['null', 'int']), null, avro('int')), "$: the writer's null cannot be read as int")
+  const decimal = (scale: number) => avro({ type: 'bytes', logicalType: 'decimal', precision: 9, scale })
+  assert.equal(resolved(decimal(2), '1.25', decimal(3)), '1.25')
+})
+
+test('errors have the path of the value', () => {
+  const schema = avro(record('R', { items: { type: 'array', items: { type: 'map', values: 'long' } } }))
+  refuses(() => encode(schema, { items: [{}, { 'a b': 2 ** 53 }] }), /^\$\.items\[1\]\["a b"\]: expected a 64-bit/)
+  refuses(() => encode(schema, { items: [new Map()] }), '$.items[0]: expected an object, not a Map')
+  refuses(() => encode(schema, {}), '$.items: is missing, expected an array')
+  refuses(() => decode(schema, '02020261'), '$.items[0].a: the payload ends early')
+  refuses(() => decode(schema, '0000', { strict: true }), '$: 1 bytes follow the value')
+  refuses(() => decode(avro('string'), '02ff', { strict: true }), /UTF-8/)
+})
+
+test('names that every object inherits are ordinary fields and keys', () => {
+  const value = JSON.parse('{"__proto__": {"__proto__": 1}}')
+  both(avro(record('R', {}, { name: '__proto__', type: { type: 'map', values: 'int' } })), value)
+  both(proto('map<string, int32> __proto__ = 1; optional string toString = 2;'), value)
+  refuses(() => encode(json({ required: ['constructor'] }), {}), '$.constructor: is missing')
+})
+
+test("Protobuf has the bytes of the documentation's examples, and its rules for presence", () => {
+  both(proto('int32 a = 1;'), { a: 150 }, '089601')
+  both(proto('int32 a = 1;'), { a: -2 }, '08feffffffffffffffff01')
+  both(proto('repeated int32 f = 6;'), { f: [3, 270, 86942] }, '3206038e029ea705')
+  both(proto('repeated int32 e = 5;', PROTO2), { e: [1, 2] }, '28012802')
+  both(proto('optional group G = 8 { optional int32 a = 1; }', PROTO2), { g: { a: 2 } }, '43080244')
+  both(proto('int32 a = 1; optional int32 b = 2; float c = 3;'), { a: 0, b: 0, c: -0 }, '10001d00000080')
+  both(proto('int32 a = 1; M m = 2 [features.message_encoding = DELIMITED];', 'edition = "2023";'), { a: 0, m: {} }, '08001314')
+  both(proto('map<bool, M> m = 1; uint64 u = 536870911;'), { m: { false: { m: {}, u: 0n } }, u: 2n ** 64n - 1n })
+  both(proto('enum E { A = 0; B = 1; } repeated E e = 1;'), { e: ['B', 7] }, '0a020107')
+  const imports = 'syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "confluent/type/decimal.proto";'
+  both(proto('google.protobuf.Timestamp t = 1; confluent.type.Decimal d = 2;', imports), { t: new Date(-1), d: '-12.30' })
+})
+
+test('Protobuf merges messages, keeps the last member of a oneof, and skips what it does not know', () => {
+  const schema = proto('M m = 1; repeated int32 r = 2; oneof o { int32 a = 3; string b = 4; }')
+  assert.deepEqual(decode(schema, '0a0210010a03120102180122004b08014c'), { m: { r: [1, 2] }, r: [], b: '' })
+  assert.deepEqual(decode(schema, '2001'), { r: [] })
+  refuses(() => decode(schema, '0a022001', { strict: true }), /^\$\.m\.b: the wire type 0/)
+  refuses(() => encode(schema, { a: 1, b: '' }), '$.b: a is set too, and the oneof o allows only one field')
+  refuses(() => encode(proto('int32 order_id = 1;'), { orderId: 1 }), '$.orderId: M has no such field; did you mean order_id?')
+  const closed = proto('enum E { A = 1; } required E e = 1;', PROTO2)
+  refuses(() => decode(closed, '0802'), '$.e: the required field is missing')
+  refuses(() => encode(closed, {}), '$.e: is missing, expected one of A')
+  assert.deepEqual(resolved(proto('int32 a = 1;'), { a: 1 }, proto('int64 b = 1; string c = 2;')), { b: 1n, c: '' })
+})
+
+test('earlier payloads stay intact while later ones of any size are written', () => {
+  const schema = proto('M m = 1; repeated string s = 2;')
+  const { encode, indexes } = compileEncoder(schema)
+  const values = [0, 63, 64, 96, 97, 121, 125, 126, 16_379, 16_384, 40_000, 3].flatMap((size) =>
+    ['x', 'é'].map((letter) => ({ m: { s: [letter.repeat(size)] }, s: ['a', 'b'.repeat(size)] })),
+  )
+  const decode = compileDecoder(schema)
+  assert.deepEqual(
+    values.map((value) => encode(value, indexes)).map((bytes) => decode(bytes, 0)),
+    values,
+  )
+})
+
+test('any bytes give a value or an InvalidValueError, with bounded depth and size', () => {
+  const list = avro(record('L', { next: ['null', 'L'] }))
+  refuses(() => decode(list, `${'02'.repeat(500)}00`), /500 levels/)
+  refuses(() => decode(avro({ type: 'array', items: 'null' }), `${encode(avro('int'), 2 ** 20 + 1)}00`), /too many items/)
+  const prng = new Prng(1)
+  const mixed = avro(record('R', { a: ['null', 'R', 'double', 'bytes'], m: { type: 'map', values: ['boolean', 'string'] } }))
+  for (const schema of [mixed, proto('M m = 1; map<int32, string> s = 2; repeated fixed32 f = 3;')]) {
+    const decoder = compileDecoder(schema)
+    for (let round = 0; round < 1000; round++) {
+      try {
+        decoder(Buffer.from(Array.from({ length: prng.below(12) }, () => prng.below([4, 32, 256][prng.below(3)] ?? 1))), 0, Buffer.of(0))
+      } catch (error) {
+        assert.ok(error instanceof InvalidValueError, String(error))
+      }
+    }
+  }
+})
+
+test('JSON is validated by its draft, with references', () => {
+  refuses(
+    () => encode(json({ $schema: 'http://json-schema.org/draft-04/schema#', maximum: 5, exclusiveMaximum: true }), 5),
+    '$: must be < 5',
+  )
+  refuses(() => encode(json({ $schema: 'https://json-schema.org/draft/2020-12/schema', prefixItems: [{ const: 1 }] }), [2]), /^\$\[0\]/)
+  const money = json(
+    { properties: { amount: { $ref: 'amount.json' } }, additionalProperties: false },
+    { 'amount.json': json({ multipleOf: 0.01 }) },
+  )
+  const properties = { total: { oneOf: [{ type: 'null' }, { $ref: 'money.json' }] }, at: { type: 'string', format: 'date-time' } }
+  const order = json({ $id: 'https://example.org/order.json', properties }, { 'money.json': money })
+  assert.deepEqual(resolved(order, { total: { amount: 19.99 }, at: new Date(0) }, order), {
+    total: { amount: 19.99 },
+    at: '1970-01-01T00:00:00.000Z',
+  })
+  refuses(() => decode(order, encode(order, { total: { amount: 0.001 } }, { validate: false })), '$.total.amount: must be multiple of 0.01')
+  refuses(() => decode(order, '7b'), /not JSON/)
+  const ids = json({ items: { type: 'integer' } })
+  assert.deepEqual(decode(ids, encode(ids, [1, 2n ** 60n + 1n], { bigints: true }), { bigints: true }), [1, 2n ** 60n + 1n])
+  assert.deepEqual(resolved(json({}), {}, json({ properties: { a: { default: 1 } }, required: ['a'] })), { a: 1 })
+})

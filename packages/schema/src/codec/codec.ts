@@ -1,0 +1,103 @@
+// Converts between values and the payloads of records, in all three formats. docs/schemas.md lists the value of each type.
+import { protoMessages } from '../protobuf/link.ts'
+import type { ProtoMessage } from '../protobuf/types.ts'
+import type { ProtobufSchema, Schema } from '../schema.ts'
+import { avroDecoder } from './avro-decoder.ts'
+import { avroEncoder } from './avro-encoder.ts'
+import { ByteReader } from './byte-reader.ts'
+import type { Read } from './byte-reader.ts'
+import { written } from './byte-writer.ts'
+import type { Write } from './byte-writer.ts'
+import { compileOnce } from './generated-code.ts'
+import { jsonDecoder, jsonEncoder } from './json-codec.ts'
+import { jsonValidator } from './json-validator.ts'
+import { encodeIndexes, findMessage, readIndexedMessage } from './message-indexes.ts'
+import { protobufDecoder } from './protobuf-decoder.ts'
+import { protobufEncoder } from './protobuf-encoder.ts'
+import { fail } from './value-error.ts'
+
+export interface ValueOptions {
+  /** Avro and Protobuf: whether decimals, dates, timestamps, UUIDs and durations are converted; true by default. */
+  readonly logicalTypes?: boolean | undefined
+  /** JSON: whether values are validated against the schema; true by default. */
+  readonly validate?: boolean | undefined
+  /** JSON: whether bigints are written, and integers beyond 2^53 are read as bigints; false by default. */
+  readonly bigints?: boolean | undefined
+}
+
+export interface EncoderOptions extends ValueOptions {
+  /** Protobuf: the name of the message; by default the first of the file. */
+  readonly message?: string | undefined
+}
+
+export interface DecoderOptions extends EncoderOptions {
+  /** The schema of the values, if it is not the writer's. `message` names a message of this schema. */
+  readonly reader?: Schema | undefined
+  /** Also refuses what other decoders tolerate: bytes after the value, malformed UTF-8, wrong wire types, unknown values of closed enums. */
+  readonly strict?: boolean | undefined
+}
+
+export interface Encoder {
+  /** Protobuf's message indexes, which follow the schema id. Empty for the other formats. */
+  readonly indexes: Buffer
+  /** Returns `prefix` and the payload. Throws an InvalidValueError. */
+  readonly encode: (value: unknown, prefix?: Uint8Array) => Buffer
+}
+
+/**
+ * Decodes `bytes` from `start` on. Protobuf's message indexes are expected at `start`, unless they are given because they came in a header.
+ * Throws an InvalidValueError.
+ */
+export type Decoder = (bytes: Buffer, start: number, indexes?: Buffer) => unknown
+
+/** Compiling takes about a millisecond, for JSON Schema more: keep the result. Throws an InvalidSchemaError. */
+export function compileEncoder(schema: Schema, options: EncoderOptions = {}): Encoder {
+  const { logicalTypes = true, validate = true, bigints = false } = options
+  const encoder = (write: Write, indexes: Buffer = Buffer.alloc(0)): Encoder => ({
+    indexes,
+    encode: (value, prefix) => written(write, value, prefix),
+  })
+  if (schema.type === 'AVRO') return encoder(avroEncoder(schema.root, logicalTypes))
+  if (schema.type === 'JSON') return encoder(jsonEncoder(validate ? jsonValidator(schema, false) : undefined, bigints))
+  const { message, indexes } = findMessage(schema, options.message)
+  return encoder(protobufEncoder(message, logicalTypes), encodeIndexes(indexes))
+}
+
+/** Compiles a decoder for payloads that were written with `writer`. Throws an InvalidSchemaError. */
+export function compileDecoder(writer: Schema, options: DecoderOptions = {}): Decoder {
+  const { reader = writer, logicalTypes = true, validate = true, bigints = false, strict = false } = options
+  const decoder =
+    (read: Read): Decoder =>
+    (bytes, start) => {
+      const input = new ByteReader(bytes, start, strict)
+      const value = read(input)
+      return strict && input.at < input.end ? fail(`${input.end - input.at} bytes follow the value`) : value
+    }
+  if (writer.type === 'AVRO' && reader.type === 'AVRO') return decoder(avroDecoder(writer.root, reader.root, logicalTypes))
+  if (writer.type === 'JSON' && reader.type === 'JSON')
+    return decoder(jsonDecoder(validate ? jsonValidator(reader, reader.text !== writer.text) : undefined, bigints))
+  if (writer.type === 'PROTOBUF' && reader.type === 'PROTOBUF')
+    return messageDecoder(writer, options.reader && findMessage(reader, options.message).message, logicalTypes, strict)
+  return () => fail(`the payload is ${writer.type}, but the reader's schema is ${reader.type}`)
+}
+
+function messageDecoder(writer: ProtobufSchema, wanted: ProtoMessage | undefined, logicalTypes: boolean, strict: boolean): Decoder {
+  const topLevel = protoMessages(writer)
+  const reads = new Map<ProtoMessage, Read>()
+  return (bytes, start, indexes) => {
+    const input = new ByteReader(bytes, start, strict)
+    const message = readIndexedMessage(indexes === undefined ? input : new ByteReader(indexes, 0, strict), topLevel)
+    if (wanted !== undefined && wanted.name !== message.name) fail(`the payload is a ${message.name}, not a ${wanted.name}`)
+    return compileOnce(reads, message, () => protobufDecoder(wanted ?? message, logicalTypes))(input)
+  }
+}
+
+/** The name for the record name strategies. */
+export function recordName(schema: Schema, message: string | undefined): string | undefined {
+  return schema.type === 'PROTOBUF' ? findMessage(schema, message).message.name : schema.name
+}
+
+/** The same for a record that was written. `afterId` are the bytes that follow its schema id. Throws an InvalidValueError. */
+export function recordNameOfPayload(schema: Schema, afterId: Buffer): string | undefined {
+  return schema.type === 'PROTOBUF' ? readIndexedMessage(new ByteReader(afterId, 0, true), protoMessages(schema)).name : schema.name
+}

@@ -1,0 +1,95 @@
+// Validates values against a JSON Schema with Ajv.
+import { Ajv, MissingRefError } from 'ajv'
+import type { ErrorObject, Options, ValidateFunction } from 'ajv'
+import draft04 from 'ajv-draft-04'
+import formats from 'ajv-formats'
+import { Ajv2019 } from 'ajv/dist/2019.js'
+import { Ajv2020 } from 'ajv/dist/2020.js'
+import { InvalidSchemaError } from '../invalid-schema.ts'
+import { allReferences } from '../schema.ts'
+import type { JsonSchema, Schema } from '../schema.ts'
+import { InvalidValueError } from './value-error.ts'
+
+/** Returns the first violation. */
+export type JsonValidator = (value: unknown) => InvalidValueError | undefined
+
+const validators = { '4': draft04.default, '6': Ajv, '7': Ajv, '2019-09': Ajv2019, '2020-12': Ajv2020 }
+
+/** Patterns that were written for Java contain escapes such as `\_`, which JavaScript only accepts without the flag `u`. */
+function regExp(pattern: string, flags: string): RegExp {
+  try {
+    return new RegExp(pattern, flags)
+  } catch {
+    return new RegExp(pattern)
+  }
+}
+regExp.code = 'regExp'
+
+const OPTIONS: Options = {
+  // The schema has been parsed, and may have keywords such as `connect.type`.
+  strict: false,
+  validateSchema: false,
+  logger: false,
+  strictNumbers: true,
+  // 19.99 is a multiple of 0.01, though not in binary floating point.
+  multipleOfPrecision: 6,
+  code: { regExp },
+}
+
+/** With `useDefaults` the validator adds the defaults of missing properties to the value. Throws an InvalidSchemaError. */
+export function jsonValidator(schema: JsonSchema, useDefaults: boolean): JsonValidator {
+  const validate = compile(schema, useDefaults)
+  // The errors of the branches of `oneOf` and `anyOf` come before its own. The deepest one is the most specific.
+  const depthOf = (error: ErrorObject): number => error.instancePath.split('/').length
+  return (value) => {
+    if (validate(value)) return undefined
+    return violation((validate.errors ?? []).reduce((best, error) => (depthOf(error) >= depthOf(best) ? error : best)))
+  }
+}
+
+function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
+  const { draft } = schema
+  const ignoreKeywordsWithRef = draft === '4' || draft === '6' || draft === '7'
+  // Checking for own properties is slower, and only matters for names that every object inherits.
+  const references = [...allReferences(schema.references)]
+  const texts = [schema.text, ...references.map(([, { text }]) => text)].join()
+  const ownProperties = Object.getOwnPropertyNames(Object.prototype).some((name) => texts.includes(`"${name}"`))
+  const ajv = new validators[draft]({ ...OPTIONS, useDefaults, ignoreKeywordsWithRef, ownProperties })
+  formats.default(ajv)
+  const idKeyword = draft === '4' ? 'id' : '$id'
+  if (draft !== '4') ajv.removeKeyword('id')
+  const root = documentOf(schema)
+  // A reference has a name, but Ajv asks for a URI that depends on the `$id` around the `$ref`. So each is added when it is missed.
+  const added = new Set<string>()
+  for (;;) {
+    try {
+      return ajv.compile(root)
+    } catch (error) {
+      const uri = error instanceof MissingRefError ? error.missingSchema : ''
+      const [, target] =
+        references.find(([name, each]) => name === uri || documentOf(each)[idKeyword] === uri) ??
+        references.find(([name]) => `/${uri}`.endsWith(`/${name.replace(/^[./]+/, '')}`)) ??
+        []
+      if (target === undefined || added.has(uri) || added.size > references.length ** 2)
+        throw new InvalidSchemaError(`The JSON Schema cannot be compiled: ${error instanceof Error ? error.message : String(error)}`)
+      added.add(uri)
+      ajv.addSchema({ ...documentOf(target), [idKeyword]: uri })
+    }
+  }
+}
+
+/** `$async` is a keyword of Ajv alone, with which a validator would return a promise. */
+function documentOf({ text }: Schema): Record<string, unknown> {
+  const document: boolean | object = JSON.parse(text)
+  return typeof document === 'boolean' ? { allOf: [document] } : { ...document, $async: false }
+}
+
+function violation({ instancePath, message = 'is invalid', params }: ErrorObject): InvalidValueError {
+  const tokens = instancePath.split('/').slice(1)
+  const steps = tokens.map((token) => (/^\d+$/.test(token) ? Number(token) : token.replaceAll('~1', '/').replaceAll('~0', '~')))
+  const { missingProperty, unevaluatedProperty, additionalProperty = unevaluatedProperty, allowedValues } = params
+  if (missingProperty !== undefined) return new InvalidValueError('is missing', [...steps, missingProperty])
+  if (additionalProperty !== undefined)
+    return new InvalidValueError('the schema does not allow this property', [...steps, additionalProperty])
+  return new InvalidValueError(allowedValues === undefined ? message : `must be one of ${JSON.stringify(allowedValues)}`, steps)
+}

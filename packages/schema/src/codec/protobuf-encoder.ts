@@ -1,0 +1,134 @@
+// Protobuf's binary encoding (protobuf.dev, "Encoding"). Fields are written by ascending number, as Google's libraries do.
+import { isBytes, nearestName } from '@samsa/stdx'
+import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
+import type { Write } from './byte-writer.ts'
+import { compileOnce, generate, literal, numbered, propertyOfValue } from './generated-code.ts'
+import { isMessage, mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
+import { asArray, asObject } from './value-checks.ts'
+import { fail, InvalidValueError, within } from './value-error.ts'
+
+export function protobufEncoder(root: ProtoMessage, logicalTypes: boolean): Write {
+  const messages = new Map<ProtoMessage, Write>()
+
+  function message(type: ProtoMessage): Write {
+    const write = compileOnce(messages, type, () => messageWriter(type, type.fields.map(field)))
+    const conversion = logicalTypes ? wellKnownConversions.get(type.name) : undefined
+    return conversion === undefined ? write : (writer, value) => write(writer, conversion.toRaw(value))
+  }
+
+  function field(each: ProtoField): Write {
+    const { type, mapKey, cardinality } = each
+    if (mapKey !== undefined) return mapWriter(mapKey, sized(each, message(mapEntry(each, mapKey, 'required'))))
+    if (isMessage(type)) {
+      const write = (each.delimited ? group : sized)(each, message(type))
+      return cardinality === 'repeated' ? repeated(write) : write
+    }
+    const { wireType, zero, write } = scalarOf(type)
+    const tag = tagOf(each, wireType)
+    const tagged: Write = (writer, value) => {
+      writer.uint32(tag)
+      write(writer, value)
+    }
+    if (cardinality === 'repeated') return each.packed ? packed(each, write) : repeated(tagged)
+    if (cardinality !== 'implicit') return tagged
+    // 64-bit integers and enums also accept numbers.
+    const otherZero = zero === 0n || typeof type !== 'string' ? 0 : zero
+    return (writer, value) => {
+      const isZero = type === 'bytes' ? isBytes(value) && value.length === 0 : value === zero || value === otherZero
+      if (!isZero || (Object.is(value, -0) && (type === 'double' || type === 'float'))) tagged(writer, value)
+    }
+  }
+
+  return message(root)
+}
+
+function messageWriter({ name: messageName, fields }: ProtoMessage, writes: readonly Write[]): Write {
+  const names = fields.map(({ name }) => name)
+  const oneofs = [...new Set(fields.flatMap(({ oneof }) => oneof ?? []))]
+  // All fields are optional, so a misspelled one would otherwise be lost without an error.
+  const failUnknown = (key: string): never => {
+    const nearest = nearestName(key, names)
+    throw new InvalidValueError(`${messageName} has no such field${nearest === undefined ? '' : `; did you mean ${nearest}?`}`, [key])
+  }
+  const failOneof = (first: number): never =>
+    fail(`${names[first]} is set too, and the oneof ${fields[first]?.oneof} allows only one field`)
+  const statements = fields.map(({ name, oneof, cardinality }, index) => {
+    const chosen = oneof === undefined ? undefined : `oneof${oneofs.indexOf(oneof)}`
+    return `field = ${index}
+      member = ${propertyOfValue(name)}
+      if (${cardinality === 'required' ? 'true' : 'member !== undefined && member !== null'}) {
+        ${chosen === undefined ? '' : `${chosen} = ${chosen} === undefined ? ${index} : failOneof(${chosen})`}
+        write${index}(writer, member)
+      }`
+  })
+  return generate(
+    { asObject, within, names, failUnknown, failOneof, ...numbered('write', writes) },
+    `(writer, value) => {
+      for (const key in asObject(value)) {
+        if (${[...names.map((name) => `key !== ${literal(name)}`), 'value[key] !== undefined'].join(' && ')}) failUnknown(key)
+      }
+      writer.enter()
+      let ${['field', 'member', ...oneofs.map((_name, index) => `oneof${index}`)].join(', ')}
+      try {
+        ${statements.join('\n')}
+      } catch (error) {
+        throw within(error, names[field])
+      }
+      writer.depth--
+    }`,
+  ) as Write
+}
+
+function sized(field: ProtoField, write: Write): Write {
+  const tag = tagOf(field, WireType.LEN)
+  return (writer, value) => {
+    writer.uint32(tag)
+    writer.sized(write, value)
+  }
+}
+
+function group(field: ProtoField, write: Write): Write {
+  return (writer, value) => {
+    writer.uint32(tagOf(field, WireType.START_GROUP))
+    write(writer, value)
+    writer.uint32(tagOf(field, WireType.END_GROUP))
+  }
+}
+
+function repeated(write: Write): Write {
+  return (writer, value) => {
+    const items = asArray(value)
+    let index = 0
+    try {
+      for (; index < items.length; index++) write(writer, items[index])
+    } catch (error) {
+      throw within(error, index)
+    }
+  }
+}
+
+function packed(field: ProtoField, writeItem: Write): Write {
+  const write = sized(field, repeated(writeItem))
+  return (writer, value) => {
+    if (asArray(value).length > 0) write(writer, value)
+  }
+}
+
+function mapWriter(keyType: ProtoScalar, writeEntry: Write): Write {
+  return (writer, map) => {
+    for (const [key, value] of Object.entries(asObject(map))) {
+      try {
+        writeEntry(writer, { key: typedKey(keyType, key), value })
+      } catch (error) {
+        throw within(error, key)
+      }
+    }
+  }
+}
+
+/** A key that cannot be converted stays text, and its writer refuses it. */
+function typedKey(type: ProtoScalar, key: string): unknown {
+  if (type === 'bool' && (key === 'true' || key === 'false')) return key === 'true'
+  if (type === 'string' || !/^-?\d+$/.test(key)) return key
+  return type.endsWith('64') ? BigInt(key) : Number(key)
+}

@@ -1,0 +1,60 @@
+// Finds the bytes of nested messages and skips unknown fields.
+import { ByteReader } from './byte-reader.ts'
+import type { Read } from './byte-reader.ts'
+import { WireType } from './protobuf-scalars.ts'
+import { fail } from './value-error.ts'
+
+/** The bytes of one occurrence of a message field. */
+export interface Span {
+  readonly start: number
+  readonly end: number
+  readonly previous: Span | undefined
+}
+
+export const EMPTY_SPAN: Span = { start: 0, end: 0, previous: undefined }
+
+/** Skips the message that follows `tag`, and returns its place. */
+export function spanAfter(reader: ByteReader, tag: number, previous?: Span): Span {
+  if ((tag & 7) === WireType.LEN) return { start: reader.skip(reader.uint32()), end: reader.at, previous }
+  const start = reader.at
+  const endTag = tag - WireType.START_GROUP + WireType.END_GROUP
+  let end = start
+  reader.enter()
+  for (let inner = reader.uint32(); inner !== endTag; inner = reader.uint32()) {
+    skipField(reader, inner)
+    end = reader.at
+  }
+  reader.depth--
+  return { start, end, previous }
+}
+
+export function skipField(reader: ByteReader, tag: number): void {
+  const wireType = tag & 7
+  if (tag < 8) fail('a field has the number 0')
+  if (wireType === WireType.VARINT) reader.varint32()
+  else if (wireType === WireType.I64) reader.skip(8)
+  else if (wireType === WireType.I32) reader.skip(4)
+  else if (wireType === WireType.LEN || wireType === WireType.START_GROUP) spanAfter(reader, tag)
+  else fail(`field ${tag >>> 3} has the unexpected wire type ${wireType}`)
+}
+
+/** Reads a message. Several occurrences must be merged, which Protobuf defines as reading their concatenation. */
+export function readSpan(reader: ByteReader, span: Span, read: Read): unknown {
+  if (span.previous !== undefined) return read(concatenation(reader, span))
+  const { at, end } = reader
+  reader.at = span.start
+  reader.end = span.end
+  const value = read(reader)
+  reader.at = at
+  reader.end = end
+  return value
+}
+
+function concatenation(reader: ByteReader, last: Span): ByteReader {
+  const parts: Buffer[] = []
+  for (let span: Span | undefined = last; span !== undefined; span = span.previous) parts.push(reader.bytes.subarray(span.start, span.end))
+  const merged = new ByteReader(Buffer.concat(parts.reverse()), 0, reader.isStrict)
+  merged.depth = reader.depth
+  reader.countItems(merged.end)
+  return merged
+}

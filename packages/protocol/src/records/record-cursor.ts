@@ -129,6 +129,21 @@ export class RecordCursor {
     return this.valueLength < 0 ? null : this.buffer.subarray(this.valueAt, this.valueAt + this.valueLength)
   }
 
+  /** The value of the current record's last header with this key, a view; null if it is null or if there is none. */
+  header(key: Uint8Array): Buffer | null {
+    let valueAt = 0
+    let valueLength = -1
+    for (let index = 0, at = this.headersAt; index < this.headerCount; index++) {
+      const keyLength = this.#varint(at)
+      let isSame = keyLength === key.length
+      for (let offset = 0; isSame && offset < keyLength; offset++) isSame = this.buffer[this.#at + offset] === key[offset]
+      const length = this.#varint(this.#at + keyLength)
+      if (isSame) [valueAt, valueLength] = [this.#at, length]
+      at = this.#at + Math.max(0, length)
+    }
+    return valueLength < 0 ? null : this.buffer.subarray(valueAt, valueAt + valueLength)
+  }
+
   #over(): false {
     if (this.error !== undefined || this.end === this.#limit || this.#count <= 0) return false
     return this.#fail('Incorrect declared batch size, records still remaining in file')

@@ -9,6 +9,7 @@ import { ConsumerStateError } from './consumer-errors.ts'
 import type { ConsumerValues } from './consumer-config.ts'
 import { statusOf } from './consumer-status.ts'
 import type { Warn } from './consumer-warnings.ts'
+import { DeserializerGate } from './deserializer-gate.ts'
 import { FetchMeters } from './fetch-meters.ts'
 import { Fetcher } from './fetcher.ts'
 import type { FetchSettings, TakenRecords } from './fetcher.ts'
@@ -90,7 +91,9 @@ export class ConsumerEngine {
     const { subscription, currentRun } = this
     const wakeup = new Wakeup(clock)
     this.wakeup = wakeup
-    this.fetcher = new Fetcher(cluster, subscription, fetchSettings(settings), wakeup, this.meters)
+    const prepares = (settings.keyDeserializer?.prepare ?? settings.valueDeserializer?.prepare) !== undefined
+    const gate = prepares ? new DeserializerGate(settings, clock, wakeup, warn) : undefined
+    this.fetcher = new Fetcher(cluster, subscription, { ...fetchSettings(settings), gate }, wakeup, this.meters)
     const { groupId } = settings
     if (groupId !== undefined) {
       const coordinator = new GroupCoordinator(cluster, groupId)

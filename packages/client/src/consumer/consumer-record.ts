@@ -143,6 +143,10 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
 
 const NO_HEADERS: readonly RecordHeader[] = []
 
+export function headersOf({ buffer, headersAt, headerCount }: RecordCursor): readonly RecordHeader[] {
+  return headerCount === 0 ? NO_HEADERS : readHeaders(buffer, headersAt, headerCount)
+}
+
 /** Reads headers. The cursor has already validated their format. */
 function readHeaders(buffer: Buffer, at: number, count: number): readonly RecordHeader[] {
   const headers: RecordHeader[] = []

@@ -77,6 +77,10 @@ function partitionWaitsFor(engine: ConsumerEngine, state: PartitionState): strin
   if (state.isRevoking) return 'the rebalance listener, which must finish before the partition is revoked'
   if (state.awaitsListener) return 'the rebalance listener, which must finish after the partition was assigned'
   if (state.isPaused) return `resume() ${since(state.pausedSinceMs)}`
+  if (state.preparation !== undefined) {
+    const { sinceMs, failure } = state.preparation
+    return `its deserializer ${since(sinceMs)}${failure instanceof Error ? ` (${failure.message})` : ''}`
+  }
   switch (state.stage) {
     case 'initializing':
       return `its committed offset ${stage}${because}`

@@ -8,7 +8,14 @@ export interface DeserializerContext {
 }
 
 /** Converts bytes to a value. If it throws, the caller receives a RecordDeserializationError with the offset of the record. `bytes` is a view of the response: copy the bytes that you keep. */
-export type Deserializer<T> = (bytes: Buffer | null, context: DeserializerContext) => T
+export interface Deserializer<T> {
+  (bytes: Buffer | null, context: DeserializerContext): T
+  /**
+   * Called before the consumer returns a record. Returns undefined if the bytes can be converted now, or a promise while something is loaded, such as
+   * a schema. The partition waits for the promise and then calls `prepare` again, after a rejection a second later.
+   */
+  readonly prepare?: (bytes: Buffer | null, context: DeserializerContext) => Promise<unknown> | undefined
+}
 
 /** The built-in deserializers, with the same formats as Kafka's. Null stays null. */
 export const deserializers = {

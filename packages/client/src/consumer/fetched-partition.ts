@@ -1,6 +1,7 @@
 import { BatchReader, CorruptBatchError, RecordBatch, RecordCursor, decompress, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { FetchResponse } from '@samsa/protocol'
 import { AbortedTransactions } from './aborted-transactions.ts'
+import type { DeserializerGate } from './deserializer-gate.ts'
 import { modernRecords } from './legacy-records.ts'
 import { RecordSlice } from './record-slice.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -10,6 +11,8 @@ export type FetchAnswer = FetchResponse['responses'][number]['partitions'][numbe
 export interface ReadOptions {
   readonly readCommitted: boolean
   readonly checkCrcs: boolean
+  /** Only if a deserializer has `prepare`. */
+  readonly gate?: DeserializerGate | undefined
 }
 
 interface OpenBatch {
@@ -71,7 +74,10 @@ export class FetchedPartition {
         const open = this.#open ?? this.#nextBatch()
         if (open === undefined) break
         this.#open = open
-        const count = Math.min(open.remaining, limit - taken)
+        const wanted = Math.min(open.remaining, limit - taken)
+        const count =
+          this.#options.gate?.admit(this.state, new RecordCursor(open.buffer, open.at, open.end, open.remaining), wanted) ?? wanted
+        if (count === 0) break
         slices.push(this.#slice(open, count))
         taken += count
         if (open.remaining === 0) this.#open = undefined

@@ -10,6 +10,7 @@ import type { FetchFailure } from './fetch-answers.ts'
 import { FetchSession } from './fetch-session.ts'
 import type { SessionPartition, SessionRequest } from './fetch-session.ts'
 import { FetchedPartition } from './fetched-partition.ts'
+import type { ReadOptions } from './fetched-partition.ts'
 import type { FetchMeters } from './fetch-meters.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { RecordSlice } from './record-slice.ts'
@@ -17,14 +18,12 @@ import type { SubscriptionState } from './subscription-state.ts'
 import type { ResetStrategy } from './offset-reset.ts'
 import type { Wakeup } from './wakeup.ts'
 
-export interface FetchSettings {
+export interface FetchSettings extends ReadOptions {
   readonly minBytes: number
   readonly maxBytes: number
   readonly maxWaitMs: number
   readonly maxPartitionBytes: number
   readonly prefetchMaxBytes: number
-  readonly readCommitted: boolean
-  readonly checkCrcs: boolean
   readonly rack: string
   readonly resetStrategy: ResetStrategy
   readonly metadataMaxAgeMs: number
@@ -125,7 +124,7 @@ export class Fetcher {
         this.#ready.shift()
         continue
       }
-      if (!state.isReadable) {
+      if (!state.isReadable || state.preparation?.isPending === true) {
         this.#ready.shift()
         kept.push(fetched)
         continue
@@ -139,6 +138,8 @@ export class Fetcher {
         failure = error
         break
       }
+      // The first record waits for its deserializer.
+      if (count === 0 && state.preparation?.isPending) continue
       if (count > 0) {
         taken.push({ state, slices, count, firstOffset, nextOffset: fetched.nextOffset, leaderEpoch: fetched.leaderEpoch })
         left -= count

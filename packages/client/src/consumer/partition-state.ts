@@ -8,6 +8,15 @@ import type { ResetStrategy } from './offset-reset.ts'
  */
 export type PartitionStage = 'initializing' | 'resetting' | 'validating' | 'ready'
 
+/** A partition waits for the `prepare` of a deserializer. */
+export interface Preparation {
+  /** On the monotonic clock. */
+  readonly sinceMs: number
+  /** False when it is time to try again after a failure. */
+  isPending: boolean
+  failure: unknown
+}
+
 /** Kafka's TopicPartitionState: the state of one assigned partition. */
 export class PartitionState {
   readonly topic: string
@@ -54,6 +63,7 @@ export class PartitionState {
   /** Fetched records that have not been returned yet, in order. */
   readonly buffered: FetchedPartition[] = []
   bufferedBytes = 0
+  preparation: Preparation | undefined
 
   constructor(topic: string, partition: number, nowMs: number) {
     this.topic = topic
@@ -134,6 +144,7 @@ export class PartitionState {
   /** Discards the buffered records. The next fetch starts at the position. */
   drop(): void {
     this.version++
+    this.preparation = undefined
     this.buffered.length = 0
     this.bufferedBytes = 0
     this.fetchingSinceMs = undefined

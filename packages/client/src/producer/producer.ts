@@ -273,9 +273,10 @@ export class Producer<K = Data, V = Data> {
     checkPartition(partition, topic.name, topic.partitionCount)
   }
 
-  /** Requests the metadata of the topic. The topic is created if the broker allows it. */
+  /** Requests the metadata of the topic and prepares the serializers. The topic is created if the broker allows it. */
   async prepare(topic: string, options: OperationOptions = {}): Promise<void> {
     await this.#topic(topic, options)
+    if (this.#serializers.isUsed) await this.#serializers.prepare(topic)
   }
 
   async partitionsFor(topic: string, options: OperationOptions = {}): Promise<readonly PartitionMetadata[]> {

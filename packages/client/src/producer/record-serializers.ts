@@ -24,11 +24,17 @@ export class RecordSerializers {
     return this.#key !== undefined || this.#value !== undefined
   }
 
+  async prepare(topic: string): Promise<void> {
+    await Promise.all([this.#key?.prepare?.(topic, true), this.#value?.prepare?.(topic, false)])
+  }
+
   /** Returns a promise only if a serializer returns one. */
   serialize(topic: string, record: BatchRecord<unknown, unknown>): SerializedRecord | Promise<SerializedRecord> {
     if (!this.isUsed) return [bytesOf(record.key, 'key'), bytesOf(record.value, 'value'), record.headers]
     const headers = [...(record.headers ?? [])]
     const key = run(this.#key, 'key', topic, record.key, headers)
+    // If the value's serializer throws, nothing awaits the key.
+    if (key instanceof Promise) key.catch(() => undefined)
     const value = run(this.#value, 'value', topic, record.value, headers)
     const checked = (keyBytes: Bytes, valueBytes: Bytes): SerializedRecord => {
       checkHeaders(headers)
@@ -42,8 +48,9 @@ export class RecordSerializers {
   /** Throws if a serializer returns a promise. */
   serializeNow(topic: string, record: BatchRecord<unknown, unknown>): SerializedRecord {
     const serialized = this.serialize(topic, record)
-    if (serialized instanceof Promise) throw new TypeError('The serializer returned a promise: use send() or sendBatch()')
-    return serialized
+    if (!(serialized instanceof Promise)) return serialized
+    serialized.catch(() => undefined)
+    throw new TypeError('The serializer returned a promise: use send() or sendBatch()')
   }
 }
 

@@ -9,7 +9,11 @@ export interface SerializerContext {
 }
 
 /** Converts a value to bytes. It may return a promise if the record is sent with `send`, `sendAll` or `sendBatch`. */
-export type Serializer<T> = (value: T, context: SerializerContext) => Uint8Array | null | Promise<Uint8Array | null>
+export interface Serializer<T> {
+  (value: T, context: SerializerContext): Uint8Array | null | Promise<Uint8Array | null>
+  /** Called by `producer.prepare`. Loads what the serializer needs for a topic, so that it returns no promise to `enqueue`. */
+  readonly prepare?: (topic: string, isKey: boolean) => Promise<unknown>
+}
 
 /** The built-in serializers, with the same formats as Kafka's. Null stays null. A value of another type throws. */
 export const serializers = {

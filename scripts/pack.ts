@@ -29,6 +29,13 @@ const PUBLICATIONS: readonly Publication[] = [
     keywords: ['kafka', 'kafkajs', 'client', 'producer', 'consumer'],
   },
   {
+    folder: 'serde',
+    description: 'Avro, JSON Schema and Protobuf with a schema registry, and topics that the compiler checks',
+    guide: 'docs/schemas.md',
+    node: LIBRARY_NODE,
+    keywords: ['kafka', 'schema-registry', 'avro', 'protobuf', 'json-schema', 'zod'],
+  },
+  {
     folder: 'testing',
     description: "A whole Kafka broker inside the test's process, with faults and a clock",
     guide: 'docs/testing.md',

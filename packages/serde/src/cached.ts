@@ -1,0 +1,53 @@
+import type { Clock } from '@samsa/ports'
+
+/** A failure is kept for this time, so that a thousand waiting records do not cause a thousand requests. */
+const FAILURE_TTL_MS = 1000
+
+/** A value from the registry. Callers share one request. Once there is a value it stays usable, also if a later request fails. */
+export class Cached<T> {
+  readonly #clock: Clock
+  readonly #fetch: () => Promise<T>
+  readonly #ttlMs: number
+  #value: T | undefined
+  #request: Promise<T> | undefined
+  #expiresAtMs = Infinity
+
+  constructor(clock: Clock, fetch: () => Promise<T>, ttlMs = Infinity) {
+    this.#clock = clock
+    this.#fetch = fetch
+    this.#ttlMs = ttlMs
+  }
+
+  /** The value if there is one, otherwise its promise. An expired value is returned too, and fetched again in the background. */
+  get(): T | Promise<T> {
+    if (this.#request === undefined || (this.#expiresAtMs !== Infinity && this.#clock.monotonicMs() >= this.#expiresAtMs)) {
+      this.#request = this.#load()
+      this.#request.catch(() => undefined)
+    }
+    return this.#value ?? this.#request
+  }
+
+  async #load(): Promise<T> {
+    let ttlMs = FAILURE_TTL_MS
+    this.#expiresAtMs = Infinity
+    try {
+      this.#value = await this.#fetch()
+      ttlMs = this.#ttlMs
+      return this.#value
+    } finally {
+      this.#expiresAtMs = this.#clock.monotonicMs() + ttlMs
+    }
+  }
+}
+
+/** Creates one state for the keys and one for the values of each topic. */
+export function perTopic<T>(create: (topic: string, isKey: boolean) => T): (topic: string, isKey: boolean) => T {
+  const ofKeys = new Map<string, T>()
+  const ofValues = new Map<string, T>()
+  return (topic, isKey) => {
+    const states = isKey ? ofKeys : ofValues
+    let state = states.get(topic)
+    if (state === undefined) states.set(topic, (state = create(topic, isKey)))
+    return state
+  }
+}

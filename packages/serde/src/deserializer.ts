@@ -1,0 +1,94 @@
+import type { DeserializerContext } from '@samsa/client'
+import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import type { SchemaId } from '@samsa/protocol'
+import { compileDecoder, recordName } from '@samsa/schema'
+import type { Decoder, Schema } from '@samsa/schema'
+import { Cached, perTopic } from './cached.ts'
+import { DecoderCache, UnknownSchemaError } from './decoder-cache.ts'
+import { checkOptions, inContext, subjectOf } from './options.ts'
+import type { DeserializerOptions } from './options.ts'
+import type { SchemaRegistryClient } from './registry-client.ts'
+import { RegistryError } from './registry-errors.ts'
+import { parseTree } from './schema-definition.ts'
+import { definitionOf } from './standard-schema.ts'
+import type { SchemaSource } from './standard-schema.ts'
+import { parseStored } from './stored-schemas.ts'
+
+/** A consumer's `keyDeserializer` or `valueDeserializer`. It is synchronous, because the consumer calls `prepare` first. Null stays null. */
+export interface SchemaDeserializer<T> {
+  (bytes: Buffer | null, context: DeserializerContext): T | null
+  /** Returns a promise if the record's schema must be fetched. It rejects if the registry is unavailable or denies access. */
+  readonly prepare: (bytes: Buffer | null, context: DeserializerContext) => Promise<void> | undefined
+  /** Prepares and deserializes, for use without Samsa's consumer. */
+  readonly read: (bytes: Buffer | null, context: DeserializerContext) => Promise<T | null>
+}
+
+/**
+ * Creates a deserializer for Confluent's wire format, with the id in a header or before the payload. With `source` all values have that schema (the
+ * reader's); without it each has the schema and format that it was written with. The deserializer throws an InvalidValueError or an
+ * UnknownSchemaError, which a consumer wraps in a RecordDeserializationError.
+ */
+export function schemaDeserializer<T = unknown>(
+  registry: SchemaRegistryClient,
+  source?: SchemaSource<T, unknown>,
+  options: DeserializerOptions = {},
+): SchemaDeserializer<T> {
+  checkOptions(options)
+  const definition = source === undefined ? undefined : definitionOf(source)
+  const own = definition && parseTree(definition.type, definition)
+  const message = own && recordName(own, definition?.message)
+  const refine = definition?.refine
+  const { context: registryContext, validate = refine === undefined } = options
+
+  const caches = perTopic((topic, isKey) => {
+    const subject = subjectOf({ context: registryContext }, { topic, isKey, recordName: undefined })
+    const latest = new Cached(registry.clock, async () => await parseStored(registry, await registry.version(subject)))
+    return new DecoderCache(registry.clock, async (id): Promise<Decoder> => {
+      const reader = own ?? (options.useLatestVersion === true ? await latest.get() : undefined)
+      return compileDecoder(await writerSchema(registry, id, subject, registryContext), { ...options, validate, reader, message })
+    })
+  })
+
+  const deserialize = (bytes: Buffer | null, context: DeserializerContext): T | null => {
+    if (bytes === null) return null
+    const header = headerOf(context)
+    const id = readSchemaId(header ?? bytes) ?? failWithoutId(header ?? bytes)
+    const decode = caches(context.topic, context.isKey).get(id)
+    const value = header === undefined ? decode(bytes, schemaIdBytes(id)) : decode(bytes, 0, header.subarray(schemaIdBytes(id)))
+    return (refine === undefined ? value : refine(value)) as T
+  }
+  const prepare: SchemaDeserializer<T>['prepare'] = (bytes, context) => {
+    const id = schemaIdOf(bytes, context)
+    return id === undefined ? undefined : caches(context.topic, context.isKey).prepare(id)
+  }
+  const read: SchemaDeserializer<T>['read'] = async (bytes, context) => {
+    await prepare(bytes, context)
+    return deserialize(bytes, context)
+  }
+  return Object.assign(deserialize, { prepare, read })
+}
+
+/** The id or guid of the schema with which a key or value was written; undefined if it has none. */
+export function schemaIdOf(bytes: Buffer | null, context: Omit<DeserializerContext, 'topic'>): SchemaId | undefined {
+  return bytes === null ? undefined : readSchemaId(headerOf(context) ?? bytes)
+}
+
+function headerOf({ isKey, headers }: Omit<DeserializerContext, 'topic'>): Buffer | undefined {
+  if (headers.length === 0) return undefined
+  const name = SCHEMA_ID_HEADERS[isKey ? 'key' : 'value']
+  return headers.findLast(({ key }) => key === name)?.value ?? undefined
+}
+
+function failWithoutId(bytes: Buffer): never {
+  throw new UnknownSchemaError(undefined, `Unknown magic byte: [${bytes.subarray(0, 5).join(', ')}] is not the start of a schema id`)
+}
+
+/** With the topic's subject the registry also finds ids of other contexts. But dead letters and the record strategies have other subjects. */
+async function writerSchema(registry: SchemaRegistryClient, id: SchemaId, subject: string, context: string | undefined): Promise<Schema> {
+  const withoutSubject = async (error: unknown) => {
+    if (typeof id === 'string' || !(error instanceof RegistryError)) throw error
+    return await registry.schemaById(id, context && inContext(context, ''))
+  }
+  const stored = await (typeof id === 'string' ? registry.schemaByGuid(id) : registry.schemaById(id, subject)).catch(withoutSubject)
+  return await parseStored(registry, { subject, ...stored })
+}

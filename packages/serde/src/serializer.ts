@@ -1,0 +1,79 @@
+import type { SerializerContext } from '@samsa/client'
+import { encodeSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { compileEncoder, recordName } from '@samsa/schema'
+import { Cached, perTopic } from './cached.ts'
+import { checkOptions, subjectOf } from './options.ts'
+import type { SerializerOptions } from './options.ts'
+import type { SchemaRegistryClient } from './registry-client.ts'
+import { parseTree } from './schema-definition.ts'
+import { definitionOf } from './standard-schema.ts'
+import type { SchemaSource } from './standard-schema.ts'
+import { ownIdentity, refuseRules, selectedSchema, selectsSchema } from './writer-schema.ts'
+import type { WriterSchema } from './writer-schema.ts'
+
+/** A producer's `keySerializer` or `valueSerializer`. It returns a promise until it has the id for a topic, and from then on bytes. Null stays null. */
+export interface SchemaSerializer<T> {
+  (value: T | null, context: SerializerContext): Buffer | null | Promise<Buffer>
+  /** Gets the id for a topic before the first record. */
+  readonly prepare: (topic: string, isKey: boolean) => Promise<void>
+}
+
+type Write = (value: unknown, context: SerializerContext) => Buffer
+
+/**
+ * Creates a serializer for Confluent's wire format. `source` may be undefined if a `use…` option selects the schema. Throws an InvalidSchemaError
+ * or a TypeError at once. The serializer fails with an InvalidValueError, a RegistryError or a RegistryUnavailableError.
+ */
+export function schemaSerializer<T = unknown>(
+  registry: SchemaRegistryClient,
+  source: SchemaSource<unknown, T> | undefined,
+  options: SerializerOptions = {},
+): SchemaSerializer<T> {
+  checkOptions(options)
+  const isSelected = selectsSchema(options)
+  if (source === undefined && !isSelected) throw new TypeError('A serializer needs a schema, or an option such as useLatestVersion')
+  if (options.autoRegisterSchemas === true && isSelected)
+    throw new TypeError('autoRegisterSchemas excludes useLatestVersion, useLatestWithMetadata and useSchemaId')
+  const definition = source === undefined ? undefined : definitionOf(source)
+  const parsed = definition && parseTree(definition.type, definition)
+  const name = parsed && recordName(parsed, definition?.message)
+
+  async function load(topic: string, isKey: boolean): Promise<Write> {
+    const subject = subjectOf(options, { topic, isKey, recordName: name })
+    const schema =
+      definition === undefined || parsed === undefined || isSelected
+        ? await selectedSchema(registry, subject, parsed, options)
+        : { ...(await ownIdentity(registry, subject, definition, options)), parsed }
+    if (options.ignoreRules !== true) refuseRules(schema)
+    return writerOf(schema, name, options)
+  }
+
+  const writers = perTopic((topic, isKey) => new Cached(registry.clock, () => load(topic, isKey), options.latestCacheTtlMs))
+  const serialize = (value: T | null, context: SerializerContext): Buffer | null | Promise<Buffer> => {
+    if (context.headers.length > 0) removeSchemaId(context)
+    if (value === null || value === undefined) return null
+    definition?.refine?.(value)
+    const write = writers(context.topic, context.isKey).get()
+    return typeof write === 'function' ? write(value, context) : write.then((loaded) => loaded(value, context))
+  }
+  return Object.assign(serialize, { prepare: async (topic: string, isKey: boolean) => void (await writers(topic, isKey).get()) })
+}
+
+function writerOf({ parsed, id, guid }: WriterSchema, message: string | undefined, options: SerializerOptions): Write {
+  const { encode, indexes } = compileEncoder(parsed, { ...options, message })
+  const isInHeader = options.schemaIdLocation === 'header'
+  // With a registry that has no guids the header has the id, which deserializers accept too.
+  const identity = Buffer.concat([encodeSchemaId(isInHeader ? (guid ?? id) : id), indexes])
+  if (!isInHeader) return (value) => encode(value, identity)
+  return (value, { isKey, headers }) => {
+    const payload = encode(value)
+    headers.push({ key: SCHEMA_ID_HEADERS[isKey ? 'key' : 'value'], value: identity })
+    return payload
+  }
+}
+
+/** Headers that were copied from a consumed record may name its schema, and deserializers would prefer that to the prefix. */
+function removeSchemaId({ isKey, headers }: SerializerContext): void {
+  const key = SCHEMA_ID_HEADERS[isKey ? 'key' : 'value']
+  for (let index = headers.length - 1; index >= 0; index--) if (headers[index]?.key === key) headers.splice(index, 1)
+}

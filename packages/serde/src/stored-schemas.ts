@@ -1,0 +1,34 @@
+import { InvalidSchemaError, parseSchema } from '@samsa/schema'
+import type { ResolvedReference, Schema } from '@samsa/schema'
+import { inContext } from './options.ts'
+import type { SchemaRegistryClient } from './registry-client.ts'
+import type { SchemaInfo } from './registry-entities.ts'
+
+type StoredSchema = SchemaInfo & { readonly subject?: string | undefined }
+
+/** Fetches the references of a registry's schema, each once, and parses it. A reference is in the context of the subject that has it. */
+export async function parseStored(registry: SchemaRegistryClient, root: StoredSchema): Promise<Schema> {
+  /** Undefined while the references of a version are fetched. */
+  const parsed = new Map<string, Schema | undefined>()
+
+  async function parse(stored: StoredSchema): Promise<Schema> {
+    const context = /^:(\.[^:]*):/.exec(stored.subject ?? '')?.[1]
+    const references: ResolvedReference[] = []
+    for (const { name, subject, version } of stored.references ?? [])
+      references.push({ name, schema: await load(inContext(context, subject), version) })
+    return parseSchema({ type: stored.schemaType ?? 'AVRO', text: stored.schema, references }, { validate: false })
+  }
+
+  async function load(subject: string, version: number): Promise<Schema> {
+    const key = `${version} ${subject}`
+    if (!parsed.has(key)) {
+      parsed.set(key, undefined)
+      parsed.set(key, await parse({ ...(await registry.version(subject, version, { deleted: true })), subject }))
+    }
+    const schema = parsed.get(key)
+    if (schema === undefined) throw new InvalidSchemaError(`Version ${version} of the subject ${subject} refers to itself`)
+    return schema
+  }
+
+  return await parse(root)
+}

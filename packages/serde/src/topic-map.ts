@@ -1,0 +1,131 @@
+// The types that lead from a map of topics to what a producer accepts and a handler receives.
+import type {
+  BatchRecord,
+  Consumer,
+  ConsumerRecord,
+  ConsumerRun,
+  DeliveryCallback,
+  deserializers,
+  OperationOptions,
+  PartitionRecords,
+  PollOptions,
+  Producer,
+  RebalanceListener,
+  RecordContext,
+  RecordMetadata,
+  RunOptions,
+  SerializerName,
+  serializers,
+  StreamOptions,
+  Transaction,
+  WrittenRun,
+} from '@samsa/client'
+import type { SerializerOptions } from './options.ts'
+import type { SchemaSource } from './standard-schema.ts'
+
+/** A schema, or the name of one of the client's serializers, such as `string`. */
+export type Format = SchemaSource | SerializerName
+
+export interface TopicDefinition {
+  /** `string` by default. A key with a schema is required; other keys may be null. */
+  readonly key?: Format
+  readonly value: Format
+  /** Whether values with a schema may be null. Otherwise a null value can neither be sent nor read. */
+  readonly tombstones?: boolean
+  /** They override the options of the `TypedKafka`. */
+  readonly options?: SerializerOptions
+}
+
+export type TopicMap = Readonly<Record<string, TopicDefinition>>
+
+/** Returns its argument with the exact type. */
+export function defineTopics<const Topics extends TopicMap>(topics: Topics): Topics {
+  return topics
+}
+
+/** The values that can be written with a schema. */
+export type InputOf<F> = F extends SerializerName
+  ? Parameters<(typeof serializers)[F]>[0]
+  : F extends SchemaSource<unknown, infer Input>
+    ? Input
+    : never
+
+/** The values that are read with a schema. */
+export type OutputOf<F> = F extends SerializerName
+  ? ReturnType<(typeof deserializers)[F]>
+  : F extends SchemaSource<infer Output, unknown>
+    ? Output
+    : never
+
+export type TopicName<Topics> = keyof Topics & string
+type KeyFormat<Topic> = Topic extends { readonly key: infer F } ? F : 'string'
+type Tombstone<Topic> = Topic extends { readonly tombstones: infer Allowed } ? (true extends Allowed ? null : never) : never
+type KeyOf<Topic> = OutputOf<KeyFormat<Topic>>
+type ValueOf<Topic extends TopicDefinition> = OutputOf<Topic['value']> | Tombstone<Topic>
+
+type Outgoing<Topic extends TopicDefinition> = BatchRecord<InputOf<KeyFormat<Topic>>, InputOf<Topic['value']> | Tombstone<Topic>> &
+  (KeyFormat<Topic> extends SerializerName ? unknown : { readonly key: InputOf<KeyFormat<Topic>> })
+
+/** A record for one of the topics. */
+export type TypedProducerRecord<Topics extends TopicMap> = {
+  [Name in TopicName<Topics>]: { readonly topic: Name } & Outgoing<Topics[Name]>
+}[TopicName<Topics>]
+
+/** A record of one of the topics. Comparing `topic` narrows `key` and `value`. */
+export type TypedRecord<Topics extends TopicMap, Names extends TopicName<Topics> = TopicName<Topics>> = {
+  [Name in Names]: ConsumerRecord<KeyOf<Topics[Name]>, ValueOf<Topics[Name]>> & { readonly topic: Name }
+}[Names]
+
+/** Records of one partition. Comparing `topic` narrows them. */
+export type TypedBatch<Topics extends TopicMap, Names extends TopicName<Topics> = TopicName<Topics>> = {
+  [Name in Names]: PartitionRecords<KeyOf<Topics[Name]>, ValueOf<Topics[Name]>> & { readonly topic: Name }
+}[Names]
+
+export interface TypedTransaction<Topics extends TopicMap> extends Pick<Transaction, 'sendOffsets'> {
+  send(record: TypedProducerRecord<Topics>): Promise<RecordMetadata>
+  sendBatch<Name extends TopicName<Topics>>(topic: Name, records: Iterable<Outgoing<Topics[Name]>>): Promise<WrittenRun[]>
+}
+
+/** A `Producer` whose records must match their topics. */
+export interface TypedProducer<Topics extends TopicMap> extends Omit<
+  Producer,
+  'send' | 'sendAll' | 'sendBatch' | 'enqueue' | 'transaction'
+> {
+  readonly send: (record: TypedProducerRecord<Topics>, options?: OperationOptions) => Promise<RecordMetadata>
+  sendAll(records: Iterable<TypedProducerRecord<Topics>>, options?: OperationOptions): Promise<RecordMetadata[]>
+  sendBatch<Name extends TopicName<Topics>>(
+    topic: Name,
+    records: Iterable<Outgoing<Topics[Name]>>,
+    options?: OperationOptions,
+  ): Promise<WrittenRun[]>
+  enqueue(record: TypedProducerRecord<Topics>, callback?: DeliveryCallback): boolean
+  transaction<T>(work: (transaction: TypedTransaction<Topics>) => Promise<T>, options?: OperationOptions): Promise<T>
+}
+
+export interface TypedRunOptions<Topics extends TopicMap, Names extends TopicName<Topics>> extends Omit<
+  RunOptions<unknown, unknown>,
+  'eachRecord' | 'eachBatch'
+> {
+  readonly eachRecord?: (record: TypedRecord<Topics, Names>, context: RecordContext) => unknown
+  readonly eachBatch?: (records: TypedBatch<Topics, Names>, context: RecordContext) => unknown
+}
+
+/** The result of `poll`. */
+export interface TypedRecords<Topics extends TopicMap, Names extends TopicName<Topics>> extends Iterable<TypedRecord<Topics, Names>> {
+  readonly partitions: readonly TypedBatch<Topics, Names>[]
+  readonly count: number
+  readonly isEmpty: boolean
+}
+
+type Untyped = Omit<Consumer, 'subscribe' | 'assign' | 'poll' | 'records' | 'batches' | 'run' | typeof Symbol.asyncIterator>
+
+/** A `Consumer` of some of the topics. */
+export interface TypedConsumer<Topics extends TopicMap, Names extends TopicName<Topics>>
+  extends Untyped, AsyncIterable<TypedRecord<Topics, Names>> {
+  subscribe(topics: readonly Names[], listener?: RebalanceListener): void
+  assign(partitions: readonly { readonly topic: Names; readonly partition: number; readonly offset?: number }[]): void
+  poll(options?: PollOptions): Promise<TypedRecords<Topics, Names>>
+  records(options?: StreamOptions): AsyncIterableIterator<TypedRecord<Topics, Names>, undefined>
+  batches(options?: StreamOptions): AsyncIterableIterator<TypedBatch<Topics, Names>, undefined>
+  run(options: TypedRunOptions<Topics, Names>): ConsumerRun
+}

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 
 import type { Plugin } from 'rolldown'
@@ -25,7 +25,8 @@ export class WorkerModules {
       handler: (code, id) => {
         const changed = code.replace(REFERENCE, (_text, path: string | undefined) => {
           const module = path === undefined ? id : resolve(dirname(id), path)
-          const isJob = /^export default /m.test(readFileSync(module, 'utf8'))
+          // A job that its user does not import is too large for the event loop, and also for the workers of the other jobs.
+          const isJob = path === undefined || code.split('\n').some((line) => /^import (?!type )/.test(line) && line.endsWith(`'${path}'`))
           ;(isJob ? this.#jobs : this.#workers).add(module)
           return `new URL('./${isJob ? jobFile(module) : workerFile(module)}', import.meta.url).href`
         })

@@ -19,6 +19,7 @@ import type { TransactionVerification } from './partitions/transaction-verificat
 import type { ProducerIds } from './producer-ids.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { PendingFailovers } from './replication/pending-failovers.ts'
+import type { SchemaValidation } from './schema-validation/schema-validation.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { BrokerTopicMeters } from './topic-meters.ts'
 import type { AutoTopicCreation } from './auto-topic-creation.ts'
@@ -35,6 +36,7 @@ export interface BrokerParts {
   readonly metadata: MetadataView
   readonly store: LogStore
   readonly longWork: LongWork
+  readonly schemaValidation: SchemaValidation
   readonly partitions: HostedPartitions
   readonly logMoves: LogMoves
   readonly failovers: PendingFailovers

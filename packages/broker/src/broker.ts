@@ -60,6 +60,7 @@ import { Replication } from './replication/replication.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { NodeTls } from './tls/node-tls.ts'
 import { BrokerTopicMeters } from './topic-meters.ts'
+import { SchemaValidation } from './schema-validation/schema-validation.ts'
 
 export interface BrokerOptions extends AccessControl {
   readonly world: World
@@ -69,6 +70,7 @@ export interface BrokerOptions extends AccessControl {
   readonly hostName: string
   /** The cluster id for a new cluster, if the directories are empty. */
   readonly newClusterId?: string | undefined
+  readonly ownRegistryUrl?: (() => string | undefined) | undefined
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
@@ -447,6 +449,7 @@ export class Broker implements MetadataPublisher {
       config,
       metadata: this.#metadata,
       longWork: new LongWork(world.compute),
+      schemaValidation: this.#owned.own(new SchemaValidation({ ...this.#options, log: this.#log })),
       partitions: this.#partitions,
       fetchSessions: new FetchSessionCache(
         config.static.get('max.incremental.fetch.session.cache.slots'),

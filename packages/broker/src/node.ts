@@ -1,4 +1,4 @@
-import { DynamicBrokerConfig } from '@samsa/config'
+import { DynamicBrokerConfig, schemaValidationConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
@@ -34,6 +34,8 @@ export interface NodeOptions {
   readonly newClusterId?: string
   /** What config providers read for passwords in the dynamic configuration. */
   readonly providers?: ProviderAccess
+  /** The URL of the schema registry that runs beside this node, which is the default for schema validation. */
+  readonly ownRegistryUrl?: (() => string | undefined) | undefined
   readonly hooks?: NodeHooks
   /** Called after the metadata log or all log directories failed. The node has stopped, and the process should end. */
   readonly onFatal?: (error: Error) => void
@@ -112,6 +114,8 @@ class SingleNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
+    const [problem] = schemaValidationConfig(config.properties).problems
+    if (problem !== undefined) throw new NodeStartError(problem)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
     const dynamic = new DynamicBrokerConfig(config, this.#options.providers)
@@ -133,6 +137,7 @@ class SingleNode implements Node {
       registry: this.#registry,
       hostName: this.#options.hostName ?? 'localhost',
       newClusterId: this.#options.newClusterId,
+      ownRegistryUrl: this.#options.ownRegistryUrl,
       ...access,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,

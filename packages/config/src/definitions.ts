@@ -15,6 +15,7 @@ import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
 import type { ConfigType } from './value.ts'
+import { VALIDATION_RULE_KEY } from './schema-validation-config.ts'
 
 const brokerKeys = {
   ...nodeKeys,
@@ -65,6 +66,7 @@ export function definitionOf(resourceType: number): Definition | undefined {
 export function brokerKeyType(name: string): ConfigType | undefined {
   const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
   if (exact !== undefined) return exact.type
+  if (VALIDATION_RULE_KEY.test(name)) return 'STRING'
   for (const synonym of brokerSynonyms(name, true)) {
     const type = brokerDefinition.keys.get(synonym)?.type
     if (type !== undefined) return type

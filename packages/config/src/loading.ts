@@ -11,6 +11,7 @@ import { jaasFileOf } from './listener-sasl.ts'
 import { OWN_SASL_KEY, ownKeys } from './own-keys.ts'
 import { parseProperties } from './properties-file.ts'
 import { listenerKeyBase } from './synonyms.ts'
+import { VALIDATION_RULE_KEY } from './schema-validation-config.ts'
 
 export interface ConfigSources extends ProviderAccess {
   /** Values with the lowest precedence, such as those of `samsa start` without a file. */
@@ -118,7 +119,7 @@ const PEM_LINE = /^[A-Za-z\d+/]{24,}$/
 export function unknownKeys(properties: Properties): readonly UnknownKey[] {
   const unknown: UnknownKey[] = []
   for (const name of properties.keys()) {
-    if (isBrokerKey(name) || isForPlugin(name, properties) || ownKeys.has(name)) continue
+    if (isBrokerKey(name) || isForPlugin(name, properties) || ownKeys.has(name) || VALIDATION_RULE_KEY.test(name)) continue
     if (PEM_LINE.test(name))
       unknown.push({ name: '(not shown)', hint: ': it looks like a line of a PEM value, whose previous line must end with \\' })
     else unknown.push({ name, hint: dynamicQuotaDefinition.keys.has(name) ? ': it can only be set while running' : hint(name) })

@@ -4,6 +4,16 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ['audit.log.file.max.bytes', 'The size at which the audit file replaces FILE.1; 0 means never. The default is 1 GiB.'],
   ['audit.log.topic', 'A topic for the audit log. It is created if it does not exist.'],
   ['audit.log.events', 'What the audit log records: any of denials, changes, logins and data. The default is all but data.'],
+  ['schema.validation.value.TOPIC', 'What the broker checks in the values of a topic: none, id or payload (docs/schemas.md). Dynamic.'],
+  ['schema.validation.key.TOPIC', 'The same for its keys.'],
+  [
+    'schema.validation.registry.url',
+    "The URLs of the registry for these checks, with user:password@ if it needs a login. The default is the node's own registry. Dynamic.",
+  ],
+  ['schema.validation.registry.truststore.location', "The certificates that the registry's certificate must lead to."],
+  ['schema.validation.registry.truststore.password', 'The password of that truststore.'],
+  ['schema.validation.registry.keystore.location', 'The key and certificate with which the broker logs in to the registry.'],
+  ['schema.validation.registry.keystore.password', 'The password of that keystore.'],
   [
     'sasl.oauthbearer.groups.claim.name',
     'The claim with the groups of a token, to which ACLs for Group:NAME apply. All nodes must have this key.',

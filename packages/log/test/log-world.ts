@@ -62,7 +62,7 @@ export function manualCompute(clock: Clock, disk: () => Disk): Compute {
   return {
     submit: (job, input, done) => {
       const cloned = structuredClone(input)
-      clock.after(0, () => done(undefined, structuredClone(job.run(cloned, { disk: disk(), progress: () => {} }))))
+      clock.after(0, () => done(undefined, structuredClone(job.run?.(cloned, { disk: disk(), progress: () => {} }))))
     },
   }
 }

@@ -7,7 +7,8 @@ import type { Disk } from './disk.ts'
 export interface Job<Input, Output> {
   readonly name: string
   readonly module: string
-  readonly run: JobFunction<Input, Output>
+  /** Absent if the module is too large to be loaded by the event loop. The simulator cannot run such a job. */
+  readonly run?: JobFunction<Input, Output>
   /** Such jobs run one after the other. For work that comes in bursts and is not urgent, since each further worker takes memory and time to start. */
   readonly isSerial?: boolean
 }

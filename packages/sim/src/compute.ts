@@ -24,6 +24,7 @@ export class SimCompute implements Compute {
         if (progress !== undefined) this.#process.later(0, 'progress', () => progress(fraction))
       }
       try {
+        if (job.run === undefined) throw new Error(`the simulator cannot run the job '${job.name}'`)
         const output = structuredClone(job.run(cloned, { disk: this.#disk, progress: tell }))
         this.#process.later(0, 'job', () => done(undefined, output))
       } catch (cause) {

@@ -51,6 +51,8 @@ export class ProduceAppend {
   #turnEndsMs = 0
   /** The result if a worker has checked the next batch. */
   #checked: CheckedRecords | undefined
+  /** The result if the next batch has waited for its schema validation. */
+  #validated: RefusedBatch | 'valid' | undefined
 
   constructor(
     parts: BrokerParts,
@@ -125,7 +127,9 @@ export class ProduceAppend {
 
   #partition(data: TopicData, hosted: HostedTopic | undefined, index: number, records: Uint8Array | null): PartitionAnswer | undefined {
     const checked = this.#checked
-    this.#checked = undefined
+    const validated = this.#validated
+    const isResumed = checked !== undefined || validated !== undefined
+    this.#checked = this.#validated = undefined
     const partition = hosted?.partitions[index]
     if (!this.#mayWrite(data, partition)) return this.#refuse(index, code.TOPIC_AUTHORIZATION_FAILED)
     if (partition === undefined) return this.#refuse(index, this.#missing(data, index))
@@ -137,8 +141,10 @@ export class ProduceAppend {
       return { ...this.#refuse(index, errorCode), errorMessage }
     }
     if (this.#acks !== 1 && this.#acks !== -1 && this.#acks !== 0) return this.#refuse(index, code.INVALID_REQUIRED_ACKS)
-    if (checked === undefined) partition.leader.countRequest()
+    if (!isResumed) partition.leader.countRequest()
     if (!this.#isAdminClient && isInternalTopic(partition.topic)) return this.#refuse(index, code.INVALID_TOPIC_EXCEPTION)
+    if (!isResumed && !this.#parts.schemaValidation.acceptsAtOnce(partition.topic, records)) return this.#validate(partition, records)
+    if (typeof validated === 'object') return this.#refused(partition, partition.leader.refused(validated, records))
     const guard = verdict === undefined ? undefined : { verificationGuard: verdict }
     const options: AppendOptions = { origin: 'client', leaderEpoch: partition.leaderEpoch, nowMs: this.#nowMs, ...guard }
     const outcome = partition.leader.produce(records, checked, options, this.#acks)
@@ -150,6 +156,14 @@ export class ProduceAppend {
   #mayWrite(data: TopicData, partition: Partition | undefined): boolean {
     const topic = partition?.topic ?? (this.#call.apiVersion >= 13 ? this.#parts.metadata.topicById(data.topicId)?.name : data.name)
     return topic === undefined || this.#call.access.allows('Write', 'Topic', topic)
+  }
+
+  #validate({ topic }: Partition, records: Uint8Array): undefined {
+    this.#own()
+    this.#parts.schemaValidation.validate(topic, records, (validated) => {
+      this.#validated = validated
+      this.#resume()
+    })
   }
 
   #checkElsewhere({ log }: Partition, records: Uint8Array, options: AppendOptions): undefined {

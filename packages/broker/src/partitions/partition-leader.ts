@@ -160,7 +160,7 @@ export class PartitionLeader {
   }
 
   #appended(log: PartitionLog, outcome: AppendOutcome, records: Uint8Array): AppendOutcome {
-    if (!('baseOffset' in outcome)) return this.#refused(outcome, records)
+    if (!('baseOffset' in outcome)) return this.refused(outcome, records)
     const endOffset = outcome.lastOffset + 1
     if (!outcome.duplicate) {
       const { meters } = this.#partition
@@ -210,10 +210,11 @@ export class PartitionLeader {
 
   #refuse(errorCode: number, records: Uint8Array): RefusedBatch {
     const logStartOffset = this.#partition.log?.logStartOffset ?? -1
-    return this.#refused(new RefusedBatch({ errorCode, reason: errorByCode(errorCode).name }, logStartOffset), records)
+    return this.refused(new RefusedBatch({ errorCode, reason: errorByCode(errorCode).name }, logStartOffset), records)
   }
 
-  #refused(refusal: RefusedBatch, records: Uint8Array): RefusedBatch {
+  /** Counts a refusal in the topic's meters, and returns it as the client gets it. */
+  refused(refusal: RefusedBatch, records: Uint8Array): RefusedBatch {
     for (const meters of [this.#partition.meters, this.#parts.allMeters]) {
       if (refusal.errorCode === code.MESSAGE_TOO_LARGE || refusal.errorCode === code.RECORD_LIST_TOO_LARGE) {
         meters.bytesRejected.count += records.byteLength

@@ -1,3 +1,5 @@
+import { createRequire } from 'node:module'
+import { fileURLToPath } from 'node:url'
 import { nodeWeb, systemKerberos } from '@samsa/node-runtime'
 import type { Clock, Compute, Disk, Network, Random, World } from '@samsa/ports'
 import { LifeClock } from './life-clock.ts'
@@ -71,16 +73,24 @@ export class Life {
     return {
       submit: (job, input, done, progress) => {
         const cloned = structuredClone(input)
-        this.#clock.after(0, () => {
+        const work = (): void => {
           try {
-            const output = job.run(cloned, { disk: this.#disk, progress: (fraction) => progress?.(fraction) })
+            const run: NonNullable<typeof job.run> = job.run ?? loadJob(job.module)
+            const output = run(cloned, { disk: this.#disk, progress: (fraction) => progress?.(fraction) })
             this.#clock.after(0, () => done(undefined, output))
           } catch (cause) {
             const error = cause instanceof Error ? cause : new Error(String(cause))
             this.#clock.after(0, () => done(error, undefined))
           }
-        })
+        }
+        this.#clock.after(0, work)
       },
     }
   }
+}
+
+/** Jest has no `import()` by default. A packed job is CommonJS, and the module is the function. */
+function loadJob(url: string) {
+  const loaded = createRequire(url)(fileURLToPath(url))
+  return loaded.default ?? loaded
 }

@@ -28,7 +28,7 @@ export class JsonNumber {
 
 /** The absolute value is `digits` × 10^-`scale`. */
 function decimalOf({ text }: JsonNumber): { digits: string; scale: number } {
-  const [mantissa = '', exponent = '0'] = text.replace('-', '').split(/e/i)
+  const [mantissa = '', exponent = '0'] = text.replace(/^-/, '').split(/e/i)
   const [whole = '', fraction = ''] = mantissa.split('.')
   return { digits: (whole + fraction).replace(/^0+(?=\d)/, ''), scale: fraction.length - Number(exponent) }
 }

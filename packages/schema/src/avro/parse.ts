@@ -28,7 +28,11 @@ class AvroParser {
   readonly #named: Map<string, AvroNamed>
   readonly #validate: boolean
   readonly #definitions = new Map<JsonObject, AvroNamed>()
-  readonly #records: { name: string; nodes: JsonObject[]; fields: AvroField[] }[] = []
+  /** The records whose fields the first pass is in. */
+readonly #open = new Set<string>()
+/** Inside a namespace, Java finds a type that has none only after the end of its definition. These names were used before that. */
+readonly #usedEarly = new Set<string>()
+readonly #records: { name: string; nodes: JsonObject[]; fields: AvroField[] }[] = []
 
   constructor(named: Map<string, AvroNamed>, validate: boolean) {
     this.#named = named
@@ -51,7 +55,8 @@ class AvroParser {
   }
 
   #declare(node: JsonNode | undefined, namespace: string): void {
-    if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namespace)
+    if (typeof node === 'string' && (this.#open.has(node) || !this.#named.has(node))) this.#usedEarly.add(fullName(node, namespace))
+if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namespace)
     if (!(node instanceof Map)) return
     const kind = node.get('type')
     if (kind === 'array') this.#declare(node.get('items'), namespace)
@@ -74,7 +79,9 @@ class AvroParser {
     const nodes = list.map((field) => (field instanceof Map ? field : refuse('No field name', field)))
     this.#define(node, record)
     this.#records.push({ name: record.name, nodes, fields })
-    for (const field of nodes) this.#declare(field.get('type'), scopeOf(record.name))
+    this.#open.add(record.name)
+for (const field of nodes) this.#declare(field.get('type'), scopeOf(record.name))
+this.#open.delete(record.name)
   }
 
   #enum(node: JsonObject, namespace: string): AvroEnum {
@@ -128,7 +135,8 @@ class AvroParser {
     if (primitive !== undefined) return { kind: primitive, properties }
     if (!(node instanceof Map)) {
       const name = fullName(word, namespace)
-      return this.#named.get(name) ?? this.#named.get(word) ?? invalid(`Undefined schema: ${name}`)
+      const withoutNamespace = this.#validate && this.#usedEarly.has(name) ? undefined : this.#named.get(word)
+return this.#named.get(name) ?? withoutNamespace ?? invalid(`Undefined schema: ${name}`)
     }
     const inner = (key: string, problem: string): AvroType => this.#resolve(node.get(key) ?? refuse(problem, node), namespace)
     if (word === 'array') return { kind: 'array', items: inner('items', 'Array has no items type'), properties }

@@ -41,15 +41,17 @@ export class Keywords {
     const limits = new Map<string, number>()
     for (const keyword of keywords) {
       const limit = this.number(keyword)
-      if (limit !== undefined) limits.set(keyword, limit.value)
+      if (limit === undefined) continue
+if (/^(?:min|max)[A-Z]/.test(keyword) && !Number.isInteger(limit.value)) this.refuse(keyword, 'an integer')
+limits.set(keyword, limit.value)
     }
     return limits
   }
 
-  /** Only checks the syntax. Java's inline flags, such as `(?i)`, pass because registries hold such patterns. */
+  /** Only checks the syntax. Java's `(?i)`, `(?>a)` and `a++` pass because registries hold such patterns. */
   checkPattern(keyword: string, pattern: string): void {
     try {
-      RegExp(pattern.replace(/\(\?[a-zA-Z-]+\)/g, ''))
+      RegExp(pattern.replace(/\(\?[a-zA-Z-]+\)|(?<=[*+?}])\+/g, '').replaceAll('(?>', '('))
     } catch {
       this.refuse(keyword, `a regular expression, which "${pattern}" is not`)
     }

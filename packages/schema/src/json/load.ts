@@ -65,7 +65,7 @@ export class ShapeLoader {
     const { node } = keywords
     const draft = this.#documents.draftOf(node)
     const modern = this.#isModern(keywords)
-    for (const annotation of ['title', 'description']) keywords.string(annotation)
+    for (const annotation of ['title', 'description', 'format']) keywords.string(annotation)
     const parts = (modern ? ['$ref', '$dynamicRef', '$recursiveRef'] : ['$ref']).flatMap((keyword) => this.#ref(keywords, keyword))
     // Until draft 7, `$ref` hides the keywords beside it.
     if (parts.length > 0 && !modern) return parts
@@ -97,9 +97,10 @@ export class ShapeLoader {
     const names = isList ? [...keywords.strings('type')] : [keywords.string('type') ?? []].flat()
     const members = names.map((name) => this.#kind(keywords, name, true))
     const era = this.#isModern(keywords) ? 'modern' : 'old'
-    const implied = Object.entries(IMPLYING)
+    const implies = (keyword: string): boolean => era === 'modern' && keyword === 'properties' ? keywords.object(keyword).node.size > 0 : node.has(keyword)
+const implied = Object.entries(IMPLYING)
       .filter(([kind]) => !members.some((member) => member.kind === kind))
-      .filter(([, implying]) => [...implying.all, ...implying[era]].some((keyword) => node.has(keyword)))
+      .filter(([, implying]) => [...implying.all, ...implying[era]].some(implies))
       .map(([kind]) => this.#kind(keywords, kind, false))
     return isList ? [{ kind: 'anyOf', node, members }, ...implied] : [...members, ...implied]
   }
@@ -149,7 +150,10 @@ export class ShapeLoader {
   #items(keywords: Keywords): Pick<ArrayShape, 'items' | 'tuple' | 'additional'> {
     const additional = this.#restriction(keywords, 'additionalItems')
     if (Array.isArray(keywords.node.get('items'))) return { items: undefined, tuple: this.#list(keywords, 'items'), additional }
-    if (!this.#isModern(keywords)) return { items: this.#child(keywords, 'items'), tuple: [], additional }
+    if (!this.#isModern(keywords)) {
+const items = this.#child(keywords, 'items')
+return { items, tuple: [], additional: items !== undefined && additional?.kind === 'never' ? undefined : additional }
+}
     const tuple = this.#list(keywords, 'prefixItems')
     const rest = this.#restriction(keywords, 'items')
     return tuple.length > 0 || rest?.kind === 'never'

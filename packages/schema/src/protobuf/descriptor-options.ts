@@ -32,11 +32,11 @@ export function encodeOptions<Desc extends DescMessage>(schema: Desc, options: r
     schema,
     options.map((option) => new Map([[option.path[0] ?? '', aggregateOf(option)]])),
   )
-  const meta = valuesAt(options, metaName(schema))
+  const meta = writeMeta(META, valuesAt(options, metaName(schema)))
   if (Object.keys(json).length + meta.length === 0) return undefined
   try {
     const message = fromJson(schema, json)
-    const data = new BinaryWriter().bytes(writeMeta(META, meta)).finish()
+    const data = new BinaryWriter().bytes(meta).finish()
     if (meta.length > 0) message.$unknown = [{ no: META_FIELD_NUMBER, wireType: WireType.LengthDelimited, data }]
     return message
   } catch (error) {

@@ -156,7 +156,8 @@ class Normalizer {
 }
 
 function normalConstant(constant: string): string {
-  return String(integerOf(constant) ?? (Number.isFinite(Number(constant)) ? Number(constant) : constant))
+  const float = Number(constant.replace(/(?<=[\d.])f$/i, ''))
+return String(integerOf(constant) ?? (Number.isFinite(float) ? float : constant))
 }
 
 function normalRange(range: Range): Range {

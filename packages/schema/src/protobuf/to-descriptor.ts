@@ -100,7 +100,7 @@ class DescriptorBuilder {
 
   /** Adds the message for the entries to `parent`. It comes after the declared messages, so their indexes stay. */
   #mapField(field: FieldNode, keyType: string, parent: pb.DescriptorProto, scope: string): pb.FieldDescriptorProto {
-    const entry = emptyMessage(`${this.#qualified || field.name.includes('_') ? camelCase(`_${field.name}`) : field.name}Entry`)
+    const entry = emptyMessage(this.#entryName(field.name))
     entry.options.push({ path: ['map_entry'], value: 'true' })
     entry.fields.push({ label: undefined, type: keyType, name: 'key', number: 1, options: [] })
     entry.fields.push({ label: undefined, type: field.type, name: 'value', number: 2, options: [] })
@@ -109,7 +109,12 @@ class DescriptorBuilder {
     return Object.assign(untypedField({ ...field, label: 'repeated' }), type)
   }
 
-  #extensions(parent: Declarations, scope: string): pb.FieldDescriptorProto[] {
+  #entryName(field: string): string {
+if (this.#qualified) return camelCase(`_${field}_entry`)
+return field.includes('_') ? camelCase(`_${field.toLowerCase()}_entry`) : `${field}Entry`
+}
+
+#extensions(parent: Declarations, scope: string): pb.FieldDescriptorProto[] {
     return parent.extends.flatMap(({ extendee, fields }) =>
       fields.map((field) => Object.assign(this.#field(field, scope), { extendee: this.#typeName(extendee, scope) })),
     )

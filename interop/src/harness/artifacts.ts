@@ -49,6 +49,9 @@ const programClassPath = async (folder: string, main: string, jar: RegExp): Prom
 /** Kafka Streams, its tests and our program with them. */
 export const streamsClassPath = (): Promise<string> => programClassPath('streams', 'StreamsExam', /-test\.jar$/)
 
+/** Java's Avro and our program that asks it for verdicts. */
+export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)
+
 /** Flink, Spark, Spring or Iceberg, and our job for it. */
 export const frameworkClassPath = (name: string): Promise<string> => programClassPath(name, 'Job', /^kafka-clients-/)
 
@@ -86,6 +89,16 @@ export const python = async (): Promise<string> => {
   if (probe.code !== 0) {
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '-r', join(interopDir, 'python/requirements.txt')], { timeoutMs: 600_000 })
   }
+  return program
+}
+
+/** A Python with protoc and Google's common .proto files. */
+export const protocPython = async (): Promise<string> => {
+  const venv = join(cacheDir, 'protoc-venv')
+  const program = join(venv, 'bin/python')
+  if ((await run(program, ['-c', 'import grpc_tools, google.type'])).code === 0) return program
+  await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
+  await mustRun(program, ['-m', 'pip', 'install', '-q', 'grpcio-tools==1.78.0', 'googleapis-common-protos==1.72.0'], { timeoutMs: 600_000 })
   return program
 }
 

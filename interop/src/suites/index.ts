@@ -51,6 +51,8 @@ import { registryJudge } from './registry/registry-judge.ts'
 import { registryKills } from './registry/registry-kills.ts'
 import { rollingRestart } from './rolling-restart.ts'
 import { runtimes } from './runtimes.ts'
+import { avroCompatibility } from './schema-formats/avro-compatibility.ts'
+import { protoc } from './schema-formats/protoc.ts'
 import { securityGuideSuites } from './security-guide.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
@@ -124,6 +126,9 @@ export const suites: readonly Suite[] = [
   realInput,
   registryJudge,
   registryKills,
+avroCompatibility,
+protoc,
+realInput,
   apacheTests,
   ...clusterGuideSuites,
   ...securityGuideSuites,

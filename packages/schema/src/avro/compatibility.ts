@@ -1,4 +1,4 @@
-// Avro specification 1.12, "Schema Resolution". Kinds and paths equal those of Java's `SchemaCompatibility`.
+// Avro specification 1.12, "Schema Resolution". Problems have the kinds and paths of Java's `SchemaCompatibility`.
 import { MAX_INCOMPATIBILITIES, PairMap } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
 import { simpleName } from '../names.ts'
@@ -77,7 +77,8 @@ class Resolution {
   #branch(reader: AvroUnion, writer: AvroType, place: Place): Incompatibility[] {
     let cause = ''
     for (const branch of reader.branches) {
-      if ('name' in branch && 'name' in writer && !answersTo(branch, writer)) continue
+      const hasOtherName = 'name' in branch && 'name' in writer && !answersTo(branch, writer)
+if (hasOtherName && this.#results.get(branch, writer) === undefined) continue
       const [first] = this.check(branch, writer, place)
       if (first === undefined) return []
       if (branch.kind === writer.kind) cause = ` (${first.description})`

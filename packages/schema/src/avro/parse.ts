@@ -106,7 +106,7 @@ this.#open.delete(record.name)
   #header(node: JsonObject, enclosing: string): Pick<AvroNamed, 'name' | 'aliases' | 'doc' | 'properties'> {
     const name = fullName(textAt(node, 'name') ?? refuse('No name in schema', node), textAt(node, 'namespace') ?? enclosing)
     if (AVRO_PRIMITIVES.some((kind) => kind === name)) invalid(`Schemas may not be named after primitives: ${name}`)
-    const aliases = [...new Set(strings(node, 'aliases')?.map((alias) => fullName(alias, scopeOf(name))))]
+    const aliases = [...new Set(strings(node, 'aliases')?.map((alias) => fullName(alias.replace(/^\./, ''), scopeOf(name))))]
     for (const part of [...name.split('.'), ...aliases.map(simpleName)]) this.#checkName(part)
     return { name, aliases, doc: textAt(node, 'doc'), properties: without(node, TYPE_KEYS) }
   }

@@ -53,7 +53,7 @@ export function printAvro(root: AvroType, external: readonly string[] = [], { no
       ...(type.kind === 'fixed' && { size: new JsonNumber(String(type.size)) }),
     })
     const aliases = aliasesOf(type.aliases)?.map((alias) =>
-      scopeOf(alias) === '' && namespace !== '' ? `.${alias}` : relativeName(alias, namespace),
+       relativeName(alias, namespace),
     )
     return new Map([...head, ...propertiesOf(type), ...members({ aliases })])
   }

@@ -3,9 +3,6 @@ export class InvalidSchemaError extends Error {
   override readonly name = 'InvalidSchemaError'
 }
 
-/** The parsers refuse deeper nesting. */
-export const MAX_NESTING = 500
-
 export function invalid(reason: string): never {
   throw new InvalidSchemaError(reason)
 }
@@ -17,6 +14,15 @@ export function withinStack<T>(walk: () => T): T {
   } catch (error) {
     if (error instanceof RangeError && error.message.includes('call stack')) invalid('The types of the schema are nested too deeply')
     throw error
+  }
+}
+
+/** Runs an action, and puts the name of the file or subject before the message of an InvalidSchemaError. */
+export function naming<T>(name: string, action: () => T): T {
+  try {
+    return withinStack(action)
+  } catch (error) {
+    throw error instanceof InvalidSchemaError ? new InvalidSchemaError(`${name}: ${error.message}`) : error
   }
 }
 

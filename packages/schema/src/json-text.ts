@@ -1,10 +1,12 @@
 // JSON for canonical texts. `JSON.parse` would move keys such as "1" to the front and round a 64-bit default.
-import { invalid, MAX_NESTING, positionIn } from './invalid-schema.ts'
+import { invalid, positionIn } from './invalid-schema.ts'
 import { JsonNumber } from './json-number.ts'
 import { compareText } from './names.ts'
 
 export type JsonObject = Map<string, JsonNode>
 export type JsonNode = null | boolean | string | JsonNumber | JsonNode[] | JsonObject
+
+const MAX_NESTING = 500
 
 const SPACE = /[ \t\r\n]*/y
 const SPACE_OR_COMMENTS = /(?:[ \t\r\n]+|\/\/.*|\/\*[^]*?\*\/)*/y

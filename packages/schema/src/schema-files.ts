@@ -1,7 +1,7 @@
 // Schemas that are files of a project. A file names the files that it uses, so its references need not be listed.
 import { avroNames } from './avro/names.ts'
 import { parseSchema } from './formats.ts'
-import { invalid, InvalidSchemaError } from './invalid-schema.ts'
+import { invalid, naming } from './invalid-schema.ts'
 import { parseJson, textAt } from './json-text.ts'
 import type { JsonNode } from './json-text.ts'
 import { subschemasOf } from './json/documents.ts'
@@ -25,17 +25,12 @@ interface SchemaFile {
   readonly uses: readonly string[]
 }
 
-/** Returns the format of a `.avsc`, `.json` or `.proto` file. */
-export function schemaTypeOfFile(path: string): SchemaType | undefined {
-  return TYPES.get(path.slice(path.lastIndexOf('.')))
-}
-
 /**
  * Parses texts by path, with slashes. Each schema gets the files that it uses as references: by the name of a type in Avro, by `$ref`
  * in JSON Schema, by `import` in Protobuf. In the result a file comes after those that it uses. Throws InvalidSchemaError with the path.
  */
 export function parseSchemaFiles(texts: ReadonlyMap<string, string>): Map<string, Schema> {
-  const files = [...texts].map(([path, text]) => inFile(path, () => outline(path, text)))
+  const files = [...texts].map(([path, text]) => naming(path, () => outline(path, text)))
   const schemas = new Map<string, Schema>()
   const parse = (file: SchemaFile, users: readonly string[]): Schema => {
     const known = schemas.get(file.path)
@@ -46,7 +41,7 @@ export function parseSchemaFiles(texts: ReadonlyMap<string, string>): Map<string
       const used = fileFor(name, file, files)
       return used === undefined || used === file ? [] : [{ name, schema: parse(used, chain) }]
     })
-    const schema = inFile(file.path, () => parseSchema({ ...file, references }))
+    const schema = naming(file.path, () => parseSchema({ ...file, references }))
     schemas.set(file.path, schema)
     return schema
   }
@@ -55,7 +50,7 @@ export function parseSchemaFiles(texts: ReadonlyMap<string, string>): Map<string
 }
 
 function outline(path: string, text: string): SchemaFile {
-  const type = schemaTypeOfFile(path) ?? invalid('The name of a schema file must end in .avsc, .json or .proto')
+  const type = TYPES.get(path.slice(path.lastIndexOf('.'))) ?? invalid('The name of a schema file must end in .avsc, .json or .proto')
   if (type === 'AVRO') return { path, type, text, ...avroNames(parseJson(text, { comments: true })) }
   if (type === 'PROTOBUF') {
     const imports = parseProtoFile(text).imports.map((each) => each.path)
@@ -80,12 +75,4 @@ function fileFor(name: string, user: SchemaFile, files: readonly SchemaFile[]): 
     candidates.find((file) => urlOf(file) === URL.parse(name, urlOf(user))?.href) ??
     candidates.find(({ path }) => `/${path}`.endsWith(`/${name}`))
   )
-}
-
-function inFile<T>(path: string, action: () => T): T {
-  try {
-    return action()
-  } catch (error) {
-    throw error instanceof InvalidSchemaError ? new InvalidSchemaError(`${path}: ${error.message}`) : error
-  }
 }

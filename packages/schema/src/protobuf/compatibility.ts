@@ -3,6 +3,7 @@ import { MAX_INCOMPATIBILITIES, PairMap } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
 import type { ProtobufSchema } from '../schema.ts'
 import { effectiveFile, Linker } from './link.ts'
+import { withNested } from './types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from './types.ts'
 
 /** Scalars with the same encoding can replace each other. An enum is a varint. */
@@ -152,8 +153,6 @@ class Comparison {
     return reader.localName === writer.localName && (bothOwn || this.#message(reader, writer)) ? [] : ['FIELD_NAMED_TYPE_CHANGED']
   }
 }
-
-const withNested = (message: ProtoMessage): ProtoMessage[] => [message, ...message.messages.flatMap(withNested)]
 
 const pathOf = ({ localName }: ProtoMessage): string => `#/${localName.replaceAll('.', '/')}`
 

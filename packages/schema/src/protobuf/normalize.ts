@@ -157,7 +157,7 @@ class Normalizer {
 
 function normalConstant(constant: string): string {
   const float = Number(constant.replace(/(?<=[\d.])f$/i, ''))
-return String(integerOf(constant) ?? (Number.isFinite(float) ? float : constant))
+  return String(integerOf(constant) ?? (Number.isFinite(float) ? float : constant))
 }
 
 function normalRange(range: Range): Range {

@@ -71,8 +71,8 @@ export class Symbols {
     for (const node of [...nestedMessages(parent), ...parent.enums]) {
       const name = qualify(scope, node.name)
       const earlier = this.#types.get(name)
-if (earlier?.file === file && earlier.node !== node) invalid(`${name} is already defined`)
-this.#types.set(name, { name, node, file })
+      if (earlier?.file === file && earlier.node !== node) invalid(`${name} is already defined`)
+      this.#types.set(name, { name, node, file })
       if ('fields' in node) this.#collect(file, node, name)
     }
   }

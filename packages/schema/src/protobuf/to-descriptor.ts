@@ -110,11 +110,11 @@ class DescriptorBuilder {
   }
 
   #entryName(field: string): string {
-if (this.#qualified) return camelCase(`_${field}_entry`)
-return field.includes('_') ? camelCase(`_${field.toLowerCase()}_entry`) : `${field}Entry`
-}
+    if (this.#qualified) return camelCase(`_${field}_entry`)
+    return field.includes('_') ? camelCase(`_${field.toLowerCase()}_entry`) : `${field}Entry`
+  }
 
-#extensions(parent: Declarations, scope: string): pb.FieldDescriptorProto[] {
+  #extensions(parent: Declarations, scope: string): pb.FieldDescriptorProto[] {
     return parent.extends.flatMap(({ extendee, fields }) =>
       fields.map((field) => Object.assign(this.#field(field, scope), { extendee: this.#typeName(extendee, scope) })),
     )

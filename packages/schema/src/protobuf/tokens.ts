@@ -1,5 +1,9 @@
-import { invalid, MAX_NESTING, positionIn } from '../invalid-schema.ts'
+import { invalid, positionIn } from '../invalid-schema.ts'
 import { integerOf, unquote } from './options.ts'
+
+// protoc allows 32 levels of messages and 511 characters for a package.
+const MAX_NESTING = 64
+const MAX_NAME_LENGTH = 1024
 
 const SPACE_OR_COMMENTS = /(?:\s+|\/\/[^\n]*|\/\*[^]*?\*\/)*/y
 const TOKEN = /[A-Za-z_]\w*|0[xX]\w+|\.?\d(?:[eE][+-]|[\w.])*|"[^"\\]*(?:\\[^][^"\\]*)*"|'[^'\\]*(?:\\[^][^'\\]*)*'|[^]/y
@@ -46,14 +50,14 @@ export class Tokens {
   }
 
   word(): string {
-    return /^[A-Za-z_]/.test(this.#next) ? this.take() : this.fail('expected a word')
+    return /^[A-Za-z_]/.test(this.#next) ? this.#bounded(this.take()) : this.fail('expected a word')
   }
 
   /** Reads a dotted name, which may begin with a dot. */
   name(): string {
     let name = (this.acceptOneOf('.') ?? '') + this.word()
     while (this.accept('.')) name += `.${this.word()}`
-    return name
+    return this.#bounded(name)
   }
 
   atString(): boolean {
@@ -97,6 +101,10 @@ export class Tokens {
 
   fail(problem: string): never {
     invalid(`Could not parse Protobuf - Syntax error in :${positionIn(this.#text, this.#offset)}: ${problem}`)
+  }
+
+  #bounded(name: string): string {
+    return name.length <= MAX_NAME_LENGTH ? name : this.fail(`expected a name of at most ${MAX_NAME_LENGTH} characters`)
   }
 
   #scan(from: number): [offset: number, token: string] {

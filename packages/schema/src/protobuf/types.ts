@@ -64,3 +64,7 @@ export interface ProtoField {
 export function isScalar(name: string): name is ProtoScalar {
   return PROTO_SCALARS.some((scalar) => scalar === name)
 }
+
+export function withNested(message: ProtoMessage): ProtoMessage[] {
+  return [message, ...message.messages.flatMap(withNested)]
+}

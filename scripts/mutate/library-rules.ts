@@ -5,6 +5,15 @@ const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbe
 /** The invariants of the packages around the broker and its cores, in the form of rules.ts. */
 export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   stdx: [{ line: 'No dependency', heldBy: NO_CLOCK }],
+  schema: [
+    {
+      line: 'A canonical text keeps',
+      faults: [{ file: 'json-text.ts', code: 'node.isInteger ? node.text', broken: 'node.isInteger ? String(node.value)' }],
+    },
+    { line: 'Nothing is fetched', faults: [{ file: 'json/documents.ts', code: ' && draftAt(uri) !== undefined', broken: '' }] },
+    { line: 'at most 100 problems', faults: [{ file: 'incompatibility.ts', code: 'total > MAX_STEPS', broken: 'false' }] },
+    { line: 'an assumption that failed', faults: [{ file: 'json/compatibility.ts', code: 'result.reused = true', broken: '' }] },
+  ],
   ports: [
     { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
     { line: '`Disk` is synchronous', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },

@@ -1,3 +1,5 @@
+import { invalid } from './invalid-schema.ts'
+
 /** One reason why a schema cannot read the data of another. */
 export interface Incompatibility {
   /** The `errorType` of Confluent's registry, such as READER_FIELD_MISSING_DEFAULT_VALUE. */
@@ -18,6 +20,17 @@ export interface Roles {
 
 /** A type that is used in many places repeats its problems in each of them, so a list could grow exponentially. */
 export const MAX_INCOMPATIBILITIES = 100
+
+const MAX_STEPS = 500_000
+
+/** Unions make a comparison quadratic. Returns a function that counts its steps, about one per field or branch, and ends it at the limit. */
+export function stepCounter(): (steps: number) => void {
+  let total = 0
+  return (steps) => {
+    total += steps
+    if (total > MAX_STEPS) invalid(`The schemas are too complex to compare: they need more than ${MAX_STEPS} steps`)
+  }
+}
 
 /** Results by the pair of types that was compared. */
 export class PairMap<Key, Value> {

@@ -44,28 +44,28 @@ class Decisions {
 }
 
 export interface AvroPair {
-readonly previous: string
-readonly next: string
-/** A version may use a named type in several places. */
-readonly reusesTypes: boolean
+  readonly previous: string
+  readonly next: string
+  /** A version may use a named type in several places. */
+  readonly reusesTypes: boolean
 }
 
 /** The full names that a version has defined so far, and whether it may have used one again. */
 interface Names {
-readonly defined: string[]
-used: boolean
+  readonly defined: string[]
+  used: boolean
 }
 
 /** Some pairs are invalid, for example with the same branch twice in a union. */
 export function avroPair(seed: number): AvroPair {
   let reusesTypes = false
-const version = (changes?: Prng): string => {
-const names: Names = { defined: [], used: false }
-const [type] = sample(new Decisions(new Prng(seed), changes), 'T', names)
-reusesTypes ||= names.used
-return JSON.stringify(type)
-}
-return { previous: version(), next: version(new Prng(seed + 2 ** 30)), reusesTypes }
+  const version = (changes?: Prng): string => {
+    const names: Names = { defined: [], used: false }
+    const [type] = sample(new Decisions(new Prng(seed), changes), 'T', names)
+    reusesTypes ||= names.used
+    return JSON.stringify(type)
+  }
+  return { previous: version(), next: version(new Prng(seed + 2 ** 30)), reusesTypes }
 }
 
 /** `place` names the position in the tree and grows by one letter per level. */
@@ -78,7 +78,7 @@ function sample(decisions: Decisions, place: string, names: Names, inUnion = fal
       return decisions.pick(SIMPLE)
     case 'use':
       names.used = true
-return [decisions.pick(['int', ...names.defined]), undefined]
+      return [decisions.pick(['int', ...names.defined]), undefined]
     case 'array':
       return [{ type: kind, items: sample(decisions, `${place}i`, names)[0] }, []]
     case 'map':
@@ -86,8 +86,8 @@ return [decisions.pick(['int', ...names.defined]), undefined]
     case 'union': {
       const branches = some(decisions, (part, letter) => sample(part, place + letter, names, true))
       // Java refuses some valid defaults after a recursive branch (findings/avro-named-types.sh).
-const withDefault = decisions.pick([0, names.used ? 0 : -1])
-return [branches.map(([type]) => type), branches.at(withDefault)?.[1]]
+      const withDefault = decisions.pick([0, names.used ? 0 : -1])
+      return [branches.map(([type]) => type), branches.at(withDefault)?.[1]]
     }
     case 'fixed':
       return [{ ...header(decisions, place, names), type: kind, size: decisions.pick([1, 2]) }, 'x']
@@ -96,7 +96,10 @@ return [branches.map(([type]) => type), branches.at(withDefault)?.[1]]
       return [{ ...header(decisions, place, names), type: kind, symbols, default: decisions.pick([undefined, 'Z']) }, 'Z']
     }
     case 'record':
-      return [{ ...header(decisions, place, names), type: kind, fields: some(decisions, (part, letter) => field(part, letter, place, names)) }, undefined]
+      return [
+        { ...header(decisions, place, names), type: kind, fields: some(decisions, (part, letter) => field(part, letter, place, names)) },
+        undefined,
+      ]
   }
 }
 
@@ -109,7 +112,10 @@ function header(decisions: Decisions, place: string, names: Names): object {
   const [namespace, name] = [decisions.pick(['shop', 'shop', 'x.y', '']), decisions.pick([place, place, `${place}_2`])]
   names.defined.push(namespace === '' ? name : `${namespace}.${name}`)
   return {
-    ...decisions.pick([{ namespace, name }, { namespace: '', name: names.defined.at(-1) }]),
+    ...decisions.pick([
+      { namespace, name },
+      { namespace: '', name: names.defined.at(-1) },
+    ]),
     aliases: decisions.pick([undefined, [`${place}_2`, place], [`shop.${place}`, `.${place}_2`]]),
     doc: decisions.pick([undefined, 'A note']),
     owner: decisions.pick([undefined, 'sales']),
@@ -118,7 +124,10 @@ function header(decisions: Decisions, place: string, names: Names): object {
 
 function field(decisions: Decisions, letter: string, place: string, names: Names): object {
   const [type, value] = sample(decisions.part(), place + letter, names)
-  const [name, alias] = decisions.pick([[letter, `${letter}2`], [`${letter}2`, letter]])
+  const [name, alias] = decisions.pick([
+    [letter, `${letter}2`],
+    [`${letter}2`, letter],
+  ])
   return {
     'field-id': decisions.pick([undefined, 1]),
     aliases: decisions.pick([undefined, [alias], [alias]]),

@@ -14,7 +14,11 @@ import { protocPython, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 
-const PRESENCE = new Map([[FeatureSet_FieldPresence.EXPLICIT, 'optional'], [FeatureSet_FieldPresence.IMPLICIT, 'implicit'], [FeatureSet_FieldPresence.LEGACY_REQUIRED, 'required']])
+const PRESENCE = new Map([
+  [FeatureSet_FieldPresence.EXPLICIT, 'optional'],
+  [FeatureSet_FieldPresence.IMPLICIT, 'implicit'],
+  [FeatureSet_FieldPresence.LEGACY_REQUIRED, 'required'],
+])
 
 export const protoc: Suite = {
   name: 'protoc',
@@ -30,13 +34,24 @@ export const protoc: Suite = {
       ...read(join(repositoryDir, 'packages/schema/testdata'), '*.proto'),
     ])
     const schemas = parseSchemaFiles(texts)
-    const printed = (form: (schema: Schema) => string): Map<string, string> => new Map([...schemas].map(([path, schema]) => [path, form(schema)]))
+    const printed = (form: (schema: Schema) => string): Map<string, string> =>
+      new Map([...schemas].map(([path, schema]) => [path, form(schema)]))
     const original = await compile(python, texts)
-    const forms = { canonical: await compile(python, printed(({ text }) => text)), normal: await compile(python, printed((schema) => normalizeSchema(schema).text)) }
+    const forms = {
+      canonical: await compile(
+        python,
+        printed(({ text }) => text),
+      ),
+      normal: await compile(
+        python,
+        printed((schema) => normalizeSchema(schema).text),
+      ),
+    }
     for (const [path, schema] of schemas) {
       const file = original.getFile(path)
       if (file === undefined || schema.type !== 'PROTOBUF') throw new Error(`protoc did not compile ${path}`)
-      for (const [form, registry] of Object.entries(forms)) log.equal(`${path}: the ${form} text`, compiledFields(registry.getFile(path)), compiledFields(file))
+      for (const [form, registry] of Object.entries(forms))
+        log.equal(`${path}: the ${form} text`, compiledFields(registry.getFile(path)), compiledFields(file))
       compare(log, schema, file)
     }
     log.check("Google's files were found", texts.size > 50)
@@ -74,7 +89,15 @@ async function compile(python: string, texts: ReadonlyMap<string, string>): Prom
       writeFileSync(join(folder, path), text)
     }
     const output = join(folder, 'descriptors.bin')
-    await mustRun(python, ['-m', 'grpc_tools.protoc', `-I${folder}`, '--experimental_editions', '--include_imports', `-o${output}`, ...texts.keys()])
+    await mustRun(python, [
+      '-m',
+      'grpc_tools.protoc',
+      `-I${folder}`,
+      '--experimental_editions',
+      '--include_imports',
+      `-o${output}`,
+      ...texts.keys(),
+    ])
     return createFileRegistry(fromBinary(FileDescriptorSetSchema, readFileSync(output)))
   } finally {
     rmSync(folder, { recursive: true })
@@ -88,21 +111,29 @@ function ourFields(messages: readonly ProtoMessage[]): string[] {
       const [typeName, closed] = typeof type === 'string' ? [type, false] : [type.name, type.kind === 'enum' && type.closed]
       return [message.name, name, jsonName, number, typeName, closed, cardinality, mapKey, oneof, packed, delimited].join(' ')
     })
-  return messages.filter(({ isMapEntry }) => !isMapEntry).flatMap((message) => [...lines(message), ...ourFields(message.messages)]).sort()
+  return messages
+    .filter(({ isMapEntry }) => !isMapEntry)
+    .flatMap((message) => [...lines(message), ...ourFields(message.messages)])
+    .sort()
 }
 
 function compiledFields(parent: { messages: readonly DescMessage[] } | undefined): string[] {
   const scalar = (type: ScalarType | undefined): string | undefined => type && ScalarType[type].toLowerCase()
   const lines = (message: DescMessage): string[] =>
-    message.fields.map((field) => [
-      message.typeName, field.name, field.jsonName, field.number,
-      (field.message ?? field.enum)?.typeName ?? scalar(field.scalar),
-      field.enum?.open === false,
-      field.fieldKind === 'map' ? 'map' : field.fieldKind === 'list' ? 'repeated' : PRESENCE.get(field.presence),
-      field.fieldKind === 'map' ? scalar(field.mapKey) : undefined,
-      field.oneof?.name,
-      field.fieldKind === 'list' && field.packed,
-      field.message !== undefined && field.delimitedEncoding,
-    ].join(' '))
+    message.fields.map((field) =>
+      [
+        message.typeName,
+        field.name,
+        field.jsonName,
+        field.number,
+        (field.message ?? field.enum)?.typeName ?? scalar(field.scalar),
+        field.enum?.open === false,
+        field.fieldKind === 'map' ? 'map' : field.fieldKind === 'list' ? 'repeated' : PRESENCE.get(field.presence),
+        field.fieldKind === 'map' ? scalar(field.mapKey) : undefined,
+        field.oneof?.name,
+        field.fieldKind === 'list' && field.packed,
+        field.message !== undefined && field.delimitedEncoding,
+      ].join(' '),
+    )
   return (parent?.messages ?? []).flatMap((message) => [...lines(message), ...compiledFields({ messages: message.nestedMessages })]).sort()
 }

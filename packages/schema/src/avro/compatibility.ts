@@ -1,5 +1,5 @@
 // Avro specification 1.12, "Schema Resolution". Problems have the kinds and paths of Java's `SchemaCompatibility`.
-import { MAX_INCOMPATIBILITIES, PairMap } from '../incompatibility.ts'
+import { MAX_INCOMPATIBILITIES, PairMap, stepCounter } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
 import { simpleName } from '../names.ts'
 import { branchName } from './types.ts'
@@ -43,6 +43,7 @@ class Resolution {
   /** An ambiguous alias fails the whole check, even in a branch of a union that is not chosen. */
   ambiguity: Incompatibility | undefined
   readonly #roles: Roles
+  readonly #count = stepCounter()
   readonly #results = new PairMap<AvroType, Incompatibility[]>()
 
   constructor(roles: Roles) {
@@ -77,8 +78,9 @@ class Resolution {
   #branch(reader: AvroUnion, writer: AvroType, place: Place): Incompatibility[] {
     let cause = ''
     for (const branch of reader.branches) {
+      this.#count(1)
       const hasOtherName = 'name' in branch && 'name' in writer && !answersTo(branch, writer)
-if (hasOtherName && this.#results.get(branch, writer) === undefined) continue
+      if (hasOtherName && this.#results.get(branch, writer) === undefined) continue
       const [first] = this.check(branch, writer, place)
       if (first === undefined) return []
       if (branch.kind === writer.kind) cause = ` (${first.description})`
@@ -102,6 +104,7 @@ if (hasOtherName && this.#results.get(branch, writer) === undefined) continue
   }
 
   #symbols(reader: AvroEnum, writer: AvroEnum, place: Place): Incompatibility[] {
+    this.#count(reader.symbols.length + writer.symbols.length)
     const missing = [...new Set(writer.symbols).difference(new Set(reader.symbols))].sort().join(', ')
     if (missing === '' || reader.default !== undefined) return []
     const words = `the ${this.#roles.reader} enum ${reader.name} lacks ${missing} and has no default symbol`
@@ -109,6 +112,7 @@ if (hasOtherName && this.#results.get(branch, writer) === undefined) continue
   }
 
   #fields(reader: AvroRecord, writer: AvroRecord, { path }: Place): Incompatibility[] {
+    this.#count(reader.fields.length + writer.fields.length)
     const written = new Map(writer.fields.map((field) => [field.name, field]))
     return reader.fields.flatMap((field, index) => {
       const place = { path: `${path}/fields/${index}`, field: `${simpleName(reader.name)}.${field.name}` }

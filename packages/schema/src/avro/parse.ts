@@ -29,10 +29,10 @@ class AvroParser {
   readonly #validate: boolean
   readonly #definitions = new Map<JsonObject, AvroNamed>()
   /** The records whose fields the first pass is in. */
-readonly #open = new Set<string>()
-/** Inside a namespace, Java finds a type that has none only after the end of its definition. These names were used before that. */
-readonly #usedEarly = new Set<string>()
-readonly #records: { name: string; nodes: JsonObject[]; fields: AvroField[] }[] = []
+  readonly #open = new Set<string>()
+  /** Inside a namespace, Java finds a type that has none only after the end of its definition. These names were used before that. */
+  readonly #usedEarly = new Set<string>()
+  readonly #records: { name: string; nodes: JsonObject[]; fields: AvroField[] }[] = []
 
   constructor(named: Map<string, AvroNamed>, validate: boolean) {
     this.#named = named
@@ -56,7 +56,7 @@ readonly #records: { name: string; nodes: JsonObject[]; fields: AvroField[] }[] 
 
   #declare(node: JsonNode | undefined, namespace: string): void {
     if (typeof node === 'string' && (this.#open.has(node) || !this.#named.has(node))) this.#usedEarly.add(fullName(node, namespace))
-if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namespace)
+    if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namespace)
     if (!(node instanceof Map)) return
     const kind = node.get('type')
     if (kind === 'array') this.#declare(node.get('items'), namespace)
@@ -80,8 +80,8 @@ if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namesp
     this.#define(node, record)
     this.#records.push({ name: record.name, nodes, fields })
     this.#open.add(record.name)
-for (const field of nodes) this.#declare(field.get('type'), scopeOf(record.name))
-this.#open.delete(record.name)
+    for (const field of nodes) this.#declare(field.get('type'), scopeOf(record.name))
+    this.#open.delete(record.name)
   }
 
   #enum(node: JsonObject, namespace: string): AvroEnum {
@@ -136,7 +136,7 @@ this.#open.delete(record.name)
     if (!(node instanceof Map)) {
       const name = fullName(word, namespace)
       const withoutNamespace = this.#validate && this.#usedEarly.has(name) ? undefined : this.#named.get(word)
-return this.#named.get(name) ?? withoutNamespace ?? invalid(`Undefined schema: ${name}`)
+      return this.#named.get(name) ?? withoutNamespace ?? invalid(`Undefined schema: ${name}`)
     }
     const inner = (key: string, problem: string): AvroType => this.#resolve(node.get(key) ?? refuse(problem, node), namespace)
     if (word === 'array') return { kind: 'array', items: inner('items', 'Array has no items type'), properties }

@@ -1,7 +1,6 @@
 // JSON Schema has no rules of evolution. These rules give the verdicts of Confluent's registry, which compares keyword by keyword.
-import { MAX_INCOMPATIBILITIES, PairMap } from '../incompatibility.ts'
+import { MAX_INCOMPATIBILITIES, PairMap, stepCounter } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
-import { invalid } from '../invalid-schema.ts'
 import { textAt } from '../json-text.ts'
 import type { JsonSchema } from '../schema.ts'
 import { combinationProblems, readsThroughMember } from './combination-rules.ts'
@@ -12,8 +11,6 @@ import type { Compare, Problem } from './problem.ts'
 import { direct } from './shape.ts'
 import type { DirectShape } from './shape.ts'
 import { enumProblems, numberProblems, stringProblems } from './value-rules.ts'
-
-const MAX_COMPARISONS = 200_000
 
 /** The LENIENT policy assumes that records have only the properties that their schema lists. */
 const ALLOWED_IF_LENIENT = /^(?:(?:ADDITIONAL|UNEVALUATED)_PROPERTIES|PROPERTY|OPTIONAL_PROPERTY|REQUIRED_PROPERTY_WITH_DEFAULT)_/
@@ -29,10 +26,9 @@ export function jsonIncompatibilities(reader: JsonSchema, writer: JsonSchema, ro
 function comparer(lenient: boolean): Compare {
   const results = new PairMap<DirectShape, { problems: readonly Problem[]; reused: boolean }>()
   const passed: [DirectShape, DirectShape][] = []
-  let comparisons = 0
+  const count = stepCounter()
   return function compare(readerShape, writerShape) {
-    comparisons += 1
-    if (comparisons > MAX_COMPARISONS) invalid(`The schemas are too complex to compare: they need more than ${MAX_COMPARISONS} comparisons`)
+    count(1)
     const [reader, writer] = [direct(readerShape), direct(writerShape)]
     let result = results.get(reader, writer)
     if (result !== undefined) {
@@ -41,6 +37,7 @@ function comparer(lenient: boolean): Compare {
     }
     result = { problems: [], reused: false }
     results.set(reader, writer, result)
+    count(stepsFor(reader, writer) + stepsFor(writer, reader))
     const passedBefore = passed.length
     const found = [...shapeProblems(reader, writer, compare)]
     result.problems = found.filter(({ type }) => !(lenient && ALLOWED_IF_LENIENT.test(type))).slice(0, MAX_INCOMPATIBILITIES)
@@ -48,6 +45,12 @@ function comparer(lenient: boolean): Compare {
     else if (result.reused) for (const pair of passed.splice(passedBefore)) results.delete(...pair)
     return result.problems
   }
+}
+
+function stepsFor(shape: DirectShape, other: DirectShape): number {
+  if ('values' in shape) return shape.values.length
+  if ('members' in shape) return shape.members.length
+  return shape.kind === 'object' && other.kind === 'object' ? shape.properties.size * (1 + other.patterns.size) : 1
 }
 
 function shapeProblems(reader: DirectShape, writer: DirectShape, compare: Compare): Iterable<Problem> {

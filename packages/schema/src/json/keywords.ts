@@ -42,8 +42,8 @@ export class Keywords {
     for (const keyword of keywords) {
       const limit = this.number(keyword)
       if (limit === undefined) continue
-if (/^(?:min|max)[A-Z]/.test(keyword) && !Number.isInteger(limit.value)) this.refuse(keyword, 'an integer')
-limits.set(keyword, limit.value)
+      if (/^(?:min|max)[A-Z]/.test(keyword) && !Number.isInteger(limit.value)) this.refuse(keyword, 'an integer')
+      limits.set(keyword, limit.value)
     }
     return limits
   }

@@ -97,8 +97,9 @@ export class ShapeLoader {
     const names = isList ? [...keywords.strings('type')] : [keywords.string('type') ?? []].flat()
     const members = names.map((name) => this.#kind(keywords, name, true))
     const era = this.#isModern(keywords) ? 'modern' : 'old'
-    const implies = (keyword: string): boolean => era === 'modern' && keyword === 'properties' ? keywords.object(keyword).node.size > 0 : node.has(keyword)
-const implied = Object.entries(IMPLYING)
+    const implies = (keyword: string): boolean =>
+      era === 'modern' && keyword === 'properties' ? keywords.object(keyword).node.size > 0 : node.has(keyword)
+    const implied = Object.entries(IMPLYING)
       .filter(([kind]) => !members.some((member) => member.kind === kind))
       .filter(([, implying]) => [...implying.all, ...implying[era]].some(implies))
       .map(([kind]) => this.#kind(keywords, kind, false))
@@ -151,9 +152,9 @@ const implied = Object.entries(IMPLYING)
     const additional = this.#restriction(keywords, 'additionalItems')
     if (Array.isArray(keywords.node.get('items'))) return { items: undefined, tuple: this.#list(keywords, 'items'), additional }
     if (!this.#isModern(keywords)) {
-const items = this.#child(keywords, 'items')
-return { items, tuple: [], additional: items !== undefined && additional?.kind === 'never' ? undefined : additional }
-}
+      const items = this.#child(keywords, 'items')
+      return { items, tuple: [], additional: items !== undefined && additional?.kind === 'never' ? undefined : additional }
+    }
     const tuple = this.#list(keywords, 'prefixItems')
     const rest = this.#restriction(keywords, 'items')
     return tuple.length > 0 || rest?.kind === 'never'

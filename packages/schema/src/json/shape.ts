@@ -65,13 +65,13 @@ export type DirectShape =
 
 export type Shape = DirectShape | (Sourced & { readonly kind: 'ref'; readonly ref: string; readonly target: () => Shape })
 
+const MAX_REF_CHAIN = 32
+
 /** Follows references. Throws InvalidSchemaError if they lead only to each other. */
 export function direct(shape: Shape): DirectShape {
-  const seen = new Set<Shape>()
   let current = shape
-  while (current.kind === 'ref') {
-    if (seen.has(current)) invalid(`Invalid JSON schema: $ref "${current.ref}" leads back to itself`)
-    seen.add(current)
+  for (let followed = 0; current.kind === 'ref'; followed += 1) {
+    if (followed === MAX_REF_CHAIN) invalid(`Invalid JSON schema: $ref "${current.ref}" leads to no schema within ${MAX_REF_CHAIN} steps`)
     current = current.target()
   }
   return current

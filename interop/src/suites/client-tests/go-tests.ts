@@ -8,18 +8,24 @@ import type { TestResult } from './verdict.ts'
 const TIMEOUT_MS = 1_800_000
 const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = { PASS: 'passed', SKIP: 'skipped' }
 
-/** Runs `go COMMAND -o PROGRAM PACKAGE` in a module (`path@version`) unless the program exists, and returns the program. */
-export async function buildInModule(module: string, command: readonly string[], goPackage: string): Promise<string> {
-  const program = join(cacheDir, module.replaceAll('/', '-'))
-  if (existsSync(program)) return program
+export interface GoProgram {
+  readonly path: string
+  /** The folder of its package, in which tests expect to run. */
+  readonly cwd: string
+}
+
+/** Runs `go COMMAND -o PROGRAM` in a package of a module (`path@version`) unless the program exists, and returns the program. */
+export async function buildInModule(module: string, command: readonly string[], goPackage: string): Promise<GoProgram> {
+  const path = join(cacheDir, module.replaceAll('/', '-'))
   const { stdout } = await mustRun('go', ['mod', 'download', '-json', module], { cwd: cacheDir, timeoutMs: TIMEOUT_MS })
-  await mustRun('go', [...command, '-o', program, goPackage], { cwd: /"Dir": "(.+)"/.exec(stdout)?.[1], timeoutMs: TIMEOUT_MS })
-  return program
+  const cwd = join(/"Dir": "(.+)"/.exec(stdout)?.[1] ?? '', goPackage)
+  if (!existsSync(path)) await mustRun('go', [...command, '-o', path], { cwd, timeoutMs: TIMEOUT_MS })
+  return { path, cwd }
 }
 
 /** Runs a test program. Throws if a panic or a timeout ends it before its last test. */
 export async function runGoTests(
-  program: string,
+  { path, cwd }: GoProgram,
   only: readonly string[] | undefined,
   flags: readonly string[],
   environment: Record<string, string>,
@@ -31,7 +37,7 @@ export async function runGoTests(
     ...(only ? [`-test.run=^(${only.join('|')})$`] : []),
     ...flags,
   ]
-  const { stdout, stderr } = await run(program, args, { env: { ...process.env, ...environment }, timeoutMs: TIMEOUT_MS + 60_000 })
+  const { stdout, stderr } = await run(path, args, { cwd, env: { ...process.env, ...environment }, timeoutMs: TIMEOUT_MS + 60_000 })
   const outputs = new Map<string, string>()
   const outcomes = new Map<string, TestResult['outcome'] | undefined>()
   let current = ''

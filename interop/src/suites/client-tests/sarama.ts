@@ -12,6 +12,7 @@ import type { BrokerNode, Target } from '../../harness/nodes.ts'
 import { kafkaVersion } from '../../harness/release.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { buildInModule, runGoTests } from './go-tests.ts'
+import type { GoProgram } from './go-tests.ts'
 import { judge } from './verdict.ts'
 import type { TestResult } from './verdict.ts'
 
@@ -25,8 +26,8 @@ const settings = {
   'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PROXIED:PLAINTEXT',
 }
 
-const tests = (): Promise<string> => buildInModule('github.com/IBM/sarama@v1.62.0', ['test', '-c', '-vet=off', '-tags=functional'], '.')
-const toxiproxy = (): Promise<string> => buildInModule('github.com/Shopify/toxiproxy/v2@v2.11.0', ['build'], './cmd/server')
+const tests = (): Promise<GoProgram> => buildInModule('github.com/IBM/sarama@v1.62.0', ['test', '-c', '-vet=off', '-tags=functional'], '.')
+const toxiproxy = (): Promise<GoProgram> => buildInModule('github.com/Shopify/toxiproxy/v2@v2.11.0', ['build'], './cmd/server')
 
 async function addProxiedListener(node: BrokerNode): Promise<void> {
   const [port, upstream] = [29_090 + node.id, `127.0.0.1:${await freePort()}`]
@@ -66,7 +67,7 @@ function serveCompose(cluster: Cluster, folder: string): Server {
 }
 
 async function runTests(target: Target, only: readonly string[] | undefined): Promise<TestResult[]> {
-  const proxy = start(await toxiproxy(), ['-host', '127.0.0.1'], { env: { LOG_LEVEL: 'fatal' } })
+  const proxy = start((await toxiproxy()).path, ['-host', '127.0.0.1'], { env: { LOG_LEVEL: 'fatal' } })
   try {
     await using cluster = await Cluster.prepare([target, target, target, target, target], { settings, quorum: 'static' })
     for (const node of cluster.nodes) await addProxiedListener(node)

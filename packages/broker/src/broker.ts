@@ -357,6 +357,7 @@ export class Broker implements MetadataPublisher {
         config,
         meters: this.#topicMeters,
         log: replicaLog,
+        image: () => this.#metadata.image,
         moves: () => moves,
         replication,
         assigned: (partition, directoryId) => assignments.add(partition, directoryId),

@@ -166,3 +166,13 @@ test('a follower reports a record only after the flush that its topic requires h
   volume.fault = undefined
   assert.ok((await cluster.timeUntil(() => cluster.replica(1, 't').log?.highWatermark === 1)) < 1000)
 })
+
+test('a log that could not be created for lack of memory is created later', async () => {
+  const cluster = await OperatedCluster.start()
+  const { volume } = cluster.nodes.machine(1)
+  volume.fault = (_action, path) => (path.includes('/t-0') ? 'ENOMEM' : undefined)
+  await cluster.create('t', [1])
+  volume.fault = undefined
+  await cluster.run(1500)
+  await cluster.write(1, 't')
+})

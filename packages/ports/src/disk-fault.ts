@@ -1,4 +1,4 @@
-import type { DiskError } from './disk.ts'
+import { DiskError } from './disk.ts'
 
 /**
  * Classifies the operating system's error codes.
@@ -31,4 +31,9 @@ const FAULTS: ReadonlyMap<string, 'passing' | 'broken'> = new Map([
 /** Whether the disk is healthy and a retry may succeed. Unknown codes count as a broken disk. */
 export function isPassing(error: Pick<DiskError, 'code'>): boolean {
   return FAULTS.get(error.code) === 'passing'
+}
+
+/** The error for a change that can be neither undone nor repeated, such as `A truncation`. Even a passing fault then counts as a broken disk. */
+export function incomplete(change: string, error: DiskError): DiskError {
+  return isPassing(error) ? new DiskError('EIO', error.path, `${change} is incomplete: ${error.message}`) : error
 }

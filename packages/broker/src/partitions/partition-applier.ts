@@ -5,6 +5,7 @@ import { configKey, DIRECTORY_LOST, DIRECTORY_UNASSIGNED, ResourceType } from '@
 import type { MetadataDelta, MetadataImage, PartitionRegistration, TopicImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
 import { Refusal } from '@samsa/protocol'
+import { code } from '../error-codes.ts'
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -16,6 +17,7 @@ import { Partition } from './partition.ts'
 
 /** If a change creates this many partitions, their logs are created in later turns, or when they are first used. */
 const MANY_PARTITIONS = 64
+const REOPEN_MS = 1000
 
 export interface PartitionApplierOptions {
   readonly turnParts: TurnParts
@@ -25,6 +27,7 @@ export interface PartitionApplierOptions {
   readonly config: DynamicBrokerConfig
   readonly meters: BrokerTopicMeters
   readonly log: Logger
+  readonly image: () => MetadataImage
   readonly moves: () => LogMoves
   readonly replication: Replication
   /** Called when a replica got a directory that the controller does not know yet. */
@@ -145,11 +148,7 @@ export class PartitionApplier {
     const { turnParts, replication } = this.#options
     const leaderParts = { turn: turnParts.turn, allMeters: meters.all, isrUpdates: replication.isrUpdates }
     const partition = new Partition(topic.name, topic.id, index, registration, meters.of(topic.name), leaderParts)
-    const open = (): void => {
-      this.#openLog(partition, registration.directories[place] ?? DIRECTORY_UNASSIGNED, config())
-      this.#lead(partition, true)
-      this.#options.moves().resume(partition)
-    }
+    const open = (): void => this.#open(partition, registration.directories[place] ?? DIRECTORY_UNASSIGNED, config())
     partitions.add(partition)
     if (!isOneOfMany) {
       open()
@@ -174,6 +173,21 @@ export class PartitionApplier {
         yield
       }
     }
+  }
+
+  #open(partition: Partition, wanted: string, config: LogConfig): void {
+    this.#openLog(partition, wanted, config)
+    this.#lead(partition, true)
+    this.#options.moves().resume(partition)
+  }
+
+  /** Tries again after a temporary lack of file descriptors or memory. */
+  #reopenLater(partition: Partition, wanted: string): void {
+    const { turnParts, partitions, image } = this.#options
+    turnParts.world.clock.after(REOPEN_MS, () => {
+      if (this.#isStopped || partitions.get(partition.topic, partition.index) !== partition) return
+      turnParts.turn.run(() => this.#open(partition, wanted, this.configOf(image(), partition.topic)))
+    })
   }
 
   #openLog(partition: Partition, wanted: string, config: LogConfig): void {
@@ -205,6 +219,8 @@ export class PartitionApplier {
     })
     if (created instanceof Refusal) {
       log.error('cannot open the log of a replica', { partition: partition.name, error: created.errorMessage })
+      const isTemporary = created.errorCode === code.KAFKA_STORAGE_ERROR && !store.directories.some(({ isOffline }) => isOffline)
+      if (isTemporary) return this.#reopenLater(partition, wanted)
       // The controller moves a leadership only if it knows that the directory of the replica is offline.
       if (wanted === DIRECTORY_UNASSIGNED) assigned(partition, DIRECTORY_LOST)
       return

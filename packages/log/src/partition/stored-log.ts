@@ -1,4 +1,4 @@
-import { DiskError, isPassing } from '@samsa/ports'
+import { DiskError, incomplete, isPassing } from '@samsa/ports'
 import type { Clock, Logger } from '@samsa/ports'
 import { errorCodes, Refusal, ZERO_UUID } from '@samsa/protocol'
 import type { LastOfProducer } from '../cleaning/batch-filter.ts'
@@ -472,15 +472,15 @@ export class StoredLog implements PartitionLog {
 
   /** After an incomplete truncation the producers and epochs do not match the segments. Only recovery repairs that, so no fault is temporary. */
   #truncating<T>(onFailure: T, run: () => T): T {
-    return this.#guard(onFailure, run, ({ path, message }) => new DiskError('EIO', path, `A truncation is incomplete: ${message}`))
+    return this.#guard(onFailure, run, 'A truncation')
   }
 
-  #guard<T>(onFailure: T, run: () => T, escalate?: (passing: DiskError) => DiskError): T {
+  #guard<T>(onFailure: T, run: () => T, change?: string): T {
     try {
       return run()
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
-      this.fail(escalate !== undefined && isPassing(error) ? escalate(error) : error)
+      this.fail(change === undefined ? error : incomplete(change, error))
       return onFailure
     }
   }

@@ -72,9 +72,9 @@ for (const [name, run] of Object.entries(OPERATIONS)) {
         for (let turn = 0; turn < 30; turn++) world.pass(1)
         assert.equal(ends, 1, `${code} ${failed()}`)
         if (failed() === undefined) break
-        // Only recovery repairs an incomplete truncation.
-        const isIncomplete = world.logger.lines.some((line) => line.includes('A truncation is incomplete'))
-        assert.ok(!isIncomplete || name === 'a truncation' || name === 'a new start')
+        // Only a restart repairs an incomplete change.
+        const isIncomplete = world.logger.lines.some((line) => line.includes('is incomplete'))
+        assert.ok(!isIncomplete || ['a truncation', 'a new start', 'a deletion'].includes(name))
         assert.deepEqual(world.failures, code === 'EIO' || isIncomplete ? ['/a EIO'] : [], `${code} ${failed()}`)
         if (code === 'EIO') assert.equal(log.read(0, 1000, READ_ALL).errorCode, errorCodes.KAFKA_STORAGE_ERROR)
       }
@@ -94,6 +94,25 @@ test('a store starts with its other directory whichever call of the disk fails',
     assert.equal(store.log('words', 1)?.logEndOffset, 1)
     assert.equal(world.create('more', 0, TOPIC_ID).directory, '/b')
   }
+})
+
+test('a log that a temporary fault kept from loading is not replaced by an empty one', () => {
+  for (let index = 0; ; index++) {
+    const world = new StoreWorld(['/a', '/b'])
+    append(world, world.create('words', 0, TOPIC_ID), 'kept')
+    world.kill()
+    const failed = failCall(world, index, 'ENOMEM')
+    const store = world.open()
+    if (failed() === undefined) break
+    if (store.directoryByPath('/a')?.isOffline === false) assert.equal(world.create('words', 0, TOPIC_ID).logEndOffset, 1, failed())
+  }
+})
+
+test('a stop that could not flush a log is not clean', () => {
+  const { world } = prepared()
+  world.volume.fault = (action, path) => (action === 'sync' && path.endsWith('.log') ? 'ENOMEM' : undefined)
+  world.close(1)
+  assert.equal(world.disk.stat('/a/.kafka_cleanshutdown'), undefined)
 })
 
 test('a log that cannot be created takes its directory offline, and without a directory a store does not open', () => {

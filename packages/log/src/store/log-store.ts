@@ -1,4 +1,4 @@
-import { DiskError, isPassing } from '@samsa/ports'
+import { DiskError, incomplete, isPassing } from '@samsa/ports'
 import type { Logger, Timer } from '@samsa/ports'
 import { Refusal, ZERO_UUID } from '@samsa/protocol'
 import { StoreCompaction } from '../cleaning/store-compaction.ts'
@@ -14,7 +14,7 @@ import { openStoredLog } from '../partition/partition-opener.ts'
 import type { LogSurroundings } from '../partition/partition-opener.ts'
 import { OpenFiles } from '../files/segment-files.ts'
 import { sparingDisk } from '../files/sparing-disk.ts'
-import { runSliced } from './sliced-work.ts'
+import { oneByOne, runSliced } from './sliced-work.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { LogPlace } from '../partition/log-place.ts'
 import { runLoading } from '../recovery/loading.ts'
@@ -105,7 +105,7 @@ class DirectoryLogStore implements LogStore {
         if (directory.open() === 'opened') continue
       } catch (error) {
         if (!(error instanceof DiskError)) throw error
-        this.#fail(directory, error)
+        this.#fail(directory, incomplete('The start', error))
         continue
       }
       for (const other of this.directories) other.release()
@@ -126,7 +126,8 @@ class DirectoryLogStore implements LogStore {
     const loader = new StoreLoader(this.#around, this.#logger, options, {
       adopt: (log) => void (log.isFuture ? this.#future : this.#current).set(nameOf(log), log),
       has: (topic, partition) => this.#current.has(folderName(topic, partition)),
-      failed: (directory, error) => this.#fail(directory, error),
+      // A log that is not loaded would be created again, over its records.
+      failed: (directory, error) => this.#fail(directory, incomplete('The start', error)),
       removeLater: (path, delayMs) => this.#removeTreeLater(path, delayMs),
       unique: () => this.#options.world.random.bytes(16),
       defaultDeleteDelayMs: DEFAULT_FILE_DELETE_DELAY_MS,
@@ -202,7 +203,7 @@ class DirectoryLogStore implements LogStore {
       const log = step.value
       ;(isFuture ? this.#future : this.#current).set(name, log)
       if (isFuture) this.#current.get(name)?.cleaning?.abort()
-      this.#lowerCheckpoints(log)
+      if (!this.#guard(log, () => this.#lowerCheckpoints(log))) return new Refusal('KAFKA_STORAGE_ERROR')
       this.#firstFiles.add(log)
       this.#logger.info('Created log', { partition: name, directory: directory.path })
       return log
@@ -375,16 +376,16 @@ class DirectoryLogStore implements LogStore {
   }
 
   *#closeLogs(logs: readonly StoredLog[], brokerEpoch: number): Generator<void, void> {
-    const closed: StoredLog[] = []
+    const unflushed = new Set<string>()
     for (const log of logs) {
-      if (log.close()) closed.push(log)
+      if (!log.close()) unflushed.add(log.directory)
       yield
     }
     for (const directory of this.directories) {
       try {
         // Without having been loaded, the old marks and checkpoints are still right.
-        const own = closed.filter((log) => log.directory === directory.path && !log.isFuture)
-        if (!directory.isOffline && this.loaded) directory.finish(own, brokerEpoch)
+        const own = logs.filter((log) => log.directory === directory.path && !log.isFuture)
+        if (!directory.isOffline && this.loaded && !unflushed.has(directory.path)) directory.finish(own, brokerEpoch)
       } catch (error) {
         if (!(error instanceof DiskError)) throw error
         this.#fail(directory, error)
@@ -450,7 +451,7 @@ class DirectoryLogStore implements LogStore {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       const directory = this.directories.find(({ path }) => path === log.directory)
-      if (directory !== undefined) this.#fail(directory, error)
+      if (directory !== undefined) this.#fail(directory, incomplete(`A change of ${nameOf(log)}`, error))
       return false
     }
   }
@@ -485,13 +486,6 @@ class DirectoryLogStore implements LogStore {
       }
     })
     this.#timers.add(timer)
-  }
-}
-
-function* oneByOne(logs: readonly StoredLog[], action: (log: StoredLog) => void): Generator<void, void> {
-  for (const log of logs) {
-    action(log)
-    yield
   }
 }
 

@@ -14,3 +14,11 @@ export function runSliced(clock: Clock, steps: Generator<void, void>, done: () =
   }
   clock.after(0, turn)
 }
+
+/** Work with one step for each item. */
+export function* oneByOne<Item>(items: readonly Item[], action: (item: Item) => void): Generator<void, void> {
+  for (const item of items) {
+    action(item)
+    yield
+  }
+}

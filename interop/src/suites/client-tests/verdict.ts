@@ -14,10 +14,12 @@ type TestRun = (target: Target, only: readonly string[] | undefined) => Promise<
 
 /** Runs the tests, or those in `CLIENT_TESTS`, on the target. The tests that fail on Samsa run again on Apache Kafka. */
 export async function judge({ target, log }: SuiteContext, runTests: TestRun): Promise<void> {
-  const results = await runTests(target, process.env['CLIENT_TESTS']?.split(','))
+  const selected = process.env['CLIENT_TESTS']?.split(',')
+  const results = await runTests(target, selected)
   const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ outcome }) => outcome)
   log.note(`${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped: ${skipped.map(({ name }) => name).join(' ')}`)
-  log.check('most tests pass', passed.length > failed.length)
+  if (selected === undefined) log.check('most tests pass', passed.length > failed.length)
+  else log.check('CLIENT_TESTS names a test', results.length > 0)
   if (failed.length === 0) return
   const tests = new Set(failed.map(({ name }) => name.replace(/\/.*/, '')))
   const onKafka = target === 'kafka' ? results : await runTests('kafka', [...tests])

@@ -282,3 +282,16 @@ test('diagnostics channels publish requests and records', async () => {
     [...apis].join(' '),
   )
 })
+
+test('close sends the records that still wait for metadata, and refuses later ones', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  const producer = broker.client().producer()
+  await Promise.all([
+    producer.send({ topic: 't', value: 'a' }),
+    producer.sendBatch('t', [{ value: 'b' }]),
+    producer.close(),
+    assert.rejects(producer.send({ topic: 't', value: 'late' }), /closed/),
+    assert.rejects(producer.sendBatch('t', [{ value: 'late' }]), /closed/),
+  ])
+  assert.deepEqual(await valuesOf(broker, 't'), ['a', 'b'])
+})

@@ -45,6 +45,7 @@ interface Turn {
   readonly isBulk: boolean
 }
 
+const CLOSED = 'The producer is closed'
 const NO_HEADERS: readonly OutgoingHeader[] = []
 /** If `batch.size` is not set, batches grow up to this size when their records do not have to wait longer for it. */
 const BULK_BYTES = 65_536
@@ -70,7 +71,8 @@ export class Producer<K = Data, V = Data> {
   readonly #order = new TopicOrder()
   readonly #incomplete = new IncompleteBatches()
   #firstError: Error | undefined
-  #isClosing = false
+  /** While it is closing, new calls are refused, and the records of earlier calls are still sent. */
+  #life: 'open' | 'closing' | 'closed' = 'open'
   #flushing = 0
   #initialized: Promise<void> | undefined
   /** For records that were enqueued without a callback: the next `flush` reports a failure. */
@@ -161,7 +163,7 @@ export class Producer<K = Data, V = Data> {
    * to `max.block.ms` for metadata, and for free memory if the buffer is full.
    */
   send(record: ProducerRecord<K, V>, options?: OperationOptions): Promise<RecordMetadata> {
-    const topic = this.#order.isEmpty && this.#room.isFree ? this.#topics.get(topicOf(record)) : undefined
+    const topic = this.#life === 'open' && this.#order.isEmpty && this.#room.isFree ? this.#topics.get(topicOf(record)) : undefined
     if (topic === undefined || this.#interceptors.isUsed || this.#serializers.isUsed || (record.partition ?? 0) >= topic.partitionCount)
       return this.#sendSlowly(record, options)
     return new Promise((resolve, reject) => {
@@ -208,6 +210,7 @@ export class Producer<K = Data, V = Data> {
     delivery: PendingBatch,
     options: OperationOptions,
   ): Promise<void> {
+    if (this.#life !== 'open') throw new Error(CLOSED)
     const isSerialized = this.#serializers.isUsed
     checkMany('sendBatch', records, topicName)
     const largest = Array.isArray(records) ? checkRecords(records, isSerialized ? Infinity : this.#maxRequestBytes) : undefined
@@ -245,6 +248,7 @@ export class Producer<K = Data, V = Data> {
    */
   enqueue(record: ProducerRecord<K, V>, callback?: DeliveryCallback): boolean {
     try {
+      if (this.#life !== 'open') throw new Error(CLOSED)
       checkSend('enqueue', record, Infinity)
       const topic = this.#topics.get(record.topic)
       if (topic === undefined)
@@ -363,8 +367,8 @@ export class Producer<K = Data, V = Data> {
 
   /** Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open transaction is aborted. */
   async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
-    if (this.#isClosing) return
-    this.#isClosing = true
+    if (this.#life !== 'open') return
+    this.#life = 'closing'
     const { clock } = this.#cluster.world
     const timeout = Promise.withResolvers<'late'>()
     const timer = options.timeoutMs === undefined ? undefined : clock.after(options.timeoutMs, () => timeout.resolve('late'))
@@ -372,6 +376,7 @@ export class Producer<K = Data, V = Data> {
       const end = await Promise.race([this.#finish(), timeout.promise])
       if (end === 'late') this.#sender.failWaiting(new KafkaTimeoutError('The producer was closed before the record could be sent'))
     } finally {
+      this.#life = 'closed'
       timer?.cancel()
       this.#transactions?.close()
       this.#sender.stop()
@@ -418,7 +423,7 @@ export class Producer<K = Data, V = Data> {
 
   /** Sends a record that has to wait for something. Later records of the topic wait behind it. */
   async #sendSlowly(given: ProducerRecord<K, V>, options: OperationOptions = {}): Promise<RecordMetadata> {
-    if (this.#isClosing) throw new Error('The producer is closed')
+    if (this.#life !== 'open') throw new Error(CLOSED)
     const record = this.#interceptors.onSend(given)
     const work = async (before: Promise<unknown> | undefined): Promise<{ acknowledged: Promise<RecordMetadata> }> => {
       if (before !== undefined) await before
@@ -470,7 +475,7 @@ export class Producer<K = Data, V = Data> {
     delivery: Delivery,
     headers: readonly OutgoingHeader[] | undefined = record.headers,
   ): void {
-    if (this.#isClosing) throw new Error('The producer is closed')
+    if (this.#life === 'closed') throw new Error(CLOSED)
     checkSize(key, value, headers ?? NO_HEADERS, this.#maxRequestBytes)
     const partition = this.#placement.partition(topic, record, key, value)
     this.#transactions?.core.use(partitionKey(topic.name, partition))

@@ -180,6 +180,24 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'members of the same group', heldBy: 'test/walk.test.ts' },
     { line: '`wire-tap.ts`', heldBy: 'test/events.test.ts' },
   ],
+  registry: [
+    {
+      line: 'Only a committed record',
+      faults: [{ file: 'store/log-reader.ts', code: 'readCommitted: true', broken: 'readCommitted: false' }],
+    },
+    {
+      line: 'An id is never',
+      faults: [
+        { file: 'store/log-writer.ts', code: 'transactionalId: this.#settings.groupId', broken: "transactionalId: 'own'" },
+        { file: 'rules/deletion.ts', code: 'value: catalog.maxId(subject)', broken: 'value: 0' },
+      ],
+    },
+    { line: 'is answered after', faults: [{ file: 'store/log-writer.ts', code: 'written.at(-1)?.offset ?? 0', broken: '-1' }] },
+    {
+      line: 'does not start',
+      faults: [{ file: 'store/schemas-topic.ts', code: "policy?.trim() !== 'compact'", broken: "policy === 'delete'" }],
+    },
+  ],
   testing: [
     { line: 'It is the real broker', heldBy: 'test/kafkajs.test.ts' },
     { line: 'ends at once', heldBy: 'test/kafka.test.ts' },

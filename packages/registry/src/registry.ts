@@ -82,7 +82,7 @@ export class Registry implements AsyncDisposable {
   async close(): Promise<void> {
     this.#state = 'closed'
     this.#server.close()
-    await Promise.all([this.#election.close(), this.#writer.release(), this.#reader.close()])
+    await Promise.all([this.#election.close(), this.#writer.close(), this.#reader.close()])
     await this.#cluster.close()
   }
 

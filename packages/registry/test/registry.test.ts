@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
+import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { Kafka } from '@samsa/client'
+import { Cluster, Kafka, PartitionReader } from '@samsa/client'
 import { BOOTSTRAP, schemaNamed, SimulatedRegistries } from '../scenarios/simulated-registries.ts'
 import type { SimulatedClient } from '../scenarios/simulated-registries.ts'
 import { startRegistry } from '../src/registry-server.ts'
@@ -9,6 +10,7 @@ import { deleteSubject } from '../src/rules/deletion.ts'
 import { Catalog } from '../src/state/catalog.ts'
 import { decodeRecord, encodeRecord } from '../src/state/records.ts'
 import type { EncodedRecord } from '../src/state/records.ts'
+import { guidOf } from '../src/state/schema-content.ts'
 
 const testdata = (name: string): string => readFileSync(new URL(`../testdata/${name}`, import.meta.url), 'utf8')
 const kafkaOf = ({ world }: SimulatedClient): Kafka => new Kafka({ world, bootstrapServers: BOOTSTRAP })
@@ -78,6 +80,37 @@ test('a topic that could lose schemas or their order is refused', () =>
       )
   }))
 
+// Karapace 3.15.2 wrote these records and gave these responses.
+test("a node continues on Karapace's topic with the same ids", () =>
+  shared.run(async (client) => {
+    const rows = (name: string) => Array.from(testdata(name).matchAll(/.+/g), ([line]) => JSON.parse(line))
+    const topic = 'karapace'
+    await using kafka = kafkaOf(client)
+    await kafka.admin().createTopics([{ name: topic, configs: { 'cleanup.policy': 'compact' } }])
+    await kafka.producer().sendBatch(topic, rows('karapace-records.jsonl'))
+    const registry = await startRegistry({ ...shared.optionsFor(client.world, client.host), topic, groupId: topic })
+    for (const [line, body, response] of rows('karapace-responses.jsonl')) {
+      // Karapace has sorted the keys of JSON Schemas.
+      if (body?.schemaType === 'JSON') await client.send(client.host, 'PUT /config/users-value', { normalize: true })
+      const compare = Array.isArray(response) ? assert.deepEqual : assert.partialDeepStrictEqual
+      void compare(await client.send(client.host, line, body ?? undefined), response)
+    }
+    assert.equal(await client.register(client.host, 'New'), 10)
+    await client.send(client.host, 'DELETE /config')
+    await registry.close()
+
+    await using cluster = new Cluster({ world: client.world, bootstrapServers: BOOTSTRAP })
+    const reader = new PartitionReader(cluster)
+    await reader.assign([{ topic, partition: 0, offset: 0 }])
+    const keys = (await reader.poll()).flatMap((each) => Array.from(each.records(), ({ key }) => String(key)))
+    assert.deepEqual(keys.slice(-4), [
+      schemaRecord('New', 10).key,
+      '{"keytype":"CONFIG","magic":0}',
+      '{"keytype":"CONFIG","subject":null,"magic":0}',
+      '{"keytype":"NOOP","magic":0}',
+    ])
+  }))
+
 test('the other node takes over from a dead leader, and reads continue without the broker', async () => {
   const cluster = new SimulatedRegistries(2)
   const leader = cluster.start('a')
@@ -102,6 +135,12 @@ test('the id of a removed schema stays used after compaction', () => {
   for (const isPermanent of [false, true]) log.push(...deleteSubject(replayed(log), 'B', isPermanent).records.map(encodeRecord))
   const compacted = log.filter((each) => each.value !== null && each === log.findLast(({ key }) => key === each.key))
   assert.deepEqual([replayed(compacted).subjects, replayed(compacted).maxId('')], [['A'], 2])
+})
+
+test('a guid is the digest of the text, the references and the sorted metadata', () => {
+  const references = [{ name: 'N', subject: 's', version: 258 }]
+  const content = { schemaType: 'AVRO', schema: '"N"', references, metadata: { properties: { 9: 'b', 10: 'a' } } }
+  assert.equal(guidOf(content).replaceAll('-', ''), hash('md5', '"N"Ns\0\0\x01\x02\x0110a9b'))
 })
 
 test('a record cannot give an id to a second schema', () => {

@@ -34,30 +34,35 @@ export interface EncodedRecord {
 export const NOOP: EncodedRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
 
 export function encodeRecord(record: RegistryRecord): EncodedRecord {
-  const [key, value] = jsonOf(record)
-  return { key: JSON.stringify(key), value: record.value === undefined ? null : JSON.stringify(value) }
+  return { key: encodeKey(record), value: record.value === undefined ? null : JSON.stringify(valueJson(record)) }
 }
 
 /** Compaction compares the bytes of keys, so the order of their members matters. */
-function jsonOf(record: RegistryRecord): [key: object, value: unknown] {
+export function encodeKey(record: RegistryRecord): string {
+  const { type: keytype, subject } = record
+  if (keytype === 'SCHEMA') return JSON.stringify({ keytype, subject, version: record.version, magic: 1 })
+  if (keytype === 'CONTEXT') return JSON.stringify({ keytype, tenant: 'default', context: contextName(subject), magic: 0 })
+  if (keytype === 'MAX_ID') return JSON.stringify({ keytype: 'NOOP', context: contextName(subject), magic: 0 })
+  return JSON.stringify({ keytype, subject: subject || undefined, magic: 0 })
+}
+
+function valueJson(record: RegistryRecord): object | undefined {
   const subject = record.subject || undefined
-  const key = { keytype: record.type, subject, magic: 0 }
-  const context = { tenant: 'default', context: contextName(record.subject) }
   switch (record.type) {
     case 'SCHEMA':
-      return [{ keytype: 'SCHEMA', subject, version: record.version, magic: 1 }, record.value && schemaJson(record.value)]
+      return record.value && schemaJson(record.value)
     case 'CONFIG':
-      return [key, { subject, ...record.value }]
+      return { subject, ...record.value }
     case 'MODE':
-      return [key, { subject, mode: record.value }]
+      return { subject, mode: record.value }
     case 'CONTEXT':
-      return [{ keytype: 'CONTEXT', ...context, magic: 0 }, context]
+      return { tenant: 'default', context: contextName(record.subject) }
     case 'DELETE_SUBJECT':
-      return [key, { subject, version: record.value }]
+      return { subject, version: record.value }
     case 'CLEAR_SUBJECT':
-      return [key, { subject }]
+      return { subject }
     case 'MAX_ID':
-      return [{ keytype: 'NOOP', context: context.context, magic: 0 }, { maxId: record.value }]
+      return { maxId: record.value }
   }
 }
 
@@ -70,7 +75,7 @@ function schemaJson(stored: SchemaVersion): object {
 const keyShape = objectOf({ keytype: text, subject: text, version: int, context: text })
 const valueShape = objectOf({ ...versionMembers, md5: text, deleted: flag, maxId: int })
 
-/** Returns undefined for a record without an effect, or of an unknown type. Throws if it is malformed. */
+/** Returns undefined for a record without an effect, or of an unknown type. Throws if it is malformed. Karapace's tombstones are empty. */
 export function decodeRecord(encoded: EncodedRecord, timestampMs: number): RegistryRecord | undefined {
   const { keytype: type, subject = '', version, context } = keyShape(parseJson(encoded.key), 'key')
   const read = <T>(shape: (value: unknown, path: string) => T): T | undefined =>

@@ -5,7 +5,7 @@ import type { Record } from '@samsa/protocol'
 import { errors, messageOf } from '../errors.ts'
 import { TIMEOUT_MS } from '../options.ts'
 import type { Catalog } from '../state/catalog.ts'
-import { decodeRecord } from '../state/records.ts'
+import { decodeRecord, encodeKey } from '../state/records.ts'
 import { Conditions, inSlices } from '../waiting.ts'
 
 const FETCH_WAIT_MS = 2000
@@ -21,6 +21,7 @@ export class LogReader {
   readonly #catalog: Catalog
   readonly #log: Logger
   readonly #conditions: Conditions
+  readonly #otherSpellings = new Map<string, Set<string>>()
   #nextOffset = 0
   /** The requests for the end offset: how many callers need, how many have begun and ended, and the last result. */
   readonly #probes = { wanted: 0, begun: 0, ended: 0, endOffset: 0 }
@@ -54,6 +55,11 @@ export class LogReader {
         throw new Error(`The topic ${topic} was deleted and created again`)
       for (const each of fetched) await inSlices(this.#cluster.world.clock, each.records(), (record) => this.#apply(record))
     }
+  }
+
+  /** The key, and the other spellings that it has in the topic. Compaction would keep an old record with a spelling that is not written. */
+  spellingsOf(key: string): string[] {
+    return [key, ...(this.#otherSpellings.get(key) ?? [])]
   }
 
   /** Resolves when the record at `offset` is applied. */
@@ -91,8 +97,12 @@ export class LogReader {
 
   #apply({ key, value, timestamp, offset }: Record): void {
     try {
-      const record = decodeRecord({ key: String(key), value: value && String(value) }, timestamp)
-      if (record !== undefined) this.#catalog.apply(record)
+      const spelling = String(key)
+      const record = decodeRecord({ key: spelling, value: value && String(value) }, timestamp)
+      if (record === undefined) return
+      this.#catalog.apply(record)
+      const own = encodeKey(record)
+      if (own !== spelling) this.#otherSpellings.set(own, new Set(this.#otherSpellings.get(own)).add(spelling))
     } catch (error) {
       this.#log.error('The registry skips an invalid record', { topic: this.#topic, offset, reason: messageOf(error) })
     }

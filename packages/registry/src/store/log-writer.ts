@@ -8,6 +8,8 @@ import type { Change, EncodedRecord } from '../state/records.ts'
 import type { Election } from './election.ts'
 import type { LogReader } from './log-reader.ts'
 
+const CLOSE_MS = 1000
+
 /**
  * Runs the leader's writes one after another, each in a transaction. All nodes use the same transactional id, so a node that begins to
  * write fences the previous writer (KIP-98). It then reads to the end of the topic: a decision on older state can never be committed.
@@ -48,8 +50,17 @@ export class LogWriter {
     return written
   }
 
+  /** Ends the topic with a record outside a transaction, because Karapace does not become ready on a topic that ends with a marker. */
+  async close(): Promise<void> {
+    if (this.#current === undefined) return
+    await this.#release()
+    const producer = new Producer(this.#cluster, { enableIdempotence: false, maxBlockMs: CLOSE_MS })
+    producer.send({ topic: this.#settings.topic, ...NOOP }).catch(() => undefined)
+    await producer.close({ timeoutMs: CLOSE_MS }).catch(() => undefined)
+  }
+
   /** Closes the producer. The next write starts a new one. */
-  async release(): Promise<void> {
+  async #release(): Promise<void> {
     const producer = this.#current?.producer
     this.#current = undefined
     await producer?.close({ timeoutMs: 0 }).catch(() => undefined)
@@ -59,7 +70,7 @@ export class LogWriter {
     if (!this.#election.isSelf(await this.#election.awaitLeader())) throw errors.unknownLeader()
     const { term } = this.#election
     if (this.#current?.term === term) return this.#current.producer
-    await this.release()
+    await this.#release()
     const producer = new Producer(this.#cluster, { transactionalId: this.#settings.groupId, maxBlockMs: TIMEOUT_MS })
     this.#current = { producer }
     await producer.initTransactions()
@@ -70,7 +81,8 @@ export class LogWriter {
 
   async #commit(producer: Producer, records: readonly EncodedRecord[]): Promise<void> {
     const { topic } = this.#settings
-    const written = await producer.transaction(() => producer.sendAll(records.map((record) => ({ topic, partition: 0, ...record }))))
+    const outgoing = records.flatMap(({ key: own, value }) => this.#reader.spellingsOf(own).map((key) => ({ topic, key, value })))
+    const written = await producer.transaction(() => producer.sendAll(outgoing))
     await this.#reader.reach(written.at(-1)?.offset ?? 0)
   }
 
@@ -79,7 +91,7 @@ export class LogWriter {
     try {
       return await work
     } catch (error) {
-      await this.release()
+      await this.#release()
       if (error instanceof RestError) throw error
       if (KafkaClientError.is(error, 'MESSAGE_TOO_LARGE')) throw errors.tooLarge()
       throw error instanceof KafkaTimeoutError ? errors.timeout(error.message) : errors.store(error)

@@ -4,6 +4,7 @@ import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
 import { registry } from './registry/command-line.ts'
+import { schemas } from './schemas/command-line.ts'
 import { doctor, secure } from './security/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
@@ -34,6 +35,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   transactions(root, terminal, exit)
   access(root, terminal)
   registry(root, terminal)
+  schemas(root, terminal, exit)
   tool(root, terminal)
   completion(root, terminal)
   return root

@@ -1,0 +1,71 @@
+import { InvalidArgumentError, Option } from 'commander'
+import type { Command } from 'commander'
+import { outputOption } from '../options.ts'
+import type { Terminal } from '../terminal.ts'
+import type { FileOptions } from './deployment.ts'
+import type { SchemasOptions } from './registry-connection.ts'
+
+const FILES = '.avsc, .json and .proto files or their folders; orders-value.avsc has the subject orders-value'
+
+/** `samsa schemas`, for any registry with Confluent's REST API. */
+export function schemas(root: Command, terminal: Terminal, exit: (code: number) => void): void {
+  const command = root.command('schemas').description('register, check, read and move the schemas of a registry')
+  const subjects = () => import('./subjects.ts')
+  const deployment = () => import('./deployment.ts')
+  const archive = () => import('./archive.ts')
+  verb(command, 'list', 'list the subjects')
+    .addOption(outputOption())
+    .action(async (options) => await (await subjects()).list(terminal, options))
+  verb(command, 'get', 'print a schema')
+    .argument('[subject]')
+    .argument('[version]', 'a number, or latest', version, 'latest')
+    .option('--id <id>', 'the id or the guid of the schema, instead of a subject')
+    .addOption(outputOption())
+    .action(async (subject, wanted, options) => await (await subjects()).get(terminal, subject, wanted, options))
+  withFiles(verb(command, 'register', 'register schema files with their imports, if all of them are compatible'))
+    .option('--normalize', 'store the normalized form')
+    .action(async (paths: string[], options: FileOptions) => exit(await (await deployment()).register(terminal, paths, options)))
+  withFiles(verb(command, 'check', 'compare schema files with the registry; the exit code is 1 if one is incompatible')).action(
+    async (paths: string[], options: FileOptions) => exit(await (await deployment()).check(terminal, paths, options)),
+  )
+  verb(command, 'diff', 'show what has changed between two versions; by default between the last two')
+    .argument('<subject>')
+    .argument('[from]', 'a version', version)
+    .argument('[to]', 'a version', version, 'latest')
+    .action(async (subject, from, to, options) => await (await subjects()).diff(terminal, subject, { from, to }, options))
+  verb(command, 'delete', 'delete a subject or one version; its records stay readable')
+    .argument('<subject>')
+    .argument('[version]', 'a number, or latest', version)
+    .option('--permanent', 'remove what was deleted before; its records can no longer be read')
+    .action(async (subject, wanted, options) => await (await subjects()).remove(terminal, subject, wanted, options))
+  verb(command, 'export', 'print all schemas with their ids, versions and settings as JSON').action(
+    async (options: SchemasOptions) => await (await archive()).exportArchive(terminal, options),
+  )
+  verb(command, 'import', 'add an export to a registry, with the same ids and versions')
+    .argument('[file]', 'by default standard input')
+    .action(async (file: string | undefined, options: SchemasOptions) => await (await archive()).importArchive(terminal, file, options))
+}
+
+function verb(parent: Command, name: string, description: string): Command {
+  return parent
+    .command(name)
+    .description(description)
+    .addOption(
+      new Option('-r, --registry <url,…>', 'the registry; by default schema.registry.url in the client file, or 127.0.0.1:8081').env(
+        'SCHEMA_REGISTRY_URL',
+      ),
+    )
+    .addOption(new Option('--command-config <file>', 'a client file with the certificates and the password').env('SAMSA_COMMAND_CONFIG'))
+}
+
+function withFiles(command: Command): Command {
+  return command
+    .argument('<path...>', FILES)
+    .option('-s, --subject <name>', 'the subject of the one file that no other imports')
+    .addOption(outputOption())
+}
+
+function version(text: string): number | 'latest' {
+  if (!/^(?:latest|[1-9]\d{0,9})$/.test(text)) throw new InvalidArgumentError('Expected a number from 1, or latest.')
+  return text === 'latest' ? text : Number(text)
+}

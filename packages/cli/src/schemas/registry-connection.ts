@@ -1,0 +1,50 @@
+import { SaslSettings, tlsSettingsOf } from '@samsa/auth'
+import { sslConfigOf } from '@samsa/client'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { RegistryError, SchemaRegistryClient } from '@samsa/serde'
+import { clientProperties } from '../connection.ts'
+import { REGISTRY_PORT } from '../start/ports.ts'
+import { CommandError } from '../terminal.ts'
+import { messageOf } from '../words.ts'
+
+export interface SchemasOptions {
+  readonly registry?: string | undefined
+  readonly commandConfig?: string | undefined
+  readonly output?: string
+}
+
+/** A client with the certificates and the password of the client file. A password in the URL has priority. */
+export async function registryClient(options: SchemasOptions): Promise<SchemaRegistryClient> {
+  const file = new Map(Object.entries(await clientProperties(options)))
+  const world = createNodeWorld()
+  const usesTls = /SSL\s*$/i.test(file.get('security.protocol') ?? '')
+  const url = options.registry ?? file.get('schema.registry.url') ?? `${usesTls ? 'https' : 'http'}://127.0.0.1:${REGISTRY_PORT}`
+  try {
+    const mechanism = file.get('sasl.mechanism') ?? ''
+    const sasl = new SaslSettings({ mechanism, textOf: (key) => file.get(key), sections: ['KafkaClient'], disk: world.disk })
+    const [username, password] = [sasl.text('sasl.username', 'username'), sasl.text('sasl.password', 'password')]
+    // A password that the cluster gets only through TLS is never sent without it.
+    const inherits = username !== undefined && password !== undefined && !url.includes('@') && !(usesTls && /http:/i.test(url))
+    const basicAuth = inherits ? { username, password } : undefined
+    const tls = tlsSettingsOf(sslConfigOf(file), world.disk)
+    return new SchemaRegistryClient({
+      url,
+      world,
+      basicAuth,
+      bearerToken: file.get('bearer.auth.token'),
+      tls: /https:/i.test(url) ? tls : undefined,
+    })
+  } catch (error) {
+    throw new CommandError(messageOf(error))
+  }
+}
+
+/** Undefined if the registry reports that the subject or its setting does not exist. A plain 404 is a wrong URL, and stays an error. */
+export async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
+  try {
+    return await response
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
+    throw error
+  }
+}

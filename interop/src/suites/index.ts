@@ -47,8 +47,11 @@ import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
+import { registryGuide } from './registry/registry-guide.ts'
 import { registryJudge } from './registry/registry-judge.ts'
 import { registryKills } from './registry/registry-kills.ts'
+import { registryPython } from './registry/registry-python.ts'
+import { registrySecurity } from './registry/registry-security.ts'
 import { rollingRestart } from './rolling-restart.ts'
 import { runtimes } from './runtimes.ts'
 import { avroCompatibility } from './schema-formats/avro-compatibility.ts'
@@ -128,7 +131,9 @@ export const suites: readonly Suite[] = [
   registryKills,
   avroCompatibility,
   protoc,
-  realInput,
+  registryGuide,
+  registrySecurity,
+  registryPython,
   apacheTests,
   ...clusterGuideSuites,
   ...securityGuideSuites,

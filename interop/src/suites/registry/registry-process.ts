@@ -27,6 +27,10 @@ export class RegistryProcess implements AsyncDisposable {
     ])
   }
 
+  get pid(): number {
+    return this.#child?.pid ?? -1
+  }
+
   async start(): Promise<this> {
     const [program = '', ...args] = this.#command
     const from = this.output.length

@@ -14,12 +14,13 @@ const CONNECTIONS = 32
 
 const fields = Array.from({ length: 10 }, (_, at) => ({ name: `field${at}`, type: at % 2 === 0 ? 'string' : 'long' }))
 const schemaOf = (id: number): string => JSON.stringify({ type: 'record', name: `Event${id}`, fields })
+const bodyTemplate = JSON.stringify({ schema: schemaOf(0) })
 const request = (line: string, body = ''): string => `${line} HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n${body}`
 
 const lookups: Record<string, (id: number) => string> = {
   'by id': (id) => request(`GET /schemas/ids/${id}`),
   'of the latest version': (id) => request(`GET /subjects/s${id}/versions/latest`),
-  'by schema text': (id) => request(`POST /subjects/s${id}`, JSON.stringify({ schema: schemaOf(id) })),
+  'by the stored text': (id) => request(`POST /subjects/s${id}`, bodyTemplate.replace('Event0', `Event${id}`)),
 }
 
 const node = await BrokerNode.start('samsa')

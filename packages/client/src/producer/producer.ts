@@ -405,8 +405,7 @@ export class Producer<K = Data, V = Data> {
   }
 
   #metadata(topic: string, options: OperationOptions): ReturnType<Cluster['topic']> {
-    const autoCreate = this.#values.allowAutoCreateTopics
-    return this.#cluster.topic(topic, { autoCreate, timeoutMs: this.#blockMs(options), ...options })
+    return this.#cluster.topic(topic, { autoCreate: this.#values.allowAutoCreateTopics, timeoutMs: this.#blockMs(options), ...options })
   }
 
   async #topic(name: string, options: OperationOptions): Promise<TopicQueues> {

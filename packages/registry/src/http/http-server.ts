@@ -26,6 +26,7 @@ export class HttpServer {
   readonly #clock: Clock
   readonly #serve: Serve
   #timer: Timer | undefined
+  #turn: Promise<void> | undefined
 
   /** `serve` must not reject. */
   constructor(clock: Clock, serve: Serve) {
@@ -55,7 +56,18 @@ export class HttpServer {
     const headers = ['Content-Type', acceptedType(request) ?? MEDIA_TYPE, 'Content-Length', String(Buffer.byteLength(body))]
     if (status === 401) headers.push('WWW-Authenticate', 'Basic realm="Samsa", charset="UTF-8"')
     response.sendDate = false
+    await this.#endOfTurn()
     response.writeHead(status, status === 204 ? [] : headers).end(body)
+  }
+
+  /** The responses of one turn of the event loop are sent together, which wakes their clients less often. */
+  #endOfTurn(): Promise<void> {
+    return (this.#turn ??= new Promise((resolve) => {
+      this.#clock.after(0, () => {
+        this.#turn = undefined
+        resolve()
+      })
+    }))
   }
 
   #sweep(): void {

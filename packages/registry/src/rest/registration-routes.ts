@@ -2,7 +2,7 @@ import type { Operation } from '@samsa/auth'
 import type { SchemaTags } from '@samsa/schema'
 import { errors, INVALID_SCHEMA, RestError } from '../errors.ts'
 import { compatibilityMessages } from '../rules/compatibility.ts'
-import { findMatch, inAnyContext, missingIn, withInheritedContract } from '../rules/lookup.ts'
+import { findMatch, findVerbatim, inAnyContext, missingIn, withInheritedContract } from '../rules/lookup.ts'
 import { alreadyRegistered, newCandidate, register } from '../rules/registration.ts'
 import type { Registration } from '../rules/registration.ts'
 import { checkRuleSet, mergedRuleSets, metadataShape, ruleSetShape, withoutRules } from '../state/data-contract.ts'
@@ -78,11 +78,15 @@ function registrationOf(call: Call, operation: Operation): Registration {
   const body = call.body(registrationShape)
   const { schemaTagsToAdd: add = [], schemaTagsToRemove: remove = [], propagateSchemaTags: inherit = false } = body
   const editsTags = add.length + remove.length > 0
-  const { schemaType = 'AVRO', schema = '', id = -1, version = editsTags ? LATEST : 0 } = body
-  for (const reference of body.references ?? []) call.require('Describe', qualified(reference.subject, contextOf(subject)))
+  const { schemaType = 'AVRO', schema = '', references, metadata, ruleSet, id = -1, version = editsTags ? LATEST : 0 } = body
+  for (const reference of references ?? []) call.require('Describe', qualified(reference.subject, contextOf(subject)))
   return {
-    ...contentOf({ ...body, schemaType, schema }),
     subject,
+    schemaType,
+    schema,
+    references,
+    metadata,
+    ruleSet,
     id: id < 0 ? undefined : id,
     version: version === 0 ? undefined : Math.max(version, LATEST),
     normalize: (call.flag('normalize') || settings.config(subject).normalize === true) && !settings.isImporting(subject),
@@ -128,6 +132,8 @@ function lookUp(call: Call, request: Registration): SchemaVersion {
   const find = (subject: string): SchemaVersion | undefined => {
     const versions = withDeleted ? catalog.versions(subject) : catalog.liveVersions(subject)
     if (isEmpty || versions.length === 0 || !call.canRead(subject)) return undefined
+    const verbatim = findVerbatim(request, versions)
+    if (verbatim !== undefined) return verbatim
     const candidate = parser.candidate(subject, request, request)
     return findMatch(parser, candidate, versions) ?? findMatch(parser, withInheritedContract(catalog, subject, candidate), versions)
   }

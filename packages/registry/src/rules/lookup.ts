@@ -36,8 +36,8 @@ export function versionsWithId(catalog: Catalog, id: number, hint: string): read
 
 /** The newest of `versions` with the same content, otherwise the newest equivalent one. Confluent's API has `ts` and `deleted` only for the latter. */
 export function findMatch(parser: SchemaParser, candidate: Candidate, versions: readonly SchemaVersion[]): SchemaVersion | undefined {
-  const same = versions.findLast((each) => isSameContent(each, candidate))
-  if (same !== undefined) return withoutStatus(same)
+  const same = findVerbatim(candidate, versions)
+  if (same !== undefined) return same
   let fingerprint: string | undefined
   return versions.findLast(
     (each) =>
@@ -46,6 +46,15 @@ export function findMatch(parser: SchemaParser, candidate: Candidate, versions: 
       hasMetadata(each, candidate.metadata) &&
       parser.fingerprint(each) === (fingerprint ??= fingerprintOf(candidate.parsed)),
   )
+}
+
+/** Most clients send the text as it is stored, which needs no parsing. */
+export function findVerbatim(
+  content: SchemaContent & { readonly normalize?: boolean },
+  versions: readonly SchemaVersion[],
+): SchemaVersion | undefined {
+  const same = content.normalize ? undefined : versions.findLast((each) => isSameContent(each, content))
+  return same && withoutStatus(same)
 }
 
 export function withoutStatus(stored: SchemaVersion): SchemaVersion {

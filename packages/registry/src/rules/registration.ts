@@ -10,7 +10,7 @@ import type { SchemaContent, SchemaVersion } from '../state/schema-content.ts'
 import { wrongMode } from '../state/settings.ts'
 import { contextOf } from '../state/subject-name.ts'
 import { compatibilityMessages } from './compatibility.ts'
-import { findMatch, VERSION_PROPERTY, withInheritedContract, withoutStatus } from './lookup.ts'
+import { findMatch, findVerbatim, VERSION_PROPERTY, withInheritedContract, withoutStatus } from './lookup.ts'
 import { withRestError } from './schema-parser.ts'
 import type { Candidate, RegistryView } from './schema-parser.ts'
 
@@ -37,7 +37,8 @@ export function alreadyRegistered({ catalog, parser }: RegistryView, request: Re
   const live = catalog.liveVersions(subject)
   const versions =
     version === LATEST ? live.slice(-1) : live.filter((each) => version === undefined || (each.version === version && each.id === id))
-  const found = findMatch(parser, parser.candidate(subject, request, request), havingId(versions, id))
+  const eligible = havingId(versions, id)
+  const found = findVerbatim(request, eligible) ?? findMatch(parser, parser.candidate(subject, request, request), eligible)
   return found && version === LATEST ? live.at(-1) : found
 }
 

@@ -253,7 +253,7 @@ export class Broker implements MetadataPublisher {
     this.#log.info('stopping')
     // After a failure the controller has stopped, so a controlled shutdown is not possible.
     const isOrderly = this.#options.config.current.get('controlled.shutdown.enable') && !this.#hasFailed
-    if (isOrderly) await lifecycle.controlledShutdown(STOP_GRACE_MS)
+    if (isOrderly) await lifecycle.controlledShutdown()
     lifecycle.stop()
   }
 

@@ -55,6 +55,8 @@ export class BrokerLifecycle {
   #wantsShutdown = false
   #timer: Timer | undefined
   #registrationRetry: Timer | undefined
+  /** Ends a controlled shutdown if no controller answers. */
+  #silence: Timer | undefined
   #heartbeatInFlight = false
   /** Failed directories that the controller has not acknowledged, with the timers that stop the broker. */
   readonly #unreported = new Map<string, Timer>()
@@ -101,17 +103,19 @@ export class BrokerLifecycle {
     })
   }
 
-  /** Resolves when the controller allows the shutdown, or after `timeoutMs`. */
-  controlledShutdown(timeoutMs: number): Promise<void> {
+  /** Resolves when the controller allows the shutdown, has not answered for five seconds, or has refused it for five minutes. */
+  controlledShutdown(): Promise<void> {
     if (this.#epoch < 0 || this.#wantsShutdown) return Promise.resolve()
     this.#state = 'PENDING_CONTROLLED_SHUTDOWN'
     this.#wantsShutdown = true
     return new Promise((resolve) => {
-      const limit = this.#options.clock.after(timeoutMs, resolve)
+      const limit = this.#options.clock.after(SHUTDOWN_LIMIT_MS, () => this.#giveUpShutdown('the controller did not allow it in time'))
       this.#mayStop = () => {
         limit.cancel()
+        this.#silence?.cancel()
         resolve()
       }
+      this.#expectAnswer()
       this.heartbeatNow()
     })
   }
@@ -212,6 +216,7 @@ export class BrokerLifecycle {
     }
     this.#lastRefusal = undefined
     if (this.#wantsShutdown) {
+      this.#expectAnswer()
       if (response.shouldShutDown === true) this.#mayStop?.()
       else this.#schedule(Math.min(heartbeatIntervalMs, SHUTDOWN_HEARTBEAT_MS))
       return
@@ -230,11 +235,24 @@ export class BrokerLifecycle {
     this.#schedule(soon ? UNFENCE_RETRY_MS : heartbeatIntervalMs)
   }
 
+  #expectAnswer(): void {
+    this.#silence?.cancel()
+    this.#silence = this.#options.clock.after(SHUTDOWN_SILENCE_MS, () => this.#giveUpShutdown('no active controller answers'))
+  }
+
+  #giveUpShutdown(reason: string): void {
+    this.#options.log.warn('stopping without a controlled shutdown', { reason })
+    this.#mayStop?.()
+  }
+
   #schedule(delayMs: number): void {
     this.#timer?.cancel()
     this.#timer = this.#options.clock.after(delayMs, () => this.#heartbeat())
   }
 }
 
+const SHUTDOWN_LIMIT_MS = 300_000
+/** Longer than an election. The last node of a cluster that is being stopped waits this long. */
+const SHUTDOWN_SILENCE_MS = 5000
 const SHUTDOWN_HEARTBEAT_MS = 50
 const UNFENCE_RETRY_MS = 10

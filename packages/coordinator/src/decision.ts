@@ -15,8 +15,10 @@ export interface AppendEffect<Record, Outside = never> {
   readonly isSplittable: boolean
   /** Whether the host calls `apply` with the records when they are written. */
   readonly isApplied: boolean
-  /** Whether `done` may get an error after a timeout, although the records stay applied and may still be committed. */
-  readonly mayTimeOut?: boolean
+  /** Called with the error code for clients if the commit takes too long. The records may still be committed, and `done` follows in any case. */
+  readonly overdue?: AppendEffect<Record, Outside>['done'] | undefined
+  /** The time until `overdue`; by default the commit timeout of the host. */
+  readonly timeoutMs?: number
   /** The producer if the batch is part of a transaction. The records take effect when its marker is written. */
   readonly producer?: BatchProducer
   /** Called when the records are committed, or with the error code for clients if they are not. Returns further effects. */
@@ -54,6 +56,25 @@ interface Failed {
 
 type Done<Record, Outside> = (later: Decision<Record, Outside>, errorCode: number) => void
 
+interface AppendOptions<Record, Outside> extends Partial<
+  Pick<AppendEffect<Record>, 'isSplittable' | 'isApplied' | 'producer' | 'timeoutMs'>
+> {
+  /** Whether `done` gets an error if the commit takes too long, although the records stay applied and may still be committed. */
+  readonly mayTimeOut?: boolean
+  /** For a `done` that needs the real outcome: this answers the request if the commit takes too long. See `once`. */
+  readonly overdue?: Done<Record, Outside>
+}
+
+/** Ignores all calls but the first, for an answer that is sent after a timeout or after the commit. */
+export function once<Later>(answer: (later: Later, errorCode: number) => void): typeof answer {
+  let isAnswered = false
+  return (later, errorCode) => {
+    if (isAnswered) return
+    isAnswered = true
+    answer(later, errorCode)
+  }
+}
+
 /** Collects the effects of one decision. */
 export class Decision<Record, Outside = never> {
   readonly nowMs: number
@@ -72,24 +93,23 @@ export class Decision<Record, Outside = never> {
   }
 
   /** Adds an append. `done` is called with its result. */
-  append(
-    records: readonly Record[],
-    done: Done<Record, Outside>,
-    options: Partial<Pick<AppendEffect<Record>, 'isSplittable' | 'isApplied' | 'mayTimeOut' | 'producer'>> = {},
-  ): void {
+  append(records: readonly Record[], done: Done<Record, Outside>, options: AppendOptions<Record, Outside> = {}): void {
+    const ended = options.mayTimeOut === true ? once(done) : done
+    const overdue = options.mayTimeOut === true ? ended : options.overdue
     this.effects.push({
       do: 'append',
       records,
       isSplittable: false,
       isApplied: true,
       ...options,
-      done: (nowMs, errorCode) => decide(nowMs, (later) => done(later, errorCode)),
+      done: (nowMs, errorCode) => decide(nowMs, (later) => ended(later, errorCode)),
+      overdue: overdue && ((nowMs, errorCode) => decide(nowMs, (later) => overdue(later, errorCode))),
     })
   }
 
   /** Adds an append of records that describe the current state and must not be applied again. */
-  persist(records: readonly Record[], done: Done<Record, Outside>): void {
-    this.append(records, done, { isApplied: false })
+  persist(records: readonly Record[], done: Done<Record, Outside>, options: AppendOptions<Record, Outside> = {}): void {
+    this.append(records, done, { ...options, isApplied: false })
   }
 
   wake(key: string, afterMs: number | undefined): void {

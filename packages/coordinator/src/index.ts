@@ -1,4 +1,4 @@
-export { decide, Decision } from './decision.ts'
+export { decide, Decision, once } from './decision.ts'
 export type { Answer, AppendEffect, BatchProducer, CoordinatorEffect } from './decision.ts'
 export { partitionForId } from './partition-for-id.ts'
 export { readVersion, recordKind } from './record-kind.ts'

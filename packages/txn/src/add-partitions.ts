@@ -35,7 +35,7 @@ export function addPartitions(scope: Scope, add: AddPartitions): void {
     decision.reply(add.to, errors.UNKNOWN_SERVER_ERROR.code, asItIs)
   } else {
     const next = transaction.prepareAddPartitions(add.topics, add.clientTransactionVersion, decision.nowMs)
-    write(scope, transaction, next, (later, errorCode) => later.decision.reply(add.to, errorCode, asItIs))
+    write(scope, transaction, next, { answer: (later, errorCode) => later.decision.reply(add.to, errorCode, asItIs) })
   }
 }
 

@@ -67,16 +67,13 @@ function settle(scope: Scope, transaction: Transaction, results: readonly Marker
 
 function finish(scope: Scope, transaction: Transaction, completion: Completion): void {
   const isRetried = (errorCode: number): boolean => errorCode === errors.COORDINATOR_NOT_AVAILABLE.code
-  write(
-    scope,
-    transaction,
-    completion.next,
-    (later, errorCode) => {
+  write(scope, transaction, completion.next, {
+    done: (later, errorCode) => {
       if (isRetried(errorCode)) tryAgain(later, transaction, completion)
       else scope.completions.delete(transaction.transactionalId)
     },
     isRetried,
-  )
+  })
 }
 
 function tryAgain(scope: Scope, transaction: Transaction, completion: Completion): void {

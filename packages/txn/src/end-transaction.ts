@@ -64,14 +64,12 @@ function endPlain(scope: Scope, end: EndTransaction): void {
     }
     const how = { clientTransactionVersion: PLAIN_CLIENT, nextProducerId: NO_PRODUCER_ID, hasNoPartitions: false }
     const next = transaction.prepareEnd(end.commit ? 'PrepareCommit' : 'PrepareAbort', how, scope.decision.nowMs)
-    write(scope, transaction, next, (later, errorCode) => {
-      if (errorCode === 0) {
-        end.done(later, withoutId(errorCode))
-        complete(later, transaction)
-        return
-      }
-      if (isEpochFence) transaction.hasFailedEpochFence = true
-      refuse(later, end, errorCode)
+    write(scope, transaction, next, {
+      answer: (later, errorCode) => end.done(later, withoutId(errorCode)),
+      done: (later, errorCode) => {
+        if (errorCode === 0) complete(later, transaction)
+        else if (isEpochFence) transaction.hasFailedEpochFence = true
+      },
     })
   }
 }
@@ -125,15 +123,19 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
         hasNoPartitions: verdict === 'abort nothing',
       }
       const next = transaction.prepareEnd(end.commit ? 'PrepareCommit' : 'PrepareAbort', how, decision.nowMs)
-      write(scope, transaction, next, (later, errorCode) => {
-        if (errorCode !== 0) {
-          refuse(later, end, errorCode)
-          return
-        }
-        const isRotated = next.nextProducerId !== NO_PRODUCER_ID
-        const producerId = isRotated ? next.nextProducerId : next.producerId
-        end.done(later, { errorCode, producerId, producerEpoch: isRotated ? 0 : next.producerEpoch })
-        complete(later, transaction)
+      write(scope, transaction, next, {
+        answer: (later, errorCode) => {
+          if (errorCode !== 0) {
+            refuse(later, end, errorCode)
+            return
+          }
+          const isRotated = next.nextProducerId !== NO_PRODUCER_ID
+          const producerId = isRotated ? next.nextProducerId : next.producerId
+          end.done(later, { errorCode, producerId, producerEpoch: isRotated ? 0 : next.producerEpoch })
+        },
+        done: (later, errorCode) => {
+          if (errorCode === 0) complete(later, transaction)
+        },
       })
     }
   }

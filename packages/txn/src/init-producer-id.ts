@@ -98,10 +98,12 @@ function isKnown({ metadata }: Transaction, expected: ProducerSession): boolean 
 }
 
 function begin(scope: Scope, init: InitProducerId, transaction: Transaction, next: TransactionMetadata): void {
-  write(scope, transaction, next, (later, errorCode) => {
-    const { producerId, producerEpoch } = next
-    if (errorCode === 0) later.decision.reply(init.to, { errorCode, producerId, producerEpoch }, withoutId)
-    else refuse(later, init, errorCode)
+  write(scope, transaction, next, {
+    answer: (later, errorCode) => {
+      const { producerId, producerEpoch } = next
+      if (errorCode === 0) later.decision.reply(init.to, { errorCode, producerId, producerEpoch }, withoutId)
+      else refuse(later, init, errorCode)
+    },
   })
 }
 

@@ -1,3 +1,4 @@
+import { once } from '@samsa/coordinator'
 import type { Timers } from '@samsa/coordinator'
 import type { Decision } from './effect.ts'
 import type { TransactionRecord } from './record.ts'
@@ -23,22 +24,27 @@ export interface Scope {
   readonly apply: (record: TransactionRecord) => void
 }
 
+/** What follows a write. The error code is a coordinator's error, or 0 when the transition is made. */
+interface AfterWrite {
+  /** Answers the request, once: before `done`, or with an error if the commit takes longer than the timeout of the transaction. */
+  readonly answer?: (later: Scope, errorCode: number) => void
+  readonly done?: (later: Scope, errorCode: number) => void
+  /** Whether the transition stays pending after this error. */
+  readonly isRetried?: (errorCode: number) => boolean
+}
+
 /**
- * Writes a transition that has been prepared; it is applied when it is committed. `done` receives a coordinator's error, or 0 when the
- * transition is made. The transition is
- * given up after an error, unless `isRetried`.
+ * Writes a transition that has been prepared. It is applied when it is committed, and given up after an error. After a timeout it stays
+ * pending, because its record may still be committed.
  */
-export function write(
-  scope: Scope,
-  transaction: Transaction,
-  metadata: TransactionMetadata,
-  done: (later: Scope, errorCode: number) => void,
-  isRetried: (errorCode: number) => boolean = () => false,
-): void {
+export function write(scope: Scope, transaction: Transaction, metadata: TransactionMetadata, after: AfterWrite): void {
   const record = { transactionalId: transaction.transactionalId, metadata }
-  scope.decision.persist([record], (decision, errorCode) => {
+  const answer = once((decision: Decision, errorCode) => after.answer?.({ ...scope, decision }, errorCode))
+  const written = (decision: Decision, errorCode: number): void => {
     if (errorCode === 0) scope.apply(record)
-    else if (!isRetried(errorCode)) transaction.pendingState = undefined
-    done({ ...scope, decision }, errorCode)
-  })
+    else if (after.isRetried?.(errorCode) !== true) transaction.pendingState = undefined
+    answer(decision, errorCode)
+    after.done?.({ ...scope, decision }, errorCode)
+  }
+  scope.decision.persist([record], written, { overdue: answer, timeoutMs: metadata.timeoutMs })
 }

@@ -1,7 +1,7 @@
 import type { AppendOptions } from '@samsa/log'
 import { ProtocolError } from '@samsa/protocol'
 import type { BatchOptions } from '@samsa/protocol'
-import type { Clock, Logger } from '@samsa/ports'
+import type { Clock, Logger, Timer } from '@samsa/ports'
 import type { AppendEffect, CoordinatorEffect } from '@samsa/coordinator'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../error-codes.ts'
@@ -186,10 +186,13 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       return restsOn
     }
     const endOffset = this.#writtenOffset
-    const done = (later: number): void =>
-      this.#perform(effect.done(this.#options.clock.nowMs(), coordinatorErrorOf(later)), later === code.REQUEST_TIMED_OUT ? 0 : endOffset)
-    if (effect.mayTimeOut === true) this.#whenCommittedInTime(endOffset, done)
-    else this.#whenCommitted(endOffset, done)
+    const { clock } = this.#options
+    const { overdue, timeoutMs } = effect
+    const limit = overdue && this.#limit(endOffset, (late) => this.#perform(overdue(clock.nowMs(), coordinatorErrorOf(late)), 0), timeoutMs)
+    this.#whenCommitted(endOffset, (later) => {
+      limit?.cancel()
+      this.#perform(effect.done(clock.nowMs(), coordinatorErrorOf(later)), endOffset)
+    })
     return endOffset
   }
 
@@ -247,20 +250,22 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
 
   /** The same, but with REQUEST_TIMED_OUT if other replicas take too long. */
   #whenCommittedInTime(endOffset: number, run: (errorCode: number) => void): void {
-    const { clock, turn, commitTimeoutMs } = this.#options
-    if (commitTimeoutMs === undefined || !this.partition.isReplicated || this.partition.leader.isCommitted(endOffset)) {
-      this.#whenCommitted(endOffset, run)
-      return
-    }
     let waiting: typeof run | undefined = run
     const finish = (errorCode: number): void => {
       const first = waiting
       waiting = undefined
-      limit.cancel()
+      limit?.cancel()
       first?.(errorCode)
     }
-    const limit = clock.after(commitTimeoutMs, () => turn.run(() => finish(code.REQUEST_TIMED_OUT)))
+    const limit = this.#limit(endOffset, finish)
     this.#whenCommitted(endOffset, finish)
+  }
+
+  /** Sets a timer if the records below `endOffset` wait for other replicas. */
+  #limit(endOffset: number, expire: (errorCode: number) => void, timeoutMs = this.#options.commitTimeoutMs): Timer | undefined {
+    if (timeoutMs === undefined || !this.partition.isReplicated || this.partition.leader.isCommitted(endOffset)) return undefined
+    const { clock, turn } = this.#options
+    return clock.after(timeoutMs, () => turn.run(() => expire(code.REQUEST_TIMED_OUT)))
   }
 
   /** Written records were lost, although the shard has applied them. From now on all requests get an error. */

@@ -180,6 +180,7 @@ export class TransactionCoordinator implements Transactions {
         decode: decodeTransactionRecord,
       },
       batches: {},
+      commitTimeoutMs: this.#options.config.static.get('request.timeout.ms'),
       subject: 'transactions',
       count: () => shard.transactions.size,
       outside: (request: OutsideRequest, perform: Perform) => {

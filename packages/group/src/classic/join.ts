@@ -168,11 +168,15 @@ function replaceMember(
         prepareRebalanceOrCompleteJoin(scope, group)
         return
       }
-      scope.decision.persist([group.record(group.assignments())], (decision, errorCode) => {
-        const later = { ...scope, decision }
-        if (errorCode === 0) answerReplaced(later, group, join, member, leaderId)
-        else revertReplaced(later, group, join, member, { groupInstanceId, oldMemberId, leaderId, before, errorCode })
-      })
+      scope.decision.persist(
+        [group.record(group.assignments())],
+        (decision, errorCode) => {
+          const later = { ...scope, decision }
+          if (errorCode === 0) answerReplaced(later, group, join, member, leaderId)
+          else revertReplaced(later, group, join, member, { groupInstanceId, oldMemberId, leaderId, before, errorCode })
+        },
+        { mayTimeOut: true },
+      )
       return
     case 'CompletingRebalance':
       // The leader may be assigning to the old id at this moment.

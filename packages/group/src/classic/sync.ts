@@ -63,17 +63,21 @@ function storeAssignments(scope: Scope, group: ClassicGroup, request: SyncGroupR
   const assignments = new Map<string, Uint8Array>()
   for (const { memberId, assignment } of request.assignments) assignments.set(memberId, assignment)
   for (const memberId of group.members.keys()) if (!assignments.has(memberId)) assignments.set(memberId, NO_ASSIGNMENT)
-  scope.decision.persist([group.record(assignments)], (decision, errorCode) => {
-    // The assignment is obsolete if a member joined or left meanwhile.
-    if (group.state !== 'CompletingRebalance' || group.generationId !== request.generationId) return
-    const later = { ...scope, decision }
-    if (errorCode === 0) {
-      propagateAssignments(later, group, assignments)
-      group.transitionTo('Stable', decision.nowMs)
-      scope.counters.completedRebalances++
-    } else {
-      resetAssignments(later, group, errorCode)
-      prepareRebalanceOrCompleteJoin(later, group)
-    }
-  })
+  scope.decision.persist(
+    [group.record(assignments)],
+    (decision, errorCode) => {
+      // The assignment is obsolete if a member joined or left meanwhile.
+      if (group.state !== 'CompletingRebalance' || group.generationId !== request.generationId) return
+      const later = { ...scope, decision }
+      if (errorCode === 0) {
+        propagateAssignments(later, group, assignments)
+        group.transitionTo('Stable', decision.nowMs)
+        scope.counters.completedRebalances++
+      } else {
+        resetAssignments(later, group, errorCode)
+        prepareRebalanceOrCompleteJoin(later, group)
+      }
+    },
+    { mayTimeOut: true },
+  )
 }

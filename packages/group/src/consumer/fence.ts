@@ -1,3 +1,4 @@
+import { once } from '@samsa/coordinator'
 import { downgrade, mayDowngradeWithout, undoDowngrade } from '../migration/downgrade.ts'
 import type { Decision } from '../effect.ts'
 import type { GroupRecord } from '../record.ts'
@@ -25,16 +26,21 @@ export function fenceMembers(
     done(decision, 0)
     return
   }
+  const answer = once(done)
   if (mayDowngradeWithout(scope, group, members)) {
     const records: GroupRecord[] = []
     const classic = downgrade(scope, group, { leaving: members, isStale: true }, records)
-    decision.persist(records, (later, errorCode) => {
-      if (errorCode !== 0) {
-        undoDowngrade(scope, later, classic, group)
-        resumeSessions({ ...scope, decision: later }, group, group.members.values())
-      }
-      done(later, errorCode)
-    })
+    decision.persist(
+      records,
+      (later, errorCode) => {
+        if (errorCode !== 0) {
+          undoDowngrade(scope, later, classic, group)
+          resumeSessions({ ...scope, decision: later }, group, group.members.values())
+        }
+        answer(later, errorCode)
+      },
+      { overdue: answer },
+    )
     return
   }
   const records: GroupRecord[] = members.flatMap(({ memberId }) => memberTombstones(groupId, memberId))
@@ -57,11 +63,15 @@ export function fenceMembers(
     for (const on of ['session', 'rejoin', 'resync'] as const) timers.cancel(decision, { on, groupId, memberId })
     timers.cancel(decision, { on: 'revocation', groupId, memberId, memberEpoch: 0 })
   }
-  decision.append(records, (later, errorCode) => {
-    // If the write fails they remain members, so their sessions must expire again.
-    if (errorCode !== 0) resumeSessions({ ...scope, decision: later }, group, members)
-    done(later, errorCode)
-  })
+  decision.append(
+    records,
+    (later, errorCode) => {
+      // If the write fails they remain members, so their sessions must expire again.
+      if (errorCode !== 0) resumeSessions({ ...scope, decision: later }, group, members)
+      answer(later, errorCode)
+    },
+    { overdue: answer },
+  )
 }
 
 function resumeSessions({ decision, settings, timers }: Scope, { groupId }: ConsumerGroup, members: Iterable<ConsumerMember>): void {

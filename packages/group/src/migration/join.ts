@@ -1,3 +1,4 @@
+import { once } from '@samsa/coordinator'
 import type { ConsumerGroupHeartbeatRequest, ConsumerProtocolSubscription } from '@samsa/protocol'
 import { errors, Refusal } from '@samsa/protocol'
 import type { Join } from '../classic/join.ts'
@@ -116,10 +117,11 @@ function finish(
     protocolType: 'consumer',
     protocolName: member.classic?.supportedProtocols[0]?.name ?? '',
   }
+  const answer = once((later: Decision, errorCode) => later.reply(to, errorCode === 0 ? body : { errorCode }))
   const done: Parameters<Scope['decision']['append']>[1] = (later, errorCode) => {
     if (errorCode !== 0) {
       undo(later)
-      later.reply(to, { errorCode })
+      answer(later, errorCode)
       return
     }
     const { timers } = scope
@@ -128,9 +130,9 @@ function finish(
       timers.set(later, { on: 'session', groupId, memberId }, request.sessionTimeoutMs)
       timers.set(later, { on: 'resync', groupId, memberId }, request.rebalanceTimeoutMs)
     }
-    later.reply(to, body)
+    answer(later, 0)
   }
   if (records.length === 0) done(scope.decision, 0)
-  else if (isDowngraded) scope.decision.persist(records, done)
-  else scope.decision.append(records, done)
+  else if (isDowngraded) scope.decision.persist(records, done, { overdue: answer })
+  else scope.decision.append(records, done, { overdue: answer })
 }

@@ -228,6 +228,7 @@ test('a snapshot is read whole, however large its batches are', () => {
   )
   const read = [...(node.snapshot()?.content.batches ?? [])].flatMap(({ values }) => values.map(({ length }) => length))
   assert.deepEqual(read, sizes)
+  assert.ok(node.snapshotBytes() > sizes.reduce((sum, size) => sum + size))
 })
 
 test('a broker reaches a leader with several listeners at the one that it is configured for', () => {
@@ -236,4 +237,13 @@ test('a broker reaches a leader with several listeners at the one that it is con
   new QuorumStateFile(disk, '/meta').write({ epoch: 1, leaderId: 1, votedId: -1, votedDirectoryId: undefined }, 0, [1])
   node.start(at(1))
   assert.equal(node.leaderPeer?.port, 9193)
+})
+
+test('a broker does not lead or begin an epoch, even if it was the only voter', () => {
+  const { node, disk } = quorum([self], undefined, undefined, { localEndpoints: [], listenerName: endpoint.listener })
+  new QuorumStateFile(disk, '/meta').write({ epoch: 1, leaderId: 1, votedId: -1, votedDirectoryId: undefined }, 0, [1])
+  node.start(at(1))
+  node.tick(at(60_000))
+  assert.deepEqual([node.role, node.epoch, node.isVoter], ['unattached', 1, false])
+  assert.equal(node.snapshotBytes(), 0)
 })

@@ -265,6 +265,13 @@ export class RaftNode {
     return { id, content: snapshots.open(id) }
   }
 
+  /** The size of the latest snapshot with metadata records; 0 if there is none. */
+  snapshotBytes(): number {
+    const { snapshots } = this.#replica.options
+    const id = snapshots.latest()
+    return id === undefined || id.offset === bootstrapSnapshotId.offset ? 0 : snapshots.sizeBytes(id)
+  }
+
   /** Writes a snapshot of the state at `endOffset`, which must be committed. */
   writeSnapshot(now: Moment, id: OffsetAndEpoch, lastContainedLogTimestampMs: number, values: Iterable<Uint8Array>): void {
     const { control, highWatermark, options } = this.#replica

@@ -87,11 +87,12 @@ export class Replica {
   get voters(): VoterSet {
     return this.control.voters
   }
+  /** A broker is an observer even if the log names it as a voter, because it has no controller that could lead. */
   get isVoter(): boolean {
-    return this.voters.isVoter(this.key)
+    return this.canBecomeVoter && this.voters.isVoter(this.key)
   }
   get isOnlyVoter(): boolean {
-    return this.voters.isOnlyVoter(this.key)
+    return this.canBecomeVoter && this.voters.isOnlyVoter(this.key)
   }
   get canBecomeVoter(): boolean {
     return this.options.localEndpoints.length > 0
@@ -236,7 +237,7 @@ export class Replica {
    * observer may be a voter when its fetch arrives.
    */
   flushBeforeFetch(): boolean {
-    const mustWait = (this.isVoter || this.canBecomeVoter) && this.#flushedOffset < this.end.offset
+    const mustWait = (this.canBecomeVoter || this.voters.isVoter(this.key)) && this.#flushedOffset < this.end.offset
     if (mustWait) this.flush()
     return mustWait
   }

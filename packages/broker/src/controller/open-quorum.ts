@@ -75,7 +75,12 @@ export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables)
   )
   surroundings.hooks.quorumOpened?.(quorum, metadataLog.log)
   if (!fixed.isController) {
-    return { quorum, controller: undefined, localEndpoints, start: () => quorum.start(new QuorumObserver(quorum.raft, quorum.loader)) }
+    const start = (): void => {
+      quorum.start(new QuorumObserver(quorum.raft, quorum.loader))
+      if (quorum.raft.voters.isVoter({ id: fixed.nodeId, directoryId }))
+        log.warn('The metadata log names this broker as a voter. Add controller to its process.roles, or remove it from the quorum')
+    }
+    return { quorum, controller: undefined, localEndpoints, start }
   }
   const controller = new ControllerHost({
     world,

@@ -16,6 +16,7 @@ export function addQuorumGauges(registry: MetricRegistry, nodeId: number, quorum
   attribute('log-end-offset', () => raft.endOffset)
   attribute('number-of-voters', () => raft.voters.voters.size)
   attribute('number-of-observers', () => raft.observerCount(quorum.now()))
+  registry.gauge('kafka.server:type=SnapshotEmitter,name=LatestSnapshotGeneratedBytes', () => raft.snapshotBytes())
   const lastApplied = (): number => loader.image.provenance.lastContainedOffset
   registry.attribute('kafka.server:type=broker-metadata-metrics', 'last-applied-record-offset', lastApplied)
 }

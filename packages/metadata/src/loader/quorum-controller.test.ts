@@ -58,7 +58,7 @@ class Node {
         minKRaftVersion: 0,
         maxKRaftVersion: 0,
       })),
-      localEndpoints: [],
+      localEndpoints: [{ listener: 'CONTROLLER', host: 'replica-1', port: 9093 }],
       bootstrapServers: [],
       timing: usualTiming,
       random,

@@ -32,7 +32,7 @@ class Observed {
       snapshots: new SnapshotStore(disk, '/meta'),
       quorumState: new QuorumStateFile(disk, '/meta'),
       staticVoters: [{ key: { id: 1, directoryId: undefined }, endpoints: [], minKRaftVersion: 0, maxKRaftVersion: 0 }],
-      localEndpoints: [],
+      localEndpoints: [{ listener: 'CONTROLLER', host: 'replica-1', port: 9093 }],
       bootstrapServers: [],
       timing: usualTiming,
       random: seededRandom(1),

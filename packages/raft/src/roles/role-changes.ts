@@ -46,7 +46,8 @@ export class RoleChanges implements Transitions {
     const electionAtMs = nowMs + replica.electionTimeoutMs()
     const isOfLastEpoch = state !== undefined && state.epoch === replica.epoch
     const vote = isOfLastEpoch && state.votedId >= 0 ? { id: state.votedId, directoryId: state.votedDirectoryId } : undefined
-    const leaderId = isOfLastEpoch ? state.leaderId : -1
+    // A former leader that is now only a broker must not resign, because that would begin a new epoch.
+    const leaderId = isOfLastEpoch && (replica.canBecomeVoter || state.leaderId !== replica.key.id) ? state.leaderId : -1
     if (leaderId === replica.key.id) {
       // It may have lost records of this epoch that others have. So it neither leads nor votes in this epoch again.
       this.#become(nowMs, new Resigned(replica, this, [], electionAtMs))

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { BrokerConfig } from './broker-config.ts'
 import { ConfigSource } from './config-entry.ts'
 import type { ConfigEntry } from './config-entry.ts'
-import { describeBroker, describeClientMetrics, describeGroup, describeTopic } from './describe.ts'
+import { describeBroker, describeClientMetrics, describeCreatedTopic, describeGroup, describeTopic } from './describe.ts'
 import { topicDefinition } from './definitions.ts'
 import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 import { parseProperties } from './properties-file.ts'
@@ -123,5 +123,19 @@ test('the configurations of a topic are in the order of Kafka, each visible key 
       .filter((key) => !key.internal)
       .map((key) => key.name)
       .sort(),
+  )
+})
+
+test('only CreateTopics reports the source of a synonym with another unit', () => {
+  const dynamic = new DynamicBrokerConfig(new BrokerConfig(new Map([...started, ['log.roll.hours', '2']])))
+  const none = new Map<string, string>()
+  const described = [
+    describeTopic(dynamic, none, {}),
+    describeCreatedTopic(dynamic, none),
+    describeCreatedTopic(dynamic, new Map([['segment.ms', '5']])),
+  ]
+  assert.deepEqual(
+    described.map((entries) => entries.find(({ name }) => name === 'segment.ms')?.configSource),
+    [ConfigSource.DEFAULT_CONFIG, ConfigSource.STATIC_BROKER_CONFIG, ConfigSource.TOPIC_CONFIG],
   )
 })

@@ -50,6 +50,19 @@ export function describeTopic(dynamic: DynamicBrokerConfig, topicConfigs: Proper
   })
 }
 
+/** The same for CreateTopics. Unlike DescribeConfigs, it reports the source of a synonym such as `log.roll.hours`, as in Kafka. */
+export function describeCreatedTopic(dynamic: DynamicBrokerConfig, topicConfigs: Properties): readonly ConfigEntry[] {
+  const levels = [
+    [ConfigSource.DYNAMIC_BROKER_CONFIG, dynamic.brokerConfigs],
+    [ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG, dynamic.defaultConfigs],
+    [ConfigSource.STATIC_BROKER_CONFIG, dynamic.static.properties],
+  ] as const
+  return describeTopic(dynamic, topicConfigs, {}).map((entry) => {
+    const level = levels.find(([, given]) => topicSynonyms.get(entry.name)?.some(({ name }) => given.has(name)) === true)
+    return level === undefined || topicConfigs.has(entry.name) ? entry : { ...entry, configSource: level[0] }
+  })
+}
+
 /** Describes the configuration of a group. `groupConfigs` are its own configurations. */
 export function describeGroup(dynamic: DynamicBrokerConfig, groupConfigs: Properties, options: DescribeOptions): readonly ConfigEntry[] {
   const texts = parsedTexts(groupDefinition, new Map([...groupDefaults(dynamic.current), ...groupConfigs]))

@@ -1,5 +1,6 @@
 import {
   definitionOf,
+  describeCreatedTopic,
   describeTopic,
   DynamicBrokerConfig,
   validateClientMetricsConfigs,
@@ -48,7 +49,7 @@ export function configSchema(started: BrokerConfig): ConfigSchema {
       const config = configFor(cluster, node)
       const set = JSON.stringify([...topic])
       if (described?.config !== config || described.topic !== set) {
-        const values = describeTopic(config, topic, {}).map(({ name, value, readOnly, isSensitive, configSource }) => ({
+        const values = describeCreatedTopic(config, topic).map(({ name, value, readOnly, isSensitive, configSource }) => ({
           name,
           value,
           readOnly,

@@ -13,6 +13,8 @@ export interface TopicMeters {
   readonly fetchRequests: Meter
   readonly failedProduceRequests: Meter
   readonly failedFetchRequests: Meter
+  /** Batches that the log refused as corrupt. Kafka counts them only for all topics together. */
+  readonly invalidChecksums?: Meter
 }
 
 /** The metrics `kafka.server:type=BrokerTopicMetrics` for all topics together and for each topic. */
@@ -24,7 +26,7 @@ export class BrokerTopicMeters {
 
   constructor(registry: MetricRegistry) {
     this.#registry = registry
-    this.all = makeMeters(registry, undefined)
+    this.all = { ...makeMeters(registry, undefined), invalidChecksums: registry.meter(`${PREFIX}InvalidMessageCrcRecordsPerSec`) }
     this.replicationOut = new ReplicationMeters(registry, 'Out')
   }
 
@@ -67,7 +69,7 @@ const NAMES = {
   fetchRequests: 'TotalFetchRequestsPerSec',
   failedProduceRequests: 'FailedProduceRequestsPerSec',
   failedFetchRequests: 'FailedFetchRequestsPerSec',
-} as const satisfies Record<keyof TopicMeters, string>
+} as const satisfies Partial<Record<keyof TopicMeters, string>>
 
 function makeMeters(registry: MetricRegistry, labels: { topic: string } | undefined): TopicMeters {
   const meter = (name: string): Meter => registry.meter(PREFIX + name, labels)

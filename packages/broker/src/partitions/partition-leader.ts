@@ -215,6 +215,7 @@ export class PartitionLeader {
 
   /** Counts a refusal in the topic's meters, and returns it as the client gets it. */
   refused(refusal: RefusedBatch, records: Uint8Array): RefusedBatch {
+    if (refusal.errorCode === code.CORRUPT_MESSAGE) this.#parts.allMeters.invalidChecksums?.mark()
     for (const meters of [this.#partition.meters, this.#parts.allMeters]) {
       if (refusal.errorCode === code.MESSAGE_TOO_LARGE || refusal.errorCode === code.RECORD_LIST_TOO_LARGE) {
         meters.bytesRejected.count += records.byteLength

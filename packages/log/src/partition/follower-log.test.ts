@@ -230,3 +230,10 @@ test('an aborted record does not supersede the committed value of its key', () =
   world.log.updateHighWatermark(5)
   assert.deepEqual([world.clean(1000, 1000)?.state, offsetsOf(world)], ['cleaned', [0, 3]])
 })
+
+test('a read notices that the beginning of a segment was overwritten', () => {
+  const { log, disk, path } = new LogWorld()
+  log.appendAsFollower(batch(0), 1, 1000)
+  disk.writeFile(`${path}/00000000000000000000.log`, batch(0).fill(0, 8, 12))
+  assert.equal(log.read(0, 1000, { isolation: 'logEnd', minOneMessage: true }).errorCode, CORRUPT_MESSAGE)
+})

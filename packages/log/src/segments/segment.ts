@@ -223,7 +223,7 @@ export class Segment {
   /** The batch that holds `offset`, or the first one after it; undefined if the segment ends before. */
   find(offset: number): BatchPosition | undefined {
     const known = this.recent.positionOf(offset)
-    if (known >= 0) return { position: known, sizeBytes: this.file.batchSizeAt(known) }
+    if (known > 0) return { position: known, sizeBytes: this.file.batchSizeAt(known) }
     let found: BatchPosition | undefined
     this.file.scanHeaders(this.indexedPosition(offset), this.sizeBytes, (bytes, at, position, sizeBytes) => {
       if (batchHeader.lastOffset(bytes, at) < offset) return true
@@ -269,7 +269,8 @@ export class Segment {
   /** The position of that batch without looking at its size; the segment's end if there is none. */
   positionOf(offset: number): number {
     const known = this.recent.positionOf(offset)
-    return known >= 0 ? known : (this.find(offset)?.position ?? this.sizeBytes)
+    // The first header is always read, so that a reader notices a file that was overwritten.
+    return known > 0 ? known : (this.find(offset)?.position ?? this.sizeBytes)
   }
 
   /** Where the batch with the byte at `position` begins; -1 if the index does not have that batch. It is noted for the reader's next fetch. */

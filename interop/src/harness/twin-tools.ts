@@ -97,6 +97,7 @@ export async function clusterTwins(
   for (const by of ['apache', 'samsa'] as const) {
     await using cluster = await Cluster.start(members)
     const found = await runAll(context, cluster.node(1), by, stepsOf(cluster))
+    for (const { line, text } of found) context.log.check(`${line} ends in time (${by})`, !text.startsWith('status 124'))
     answers.set(
       by,
       found.map(({ line, text }) => ({ line, text: cluster.nodes.reduce(normalise, text) })),

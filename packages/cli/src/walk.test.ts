@@ -219,6 +219,11 @@ test('kafka-configs changes and shows the configurations of brokers through a co
   assert.match(await configs('--describe'), /^0: Dynamic configs for broker 1 are:\n  log\.cleaner\.threads=2 /)
 })
 
+test('kafka-features describes a controller that it has not connected to yet', async () => {
+  const controller = `127.0.0.1:${node.port('CONTROLLER')}`
+  assert.match(await tool('kafka-features', '--bootstrap-controller', controller, 'describe', '--node-id', '1'), /^0: Feature: /)
+})
+
 test('errors have the messages of the broker', async () => {
   await topics(scripted(), 'create', ['once'], { ...onTopics(), partitions: 1 })
   await assert.rejects(topics(scripted(), 'create', ['once'], onTopics()), {

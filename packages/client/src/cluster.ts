@@ -135,6 +135,7 @@ export class Cluster {
    * connection in order: a request to the coordinator would have to wait behind a fetch that waits for records.
    */
   async node(nodeId: number, purpose = ''): Promise<BrokerConnection> {
+    if (this.#controllers?.nodes.has(nodeId) === false) await this.#controllers.refresh(await this.anyNode())
     const address = this.#controllers?.nodes.get(nodeId) ?? this.#metadata.brokers.get(nodeId)
     if (address === undefined) throw new UnreachableError(`Node ${nodeId} is not in the metadata of the cluster`)
     const what = `node ${nodeId}`

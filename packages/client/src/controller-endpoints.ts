@@ -13,14 +13,16 @@ export class ControllerEndpoints {
 
   /** The id of the active controller. It is requested if it is not known. */
   async activeId(anyNode: () => Promise<BrokerConnection>): Promise<number> {
-    if (this.nodes.has(this.#activeId)) return this.#activeId
-    const connection = await anyNode()
+    if (!this.nodes.has(this.#activeId)) await this.refresh(await anyNode())
+    if (!this.nodes.has(this.#activeId)) throw new KafkaClientError(errors.NOT_CONTROLLER.code)
+    return this.#activeId
+  }
+
+  async refresh(connection: BrokerConnection): Promise<void> {
     const response = await connection.call(DESCRIBE_CLUSTER, { endpointType: CONTROLLERS })
     if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode, response.errorMessage)
     this.nodes = new Map(response.brokers.map(({ brokerId, host, port, rack }) => [brokerId, { host, port, rack }]))
     this.#activeId = response.controllerId
-    if (!this.nodes.has(this.#activeId)) throw new KafkaClientError(errors.NOT_CONTROLLER.code)
-    return this.#activeId
   }
 
   forget(): void {

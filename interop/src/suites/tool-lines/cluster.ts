@@ -96,7 +96,8 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     'kafka-topics --describe --unavailable-partitions',
     'kafka-leader-election --election-type preferred --topic third --partition 0',
     'kafka-leader-election --election-type unclean --all-topic-partitions',
-    reassign('--execute --throttle 5000', 'stuck'),
+    // With a throttle both tools would wait for the stopped broker.
+    reassign('--execute', 'stuck'),
     'kafka-reassign-partitions --list',
     'kafka-reassign-partitions --list --controller',
     DESCRIBE,

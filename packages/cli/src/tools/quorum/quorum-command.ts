@@ -79,14 +79,14 @@ async function removeController(io: ToolIo, access: Access, given: Arguments): P
       throw unregister && isGone ? terse(`Failed to remove KRaft voter ${id}: ${cause.message}. ${hint}`) : error
     })
   }
-  io.out(`${isDry ? 'DRY RUN of removing ' : 'Removed '} KRaft controller ${id} with directory id ${directoryId}\n`)
+  io.out(`${isDry ? 'DRY RUN of removing' : 'Removed'} KRaft controller ${id} with directory id ${directoryId}\n`)
   if (!unregister) return
   if (!isDry) {
     await javaFuture(access.admin.unregisterController(id), 'unregisterController').catch((error: unknown) => {
       throw terse(`Failed to unregister controller ${id}: ${causeOf(error).message}. ${hint}`)
     })
   }
-  io.out(`${isDry ? 'DRY RUN of unregistering ' : 'Unregistered '} KRaft controller ${id}\n`)
+  io.out(`${isDry ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${id}\n`)
 }
 
 const causeOf = (error: unknown): JavaError =>

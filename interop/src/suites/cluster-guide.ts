@@ -81,6 +81,26 @@ const local = guideSuite('local', 'docs/cluster.md: a supervised cluster on one 
   })
 })
 
+const localQuorum = guideSuite('local-quorum', 'docs/cluster.md: three controllers on one machine', async (shell, writer) => {
+  const { bootstrapServers, moved } = await onFreePort()
+  const [start = ''] = section('On one machine')
+  const started = await shell.run(moved(start).replace('--detach', '--controllers 3 --detach'))
+  const activeId = async (): Promise<string | undefined> =>
+    /controller (\d+) .* active/.exec(await shell.run('samsa cluster status --wait'))?.[1]
+  await untilStatus(shell, THREE_VOTERS)
+  await writer.during({ bootstrapServers }, async () => {
+    process.kill(Number(new RegExp(`controller ${await activeId()} is ready \\(process (\\d+)`).exec(started)?.[1]), 'SIGKILL')
+    await untilStatus(shell, /is healthy[^]*controller \d+ has failed 1 time/)
+    const removed = await activeId()
+    await shell.run(`samsa cluster remove ${removed}`)
+    await untilStatus(shell, new RegExp(`is healthy(?![^]*controller ${removed} )`))
+    await shell.refuses(`samsa cluster remove ${await activeId()}`, /no majority without it/)
+  })
+  await shell.run('samsa cluster stop', 'samsa cluster start --detach', 'samsa cluster status --wait')
+  await shell.run(`export SAMSA_BOOTSTRAP_SERVERS=${bootstrapServers}`)
+  await writer.verify(shell, 'with two controllers')
+})
+
 /** Gives a single node records, a transaction and the offsets of a group. */
 async function fill(shell: GuideShell, bootstrapServers: string): Promise<void> {
   await shell.run(`samsa cluster status --wait -b ${bootstrapServers}`)
@@ -170,6 +190,25 @@ const machines = guideSuite('machines', 'docs/cluster.md: expansion, decommissio
   await writer.verify(shell, 'after a lost majority, on the replaced nodes')
 })
 
+const lostQuorum = guideSuite('lost-quorum', 'docs/cluster.md: all controllers are lost; one is decommissioned', async (shell, writer) => {
+  const client = await threeMachines(shell)
+  const [addBroker = ''] = section('Expansion')
+  await writer.during(client, () => shell.run(addBroker, 'samsa cluster grow --brokers 4', 'samsa cluster remove 3'))
+  await shell.run('ssh kafka3 systemctl stop samsa')
+  await untilStatus(shell, /Broker 3 .* is down/)
+  await shell.run('samsa cluster remove 3')
+  await untilStatus(shell, /is healthy: 3 of 3(?![^]*controller 3 )/)
+  await shell.run(
+    'kill -STOP $(cat kafka1/samsa.pid kafka2/samsa.pid)',
+    `# on kafka1, kafka2\n${LOSE_DISK}`,
+    'ssh kafka3 rm -r /var/lib/samsa',
+  )
+  const [, , replace = ''] = section('A lost majority')
+  await shell.run(...section('If a broker has the newest copy'), replace)
+  await writer.during(client, () => untilStatus(shell, /is healthy: 4 of 4[^]*(\ncontroller .*){3}/))
+  await writer.verify(shell, 'after a recovery from the copy of a broker')
+})
+
 const migration = guideSuite('migration', 'docs/cluster.md: a recovered cluster moves to Apache Kafka and back', async (shell, writer) => {
   await shell.run(`export KAFKA_JARS=${await kafkaJars()}`)
   const client = await threeMachines(shell)
@@ -182,4 +221,12 @@ const migration = guideSuite('migration', 'docs/cluster.md: a recovered cluster 
   }
 })
 
-export const clusterGuideSuites: readonly Suite[] = [{ ...local, smoke: true, light: true }, localGrowth, growth, machines, migration]
+export const clusterGuideSuites: readonly Suite[] = [
+  { ...local, smoke: true, light: true },
+  localQuorum,
+  localGrowth,
+  growth,
+  machines,
+  lostQuorum,
+  migration,
+]

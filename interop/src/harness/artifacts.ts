@@ -58,7 +58,7 @@ export const frameworkClassPath = (name: string): Promise<string> => programClas
 /** Apache Kafka's tests and what they need, by Maven, and our classes that go before them on the class path. */
 export const apacheTestClassPath = async (): Promise<{ readonly glue: string; readonly jars: string }> => {
   const sources = join(interopDir, 'java/apache')
-  const jars = await fetched('apache/pom.xml', 'apache-libs', /^apacheds-protocol-kerberos/)
+  const jars = await fetched('apache/pom.xml', 'apache-libs', /^mock-oauth2-server/)
   const glue = join(releaseCache(), 'apache-classes')
   const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.java'))
   const classOf = (source: string): string => join(glue, source.replace(/java$/, 'class'))

@@ -1,7 +1,7 @@
 // Apache Kafka's own integration tests, from the test jars of its release, with a node of Samsa for each broker and controller that they would start.
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { apacheTestClassPath, cacheDir, repositoryDir } from '../harness/artifacts.ts'
+import { apacheTestClassPath, cacheDir } from '../harness/artifacts.ts'
 import { run } from '../harness/children.ts'
 import { kafkaVersion } from '../harness/release.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
@@ -26,10 +26,11 @@ const runClasses = async (
       '-Xmx1g',
       '-XX:+EnableDynamicAgentLoading',
       '-XX:TieredStopAtLevel=1',
+      '-XX:+UseSerialGC',
       // For MiniKdc.
       '--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED',
-      `-Dsamsa.program=${join(repositoryDir, 'packages/samsa/bin/samsa')}`,
-      `-Dsamsa.program.with.principals=${join(import.meta.dirname, 'apache-tests/node-with-principals.ts')}`,
+      `-Dsamsa.node=${process.execPath}`,
+      `-Dsamsa.host=${join(import.meta.dirname, 'apache-tests/node-host.ts')}`,
       '-Dlog4j2.level=OFF',
       '-cp',
       // Without the glue the tests start Apache Kafka's brokers in their own process.

@@ -16,7 +16,7 @@ import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.mockito.Mockito;
 
-/** The metadata that a node has applied: Apache's classes replay the node's own metadata log, up to the offset in its metrics. */
+/** The metadata that a node has applied: Apache's classes replay the node's own metadata log, up to the offset that the node has applied. */
 final class AppliedMetadata {
     private final SamsaNode node;
     private MetadataImage image = MetadataImage.EMPTY;
@@ -26,7 +26,7 @@ final class AppliedMetadata {
     }
 
     long offset() {
-        return node.number("kafka_server_broker_metadata_metrics_last_applied_record_offset");
+        return node.call("appliedOffset").asLong();
     }
 
     synchronized MetadataImage image() {

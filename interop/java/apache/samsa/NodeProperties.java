@@ -1,5 +1,6 @@
 package samsa;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -20,16 +21,20 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.metadata.properties.PropertiesUtils;
 import org.opentest4j.TestAbortedException;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The properties that a harness gave to a server, with the ports and voters that it passes in other ways. */
 final class NodeProperties {
+    private static final String AUTHORIZER = "authorizer.class.name";
+
     private final Map<String, String> given = new TreeMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Set<ServerSocketChannel> reserved = new HashSet<>();
     private final SharedServer shared;
+    private Map<String, String> changed = Map.of();
     final KafkaConfig config;
 
     NodeProperties(SharedServer shared) throws IOException {
@@ -38,6 +43,7 @@ final class NodeProperties {
         config.originals().forEach((key, value) -> {
             if (value != null) given.put(key, text(value));
         });
+        replaceTestAuthorizer();
         Reasons.toSkip(given).ifPresent(reason -> {
             throw new TestAbortedException(reason);
         });
@@ -48,12 +54,33 @@ final class NodeProperties {
         }
     }
 
+    /** Some subclasses of StandardAuthorizer only record their calls, and some only deny one user. The node's own authorizer does their work. */
+    private void replaceTestAuthorizer() {
+        String name = given.getOrDefault(AUTHORIZER, "");
+        boolean deniesOneUser = name.matches(".*(CredentialsTest|RequestQuotaTest)\\$.*");
+        if (deniesOneUser) given.put("super.users", "User:ANONYMOUS");
+        // In these tests the nodes are that user too.
+        if (name.contains("CredentialsTest")) given.put("authorizer.node.principals", "User:ANONYMOUS;User:Unauthorized");
+        if (deniesOneUser || name.endsWith("$TestableStandardAuthorizer")) given.put(AUTHORIZER, StandardAuthorizer.class.getName());
+    }
+
     /** The test kit passes other directory ids to a server than it has formatted. */
     void writeDirectoryIds() throws IOException {
         for (var directory : shared.metaPropsEnsemble().logDirProps().entrySet()) {
             Path file = Path.of(directory.getKey(), "meta.properties");
             if (Files.exists(file)) PropertiesUtils.writePropertiesFile(directory.getValue().toProperties(), file.toString(), false);
         }
+    }
+
+    /** Returns the configuration with the values that have changed in the node since its start. */
+    synchronized KafkaConfig current(JsonNode changedInNode) {
+        Map<String, String> now = changedInNode.propertyStream().collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().asText()));
+        if (now.equals(changed)) return config;
+        changed = now;
+        Properties all = Utils.mkProperties(given);
+        all.putAll(now);
+        config.updateCurrentConfig(KafkaConfig.fromProps(all, false));
+        return config;
     }
 
     void releasePorts() {
@@ -88,7 +115,7 @@ final class NodeProperties {
         if (!given.containsKey("log.dirs") && !given.containsKey("log.dir")) properties.put("log.dirs", config.metadataLogDir());
         properties.keySet().removeIf(key -> PrincipalService.handles((String) key));
         // Samsa refuses to start if it expects to deny its own nodes on a plaintext listener.
-        if (PrincipalService.isNeeded(config)) properties.put("authorizer.node.principals", "User:ANONYMOUS");
+        if (PrincipalService.isNeeded(config)) properties.putIfAbsent("authorizer.node.principals", "User:ANONYMOUS");
         String voters = shared.controllerQuorumVotersFuture().join().entrySet().stream()
             .map(voter -> voter.getKey() + "@localhost:" + voter.getValue().getPort()).collect(Collectors.joining(","));
         if (!voters.isEmpty()) properties.put("controller.quorum.voters", voters);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
-/** Runs the principal builder of a test for a node (node-with-principals.ts), which sends what it has authenticated. */
+/** Runs the principal builder of a test for a node (built-principals.ts), which sends what it has authenticated. */
 final class PrincipalService implements AutoCloseable {
     private static final String KEY = "principal.builder.class";
 

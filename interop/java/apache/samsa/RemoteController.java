@@ -1,9 +1,6 @@
 package samsa;
 
-import com.yammer.metrics.core.Meter;
-import com.yammer.metrics.core.MetricsRegistry;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +20,6 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.ResultOrError;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
-import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /** What tests do with a ControllerServer, for a node in another process. */
 final class RemoteController {
@@ -34,9 +30,10 @@ final class RemoteController {
             .does("startup", call -> {
                 server.socketServerFirstBoundPortFuture().complete(node.properties.port(node.properties.controllerListener()));
                 node.startController();
-                mirrorUncleanElections(node);
+                RemoteServer.mirrorMeter("kafka.controller", "ControllerStats", "UncleanLeaderElections");
             })
             .does("shutdown", call -> node.stop())
+            .on("config", call -> server.sharedServer().controllerConfig())
             .on("registrationsPublisher", call -> new Facade().on("controllers", inner -> node.metadata.image().cluster().controllers()))
             .on("controller", call -> controller(node).as(QuorumController.class));
     }
@@ -59,18 +56,6 @@ final class RemoteController {
                 return CompletableFuture.completedFuture(new BrokerRegistrationReply(response.data().brokerEpoch()));
             })
             .on("incrementalAlterConfigs", call -> CompletableFuture.completedFuture(alterConfigs(node, call.get(1))));
-    }
-
-    /** Tests read this meter from the registry of their own JVM, which has no method to add a given meter. */
-    @SuppressWarnings("unchecked")
-    private static void mirrorUncleanElections(SamsaNode node) throws ReflectiveOperationException {
-        Facade meter = new Facade()
-            .on("count", call -> node.number("kafka_controller_controllerstats_uncleanleaderelections_total"))
-            .does("stop processWith", call -> { });
-        Field metrics = MetricsRegistry.class.getDeclaredField("metrics");
-        metrics.setAccessible(true);
-        ((Map<Object, Object>) metrics.get(KafkaYammerMetrics.defaultRegistry()))
-            .put(KafkaYammerMetrics.getMetricName("kafka.controller", "ControllerStats", "UncleanLeaderElectionsPerSec"), meter.as(Meter.class));
     }
 
     private static boolean isActive(SamsaNode node) {

@@ -1,14 +1,17 @@
 package samsa;
 
+import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +31,7 @@ record RemoteQuotas(SamsaNode node) {
             .on("fetch", call -> ofClients("consumer_byte_rate"))
             .on("request", call -> ofClients("request_percentage"))
             .on("controllerMutation", call -> ofClients("controller_mutation_rate"))
+            .on("alterLogDirs", call -> new Facade().on("upperBound", inner -> rate("replica.alter.log.dirs.io.max.bytes.per.second")))
             .on("leader", call -> ofReplicas("leader"))
             .on("follower", call -> ofReplicas("follower"));
     }
@@ -53,10 +57,20 @@ record RemoteQuotas(SamsaNode node) {
         return rank;
     }
 
+    Facade ofConnections() {
+        return new Facade().on("connectionRateForIp", call -> Stream.of(call.<InetAddress>get(0).getHostAddress(), null)
+            .map(ip -> node.metadata.image().clientQuotas().entities().get(new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.IP, ip))))
+            .filter(Objects::nonNull).findFirst().map(it -> it.quotas().get("connection_creation_rate").intValue()).orElse(Integer.MAX_VALUE));
+    }
+
+    private long rate(String key) {
+        return node.call("changedProperties").path(key).asLong(Long.MAX_VALUE);
+    }
+
     private Facade ofReplicas(String side) {
         int id = node.config.nodeId();
         return new Facade()
-            .on("upperBound", call -> Long.valueOf(node.metadata.cache().brokerConfig(id).getProperty(side + ".replication.throttled.rate", "" + Long.MAX_VALUE)))
+            .on("upperBound", call -> rate(side + ".replication.throttled.rate"))
             .on("isThrottled", call -> {
                 TopicPartition name = call.get(0);
                 String replicas = node.metadata.cache().topicConfig(name.topic()).getProperty(side + ".replication.throttled.replicas", "");
@@ -95,7 +109,7 @@ record RemoteQuotas(SamsaNode node) {
         boolean isThrottleTime = name.name().equals("throttle-time");
         if (!isThrottleTime && node.metric(sample).isEmpty()) return null;
         return new Facade().on("metricValue", call -> {
-            double value = node.recentMetric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
+            double value = node.metric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
             List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
             return value;
         }).as(KafkaMetric.class);
@@ -104,7 +118,7 @@ record RemoteQuotas(SamsaNode node) {
     /** Tests read the longest throttle time of requests from the registry of their own JVM. */
     private void mirrorThrottleTime(String request) {
         var name = KafkaYammerMetrics.getMetricName("kafka.network", "RequestMetrics", "ThrottleTimeMs", new LinkedHashMap<>(Map.of("request", request)));
-        Double longestMs = node.recentMetric("kafka_network_requestmetrics_throttletimems{request=\"" + request + "\",quantile=\"0.999\"}").orElse(0.0);
-        KafkaYammerMetrics.defaultRegistry().newHistogram(name, true).update(longestMs.longValue());
+        long longestMs = node.call("maximum", "kafka.network:type=RequestMetrics,name=ThrottleTimeMs", Map.of("request", request)).asLong();
+        KafkaYammerMetrics.defaultRegistry().newHistogram(name, true).update(longestMs);
     }
 }

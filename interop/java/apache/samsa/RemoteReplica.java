@@ -1,15 +1,20 @@
 package samsa;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -22,19 +27,21 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
+import org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile;
+import org.apache.kafka.storage.internals.log.FetchDataInfo;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetResultHolder;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 
-/** What tests do with a Partition and its UnifiedLog, through the metrics and the protocol of the node. */
+/** What tests do with a Partition and its UnifiedLog, for a node in another process. */
 record RemoteReplica(SamsaNode node, TopicPartition name) {
     Optional<Partition> partition() {
         return log().map(log -> new Facade()
@@ -50,15 +57,21 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
     }
 
     Optional<UnifiedLog> log() {
-        if (metric("logendoffset") < 0) return Optional.empty();
+        if (describe().isMissingNode()) return Optional.empty();
         return Optional.of(new Facade()
             .on("topicPartition", call -> name)
-            .on("logStartOffset", call -> metric("logstartoffset"))
-            .on("logEndOffset", call -> metric("logendoffset"))
-            .on("size", call -> metric("size"))
-            .on("numberOfSegments", call -> (int) metric("numlogsegments"))
-            .on("highWatermark", call -> highWatermark())
+            .on("logStartOffset", call -> number("logStartOffset"))
+            .on("logEndOffset", call -> number("logEndOffset"))
+            .on("highWatermark", call -> number("highWatermark"))
+            .on("lastStableOffset", call -> number("lastStableOffset"))
+            .on("size", call -> number("sizeInBytes"))
+            .on("numberOfSegments", call -> (int) number("segmentCount"))
+            .on("config", call -> config())
+            .on("logSegments", call -> segments())
+            .does("roll", call -> roll())
+            .on("truncateTo", call -> node.call("truncate", name.topic(), name.partition(), call.get(0)).asBoolean())
             .on("dir", call -> directory())
+            .on("renameDir", call -> directory().renameTo(new File(directory().getParent(), call.get(0))))
             .on("parentDir", call -> directory().getParent())
             .on("producerStateManager", call -> new Facade().on("activeProducers", inner -> producers()))
             .on("fetchOffsetByTimestamp", call -> byTimestamp(call.get(0)))
@@ -71,8 +84,51 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
             .as(UnifiedLog.class));
     }
 
-    private long metric(String metric) {
-        return node.number("kafka_log_log_%s{topic=\"%s\",partition=\"%d\"}".formatted(metric, name.topic(), name.partition()));
+    Optional<UnifiedLog> futureLog() {
+        return node.call("hasFutureLog", name.topic(), name.partition()).asBoolean() ? Optional.of(new Facade().as(UnifiedLog.class)) : Optional.empty();
+    }
+
+    boolean awaitCleaned(long offset) throws Exception {
+        var checkpoint = new OffsetCheckpointFile(new File(directory().getParent(), "cleaner-offset-checkpoint"), null);
+        node.await(() -> checkpoint.read().getOrDefault(name, -1L) >= offset);
+        return true;
+    }
+
+    private JsonNode describe() {
+        return node.call("log", name.topic(), name.partition());
+    }
+
+    private long number(String field) {
+        return describe().path(field).asLong(-1);
+    }
+
+    /** The settings that the log uses. `segmentBytes` is `segment.bytes`. */
+    private LogConfig config() {
+        Map<String, String> values = new HashMap<>();
+        describe().get("config").forEachEntry((field, value) -> values.put(field.replaceAll("[A-Z]", ".$0").toLowerCase(Locale.ROOT),
+            value.isArray() ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+                : value.isBigInteger() ? String.valueOf(Long.MAX_VALUE) : value.asText()));
+        values.put(LogConfig.INTERNAL_SEGMENT_BYTES_CONFIG, values.remove("segment.bytes"));
+        return new LogConfig(values);
+    }
+
+    private List<LogSegment> segments() {
+        return Stream.of(directory().listFiles((folder, file) -> file.endsWith(".log"))).sorted().map(file -> new Facade()
+            .on("size", call -> (int) file.length())
+            .on("baseOffset", call -> UnifiedLog.offsetFromFile(file))
+            .on("log", call -> FileRecords.open(file, false))
+            .on("read", call -> read(FileRecords.open(file, false), call.get(0)))
+            .as(LogSegment.class)).toList();
+    }
+
+    private static FetchDataInfo read(FileRecords records, long offset) throws IOException {
+        var start = records.searchForOffsetFromPosition(offset, 0);
+        return start == null ? null : new FetchDataInfo(null, records.slice(start.position, records.sizeInBytes()));
+    }
+
+    private void roll() {
+        node.call("roll", name.topic(), name.partition());
+        if (describe().isMissingNode()) throw new KafkaStorageException("the log is offline");
     }
 
     private TopicImage topic() {
@@ -88,19 +144,13 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
     }
 
     private File directory() {
-        return node.config.logDirs().stream().map(path -> new File(path, name.toString())).filter(File::exists).findFirst().orElseThrow();
+        return new File(describe().get("directory").asText(), name.toString());
     }
 
     private <T extends AbstractResponse> T ask(AbstractRequest.Builder<?> request) throws IOException {
         T response = node.askBroker(request);
         response.errorCounts().keySet().forEach(Errors::maybeThrow);
         return response;
-    }
-
-    private long highWatermark() throws IOException {
-        var from = new FetchRequest.PartitionData(topic().id(), metric("logstartoffset"), -1, 1, Optional.empty());
-        FetchResponse response = ask(FetchRequest.Builder.forConsumer((short) 13, 0, 0, Map.of(name, from)));
-        return response.data().responses().get(0).partitions().get(0).highWatermark();
     }
 
     private OffsetResultHolder byTimestamp(long timestamp) throws IOException {

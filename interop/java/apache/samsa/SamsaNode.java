@@ -1,18 +1,15 @@
 package samsa;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.StringWriter;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kafka.server.KafkaConfig;
 import kafka.server.SharedServer;
 import org.apache.kafka.common.network.ListenerName;
@@ -23,41 +20,38 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.IntegrationTestUtils;
 import org.apache.kafka.server.ProcessRole;
 
-/** The process of one node, and what can be observed of it: its metrics, its metadata log and its responses. */
+/** One node, and what can be observed of it: its metrics, its metadata log and its responses. */
 final class SamsaNode {
-    private static final String PROGRAM = System.getProperty("samsa.program", "samsa");
-    private static final String PROGRAM_WITH_PRINCIPALS = System.getProperty("samsa.program.with.principals");
     private static final String SECURITY_PROPERTIES = "(java.security|org.apache.kafka.sasl)\\..*";
-    private static final long RECENT_MS = 50;
     private static final long LIMIT_MS = 120_000;
-
-    static {
-        // Apache's tests fail if they leave a thread behind, such as the timer of idle connections.
-        System.setProperty("http.keepAlive", "false");
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-    }
+    private static final AtomicInteger COUNT = new AtomicInteger();
 
     final NodeProperties properties;
     final KafkaConfig config;
     final AppliedMetadata metadata;
-    private final Path folder;
+    private final int id = COUNT.incrementAndGet();
     private final PrincipalService principals;
-    private volatile Process process;
     private volatile boolean hasBroker;
-    private volatile int httpPort;
-    private volatile String lastMetrics = "";
-    private volatile long lastMetricsMs;
 
     SamsaNode(SharedServer shared) throws IOException {
         properties = new NodeProperties(shared);
         config = properties.config;
         metadata = new AppliedMetadata(this);
         principals = PrincipalService.isNeeded(config) ? new PrincipalService(config) : null;
-        folder = Files.createTempDirectory("samsa-apache-");
+    }
+
+    /** Runs a command of node-host.ts. */
+    JsonNode call(String command, Object... arguments) {
+        return NodeHost.call(id, command, arguments);
+    }
+
+    /** Empty before the first start. */
+    String state() {
+        return call("state").asText();
     }
 
     boolean isRunning() {
-        return process != null && process.isAlive();
+        return Set.of("starting", "ready").contains(state());
     }
 
     boolean runsBroker() {
@@ -71,100 +65,73 @@ final class SamsaNode {
 
     void startBroker() throws Exception {
         launch(true);
-        await(() -> get("/health/ready").isPresent());
+        await(() -> state().equals("ready"));
     }
 
-    /** Tests expect the controller of a combined node to survive its broker, so the process starts again with that role alone. */
+    /** Tests expect the controller of a combined node to survive its broker, so the node starts again with that role alone. */
     void stopBroker() throws Exception {
         if (!runsBroker()) return;
         stop();
         if (!config.processRoles().contains(ProcessRole.ControllerRole)) return;
         launch(false);
-        await(() -> get("/health/ready").isPresent());
+        await(() -> state().equals("ready"));
     }
 
     private synchronized void launch(boolean withBroker) throws Exception {
         if (isRunning() && hasBroker == withBroker) return;
         stop();
-        if (process == null) properties.writeDirectoryIds();
-        httpPort = Ports.free();
-        Properties resolved = properties.resolved(withBroker);
-        resolved.put("http.listener", "127.0.0.1:" + httpPort);
-        resolved.put("http.security.listener.name", "none");
-        Path file = folder.resolve("server.properties");
-        try (OutputStream out = Files.newOutputStream(file)) {
-            resolved.store(out, null);
-        }
-        ProcessBuilder builder = principals == null ? new ProcessBuilder(PROGRAM, "start", "-c", file.toString())
-            : new ProcessBuilder(PROGRAM_WITH_PRINCIPALS, file.toString(), String.valueOf(principals.port()));
-        builder.environment().put("KAFKA_OPTS", System.getProperties().stringPropertyNames().stream().filter(key -> key.matches(SECURITY_PROPERTIES))
-            .map(key -> "-D" + key + "=" + System.getProperty(key)).collect(Collectors.joining(" ")));
-        lastMetrics = "";
+        if (state().isEmpty()) properties.writeDirectoryIds();
+        StringWriter text = new StringWriter();
+        properties.resolved(withBroker).store(text, null);
+        String javaOptions = System.getProperties().stringPropertyNames().stream().filter(key -> key.matches(SECURITY_PROPERTIES))
+            .map(key -> "-D" + key + "=" + System.getProperty(key)).collect(Collectors.joining(" "));
         hasBroker = withBroker;
-        builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile()));
-        // While another process is being created, it holds copies of the reserved sockets.
-        synchronized (SamsaNode.class) {
-            properties.releasePorts();
-            process = builder.start();
-        }
+        properties.releasePorts();
+        call("start", Map.of("propertiesText", text.toString(), "javaOptions", javaOptions, "principalPort", principals == null ? 0 : principals.port()));
     }
 
     void await(BooleanSupplier condition) throws InterruptedException {
-        long untilMs = System.currentTimeMillis() + LIMIT_MS;
-        while (!condition.getAsBoolean()) {
-            if (!isRunning()) throw new IllegalStateException("the node has ended: " + output());
-            if (System.currentTimeMillis() > untilMs) throw new IllegalStateException("the node is not ready: " + output());
-            Thread.sleep(100);
+        long startMs = System.currentTimeMillis();
+        while (true) {
+            boolean wasRunning = isRunning();
+            if (condition.getAsBoolean()) return;
+            long waitedMs = System.currentTimeMillis() - startMs;
+            if (!wasRunning) throw new IllegalStateException("the node has ended: " + output());
+            if (waitedMs > LIMIT_MS) throw new IllegalStateException("the node takes too long: " + output());
+            Thread.sleep(20 + waitedMs / 10);
         }
     }
 
     synchronized void stop() throws InterruptedException {
         if (!isRunning()) return;
-        process.destroy();
-        if (!process.waitFor(LIMIT_MS, TimeUnit.MILLISECONDS)) throw new IllegalStateException("the node did not stop: " + output());
+        call("stop");
+        await(() -> !isRunning());
     }
 
     void kill() {
-        if (process != null) process.destroyForcibly().onExit().join();
+        call("kill");
         Utils.closeQuietly(principals, "the principal service");
     }
 
     void close() {
         kill();
+        call("forget");
         properties.releasePorts();
-        Utils.closeQuietly(() -> Utils.delete(folder.toFile()), "the folder of the node");
     }
 
     /** The end of the node's log. */
     String output() {
-        try {
-            String all = Files.readString(folder.resolve("output"));
-            return "node " + config.nodeId() + "\n" + all.substring(Math.max(0, all.length() - 4000));
-        } catch (IOException e) {
-            return "";
-        }
+        return "node " + config.nodeId() + "\n" + call("output").asText();
     }
 
-    /** @param name  as Prometheus has it, with labels. A stopped node keeps the last values that were read. */
+    /** @param name  as Prometheus has it, with labels */
     Optional<Double> metric(String name) {
-        if (isRunning()) get("/metrics").ifPresent(text -> lastMetrics = text);
-        lastMetricsMs = System.currentTimeMillis();
-        return lastMetric(name);
-    }
-
-    /** For tests that read a metric after each record: they would be too slow to exceed a quota. */
-    Optional<Double> recentMetric(String name) {
-        return System.currentTimeMillis() - lastMetricsMs < RECENT_MS ? lastMetric(name) : metric(name);
-    }
-
-    private Optional<Double> lastMetric(String name) {
-        return lastMetrics.lines().filter(line -> line.startsWith(name + " ")).findFirst().map(line -> Double.valueOf(line.substring(name.length())));
+        return samples(name + " ").findFirst();
     }
 
     /** The sum of a metric over all its labels; absent if the node does not have it. */
     Optional<Double> total(String name) {
-        return get("/metrics").orElse("").lines().filter(line -> line.startsWith(name + "{"))
-            .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))).reduce(Double::sum);
+        return samples(name + "{").reduce(Double::sum);
     }
 
     /** -1 if the node does not have the metric. */
@@ -172,12 +139,8 @@ final class SamsaNode {
         return metric(name).orElse(-1.0).longValue();
     }
 
-    private Optional<String> get(String path) {
-        try (InputStream in = URI.create("http://127.0.0.1:" + httpPort + path).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-            return Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+    private Stream<Double> samples(String prefix) {
+        return call("metrics", prefix).valueStream().map(JsonNode::asText).map(line -> Double.valueOf(line.substring(line.lastIndexOf(' '))));
     }
 
     <T extends AbstractResponse> T askBroker(AbstractRequest.Builder<?> request) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.SharedServer;
@@ -35,6 +36,10 @@ public final class Servers implements TestExecutionListener {
 
     public static Object answer(Object server, Method method, Object[] arguments) throws Exception {
         return FACADES.get(server).answer(method, arguments);
+    }
+
+    static Stream<SamsaNode> nodes() {
+        return NODES.values().stream().distinct();
     }
 
     public static void kill(Collection<?> servers) {

@@ -13,6 +13,7 @@ import static net.bytebuddy.matcher.ElementMatchers.not;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.KeyPair;
 import java.util.Map;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import net.bytebuddy.agent.builder.AgentBuilder;
@@ -22,12 +23,12 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Runs a process of Samsa for each broker and controller of a test. Apache's harnesses still choose the configurations and format the
+ * Runs a node of Samsa for each broker and controller of a test. Apache's harnesses still choose the configurations and format the
  * directories. Only the methods of the servers that they create are replaced.
  */
 public final class Substitution implements LauncherSessionListener {
     /** Methods that only return what a server was constructed with. */
-    private static final String UNCHANGED = "config|clusterId|sharedServer|time|socketServerFirstBoundPortFuture|log(ger|Ident).*|.*\\$.*";
+    private static final String UNCHANGED = "clusterId|sharedServer|time|socketServerFirstBoundPortFuture|log(ger|Ident).*|.*\\$.*";
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
@@ -41,6 +42,8 @@ public final class Substitution implements LauncherSessionListener {
                 builder.visit(Advice.to(Closing.class).on(named("close"))))
             .type(nameStartsWith("org.apache.kafka.server.ServerSocketFactory$")).transform((builder, type, loader, module, domain) ->
                 builder.visit(Advice.to(OnLoopback.class).on(named("openServerSocket"))))
+            .type(named("org.apache.kafka.test.TestSslUtils")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(ReusedKeys.class).on(named("generateKeyPair"))))
             .installOn(ByteBuddyAgent.install());
     }
 
@@ -70,6 +73,18 @@ public final class Substitution implements LauncherSessionListener {
         public static void enter(@Advice.FieldValue("brokers") Map<?, ?> brokers, @Advice.FieldValue("controllers") Map<?, ?> controllers) {
             Servers.kill(brokers.values());
             Servers.kill(controllers.values());
+        }
+    }
+
+    public static final class ReusedKeys {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        public static KeyPair enter(@Advice.Argument(0) String algorithm) throws Exception {
+            return algorithm.equals("RSA") ? KeyPairs.next() : null;
+        }
+
+        @Advice.OnMethodExit
+        public static void exit(@Advice.Enter KeyPair reused, @Advice.Return(readOnly = false) KeyPair result) {
+            if (reused != null) result = reused;
         }
     }
 

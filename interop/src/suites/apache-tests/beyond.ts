@@ -2,11 +2,12 @@
 const reasons: Readonly<Record<string, string>> = {
   'share and streams groups': `
     ApiVersionsRequestTest.testApiVersionsRequest ApiVersionsRequestTest.testApiVersionsRequestIncludesUnreleasedApis
-    ApiVersionsRequestTest.testApiVersionsRequestValidationV0 ApiVersionsRequestTest.testApiVersionsRequestThroughControllerListener
+    ApiVersionsRequestTest.testApiVersionsRequestValidationV0 ApiVersionsRequestTest.testApiVersionsRequestMetadataClusterCheckPass
     SaslApiVersionsRequestTest.testApiVersionsRequestWithUnsupportedVersion
     SaslApiVersionsRequestTest.testApiVersionsRequestBeforeSaslHandshakeRequest
     AuthorizerIntegrationTest.testAuthorizationWithTopicExisting AuthorizerIntegrationTest.testAuthorizationWithTopicNotExisting
-    BrokerApiVersionsCommandTest GroupsCommandTest.testGroupCommand
+    BrokerApiVersionsCommandTest.testBrokerApiVersionsCommandOutput ClusterToolTest.testApiVersionsCommandOutputUsingBrokerServer
+    GroupsCommandTest.testGroupCommand
     GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedSimpleStreamsGroup
     GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroupAndTombstoneRemoved
     GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroup
@@ -17,23 +18,17 @@ const reasons: Readonly<Record<string, string>> = {
     PlaintextAdminIntegrationTest.testShareGroups PlaintextAdminIntegrationTest.testDeleteShareGroupOffsets
     PlaintextAdminIntegrationTest.testListShareGroupOffsets PlaintextAdminIntegrationTest.testListGroups
   `,
-  'the inside of a broker in the same process': `
-    ProduceRequestTest.testCorruptLz4ProduceRequest ClientQuotasRequestTest.testAlterIpQuotasRequest
-    PlaintextAdminIntegrationTest.testCreateTopicsReturnsConfigs
-    KRaftClusterTest.testSnapshotCount KRaftClusterTest.testSetLog4jConfigurations KRaftClusterTest.testTimedOutHeartbeats
-    KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
-    ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
-    ConfigCommandIntegrationTest.testUpdateBrokerConfigNotAffectedByInvalidConfig
-    DynamicConfigChangeTest.testDynamicGroupCoordinatorConfigChange DynamicConfigChangeTest.testDynamicShareCoordinatorConfigChange
+  'it pauses or counts the threads of a server': `
+    KRaftClusterTest.testTimedOutHeartbeats KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
+    SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
+    SslAdminIntegrationTest.testAclUpdatesUsingAsynchronousAuthorizer SslAdminIntegrationTest.testAclUpdatesUsingSynchronousAuthorizer
+    SslAdminIntegrationTest.testSynchronousAuthorizerAclUpdatesBlockRequestThreads
   `,
-  'it counts the properties of the broker, to which the glue adds two for the metrics': `
-    PlaintextAdminIntegrationTest.testDescribeAndAlterConfigs
+  'it expects the broker to have the Log4j loggers and levels of the test': `
+    KRaftClusterTest.testSetLog4jConfigurations ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
   `,
-  'it rewrites a segment under a running broker: Samsa sends the damaged bytes, so the error comes from the consumer and has another text': `
-    PlaintextAdminIntegrationTest.testDeleteRecordsAfterCorruptRecords
-  `,
-  'it reads the maximum of a histogram, and one throttled request in more than a thousand is above the highest quantile of the metrics': `
-    ClientIdQuotaTest.testQuotaOverrideDelete UserQuotaTest.testQuotaOverrideDelete UserClientIdQuotaTest.testQuotaOverrideDelete
+  'it depends on how the network of the machine treats the address 10.200.20.100': `
+    PlaintextAdminIntegrationTest.testAdminClientHandlingBadIPWithoutTimeout
   `,
   'a race in the test itself: it waits for a topic to be gone that it has just asked for': `
     ProducerFailureHandlingTest.testCannotSendToInternalTopic

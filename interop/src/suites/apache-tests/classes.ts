@@ -73,6 +73,7 @@ export const testGroups: readonly TestGroup[] = [
       'consumer.PlaintextConsumerAssignTest consumer.PlaintextConsumerCallbackTest consumer.PlaintextConsumerCloseTest consumer.PlaintextConsumerCommitTest consumer.PlaintextConsumerFetchTest consumer.PlaintextConsumerPollTest consumer.PlaintextConsumerSubscriptionTest consumer.ConsumerIntegrationTest consumer.ConsumerTopicCreationTest consumer.ConsumerWithLegacyMessageFormatIntegrationTest',
     ),
   },
+  { name: 'assignors', classes: api('PlaintextConsumerAssignorsTest') },
   { name: 'consumer, the large class', classes: clients('consumer.PlaintextConsumerTest') },
   {
     name: 'group tools',
@@ -106,7 +107,9 @@ export const testGroups: readonly TestGroup[] = [
     name: 'replication',
     classes: [
       ...javaServer('EligibleLeaderReplicasIntegrationTest UncleanLeaderElectionTest ReplicaFetchTest'),
-      ...server('FetchFromFollowerIntegrationTest ReplicationQuotasTest epoch.LeaderEpochIntegrationTest'),
+      ...server(
+        'FetchFromFollowerIntegrationTest ReplicationQuotasTest epoch.LeaderEpochIntegrationTest LogDirFailureTest LogRecoveryTest',
+      ),
       ...api('TransactionsBounceTest'),
     ],
   },
@@ -132,13 +135,27 @@ export const testGroups: readonly TestGroup[] = [
     ],
   },
   {
+    name: 'credentials',
+    classes: [
+      ...server(
+        'AlterUserScramCredentialsRequestTest AlterUserScramCredentialsRequestNotAuthorizedTest DescribeUserScramCredentialsRequestNotAuthorizedTest GssapiAuthenticationTest',
+      ),
+      ...api('SslAdminIntegrationTest'),
+      'integration.kafka.api.ClientOAuthIntegrationTest',
+    ],
+  },
+  { name: 'reconfiguration', classes: [...server('DynamicBrokerReconfigurationTest'), 'kafka.network.DynamicConnectionQuotaTest'] },
+  {
     name: 'delegation tokens',
     classes: [
       ...server('DelegationTokenRequestsTest DelegationTokenRequestsWithDisableTokenFeatureTest'),
       ...api('DelegationTokenEndToEndAuthorizationTest DelegationTokenEndToEndAuthorizationWithOwnerTest'),
     ],
   },
-  { name: 'quotas', classes: [...api('ClientIdQuotaTest UserQuotaTest UserClientIdQuotaTest'), ...server('ControllerMutationQuotaTest')] },
+  {
+    name: 'quotas',
+    classes: [...api('ClientIdQuotaTest UserQuotaTest UserClientIdQuotaTest'), ...server('ControllerMutationQuotaTest RequestQuotaTest')],
+  },
   {
     name: 'streams',
     classes: streams(

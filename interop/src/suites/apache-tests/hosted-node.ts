@@ -1,0 +1,89 @@
+import { readFileSync, realpathSync } from 'node:fs'
+import { startNode } from '@samsa/broker'
+import type { BrokerParts, Node } from '@samsa/broker'
+import { loadBrokerConfig } from '@samsa/config'
+import { MetricRegistry } from '@samsa/metrics'
+import { createLogging } from '@samsa/node-runtime'
+import type { World } from '@samsa/ports'
+import { Life } from '../../../../packages/testing/src/world/life.ts'
+import { builtPrincipals } from './built-principals.ts'
+
+export interface Launch {
+  readonly propertiesText: string
+  /** The system properties of the test, as in `KAFKA_OPTS`. */
+  readonly javaOptions: string
+  /** The port of the test's principal builder; 0 if it has none. */
+  readonly principalPort: number
+}
+
+const KEPT_LINES = 100
+const providers = { environment: process.env, readFile: (path: string) => readFileSync(path, 'utf8'), realPath: realpathSync }
+
+/** One run of a node, with real sockets and files. */
+export class HostedNode {
+  state: 'starting' | 'ready' | 'stopped' | 'failed' = 'starting'
+  appliedOffset = -1
+  /** Undefined for a controller, and until a broker serves. */
+  parts: BrokerParts | undefined
+  readonly registry: MetricRegistry
+  /** The end of the node's log. */
+  readonly lines: string[] = []
+  readonly #life: Life
+  readonly #node: Node
+
+  /** Throws if the configuration is invalid. */
+  constructor(world: World, { propertiesText, javaOptions, principalPort }: Launch) {
+    process.env['KAFKA_OPTS'] = javaOptions
+    // Each test has its own KDC.
+    delete process.env['KRB5_CONFIG']
+    const { config, problems } = loadBrokerConfig({ propertiesText, workingDirectory: process.cwd(), ...providers })
+    if (config === undefined) throw new Error(problems.join('\n'))
+    this.registry = new MetricRegistry(world.clock.monotonicMs())
+    this.#life = new Life({ ...world, fault: () => undefined, isCutOff: () => false })
+    this.#node = startNode({
+      world: this.#life.world,
+      config,
+      providers,
+      registry: this.registry,
+      logging: createLogging({ sink: ({ level, message, fields }) => this.#note(`${level} ${message} ${JSON.stringify(fields)}`) }),
+      onFatal: (error) => this.#fail(error),
+      hooks: {
+        ...(principalPort === 0 ? {} : builtPrincipals(principalPort, () => this.isRunning)),
+        serving: (parts) => void (this.parts = parts),
+        quorumOpened: (quorum) =>
+          quorum.publishTo({
+            name: 'tests',
+            onMetadataUpdate: (_delta, image) => void (this.appliedOffset = image.provenance.lastContainedOffset),
+          }),
+      },
+    })
+    this.#node.ready.then(
+      () => void (this.isRunning && (this.state = 'ready')),
+      (error: unknown) => this.#fail(error),
+    )
+  }
+
+  get isRunning(): boolean {
+    return this.state === 'starting' || this.state === 'ready'
+  }
+
+  /** Begins a clean stop. `state` shows its end. */
+  stop(): void {
+    void this.#node.stop().then(() => this.kill())
+  }
+
+  async kill(): Promise<void> {
+    if (this.isRunning) this.state = 'stopped'
+    await this.#life.end()
+  }
+
+  #fail(error: unknown): void {
+    this.#note(String(error))
+    this.state = 'failed'
+    this.stop()
+  }
+
+  #note(line: string): void {
+    if (this.lines.push(`${new Date().toISOString()} ${line}`) > KEPT_LINES) this.lines.shift()
+  }
+}

@@ -29,7 +29,7 @@ export function timeoutOption(): Option {
   return new Option('--timeout <seconds>', 'give up when a wait makes no progress for this time').argParser(integer).default(300)
 }
 
-export function collect(text: string, before: string[]): string[] {
+export function collect(text: string, before: string[] = []): string[] {
   return [...before, text]
 }
 

@@ -2,20 +2,27 @@ import { InvalidSchemaError, parseSchema } from '@samsa/schema'
 import type { ResolvedReference, Schema } from '@samsa/schema'
 import { inContext } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
-import type { SchemaInfo } from './registry-entities.ts'
+import type { SchemaInfo, SchemaReference } from './registry-entities.ts'
 
 type StoredSchema = SchemaInfo & { readonly subject?: string | undefined }
 
 /** Fetches the references of a registry's schema, each once, and parses it. A reference is in the context of the subject that has it. */
-export async function parseStored(registry: SchemaRegistryClient, root: StoredSchema): Promise<Schema> {
+export async function parseStored(
+  registry: SchemaRegistryClient,
+  root: StoredSchema,
+  onReference?: (schema: Schema, reference: SchemaReference) => void,
+): Promise<Schema> {
   /** Undefined while the references of a version are fetched. */
   const parsed = new Map<string, Schema | undefined>()
 
   async function parse(stored: StoredSchema): Promise<Schema> {
     const context = /^:(\.[^:]*):/.exec(stored.subject ?? '')?.[1]
     const references: ResolvedReference[] = []
-    for (const { name, subject, version } of stored.references ?? [])
-      references.push({ name, schema: await load(inContext(context, subject), version) })
+    for (const reference of stored.references ?? []) {
+      const schema = await load(inContext(context, reference.subject), reference.version)
+      onReference?.(schema, reference)
+      references.push({ name: reference.name, schema })
+    }
     return parseSchema({ type: stored.schemaType ?? 'AVRO', text: stored.schema, references }, { validate: false })
   }
 

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
-import { outputOption } from '../options.ts'
+import { collect, outputOption } from '../options.ts'
 import type { Terminal } from '../terminal.ts'
 import type { FileOptions } from './deployment.ts'
 import type { SchemasOptions } from './registry-connection.ts'
@@ -28,6 +28,15 @@ export function schemas(root: Command, terminal: Terminal, exit: (code: number) 
   withFiles(verb(command, 'check', 'compare schema files with the registry; the exit code is 1 if one is incompatible')).action(
     async (paths: string[], options: FileOptions) => exit(await (await deployment()).check(terminal, paths, options)),
   )
+  verb(command, 'types', 'write TypeScript types and a topic map, from files or else from the latest versions in the registry')
+    .argument('[path...]', FILES)
+    .option('-o, --out <file>', 'the module to write; by default standard output')
+    .option('--check', 'write nothing; the exit code is 1 if the module is out of date')
+    .option('-t, --topic <name>', 'only this topic; can be repeated', collect)
+    .option('--tombstones <topic>', 'allow null values in this topic; can be repeated', collect)
+    .option('--message <subject=name>', 'the Protobuf message of a subject, by default its first; can be repeated', collect)
+    .option('--context <name>', "the registry's context")
+    .action(async (paths, options) => await (await import('./types.ts')).types(terminal, paths, options))
   verb(command, 'diff', 'show what has changed between two versions; by default between the last two')
     .argument('<subject>')
     .argument('[from]', 'a version', version)

@@ -39,7 +39,7 @@ function messageType({ fields }: ProtoMessage, side: Side, declarations: Declara
 
 /** Two topics share a type only if they use the same version of it. */
 function structureOf(type: ProtoEnum | ProtoMessage): string {
-  const seen = new Set<unknown>()
+  const seen = new Set([type])
   return JSON.stringify(type, (key, value: ProtoField['type']) => {
     if (key === 'messages') return undefined
     if (key !== 'type' || typeof value === 'string') return value

@@ -1,8 +1,12 @@
 // Thousands of strangers at once, beside a client that has logged in.
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { once } from 'node:events'
+import { join } from 'node:path'
+import { duplexPair } from 'node:stream'
+import { connect } from 'node:tls'
 import { Worker } from 'node:worker_threads'
 import { plainMessage } from '@samsa/auth'
+import { createAuthority, issueCertificate } from '@samsa/certificates'
 import { encodeRequestFrame, MetadataRequest, SaslAuthenticateRequest, SaslHandshakeRequest } from '@samsa/protocol'
 import { sleep } from '../harness/children.ts'
 import { freePort } from '../harness/nodes.ts'
@@ -31,6 +35,24 @@ const UNFINISHED = {
   'a part of a large token': login('PLAIN', new Uint8Array(500_000)).subarray(0, 20_000),
 }
 
+/** The first message of an ordinary TLS client. */
+async function clientHello(): Promise<Buffer> {
+  const [near, far] = duplexPair()
+  const client = connect({ socket: near })
+  const hello = await new Promise<Buffer>((resolve) => far.once('data', resolve))
+  client.destroy()
+  return hello
+}
+
+async function keystoreIn(directory: string): Promise<string> {
+  const validity = { nowMs: Date.now(), days: 90 }
+  const authority = await createAuthority({ subject: 'CN=storm', ...validity })
+  const { key, certificate } = await issueCertificate(authority, { subject: 'CN=node', hosts: ['127.0.0.1'], ...validity })
+  const file = join(directory, 'node.pem')
+  writeFileSync(file, key + certificate)
+  return file
+}
+
 /** Opens all connections, then sends on all at once. Returns how many of them the node has closed. */
 async function storm(port: number, bytes: Buffer, limitMs: number): Promise<number> {
   const connections: Connection[] = []
@@ -49,12 +71,14 @@ export const loginStorm: Suite = {
   ownNode: true,
   async run({ target, node, log }) {
     if (target === 'kafka') return
-    const port = await freePort()
-    const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress},LOGIN://127.0.0.1:${port}`
+    const [port, tlsPort] = [await freePort(), await freePort()]
+    const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress},LOGIN://127.0.0.1:${port},SSL://127.0.0.1:${tlsPort}`
     node.configure({
       listeners,
       'advertised.listeners': listeners,
-      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT',
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,SSL:SSL',
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.location': await keystoreIn(node.dir),
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
       'sasl.plain.user.alice': 'secret',
       'socket.listen.backlog.size': `${STRANGERS}`,
@@ -73,8 +97,10 @@ export const loginStorm: Suite = {
     for (let round = 1; round <= ROUNDS; round++) {
       for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 20_000), STRANGERS)
       for (const bytes of Object.values(UNFINISHED)) await storm(port, bytes, 200)
+      const duringLogins = await latency()
+      await storm(tlsPort, await clientHello(), 2000)
       residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
-      log.note(`round ${round}: ${residentMib.at(-1)} MiB, ${await latency()}`)
+      log.note(`round ${round}: ${residentMib.at(-1)} MiB; logins: ${duringLogins}; TLS handshakes: ${await latency()}`)
     }
     // The heap grows to its working size in the first rounds.
     log.check(

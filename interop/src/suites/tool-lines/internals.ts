@@ -37,7 +37,7 @@ export const internalLines: readonly TwinStep[] = [
   'kafka-console-consumer --topic lines --group reader --from-beginning --max-messages 3 --timeout-ms 20000',
   'kafka-consumer-groups --delete-offsets --group reader --topic lines:0',
   [
-    'kafka-producer-perf-test --topic lines --num-records 20 --payload-monotonic --throughput -1 --transactional-id pay --transaction-duration-ms 60000',
+    'kafka-producer-perf-test --topic lines --num-records 20 --payload-monotonic --throughput -1 --transactional-id pay --transaction-duration-ms 60000 --command-property linger.ms=10000',
     { clean: steady },
   ],
   dump(`<log>/${OFFSETS}/${FIRST}.log`, '--offsets-decoder'),

@@ -36,7 +36,7 @@ export async function alterEntity(io: ToolIo, access: Access, options: JoptOptio
     const unknown = [...added.keys(), ...deleted].filter((key) => !IP_QUOTAS.includes(key))
     if (unknown.length > 0) {
       throw illegalArgument(
-        `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${unknown.join(',')}`,
+        `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${unknown.join(', ')}`,
       )
     }
     await alterEntityQuotas(access, entities, added, deleted)
@@ -91,14 +91,14 @@ async function alterUsersAndClients(
   const onlyQuotas = entities.types[0] === 'clients' || entities.types.length === 2
   if (onlyQuotas) {
     if (unknownAdded.length + scramAdded.length > 0)
-      throw unexpected(`Only quota configs can be added for 'clients'`, `Set(${[...unknownAdded, ...scramAdded].join(', ')})`)
+      throw unexpected(`Only quota configs can be added for 'clients'`, [...unknownAdded, ...scramAdded].join(','))
     if (unknownDeleted.length + scramDeleted.length > 0)
-      throw unexpected(`Only quota configs can be deleted for 'clients'`, `ArrayBuffer(${[...unknownDeleted, ...scramDeleted].join(', ')})`)
+      throw unexpected(`Only quota configs can be deleted for 'clients'`, [...unknownDeleted, ...scramDeleted].join(','))
   } else {
     if (unknownAdded.length > 0)
-      throw unexpected(`Only quota and SCRAM credential configs can be added for 'users'`, `Set(${unknownAdded.join(', ')})`)
+      throw unexpected(`Only quota and SCRAM credential configs can be added for 'users'`, unknownAdded.join(','))
     if (unknownDeleted.length > 0)
-      throw unexpected(`Only quota and SCRAM credential configs can be deleted for 'users'`, `ArrayBuffer(${unknownDeleted.join(', ')})`)
+      throw unexpected(`Only quota and SCRAM credential configs can be deleted for 'users'`, unknownDeleted.join(','))
     if (scramAdded.length + scramDeleted.length > 0) {
       if (entities.names.includes('')) {
         throw illegalArgument(
@@ -170,7 +170,7 @@ function addedConfigs(options: JoptOptions): Map<string, string> {
     )
     if (pairs.some((pair) => pair.length !== 2)) {
       throw illegalArgument(
-        'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
+        'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
       )
     }
     for (const [key = '', value = ''] of pairs) added.set(key.trim(), value.replaceAll(/\[?\]?/g, '').trim())

@@ -1,6 +1,6 @@
 import type { JoptOptions } from '../options/jopt.ts'
 
-export const ENTITY_TYPES = ['topics', 'clients', 'users', 'brokers', 'ips', 'client-metrics', 'groups', 'broker-loggers'] as const
+export const ENTITY_TYPES = ['broker-loggers', 'topics', 'clients', 'users', 'brokers', 'ips', 'client-metrics', 'groups'] as const
 
 /** Options that name an entity and its type at once, and those that mean a type's default. */
 const FLAGS = [

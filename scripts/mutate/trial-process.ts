@@ -1,7 +1,7 @@
 // One process of trial.ts: loads one module with a fault in it, as its standard input describes it, and runs test files one after another.
 import { Session } from 'node:inspector/promises'
 import { json } from 'node:stream/consumers'
-import { test } from 'node:test'
+import { afterEach, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 
 import fc from 'fast-check'
@@ -15,6 +15,11 @@ const { tests, fault, places = [] } = (await json(process.stdin)) as TrialInput
 if (fault !== undefined) plant(fault.path, (source) => source.slice(0, fault.start) + fault.after + source.slice(fault.end))
 // Each trial sees the same examples, and the first that fails is enough.
 fc.configureGlobal({ seed: 1, endOnFailure: true })
+
+// The reporter prints nothing while synchronous tests follow each other, so waiting for its report would run all files.
+afterEach((context) => {
+  if ('passed' in context && !context.passed) process.exit(1)
+})
 
 const inspector = new Session()
 if (places.length > 0) {

@@ -17,7 +17,7 @@ test('a planted fault fails the test that covers it, and the test passes without
   const usual = await runTests({ tests, places: [fault] }, () => 60_000)
   assert.deepEqual([...usual.reached.values()], [new Set(), new Set([0])])
   assert.deepEqual([usual.outcome, [...usual.tookMs.keys()]], ['passed', tests])
-  const found = await runTests({ tests, fault }, () => 60_000)
+  const found = await runTests({ tests: tests.toReversed(), fault }, () => 60_000)
   assert.deepEqual([found.outcome, found.test], ['failed', RING_TEST])
 })
 

@@ -62,6 +62,7 @@ for (const [name, [interrupt, logEndOffset]] of Object.entries(INTERRUPTIONS)) {
   test(`${name} at any step of a round ends it, and leaves no temporary or open file`, () => {
     for (let turns = 0; ; turns++) {
       const world = new CleanedWorld(distinct(3).map((batch) => [batch]))
+      assert.ok(turns < 100, 'the round does not end')
       if (world.clean({}, turns) !== undefined) break
       const temporary = () => world.folders('/a').flatMap((folder) => Object.keys(filesOf(world.disk, `/a/${folder}`, /cleaned|swap/)))
       interrupt(world)

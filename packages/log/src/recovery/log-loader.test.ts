@@ -201,3 +201,11 @@ test('loading pauses after two milliseconds', () => {
     assert.equal(steps, expected)
   }
 })
+
+test('the name of the first segment is synced in the background once it is half full', () => {
+  const world = new LogWorld({ segmentBytes: 100 })
+  world.append({ values: ['value'] })
+  world.disk.settle()
+  world.crash((volume) => volume.losePower(new WorstCase()))
+  assert.deepEqual(offsetsOf(world, '.log'), [0])
+})

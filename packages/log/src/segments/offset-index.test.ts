@@ -167,3 +167,10 @@ test('transaction index: ranges and truncations include their first offset and e
   index.reset()
   assert.equal(stored(), 0)
 })
+
+test('offset index: a truncation to the offset of the first entry removes it', () => {
+  const index = new OffsetIndex(indexFile().file, 0, 16)
+  index.append(5, 100)
+  index.truncateTo(5)
+  assert.equal(index.count, 0)
+})

@@ -212,14 +212,16 @@ test('index entries reach the file while the segment is active, and look-ups wri
   assert.equal(model.segment.offsetIndex.file.read().length, LIMITS.segmentIndexBytes)
 })
 
-test('a rebuild discards wrong entries of the time index', () => {
+test('a rebuild discards wrong entries of the time index and wrong cached positions', () => {
   const model = new Model()
   model.run({ do: 'append', count: 1, gap: 0, timestampMs: 1, bytes: 0 })
   const { segment } = model
   for (const rebuild of [() => segment.rebuildIndexes(), () => segment.resetForRecovery()]) {
     segment.timeIndex.maybeAppend(999, BASE)
     segment.writeIndexes()
+    segment.recent.add(BASE + 9, 5)
     rebuild()
+    assert.equal(segment.recent.positionOf(BASE + 9), -1)
     assert.deepEqual([segment.timeIndex.count, segment.timeIndex.file.read().length], [0, 0])
   }
 })

@@ -176,3 +176,18 @@ test('a log that could not be created for lack of memory is created later', asyn
   await cluster.run(1500)
   await cluster.write(1, 't')
 })
+
+test('a follower that was killed before a required flush reports the record only after it', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('t', [1, 2], { 'flush.messages': '1' })
+  const machine = cluster.nodes.machine(2)
+  machine.volume.fault = (action, path) => (action === 'sync' && path.includes('/t-0/') ? 'ENOMEM' : undefined)
+  await cluster.write(1, 't', { acks: 1 })
+  await cluster.run(100)
+  machine.kill()
+  machine.volume.fault = undefined
+  await cluster.timeUntil(() => cluster.replica(1, 't').registration.isr.length === 1)
+  machine.start()
+  await cluster.timeUntil(() => cluster.replica(1, 't').registration.isr.length === 2)
+  assert.equal(cluster.replica(2, 't').log?.recoveryPoint, 1)
+})

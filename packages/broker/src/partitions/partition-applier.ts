@@ -234,6 +234,8 @@ export class PartitionApplier {
     const { nodeId, partitions, replication } = this.#options
     const leads = partition.registration.leader === nodeId
     const { log } = partition
+    // In its new role the replica counts its whole log as safe. A flush that its topic requires may be under way, or was lost with the last process.
+    if (isNewEpoch && log !== undefined && log.logEndOffset - log.recoveryPoint >= log.config.flushMessages) log.flushNow()
     partitions.setLeader(partition, leads)
     if (isNewEpoch && leads) replication.fetchers.unfollow(partition)
     if (isNewEpoch && !leads) replication.fetchers.follow(partition)

@@ -7,6 +7,11 @@ export function fullName(name: string, namespace: string): string {
   return name.includes('.') ? name.replace(/^\./, '') : qualify(namespace, name)
 }
 
+/** As in Java, an alias with a leading dot keeps it inside a namespace, and then matches no name. */
+export function aliasName(alias: string, namespace: string): string {
+  return alias.startsWith('.') && namespace !== '' ? alias : fullName(alias, namespace)
+}
+
 /** Returns the full names that a document defines and those that it may use, without checking it. */
 export function avroNames(document: JsonNode): { defines: string[]; uses: string[] } {
   const defines: string[] = []

@@ -6,7 +6,7 @@ import type { JsonNode, JsonObject } from '../json-text.ts'
 import { firstDuplicate, scopeOf, simpleName } from '../names.ts'
 import type { AvroSchema, ResolvedReference } from '../schema.ts'
 import { fitsBits, isValidDefault } from './defaults.ts'
-import { fullName } from './names.ts'
+import { aliasName, fullName } from './names.ts'
 import { printAvro, referencedNames } from './print.ts'
 import { AVRO_PRIMITIVES, branchName } from './types.ts'
 import type { AvroEnum, AvroField, AvroFixed, AvroNamed, AvroRecord, AvroType } from './types.ts'
@@ -106,7 +106,7 @@ class AvroParser {
   #header(node: JsonObject, enclosing: string): Pick<AvroNamed, 'name' | 'aliases' | 'doc' | 'properties'> {
     const name = fullName(textAt(node, 'name') ?? refuse('No name in schema', node), textAt(node, 'namespace') ?? enclosing)
     if (AVRO_PRIMITIVES.some((kind) => kind === name)) invalid(`Schemas may not be named after primitives: ${name}`)
-    const aliases = [...new Set(strings(node, 'aliases')?.map((alias) => fullName(alias.replace(/^\./, ''), scopeOf(name))))]
+    const aliases = [...new Set(strings(node, 'aliases')?.map((alias) => aliasName(alias, scopeOf(name))))]
     for (const part of [...name.split('.'), ...aliases.map(simpleName)]) this.#checkName(part)
     return { name, aliases, doc: textAt(node, 'doc'), properties: without(node, TYPE_KEYS) }
   }

@@ -52,7 +52,7 @@ export function printAvro(root: AvroType, external: readonly string[] = [], { no
       ...(type.kind === 'enum' && { symbols: [...type.symbols], default: type.default }),
       ...(type.kind === 'fixed' && { size: new JsonNumber(String(type.size)) }),
     })
-    const aliases = aliasesOf(type.aliases)?.map((alias) => relativeName(alias, namespace))
+    const aliases = aliasesOf(type.aliases)?.map((alias) => relativeName(alias.replace(/^\./, ''), namespace))
     return new Map([...head, ...propertiesOf(type), ...members({ aliases })])
   }
 

@@ -1,4 +1,5 @@
 import type { OffsetAndEpoch } from '@samsa/raft'
+import { DIRECTORY_UNASSIGNED } from '../image/directory-id.ts'
 import { imageRecords } from '../image/image-records.ts'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
 import { NO_LEADER } from '../image/partition-registration.ts'
@@ -54,9 +55,11 @@ export function planRecovery({ image, end }: MetadataCopy, survivors: ReadonlySe
 function amongSurvivors(partition: PartitionRegistration, survives: (id: number) => boolean): PartitionRegistration {
   const { replicas, isr, elr, lastKnownElr } = partition
   const leader = [partition.leader, ...isr, ...elr, ...lastKnownElr, ...replicas].find((id) => survives(id) && replicas.includes(id))
-  // The controller elects the first replica when its broker returns.
-  if (leader === undefined)
-    return { ...partition, leader: NO_LEADER, isr: replicas.slice(0, 1), elr: [], lastKnownElr: replicas.slice(0, 1) }
+  if (leader === undefined) {
+    // The controller elects the first replica when its broker returns. It would not if that replica's directory counted as replaced.
+    const directories = partition.directories.map(() => DIRECTORY_UNASSIGNED)
+    return { ...partition, directories, leader: NO_LEADER, isr: replicas.slice(0, 1), elr: [], lastKnownElr: replicas.slice(0, 1) }
+  }
   return {
     ...partition,
     leader,

@@ -238,8 +238,8 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'classic/sync.ts',
-          code: 'scope.decision.persist([group.record(assignments)],',
-          broken: 'scope.decision.append([group.record(assignments)],',
+          code: 'scope.decision.persist(',
+          broken: 'scope.decision.append(',
         },
       ],
     },
@@ -348,7 +348,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'A transaction is pending between a decision and its record',
       faults: [
         { file: 'transaction.ts', code: 'this.pendingState = state', broken: '' },
-        { file: 'scope.ts', code: 'else if (!isRetried(errorCode)) transaction.pendingState = undefined', broken: '' },
+        { file: 'scope.ts', code: 'else if (after.isRetried?.(errorCode) !== true) transaction.pendingState = undefined', broken: '' },
       ],
     },
     {
@@ -369,9 +369,9 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'A response waits for the appends before it',
       faults: [
         {
-          file: 'end-transaction.ts',
-          code: 'end.done(later, withoutId(errorCode))\n        complete(later, transaction)',
-          broken: 'complete(later, transaction)\n        end.done(later, withoutId(errorCode))',
+          file: 'scope.ts',
+          code: 'answer(decision, errorCode)\n    after.done?.({ ...scope, decision }, errorCode)',
+          broken: 'after.done?.({ ...scope, decision }, errorCode)\n    answer(decision, errorCode)',
         },
       ],
     },

@@ -1,5 +1,6 @@
 // How a record names its schema (Confluent's wire format): the byte 0 and a big-endian int32 id, or the byte 1 and a guid of 16 bytes.
 // These bytes are either in front of the payload or the value of a header. A header takes precedence.
+import { readInt32 } from '../codec/big-endian.ts'
 
 /** An id, or a guid as a UUID with hyphens. */
 export type SchemaId = number | string
@@ -11,7 +12,7 @@ const GUID_BYTES = 17
 
 /** The id at the start of `bytes[at, at + length)`, or undefined if there is none. */
 export function readSchemaId(bytes: Buffer, at = 0, length = bytes.length): SchemaId | undefined {
-  if (bytes[at] === 0 && length >= ID_BYTES) return bytes.readInt32BE(at + 1)
+  if (bytes[at] === 0 && length >= ID_BYTES) return readInt32(bytes, at + 1)
   if (bytes[at] !== 1 || length < GUID_BYTES) return undefined
   const hex = bytes.toString('hex', at + 1, at + GUID_BYTES)
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`

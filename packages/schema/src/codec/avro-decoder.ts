@@ -10,6 +10,8 @@ import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from '.
 import { dateOf } from './value-checks.ts'
 import { fail, within } from './value-error.ts'
 
+const PREALLOCATED_ITEMS = 1024
+
 const readString: Read = (reader) => reader.string(reader.zigzag32())
 const readBytes: Read = (reader) => reader.raw(reader.zigzag32())
 
@@ -167,12 +169,14 @@ function blockCount(reader: ByteReader): number {
 
 function arrayReader(read: Read): Read {
   return (reader) => {
-    const items: unknown[] = []
-    for (let count = blockCount(reader); count > 0; count = blockCount(reader)) {
+    let count = blockCount(reader)
+    // oxlint-disable-next-line unicorn/no-new-array -- `push` would allocate 17 slots for a short array
+    const items = new Array<unknown>(Math.min(count, PREALLOCATED_ITEMS))
+    for (let index = 0; count > 0; count = blockCount(reader)) {
       try {
-        while (count-- > 0) items.push(read(reader))
+        for (; count > 0; count--, index++) items[index] = read(reader)
       } catch (error) {
-        throw within(error, items.length)
+        throw within(error, index)
       }
     }
     return items

@@ -1,6 +1,7 @@
 // Avro's binary encoding (Avro 1.12, "Binary Encoding").
 import type { AvroEnum, AvroField, AvroPrimitive, AvroRecord, AvroType } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
+import { fastWrite } from './avro-fast-paths.ts'
 import { conversionOf } from './avro-logical.ts'
 import { unionWriter } from './avro-union.ts'
 import type { Write } from './byte-writer.ts'
@@ -59,14 +60,17 @@ export function avroEncoder(root: AvroType, logicalTypes: boolean): Write {
 
 function recordWriter({ fields }: AvroRecord, compile: (type: AvroType) => Write): Write {
   const writes = fields.map((field) => withDefault(field, compile(field.type)))
+  const statements = fields.map(
+    ({ name, type }, index) => `member = ${propertyOfValue(name)}; ${fastWrite(type, `field = ${index}; write${index}(writer, member)`)}`,
+  )
   return generate(
     { asObject, within, fields, ...numbered('write', writes) },
     `(writer, value) => {
-      asObject(value)
+      if (value?.constructor !== Object) asObject(value)
       writer.enter()
-      let field = 0
+      let field = 0, member
       try {
-        ${fields.map(({ name }, index) => `field = ${index}; write${index}(writer, ${propertyOfValue(name)})`).join('\n')}
+        ${statements.join('\n')}
       } catch (error) {
         throw within(error, fields[field].name)
       }

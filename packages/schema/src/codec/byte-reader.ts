@@ -9,6 +9,9 @@ const ITEMS_PER_BYTE = 8
 const SHORT_STRING_BYTES = 96
 const WINDOW_BYTES = 256
 
+/** What `toString('latin1')` calls after it has checked its arguments. Node, Deno and Bun have it. */
+type SliceableBuffer = Buffer & { latin1Slice(start: number, end: number): string }
+
 /** Converts between the halves of a 64-bit value and the value, several times faster than bigint arithmetic. */
 const scratch = new DataView(new ArrayBuffer(8))
 
@@ -88,6 +91,10 @@ export class ByteReader {
   /** A varint that must not exceed 32 bits. */
   uint32(): number {
     if (this.at < this.end && (this.bytes[this.at] as number) < 0x80) return this.bytes[this.at++] as number
+    return this.#longUint32()
+  }
+
+  #longUint32(): number {
     const low = this.varint32()
     return this.#high === 0 ? low >>> 0 : fail('an integer has more than 32 bits')
   }
@@ -115,7 +122,7 @@ export class ByteReader {
   }
 
   fixed32(): number {
-    return this.bytes.readInt32LE(this.skip(4))
+    return int32At(this.bytes, this.skip(4))
   }
 
   fixed64(): bigint {
@@ -127,7 +134,10 @@ export class ByteReader {
   }
 
   double(): number {
-    return this.bytes.readDoubleLE(this.skip(8))
+    const at = this.skip(8)
+    scratch.setInt32(0, int32At(this.bytes, at), true)
+    scratch.setInt32(4, int32At(this.bytes, at + 4), true)
+    return scratch.getFloat64(0, true)
   }
 
   /** Returns a copy, because a view would keep the whole fetch response in memory. */
@@ -138,16 +148,13 @@ export class ByteReader {
   string(length: number): string {
     const start = this.skip(length)
     const { bytes, at: end } = this
-    if (length > SHORT_STRING_BYTES) return this.#utf8(start, end)
-    let bits = 0
-    for (let at = start; at < end; at++) bits |= bytes[at] as number
-    if (bits >= 0x80) return this.#utf8(start, end)
+    if (length > SHORT_STRING_BYTES || !isAscii(bytes, start, end)) return this.#utf8(start, end)
     // The call into Node costs more than decoding a short string, so one call serves the following strings too.
     if (start < this.#windowAt || end > this.#windowAt + this.#window.length) {
-      this.#window = bytes.toString('latin1', start, start + WINDOW_BYTES)
+      this.#window = (bytes as SliceableBuffer).latin1Slice(start, Math.min(start + WINDOW_BYTES, bytes.length))
       this.#windowAt = start
     }
-    return this.#window.slice(start - this.#windowAt, end - this.#windowAt)
+    return this.#window.substring(start - this.#windowAt, end - this.#windowAt)
   }
 
   #utf8(start: number, end: number): string {
@@ -162,4 +169,17 @@ function joined(low: number, high: number): bigint {
   scratch.setInt32(0, low, true)
   scratch.setInt32(4, high, true)
   return scratch.getBigInt64(0, true)
+}
+
+function int32At(bytes: Buffer, at: number): number {
+  return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)
+}
+
+function isAscii(bytes: Buffer, start: number, end: number): boolean {
+  let bits = 0
+  let at = start
+  for (; at + 4 <= end; at += 4)
+    bits |= (bytes[at] as number) | (bytes[at + 1] as number) | (bytes[at + 2] as number) | (bytes[at + 3] as number)
+  for (; at < end; at++) bits |= bytes[at] as number
+  return bits < 0x80
 }

@@ -12,25 +12,28 @@ export type Write = (writer: ByteWriter, value: unknown) => void
 /** Writes the primitives of Avro and Protobuf. Payloads follow each other in a slab, so a finished one is neither allocated nor copied. */
 export class ByteWriter {
   depth = 0
-  #bytes = Buffer.alloc(0)
-  #slab = this.#bytes.buffer
+  /** The slab, its size, and the position in it. They are public for generated code. */
+  bytes = Buffer.alloc(0)
+  view = new DataView(this.bytes.buffer)
+  capacity = 0
+  at = 0
+  #slab = this.bytes.buffer
   /** The start of the current payload. */
   #start = 0
-  #at = 0
 
   /** The size of the current payload. A smaller value discards its end. */
   get length(): number {
-    return this.#at - this.#start
+    return this.at - this.#start
   }
 
   set length(length: number) {
-    this.#at = this.#start + length
+    this.at = this.#start + length
   }
 
   /** Returns the current payload and begins the next. */
   finish(): Buffer {
     const payload = Buffer.from(this.#slab, this.#start, this.length)
-    this.#start = this.#at
+    this.#start = this.at
     return payload
   }
 
@@ -41,10 +44,10 @@ export class ByteWriter {
 
   uint32(value: number): void {
     const bytes = this.#reserve(5)
-    let at = this.#at
+    let at = this.at
     for (; value >>> 7 !== 0; value >>>= 7) bytes[at++] = value | 0x80
     bytes[at] = value
-    this.#at = at + 1
+    this.at = at + 1
   }
 
   zigzag32(value: number): void {
@@ -64,7 +67,7 @@ export class ByteWriter {
   }
 
   fixed32(value: number): void {
-    this.#at = this.#reserve(4).writeInt32LE(value | 0, this.#at)
+    this.at = this.#reserve(4).writeInt32LE(value | 0, this.at)
   }
 
   fixed64(value: bigint | number): void {
@@ -74,26 +77,28 @@ export class ByteWriter {
   }
 
   float(value: number): void {
-    this.#at = this.#reserve(4).writeFloatLE(value, this.#at)
+    this.at = this.#reserve(4).writeFloatLE(value, this.at)
   }
 
   double(value: number): void {
-    this.#at = this.#reserve(8).writeDoubleLE(value, this.#at)
+    this.#reserve(8)
+    this.view.setFloat64(this.at, value, true)
+    this.at += 8
   }
 
   raw(value: Uint8Array): void {
     const { length } = value
     const bytes = this.#reserve(length)
-    const at = this.#at
+    const at = this.at
     if (length >= SHORT_LENGTH) bytes.set(value, at)
     else for (let index = 0; index < length; index++) bytes[at + index] = value[index] as number
-    this.#at = at + length
+    this.at = at + length
   }
 
   /** UTF-8 without a length. */
   text(value: string): void {
     const bytes = this.#reserve(value.length < SLAB_BYTES / 16 ? value.length * 3 : Buffer.byteLength(value))
-    this.#at += bytes.write(value, this.#at)
+    this.at += bytes.write(value, this.at)
   }
 
   /** UTF-8 after its length. Avro shifts the length by 1 (zigzag), Protobuf by 0. */
@@ -101,12 +106,12 @@ export class ByteWriter {
     const { length } = value
     if (length < SHORT_LENGTH) {
       const bytes = this.#reserve(length + 1)
-      let at = this.#at
+      let at = this.at
       let bits = 0
       bytes[at++] = length << lengthShift
       for (let index = 0; index < length; index++) bits |= bytes[at++] = value.charCodeAt(index)
       if (bits < 0x80) {
-        this.#at = at
+        this.at = at
         return
       }
     }
@@ -123,33 +128,37 @@ export class ByteWriter {
     const extra = size < 0x80 ? 0 : Math.floor((31 - Math.clz32(size)) / 7)
     // With these 5 bytes `uint32` does not change the slab while the position is in front of the value.
     const bytes = this.#reserve(5)
-    if (extra > 0) bytes.copyWithin(this.#start + mark + extra, this.#start + mark, this.#at)
+    if (extra > 0) bytes.copyWithin(this.#start + mark + extra, this.#start + mark, this.at)
     this.length = mark - 1
     this.uint32(size)
-    this.#at += size
+    this.at += size
   }
 
   #varint(low: number, high: number): void {
     const bytes = this.#reserve(10)
-    for (; high !== 0; high >>>= 7) {
-      bytes[this.#at++] = low | 0x80
+    let { at } = this
+    for (; (high | (low >>> 7)) !== 0; high >>>= 7) {
+      bytes[at++] = low | 0x80
       low = (low >>> 7) | (high << 25)
     }
-    this.uint32(low)
+    bytes[at] = low
+    this.at = at + 1
   }
 
   /** Makes room, which may move the current payload to a new slab. */
   #reserve(size: number): Buffer {
-    if (this.#at + size > this.#bytes.length) this.#grow(size)
-    return this.#bytes
+    if (this.at + size > this.capacity) this.#grow(size)
+    return this.bytes
   }
 
   #grow(size: number): void {
     const bytes = Buffer.allocUnsafeSlow(SLAB_BYTES + 2 * this.length + size)
-    this.#at = this.#bytes.copy(bytes, 0, this.#start, this.#at)
+    this.at = this.bytes.copy(bytes, 0, this.#start, this.at)
     this.#start = 0
-    this.#bytes = bytes
+    this.bytes = bytes
     this.#slab = bytes.buffer
+    this.view = new DataView(bytes.buffer)
+    this.capacity = bytes.length
   }
 }
 

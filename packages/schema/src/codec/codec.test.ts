@@ -44,6 +44,27 @@ test("Avro has the bytes of the specification's examples, and exact 64-bit integ
   assert.deepEqual(decode(avro({ type: 'array', items: 'int' }), '03040204020600'), [1, 2, 3])
 })
 
+test('the fast paths of fields write what the general ones write, also at the end of a slab', () => {
+  const symbols = Array.from({ length: 70 }, (_, index) => `S${index}`)
+  const samples: [unknown, unknown[]][] = [
+    ['string', ['', 'é', 'Ā', 'x'.repeat(63), 'x'.repeat(64)]],
+    ['int', [0, 63, 64, -1]],
+    ['boolean', [true, false]],
+    ['double', [-0, 1.5]],
+    [{ type: 'enum', name: 'E', symbols }, ['S0', 'S15', 'S69']],
+  ]
+  for (const [plain, values] of samples) {
+    for (const type of [plain, ['null', plain], [plain, 'null']]) {
+      const items = Array.from({ length: 300 }, () => (type === plain ? values : [null, ...values])).flat()
+      const records = items.map((item) => ({ item }))
+      assert.equal(
+        encode(avro({ type: 'array', items: record('R', { item: type }) }), records),
+        encode(avro({ type: 'array', items: type }), items),
+      )
+    }
+  }
+})
+
 test('logical types are strings, Dates and bigints, and are never rounded', () => {
   const price = avro({ type: 'fixed', name: 'P', size: 3, logicalType: 'decimal', precision: 5, scale: 2 })
   both(price, '-1.28', 'ffff80')

@@ -1,4 +1,4 @@
-// Only records and messages get generated code: V8 needs a literal name to access a property quickly. All other types are closures.
+// Records and messages get generated code, because V8 needs a literal name to access a property quickly. Other types are closures.
 
 /** Evaluates the source of a function that may use the names in `scope`. Text from a schema must only enter it through the functions below. */
 export function generate(scope: Readonly<Record<string, unknown>>, source: string): unknown {

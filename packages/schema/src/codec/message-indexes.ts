@@ -45,6 +45,8 @@ export function readIndexedMessage(reader: ByteReader, topLevel: readonly ProtoM
   return message
 }
 
+/** No payload is a map entry. Such an index comes from Confluent's JavaScript serializer, which does not count them. */
 function messageAt(messages: readonly ProtoMessage[], index: number): ProtoMessage {
-  return messages[index] ?? fail(`the schema has no message with the index ${index}`)
+  const counted = messages[index]?.isMapEntry === true ? messages.filter(({ isMapEntry }) => !isMapEntry) : messages
+  return counted[index] ?? fail(`the schema has no message with the index ${index}`)
 }

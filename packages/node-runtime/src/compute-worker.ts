@@ -13,13 +13,15 @@ assert(parentPort !== null, 'compute-worker must run in a worker thread')
 const port = parentPort
 lowerPriority()
 const reply = (message: ComputeReply): void => port.postMessage(message)
+/** By module. Importing a loaded module again takes longer than a small job. */
+const jobs = new Map<string, unknown>()
 
 port.on('message', (request: ComputeRequest) => void run(request))
 
 async function run({ id, module, input }: ComputeRequest): Promise<void> {
   try {
-    const loaded: { readonly default?: unknown } = await import(module)
-    const job = loaded.default
+    if (!jobs.has(module)) jobs.set(module, (await import(module)).default)
+    const job = jobs.get(module)
     assert(typeof job === 'function', () => `${module} exports no job as default`)
     const progress = (fraction: number): void => reply({ id, kind: 'progress', fraction })
     reply({ id, kind: 'done', output: job(input, { disk: nodeDisk, progress }) })

@@ -7,6 +7,7 @@ import type { ComputeReply, ComputeRequest } from './compute-message.ts'
 interface Task {
   readonly request: ComputeRequest
   readonly isSerial: boolean
+  readonly timeoutMs: number | undefined
   readonly done: (error: Error | undefined, output: unknown) => void
   readonly progress: ((fraction: number) => void) | undefined
 }
@@ -14,8 +15,8 @@ interface Task {
 interface Seat {
   readonly worker: Worker
   task: Task | undefined
-  /** The timer that ends an idle worker. */
-  idle: NodeJS.Timeout | undefined
+  /** Ends a worker that is idle, or whose job takes too long. */
+  timer: NodeJS.Timeout | undefined
 }
 
 /** An idle worker ends after this time, because it uses about ten megabytes. */
@@ -40,9 +41,9 @@ export class NodeCompute implements Compute {
     const request = { id: this.#nextId, module: job.module, input }
     // The job determines the type of the output, and structured cloning keeps it.
     const typed = done as (error: Error | undefined, output: unknown) => void
-    const { isSerial = false } = job
+    const { isSerial = false, timeoutMs } = job
     const queue = isSerial ? this.#waitingSerial : this.#waiting
-    queue.push({ request, isSerial, done: typed, progress })
+    queue.push({ request, isSerial, timeoutMs, done: typed, progress })
     this.#next()
   }
 
@@ -53,7 +54,7 @@ export class NodeCompute implements Compute {
     this.#waitingSerial.length = 0
     await Promise.all(
       this.#seats.splice(0).map((seat) => {
-        clearTimeout(seat.idle)
+        clearTimeout(seat.timer)
         return seat.worker.terminate()
       }),
     )
@@ -74,8 +75,8 @@ export class NodeCompute implements Compute {
     const task = queue.shift()
     if (task === undefined) return
     seat.task = task
-    clearTimeout(seat.idle)
-    seat.idle = undefined
+    clearTimeout(seat.timer)
+    seat.timer = task.timeoutMs === undefined ? undefined : setTimeout(() => this.#timedOut(seat), task.timeoutMs)
     // A pending job keeps the process alive; an idle worker does not.
     seat.worker.ref()
     seat.worker.postMessage(task.request)
@@ -84,7 +85,7 @@ export class NodeCompute implements Compute {
   #start(): Seat {
     const worker = new Worker(new URL(import.meta.resolve('./compute-worker.ts')))
     worker.unref()
-    const seat: Seat = { worker, task: undefined, idle: undefined }
+    const seat: Seat = { worker, task: undefined, timer: undefined }
     worker.on('message', (reply: ComputeReply) => this.#replied(seat, reply))
     worker.on('error', (error) => this.#died(seat, error))
     worker.on('exit', (code) => this.#died(seat, new Error(`a compute worker ended with code ${code}`)))
@@ -98,10 +99,16 @@ export class NodeCompute implements Compute {
     if (reply.kind === 'progress') return task.progress?.(reply.fraction)
     seat.task = undefined
     seat.worker.unref()
-    seat.idle = setTimeout(() => this.#end(seat), IDLE_MS).unref()
+    clearTimeout(seat.timer)
+    seat.timer = setTimeout(() => this.#end(seat), IDLE_MS).unref()
     this.#next()
     if (reply.kind === 'done') task.done(undefined, reply.output)
     else task.done(asError(reply.error), undefined)
+  }
+
+  #timedOut(seat: Seat): void {
+    void seat.worker.terminate()
+    this.#died(seat, new Error(`the job took more than ${seat.task?.timeoutMs} ms`))
   }
 
   #end(seat: Seat): void {
@@ -120,7 +127,7 @@ export class NodeCompute implements Compute {
     this.#seats.splice(index, 1)
     const task = seat.task
     seat.task = undefined
-    clearTimeout(seat.idle)
+    clearTimeout(seat.timer)
     this.#next()
     task?.done(asError(error), undefined)
   }

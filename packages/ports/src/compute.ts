@@ -11,6 +11,8 @@ export interface Job<Input, Output> {
   readonly run?: JobFunction<Input, Output>
   /** Such jobs run one after the other. For work that comes in bursts and is not urgent, since each further worker takes memory and time to start. */
   readonly isSerial?: boolean
+  /** After this time in a worker thread, which includes the worker's start, the worker is ended and the job fails. */
+  readonly timeoutMs?: number
 }
 
 export type JobFunction<Input, Output> = (input: Input, context: JobContext) => Output

@@ -162,6 +162,7 @@ export class TestKafka implements AsyncDisposable {
     await this.#nodes.start(stopped)
     if (this.brokers.length > 1) await this.inSync()
     if (this.#options.registry === true) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
+    for (const node of this.#nodes.brokers) node.registryUrl = this.#registry?.url
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */

@@ -24,6 +24,8 @@ export class TestNode {
   /** The error code with which writes fail. */
   diskError: string | undefined
   isIsolated = false
+  /** For schema validation. */
+  registryUrl: string | undefined
   /** The last metadata that the node has applied. */
   image: BrokerParts['metadata']['image'] | undefined
   readonly #options: TestNodeOptions
@@ -68,6 +70,7 @@ export class TestNode {
       world: life.world,
       config,
       logging: this.#options.logging,
+      ownRegistryUrl: () => this.registryUrl,
       hooks: {
         ...hooks,
         serving: (parts) => void (this.#parts = parts),

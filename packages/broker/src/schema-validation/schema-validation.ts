@@ -14,7 +14,6 @@ import { ValidationWorkers } from './validation-workers.ts'
 /** The event loop checks the ids of a batch up to these sizes, which takes less than a millisecond. */
 const BRIEF_BYTES = 256 * 1024
 const BRIEF_RECORDS = 2000
-const WORKER_TIMEOUT_MS = 10_000
 /** A worker gets this many of the schemas that a topic has used last. It asks for others. */
 const RECENT_SCHEMAS = 16
 const WARNING_INTERVAL_MS = 10_000
@@ -99,7 +98,7 @@ export class SchemaValidation {
       const cursor = briefCursor(batchRules, records)
       const verdict = cursor
         ? checkBatch(cursor, batchRules, (id) => schemas.get(id))
-        : await this.#workers.validate({ ...batchRules, records, schemas, timeoutMs: WORKER_TIMEOUT_MS })
+        : await this.#workers.validate({ ...batchRules, records, schemas })
       if (verdict.is === 'undecided') this.#warn(verdict.message)
       if (verdict.is !== 'incomplete') return verdict
       for (const id of verdict.missing) {

@@ -1,5 +1,4 @@
 // Validates a batch in a worker. Only workers import this module, so the event loop never loads, parses or compiles a schema.
-import { createContext, Script } from 'node:vm'
 import { RecordBatch } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, InvalidSchemaError, InvalidValueError, parseSchema, recordNameOfPayload } from '@samsa/schema'
@@ -11,8 +10,6 @@ import type { BatchRules, DeepCheck, RegistrySchema, SchemaText, Verdict } from 
 export interface ValidationInput extends BatchRules {
   readonly records: Uint8Array
   readonly schemas: ReadonlyMap<SchemaId, RegistrySchema>
-  /** The patterns and combinations of JSON Schema can take any time. */
-  readonly timeoutMs: number
 }
 
 interface Compiled {
@@ -24,24 +21,12 @@ const MAX_COMPILED = 1000
 const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024
 
 const compiled = new Map<string, Compiled>()
-/** Only a script can be interrupted after a timeout. */
-const script = new Script('work()')
-const context = createContext({})
 
 export default function validateBatch(input: ValidationInput): Verdict {
-  const { records, schemas, timeoutMs } = input
+  const { records, schemas } = input
   const batch = new RecordBatch(records, 0)
   const cursor = batch.cursor({ maxDecompressedBytes: MAX_DECOMPRESSED_BYTES })
-  context['work'] = () => checkBatch(cursor, input, (id) => schemas.get(id), deepCheck())
-  try {
-    return script.runInContext(context, { timeout: timeoutMs })
-  } catch (error) {
-    // A decoder may have been interrupted while it compiled a message.
-    compiled.clear()
-    throw error
-  } finally {
-    context['work'] = undefined
-  }
+  return checkBatch(cursor, input, (id) => schemas.get(id), deepCheck())
 }
 
 function deepCheck(): DeepCheck {

@@ -2,7 +2,12 @@ import type { Compute, Job } from '@samsa/ports'
 import type { Verdict } from './batch-check.ts'
 import type { ValidationInput } from './validation-job.ts'
 
-const JOB: Job<ValidationInput, Verdict> = { name: 'validate schemas', module: import.meta.resolve('./validation-job.ts') }
+const JOB: Job<ValidationInput, Verdict> = {
+  name: 'validate schemas',
+  module: import.meta.resolve('./validation-job.ts'),
+  // The patterns and combinations of JSON Schema can take any time.
+  timeoutMs: 20_000,
+}
 const AT_ONCE = 4
 
 /** Runs validations in workers. A topic has one worker at a time, so a topic with a slow schema does not delay the others. */

@@ -56,7 +56,9 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const schemasAddress = registryAddress(config, registryPort)
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
+  let schemas: EmbeddedRegistry | undefined
   const node = startNode({
+    ownRegistryUrl: () => schemas?.url,
     world,
     config,
     logging,
@@ -81,7 +83,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   offerSystemCodecs(loadSystemCodec)
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
-  const schemas = schemasAddress && new EmbeddedRegistry({ world, config, node, log: logging.logger('samsa.registry') }, schemasAddress)
+  schemas = schemasAddress && new EmbeddedRegistry({ world, config, node, log: logging.logger('samsa.registry') }, schemasAddress)
   const registry = await schemas?.listen()
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })

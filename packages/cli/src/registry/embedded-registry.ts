@@ -29,6 +29,8 @@ interface Parts {
 
 /** The registry of `samsa start`. Until its first connection it is only a port: no code is loaded, and no topic is created. */
 export class EmbeddedRegistry {
+  /** Undefined while it does not listen. */
+  url: string | undefined
   readonly #parts: Parts
   readonly #host: ServiceHost
   readonly #scheme: string
@@ -59,6 +61,7 @@ export class EmbeddedRegistry {
       this.#address = { host, port }
       const url = `${this.#scheme}://${addressText(this.#address)}`
       log.info('The schema registry is listening', { url })
+      this.url = url
       return url
     } catch (error) {
       const level = config.properties.has(KEY) ? 'error' : 'info'

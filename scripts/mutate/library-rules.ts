@@ -198,6 +198,14 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'store/schemas-topic.ts', code: "policy?.trim() !== 'compact'", broken: "policy === 'delete'" }],
     },
   ],
+  serde: [
+    { line: 'A cached id', faults: [{ file: 'cached.ts', code: 'this.#value ?? this.#request', broken: 'this.#request' }] },
+    {
+      line: 'fault of a record',
+      faults: [{ file: 'decoder-cache.ts', code: 'cause instanceof RegistryUnavailableError', broken: 'false' }],
+    },
+    { line: 'with rules', faults: [{ file: 'serializer.ts', code: 'options.ignoreRules !== true', broken: 'false' }] },
+  ],
   testing: [
     { line: 'It is the real broker', heldBy: 'test/kafkajs.test.ts' },
     { line: 'ends at once', heldBy: 'test/kafka.test.ts' },

@@ -42,12 +42,18 @@ export class Cached<T> {
 
 /** Creates one state for the keys and one for the values of each topic. */
 export function perTopic<T>(create: (topic: string, isKey: boolean) => T): (topic: string, isKey: boolean) => T {
-  const ofKeys = new Map<string, T>()
-  const ofValues = new Map<string, T>()
-  return (topic, isKey) => {
-    const states = isKey ? ofKeys : ofValues
-    let state = states.get(topic)
-    if (state === undefined) states.set(topic, (state = create(topic, isKey)))
-    return state
+  const ofKeys = memoized((topic) => create(topic, true))
+  const ofValues = memoized((topic) => create(topic, false))
+  return (topic, isKey) => (isKey ? ofKeys(topic) : ofValues(topic))
+}
+
+/** Most records have the topic of the previous one, which saves the lookup. */
+function memoized<T>(create: (topic: string) => T): (topic: string) => T {
+  const entries = new Map<string, { readonly topic: string; readonly state: T }>()
+  let last: { readonly topic: string; readonly state: T } | undefined
+  return (topic) => {
+    if (last === undefined || last.topic !== topic) last = entries.get(topic)
+    if (last === undefined) entries.set(topic, (last = { topic, state: create(topic) }))
+    return last.state
   }
 }

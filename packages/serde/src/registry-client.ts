@@ -44,7 +44,7 @@ export class SchemaRegistryClient {
     subject: string,
     schema: SchemaInfo & { readonly id?: number; readonly version?: number },
     query: Normalize = {},
-  ): Promise<SchemaIdentity> {
+  ): Promise<SchemaIdentity & { readonly version?: number }> {
     return await this.request('POST', `${pathOf('subjects', subject)}/versions`, { query, body: schema })
   }
 

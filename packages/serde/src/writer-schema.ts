@@ -1,12 +1,12 @@
 // Determines the schema and the id with which a serializer writes to a subject.
-import { incompatibilities, InvalidSchemaError } from '@samsa/schema'
+import { incompatibilities, InvalidSchemaError, serializeDescriptor } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import { inContext } from './options.ts'
 import type { SerializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaIdentity, SchemaInfo, SchemaReference, SchemaType } from './registry-entities.ts'
 import { RegistryError } from './registry-errors.ts'
-import { textOf } from './schema-definition.ts'
+import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
 
@@ -14,6 +14,10 @@ export interface WriterSchema extends SchemaIdentity {
   readonly parsed: Schema
   readonly ruleSet?: SchemaInfo['ruleSet']
 }
+
+type Version = SchemaIdentity & { readonly version: number }
+
+const SCHEMA_NOT_FOUND = 40403
 
 /** Whether the options select a schema of the registry, and not the program's own. */
 export function selectsSchema({ useLatestVersion, useLatestWithMetadata, useSchemaId }: SerializerOptions): boolean {
@@ -44,35 +48,45 @@ async function fetchSelected(
   return await (properties === undefined ? registry.version(subject) : registry.latestWithMetadata(subject, properties))
 }
 
-/** Registers or looks up the program's schema, after its references. */
+/** Looks up the program's schema after its references, and registers those that are missing. */
 export async function ownIdentity(
   registry: SchemaRegistryClient,
   subject: string,
   root: SchemaTree & { readonly type: SchemaType },
   { autoRegisterSchemas = true, normalizeSchemas: normalize, context }: SerializerOptions,
 ): Promise<SchemaIdentity> {
-  async function infoOf(tree: SchemaTree): Promise<SchemaInfo> {
+  async function resolve(itsSubject: string, tree: SchemaTree): Promise<Version> {
     const references: SchemaReference[] = []
     for (const each of tree.references ?? []) {
-      const { name, subject: itsSubject = name } = each
-      references.push({ name, subject: itsSubject, version: each.version ?? (await versionOf(inContext(context, itsSubject), each)) })
+      const { name, subject: target = name } = each
+      references.push({ name, subject: target, version: each.version ?? (await resolve(inContext(context, target), each)).version })
     }
-    return { schemaType: root.type, schema: textOf(tree), references }
+    const written = { schemaType: root.type, schema: textOf(tree), references }
+    const found = await lookUp(itsSubject, written)
+    if (found !== undefined) return found
+    // Confluent's serializers register Protobuf as a descriptor with full type names, and their JavaScript deserializer needs those.
+    const parsed = parseTree(root.type, tree)
+    const info = parsed.type === 'PROTOBUF' ? { ...written, schema: serializeDescriptor(parsed, { qualified: true }) } : written
+    if (autoRegisterSchemas) return await register(itsSubject, info)
+    const known = info === written ? undefined : await lookUp(itsSubject, info)
+    if (known !== undefined) return known
+    throw new RegistryError(404, SCHEMA_NOT_FOUND, `The schema is no version of the subject ${itsSubject}, and autoRegisterSchemas is off`)
   }
 
-  async function versionOf(itsSubject: string, tree: SchemaTree): Promise<number> {
-    const info = await infoOf(tree)
-    // Only a lookup returns the version with all registries.
-    if (autoRegisterSchemas) await registry.register(itsSubject, info, { normalize })
-    return (await registry.lookUp(itsSubject, info, { normalize })).version
+  async function lookUp(itsSubject: string, info: SchemaInfo): Promise<Version | undefined> {
+    return await registry.lookUp(itsSubject, info, { normalize }).catch((error: unknown) => {
+      if (error instanceof RegistryError && error.status === 404) return undefined
+      throw error
+    })
   }
 
-  const info = await infoOf(root)
-  if (autoRegisterSchemas) return await registry.register(subject, info, { normalize })
-  return await registry.lookUp(subject, info, { normalize }).catch((error: unknown) => {
-    if (!(error instanceof RegistryError) || error.status !== 404) throw error
-    throw new RegistryError(404, error.errorCode, `The schema is no version of the subject ${subject}, and autoRegisterSchemas is off`)
-  })
+  /** Older registries respond with the id alone. */
+  async function register(itsSubject: string, info: SchemaInfo): Promise<Version> {
+    const { version, ...identity } = await registry.register(itsSubject, info, { normalize })
+    return version === undefined ? await registry.lookUp(itsSubject, info, { normalize }) : { ...identity, version }
+  }
+
+  return await resolve(subject, root)
 }
 
 /** Throws if the schema has rules that a serializer must execute. Without them a field that should be encrypted would be written in the clear. */

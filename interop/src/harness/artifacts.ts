@@ -1,5 +1,6 @@
 // What the suites need from outside, fetched once into a cache folder that git ignores.
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { mustRun, run } from './children.ts'
 import { givenJars, kafkaVersion, releaseCache } from './release.ts'
@@ -101,6 +102,31 @@ export const protocPython = async (): Promise<string> => {
   await mustRun(program, ['-m', 'pip', 'install', '-q', 'grpcio-tools==1.78.0', 'googleapis-common-protos==1.72.0'], { timeoutMs: 600_000 })
   return program
 }
+
+/** A Python with Confluent's serializers and protoc. */
+export const serializersPython = async (): Promise<string> => {
+  const venv = join(cacheDir, 'serializers-venv')
+  if (!existsSync(join(venv, 'bin/fastavro'))) {
+    const packages = ['confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1', 'grpcio-tools==1.86.0']
+    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
+    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
+  }
+  return join(venv, 'bin/python')
+}
+
+/** Loads Confluent's JavaScript serializers and the packages that they use. */
+export const confluentRequire = async (): Promise<NodeJS.Require> => {
+  const version = '1.10.1'
+  const prefix = join(cacheDir, `confluent-schemaregistry-${version}`)
+  if (!existsSync(join(prefix, 'package-lock.json')))
+    await mustRun('npm', ['install', '--ignore-scripts', '--prefix', prefix, `@confluentinc/schemaregistry@${version}`], {
+      timeoutMs: 600_000,
+    })
+  return createRequire(join(prefix, 'package.json'))
+}
+
+/** Java's Avro and our programs that write and read values with it. */
+export const avroValuesClassPath = (main: 'Values' | 'Speed'): Promise<string> => programClassPath('avro-values', main, /^avro-/)
 
 const goProgram = async (name: string, folder: string): Promise<string> => {
   const program = join(cacheDir, name)

@@ -57,6 +57,8 @@ import { runtimes } from './runtimes.ts'
 import { avroCompatibility } from './schema-formats/avro-compatibility.ts'
 import { protoc } from './schema-formats/protoc.ts'
 import { securityGuideSuites } from './security-guide.ts'
+import { avroValues } from './serializers/avro-values.ts'
+import { serializers } from './serializers/serializers.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
 import { tls } from './tls.ts'
@@ -127,6 +129,8 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   realInput,
+  serializers,
+  avroValues,
   registryJudge,
   registryKills,
   avroCompatibility,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Connection, World } from '@samsa/ports'
+import type { Connection, Network, World } from '@samsa/ports'
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
@@ -12,6 +12,21 @@ import { Simulation } from '@samsa/sim'
 import { RpcClient, RpcError } from '../src/index.ts'
 
 const api = { request: ApiVersionsRequest, response: ApiVersionsResponse }
+
+/** Overwrites each chunk after its delivery, as the next read of a real socket does. */
+function reusingMemory(network: Network): Network {
+  return {
+    ...network,
+    connect: (address, handler) =>
+      network.connect(address, {
+        ...handler,
+        data(chunk) {
+          handler.data(chunk)
+          chunk.fill(0xff)
+        },
+      }),
+  }
+}
 
 /** Creates a server that calls `answer` for each chunk, and a client that is connected to it. */
 async function talk(
@@ -31,7 +46,8 @@ async function talk(
   })
   let isDone = false
   const client = simulation.node('client', async (world) => {
-    const { network, clock } = world
+    const { clock } = world
+    const network = reusingMemory(world.network)
     const rpc = new RpcClient({ network, clock, host: 'server', port: 1, clientId: 'me', requestTimeoutMs: 1000, connectTimeoutMs: 500 })
     await story(rpc, world)
     rpc.close()

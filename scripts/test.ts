@@ -1,7 +1,15 @@
 // npm test [-- filter … --flag …]: node's test runner over every *.test.ts whose path holds one of the filters. Flags go to the runner.
-import { globSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 
 import { root, run } from './command.ts'
+
+/** Loading a package takes longer than most of its test files, so up to this many share a process. */
+const FILES_PER_PROCESS = 20
+/** Hooks at the top of a file would apply to the other files too. Files that use `process`, the module loader or tracing change global state. */
+const NEEDS_OWN_PROCESS = /^(before|after)(Each)?\(|\bprocess\.|'node:module'|'@opentelemetry/m
 
 const args = process.argv.slice(2)
 const flags = args.filter((arg) => arg.startsWith('--'))
@@ -15,11 +23,29 @@ if (files.length === 0) {
   console.error(`no test file matches ${filters.join(' ')}`)
   process.exit(1)
 }
+const folder = mkdtempSync(join(tmpdir(), 'samsa-tests-'))
 process.exitCode = await run(process.execPath, [
   '--test',
-  '--test-concurrency=2',
+  // One more than two cores, because some tests wait.
+  '--test-concurrency=3',
   '--test-reporter=spec',
   '--test-timeout=120000',
   ...flags,
-  ...files,
+  ...entryPoints(),
 ])
+rmSync(folder, { recursive: true })
+
+/** The files that run alone, and modules that import the others. */
+function entryPoints(): string[] {
+  const entries = files.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(root + file, 'utf8')))
+  const others = files.filter((file) => !entries.includes(file))
+  for (const [name, group] of Map.groupBy(others, (file) => file.split('/', 3).join('-'))) {
+    for (let at = 0; at < group.length; at += FILES_PER_PROCESS) {
+      const entry = join(folder, `${name}-${at}.mjs`)
+      const imports = group.slice(at, at + FILES_PER_PROCESS).map((file) => `import "${pathToFileURL(root + file).href}"\n`)
+      writeFileSync(entry, imports.join(''))
+      entries.push(entry)
+    }
+  }
+  return entries
+}

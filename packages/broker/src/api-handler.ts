@@ -92,7 +92,8 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
       const access = parts.authorization?.accessOf(connection.session, request) ?? unrestricted
       const throttle = throttleOf(parts.quotas, connection.session.principal.name, request.clientId)
       const call = new Call<Response>(connection, request, response, meter, access, throttle)
-      const frame = inPlace ? request.frame : Buffer.from(request.frame)
+      const ownsFrame = request.ownsFrame === true
+      const frame = inPlace || ownsFrame ? request.frame : Buffer.from(request.frame)
       if (frame.byteLength < LONG_FRAME_BYTES) {
         handle(parts, call, decodeMessage(definition.request, apiVersion, frame, bodyOffset))
         return undefined
@@ -104,7 +105,7 @@ export function apiHandler<Parts extends CommonParts, Request extends MessageSch
         return undefined
       }
       call.answerInTurns(parts)
-      const rest = inPlace ? decodeInSteps(definition.request, apiVersion, Buffer.from(frame), bodyOffset) : steps
+      const rest = inPlace && !ownsFrame ? decodeInSteps(definition.request, apiVersion, Buffer.from(frame), bodyOffset) : steps
       return (function* () {
         const message = yield* rest
         yield

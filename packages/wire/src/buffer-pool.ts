@@ -54,6 +54,11 @@ export class BufferPool {
     if (sizeClass.free.length > 1 && this.#timer === undefined) this.#lookAfter(IDLE_MS)
   }
 
+  /** Whether a buffer with this many bytes may be used again after `give`. */
+  reuses(bytes: number): boolean {
+    return bytes <= 2 ** LARGEST_CLASS
+  }
+
   get heldBytes(): number {
     return this.#heldBytes
   }

@@ -15,6 +15,8 @@ import { UnservedBytes } from './unserved-bytes.ts'
 /** A received request. `frame` is borrowed memory, which is valid until `receive` returns. */
 export interface ServerRequest extends RequestHeader {
   readonly frame: Uint8Array
+  /** The frame is too large for the pool, so it stays valid without a copy. */
+  readonly ownsFrame?: boolean
   readonly trace: RequestTrace
   /** Receives the response instead of the connection. Used by code between the connection and the handler. */
   readonly answers?: AnswerReceiver
@@ -352,7 +354,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #frame(frame: Uint8Array, gathered: boolean): void {
     if (this.#closed) return
     this.#serving = true
-    const endedMs = this.#serve(frame)
+    const endedMs = this.#serve(frame, gathered && !this.#environment.pool.reuses(frame.byteLength))
     this.#serving = false
     if (gathered) this.#environment.budget.release(this)
     this.#charge(endedMs - this.#startedMs, 0)
@@ -388,7 +390,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   /** Serves a request. Returns the time at which its handler returned. */
-  #serve(frame: Uint8Array): number {
+  #serve(frame: Uint8Array, ownsFrame: boolean): number {
     const isBare = this.#authenticator?.expectsBareMessage === true
     const header = isBare ? BARE_MESSAGE : parseRequestHeader(frame, this.#environment.headerVersionOf, this.#clientIds)
     if (typeof header === 'string') {
@@ -403,6 +405,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       clientId: header.clientId,
       bodyOffset: header.bodyOffset,
       frame,
+      ownsFrame,
       trace: {
         receivedMs: this.#unserved.byteLength === 0 ? this.lastActiveMs : servedMs,
         servedMs,

@@ -185,7 +185,8 @@ const lists = {
     groupId: 'h',
     memberId: 'm',
     rebalanceTimeoutMs: 60_000,
-    subscribedTopicNames: names.slice(0, ALL_PARTITIONS),
+    // One decision of the coordinator takes all names, so 20,000 exceed the limit (docs/status.md).
+    subscribedTopicNames: names.slice(0, PARTITIONS),
     topicPartitions: [],
   }),
   'groups to describe': frameOf(DescribeGroupsRequest, 5, { groups: names }),

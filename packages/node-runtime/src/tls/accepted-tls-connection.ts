@@ -1,3 +1,4 @@
+import { writeSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 
@@ -9,7 +10,7 @@ import { nodeClock } from '../clock.ts'
 import { NodeConnection, plainAddress } from '../connection.ts'
 import { messageOf } from '../disk-error.ts'
 import { networkError } from '../network-error.ts'
-import { readDecrypted } from '../read-buffer.ts'
+import { descriptorOf, readDecrypted } from '../read-buffer.ts'
 import { subjectOf } from './distinguished-name.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 import type { Handshake } from './handshake-queue.ts'
@@ -20,6 +21,8 @@ import { NodeTlsContext } from './tls-context.ts'
 const HANDSHAKE_TIMEOUT_MS = 30_000
 /** The content type of a client's first record (RFC 8446, 5.1). */
 const HANDSHAKE_RECORD = 22
+/** A record with the fatal alert `bad_certificate` (RFC 8446, 6). */
+const BAD_CERTIFICATE = Uint8Array.of(21, 3, 3, 0, 2, 2, 42)
 
 /** All listeners share the event loop, and so one queue. */
 const handshakes = new HandshakeQueue(nodeClock)
@@ -112,7 +115,8 @@ export class AcceptedTlsConnection implements Connection {
     const { secureContext, clientAuth } = NodeTlsContext.of(this.#context())
     const isRequired = clientAuth === 'required'
     const options = { isServer: true, secureContext, requestCert: clientAuth !== 'none', rejectUnauthorized: isRequired }
-    const socket = new (nodeTls().TLSSocket)(this.#socket, options)
+    const plain = this.#socket
+    const socket = new (nodeTls().TLSSocket)(plain, options)
     this.#socket = socket
     // Outside a `tls.Server`, Node reports errors after the handshake only with the second of these events.
     for (const event of ['error', '_tlsError']) socket.on(event, (cause) => this.#fail(networkError(cause)))
@@ -122,6 +126,7 @@ export class AcceptedTlsConnection implements Connection {
       try {
         this.tls = verifiedSession(socket, isRequired)
       } catch (error) {
+        sendAlert(plain)
         return this.#fail(new NetworkError(TLS_FAILED, messageOf(error)))
       }
       this.#open(socket)
@@ -150,6 +155,18 @@ export class AcceptedTlsConnection implements Connection {
     this.#timeout?.cancel()
     handshakes.remove(this.#handshake)
     this.handler.closed(this.#error)
+  }
+}
+
+/**
+ * Clients retry a closed connection until their timeout, but report a TLS error at once. Node cannot send alerts, so this one bypasses the
+ * encryption. A client that expects encrypted records by now reports an invalid record.
+ */
+function sendAlert(plain: Socket): void {
+  try {
+    writeSync(descriptorOf(plain), BAD_CERTIFICATE)
+  } catch {
+    // The client has gone, or this system has no descriptors.
   }
 }
 

@@ -103,7 +103,7 @@ for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
       for (const clientAuth of ['requested', 'required'] as const) {
         const server = await echoServer(t, { versions, clientAuth })
         const tls = client({ keystore: refused })
-        await assert.rejects(echo(server, tls))
+        await assert.rejects(echo(server, tls), { code: TLS_FAILED })
         await assert.rejects(echo(server, tls))
         assert.match(String(await server.firstEnd), /certificate of CN=alice is not trusted/)
         assert.deepEqual(server.sessions, [])

@@ -1,7 +1,6 @@
 import { isReassigning } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { BrokerParts } from './broker-parts.ts'
-import type { BrokerServers } from './broker-servers.ts'
 import { addGroupGauges } from './coordinator/group-gauges.ts'
 import { addTransactionGauges } from './coordinator/transaction-gauges.ts'
 import { addPartitionGauges } from './partition-gauges.ts'
@@ -10,7 +9,7 @@ import type { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
 import { cordonedPaths } from './partitions/cordoned-directories.ts'
 
 /** Adds the gauges of a node, with Kafka's names. Their values are computed when the metrics are scraped. */
-export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, lifecycle: BrokerLifecycle, servers: BrokerServers): void {
+export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, lifecycle: BrokerLifecycle): void {
   const { partitions, store } = parts
   const replicas = (name: string, read: () => number): void => registry.gauge(`kafka.server:type=ReplicaManager,name=${name}`, read)
   const counted = (holds: (partition: { isr: number; replicas: number; minInSync: number }) => boolean): number => {
@@ -54,10 +53,6 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   registry.gauge('kafka.server:type=DelayedOperationPurgatory,name=PurgatorySize', () => parts.waitingFetches.size, {
     delayedOperation: 'Fetch',
   })
-  for (const listener of servers.listenerNames) {
-    const labels = { listener, networkProcessor: '0' }
-    registry.attribute('kafka.server:type=socket-server-metrics', 'connection-count', () => servers.connectionsOf(listener), labels)
-  }
   addPartitionGauges(registry, partitions)
   addGroupGauges(registry, parts.groups)
   addTransactionGauges(registry, parts.transactions)

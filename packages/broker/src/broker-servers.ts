@@ -1,4 +1,4 @@
-import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
+import type { BrokerConfig, DynamicBrokerConfig, Endpoint } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { requestHeaderVersionOf, MemoryBudget, ServerAuthenticator } from '@samsa/wire'
@@ -32,6 +32,7 @@ export interface BrokerServersOptions {
   readonly closed: (connection: ServerConnection) => void
 }
 
+const REMOVAL_GRACE_MS = 1000
 const DEFAULT_REQUEST_BYTES = 512 * 1024 * 1024
 
 interface Receiver {
@@ -46,6 +47,12 @@ export class BrokerServers {
   readonly #controllerLimits: ConnectionLimits
   readonly #meters: RequestMeters
   readonly #receivers = new Map<string, Receiver>()
+  readonly #environments = new Map<string, ServerEnvironment>()
+  /** The bound listeners of the broker. */
+  readonly #brokerListeners = new Set<string>()
+  /** The last change of the listeners. Changes run one after another. */
+  #changed = Promise.resolve()
+  #isStopping = false
 
   constructor(options: BrokerServersOptions) {
     this.#options = options
@@ -75,7 +82,6 @@ export class BrokerServers {
         this.#server.forget(connection)
       },
     }
-    const environments = new Map<string, ServerEnvironment>()
     this.#server = new SocketServer({
       tls: options.tls,
       clock: world.clock,
@@ -84,7 +90,7 @@ export class BrokerServers {
       throttleMsOf: (listener, host) => (this.#limitsOf(listener) === this.#brokerLimits ? options.quotas.connectionThrottleMs(host) : 0),
       maxIdleMs: config.static.get('connections.max.idle.ms'),
       environmentOf: ({ name }) => {
-        const known = environments.get(name)
+        const known = this.#environments.get(name)
         if (known !== undefined) return known
         const serve = (connection: ServerConnection, request: ServerRequest): void =>
           this.#receivers.get(name)?.receive(connection, request)
@@ -94,18 +100,10 @@ export class BrokerServers {
         const sasl = options.sasl.listener(name)
         const authenticatorOf = sasl && ((connection: ServerConnection) => new ServerAuthenticator(connection, sasl))
         const made = { ...shared, authenticatorOf, receive: receive === undefined ? serve : intercepted }
-        environments.set(name, made)
+        this.#environments.set(name, made)
         return made
       },
     })
-  }
-
-  get listenerNames(): readonly string[] {
-    return this.#options.config.static.listeners.map((each) => each.listenerName)
-  }
-
-  connectionsOf(listenerName: string): number {
-    return this.#limitsOf(listenerName).ofListener(listenerName)
   }
 
   /** The listeners of the broker and those of the controller have separate limits. */
@@ -120,11 +118,16 @@ export class BrokerServers {
 
   /** Binds all listeners, so that their ports are known. Requests are not served yet. */
   async bind(): Promise<void> {
-    const config = this.#options.config.static
-    for (const { listenerName, securityProtocol, host, port } of config.listeners) {
-      const backlog = config.get('socket.listen.backlog.size')
-      await this.#server.bind({ name: listenerName, securityProtocol, host, port, backlog })
-    }
+    for (const endpoint of this.#options.config.static.listeners) await this.#bind(endpoint)
+  }
+
+  async #bind({ listenerName: name, securityProtocol, host, port }: Endpoint): Promise<void> {
+    const { config, registry } = this.#options
+    await this.#server.bind({ name, securityProtocol, host, port, backlog: config.static.get('socket.listen.backlog.size') })
+    const limits = this.#limitsOf(name)
+    if (limits === this.#brokerLimits) this.#brokerListeners.add(name)
+    const labels = { listener: name, networkProcessor: '0' }
+    registry.attribute('kafka.server:type=socket-server-metrics', 'connection-count', () => limits.ofListener(name), labels)
   }
 
   serveController(parts: ControllerParts): void {
@@ -141,16 +144,48 @@ export class BrokerServers {
     const config = this.#options.config.static
     const log = this.#options.logging.logger('kafka.server.KafkaApis')
     const dispatcher = new RequestDispatcher(parts, brokerHandlers, config.get('unstable.api.versions.enable'), this.#meters, log)
-    this.#serve(
-      config.brokerListeners.map((each) => each.listenerName),
-      dispatcher,
-    )
+    this.#serve([...this.#brokerListeners], dispatcher)
+    const follow = (): void => {
+      this.#changed = this.#changed.then(() => this.#changeListeners(dispatcher))
+    }
+    this.#options.config.onChange(follow)
+    follow()
+  }
+
+  /** Adds and removes listeners as the dynamic configuration says (KIP-226). As in Kafka, an existing listener keeps its address. */
+  async #changeListeners(receiver: Receiver): Promise<void> {
+    if (this.#isStopping) return
+    const { config, tls, sasl, logging } = this.#options
+    const wanted = config.current.brokerListeners
+    for (const name of this.#brokerListeners) if (!wanted.some(({ listenerName }) => listenerName === name)) await this.#remove(name)
+    for (const endpoint of wanted) {
+      const { listenerName, securityProtocol } = endpoint
+      if (this.#brokerListeners.has(listenerName)) continue
+      try {
+        if (securityProtocol.endsWith('SSL')) tls.add(listenerName)
+        if (securityProtocol.startsWith('SASL_')) sasl.add(listenerName)
+        await this.#bind(endpoint)
+        this.#serve([listenerName], receiver)
+      } catch (error) {
+        logging.logger('kafka.network.SocketServer').error('cannot add a listener', { listener: listenerName, error: String(error) })
+        await this.#remove(listenerName)
+      }
+    }
+  }
+
+  async #remove(name: string): Promise<void> {
+    await this.#server.stopListeners([name], REMOVAL_GRACE_MS)
+    this.#brokerListeners.delete(name)
+    this.#environments.delete(name)
+    this.#options.tls.remove(name)
+    this.#options.sasl.remove(name)
   }
 
   /** Stops the broker's listeners. Those of the controller continue. */
-  stopBroker(graceMs: number): Promise<void> {
-    const names = this.#options.config.static.brokerListeners.map((each) => each.listenerName)
-    return this.#server.stopListeners(names, graceMs)
+  async stopBroker(graceMs: number): Promise<void> {
+    this.#isStopping = true
+    await this.#changed
+    await this.#server.stopListeners([...this.#brokerListeners], graceMs)
   }
 
   stop(graceMs: number): Promise<void> {
@@ -185,7 +220,9 @@ function limitSettings(config: BrokerConfig): ConnectionLimitSettings {
   return {
     maxConnections: config.get('max.connections'),
     maxConnectionsPerIp: config.get('max.connections.per.ip'),
-    maxConnectionsPerIpOverrides: config.maxConnectionsPerIpOverrides,
+    maxConnectionsPerIpOverrides: new Map(
+      Array.from(config.maxConnectionsPerIpOverrides, ([host, limit]) => [host === 'localhost' ? '127.0.0.1' : host, limit]),
+    ),
     maxConnectionsPerListener: ofListeners('max.connections'),
     creationRate: unlessMost(config.get('max.connection.creation.rate')),
     creationRatePerListener: ofListeners('max.connection.creation.rate'),

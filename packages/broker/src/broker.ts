@@ -198,7 +198,7 @@ export class Broker implements MetadataPublisher {
     checkLogDirCount(config.static, this.#metadata.image)
     const parts = await this.#loadLogs(store, channels, lifecycle, clusterId)
     warnOfIgnoredProperties(config, this.#log)
-    addBrokerGauges(registry, parts, lifecycle, this.#servers)
+    addBrokerGauges(registry, parts, lifecycle)
     this.#owned.add(() => this.#leaveCluster(lifecycle))
     await lifecycle.becomeReady()
     await this.#whenImage((image) => image.cluster.brokers.get(nodeId)?.fenced === false)

@@ -27,6 +27,7 @@ export class OperatedCluster {
       { 1: 'broker', 2: 'broker', 9: 'controller' },
       {
         config: { 'log.dirs': '/data/a,/data/b', 'metadata.log.dir': '/data/meta', ...config },
+        configOf: (id) => (id === 9 ? {} : { 'advertised.listeners': `PLAINTEXT://node${id}:9092` }),
         notStarted: [9],
         hooksOf: (id) => ({ serving: (parts) => void this.#parts.set(id, parts) }),
         print: (line) => void this.logLines.push(line),

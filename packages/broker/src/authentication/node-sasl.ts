@@ -46,24 +46,25 @@ export class NodeSasl {
 
   /** Throws a NodeStartError if a setting is wrong. */
   constructor(options: NodeSaslOptions) {
-    const { world, config, logging, registry } = options
+    const { config, logging } = options
     this.#options = options
     this.#log = logging.logger('org.apache.kafka.common.network.Selector')
+    for (const { listenerName, securityProtocol } of config.static.listeners)
+      if (securityProtocol.startsWith('SASL_')) this.#create(listenerName)
     this.#mechanisms = this.#load()
-    for (const name of this.#mechanisms.offered.keys()) {
-      this.#listeners.set(name, {
-        clock: world.clock,
-        memory: new LoginMemory(),
-        queue: new LoginQueue(world.clock),
-        observer: new LoginMeters(name, registry, world.clock, this.#log, options.audit),
-        maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
-        failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),
-        mechanisms: () => this.#mechanisms.offered.get(name) ?? new Map(),
-      })
-    }
     config.onChange((now, before) => {
       if (saslProperties(now) !== saslProperties(before)) this.#reload()
     })
+  }
+
+  /** Adds a listener to a running node. Throws a NodeStartError if a setting is wrong. */
+  add(name: string): void {
+    this.#create(name)
+    this.#mechanisms = this.#load()
+  }
+
+  remove(name: string): void {
+    this.#listeners.delete(name)
   }
 
   /** Undefined if the listener does not use SASL. */
@@ -100,6 +101,19 @@ export class NodeSasl {
     }
   }
 
+  #create(name: string): void {
+    const { world, config, registry, audit } = this.#options
+    this.#listeners.set(name, {
+      clock: world.clock,
+      memory: new LoginMemory(),
+      queue: new LoginQueue(world.clock),
+      observer: new LoginMeters(name, registry, world.clock, this.#log, audit),
+      maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
+      failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),
+      mechanisms: () => this.#mechanisms.offered.get(name) ?? new Map(),
+    })
+  }
+
   #reload(): void {
     try {
       this.#mechanisms = this.#load()
@@ -114,7 +128,7 @@ export class NodeSasl {
     const { static: config, current } = this.#options.config
     const usesSasl = (name: string): boolean => config.listenerSecurityProtocolMap.get(name.toUpperCase())?.startsWith('SASL_') === true
     const offered = new Map<string, ReadonlyMap<string, OfferedMechanism>>()
-    for (const listenerName of config.listeners.map((each) => each.listenerName).filter(usesSasl)) {
+    for (const listenerName of this.#listeners.keys()) {
       const names = current.listenerGet(listenerName, 'sasl.enabled.mechanisms')
       if (names.length === 0) throw new NodeStartError(`Listener ${listenerName}: sasl.enabled.mechanisms is empty`)
       const create = (settings: SaslSettings) => serverMechanism({ world, config, log: this.#log, image, listenerName, settings })

@@ -29,6 +29,8 @@ export interface SocketServerOptions {
   readonly maxIdleMs: number
 }
 
+/** Kafka's acceptor looks for throttled connections at this interval while no others arrive. */
+const MIN_THROTTLE_MS = 500
 const MAX_SWEEP_MS = 10_000
 
 /** The listeners of a node and their connections (Kafka's SocketServer). */
@@ -63,6 +65,7 @@ export class SocketServer {
 
   /** Binds a listener, so that its port is known. Its connections wait until `open` is called. */
   bind(specification: ListenerSpecification): Promise<number> {
+    this.#stopping.delete(specification.name)
     this.#closedGates.set(specification.name, [])
     return new Promise((resolve, reject) => {
       const listener = this.#options.tls.networkOf(specification.name).listen(
@@ -189,7 +192,7 @@ export class SocketServer {
   /** The delay slows down a client that reconnects at once (KIP-612). */
   #closeLater(connection: Connection, delayMs: number): ConnectionHandler {
     connection.pause()
-    const timer = this.#options.clock.after(delayMs, () => connection.destroy())
+    const timer = this.#options.clock.after(Math.max(delayMs, MIN_THROTTLE_MS), () => connection.destroy())
     return { data: () => {}, closed: () => timer.cancel() }
   }
 

@@ -7,11 +7,11 @@ const WARNING_MS = 30 * DAY_MS
 
 /** Reports when the certificates of listeners expire: as a metric, and as a daily warning when the time is near. */
 export class CertificateExpiry {
-  readonly #listeners: readonly ListenerTls[]
+  readonly #listeners: ReadonlyMap<string, ListenerTls>
   readonly #log: Logger
   readonly #nextWarningMs = new WeakMap<Certificate, number>()
 
-  constructor(listeners: readonly ListenerTls[], registry: MetricRegistry, log: Logger) {
+  constructor(listeners: ReadonlyMap<string, ListenerTls>, registry: MetricRegistry, log: Logger) {
     this.#listeners = listeners
     this.#log = log
     registry.collect((into) => {
@@ -37,7 +37,7 @@ export class CertificateExpiry {
   }
 
   *#firstToExpire(): Generator<{ listener: string; store: string; certificate: Certificate }> {
-    for (const { name, context } of this.#listeners) {
+    for (const { name, context } of this.#listeners.values()) {
       for (const [store, certificates] of Object.entries({ keystore: context.chain, truststore: context.trusted })) {
         const [certificate] = certificates.toSorted((a, b) => a.notAfterMs - b.notAfterMs)
         if (certificate !== undefined) yield { listener: name, store, certificate }

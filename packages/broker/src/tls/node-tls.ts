@@ -27,20 +27,31 @@ export class NodeTls {
   /** Throws a NodeStartError if the certificates of a listener cannot be used. */
   constructor(options: NodeTlsOptions) {
     this.#options = options
-    const { world, config, logging, registry } = options
-    const names = tlsListenerNames(config.static)
-    if (names.length === 0) return
-    const log = logging.logger('org.apache.kafka.common.security.ssl.SslFactory')
-    for (const name of names) {
-      try {
-        this.#listeners.set(name, new ListenerTls(name, config.current, world, log))
-      } catch (error) {
-        throw error instanceof TlsSettingsError ? new NodeStartError(`Listener ${name} cannot use TLS: ${error.message}`) : error
-      }
+    try {
+      for (const name of tlsListenerNames(options.config.static)) this.add(name)
+    } catch (error) {
+      this.stop()
+      throw error
     }
+  }
+
+  /** Loads the certificates of a listener. Throws a NodeStartError if they cannot be used. */
+  add(name: string): void {
+    const { world, config, logging, registry } = this.#options
+    const log = logging.logger('org.apache.kafka.common.security.ssl.SslFactory')
+    try {
+      this.#listeners.set(name, new ListenerTls(name, config.current, world, log))
+    } catch (error) {
+      throw error instanceof TlsSettingsError ? new NodeStartError(`Listener ${name} cannot use TLS: ${error.message}`) : error
+    }
+    if (this.#timer !== undefined) return
     config.addCheck((next) => this.#problemWith(next))
     config.onChange(() => this.#renew())
-    this.#watch(new CertificateExpiry([...this.#listeners.values()], registry, log))
+    this.#watch(new CertificateExpiry(this.#listeners, registry, log))
+  }
+
+  remove(name: string): void {
+    this.#listeners.delete(name)
   }
 
   /** The network for a listener, and for connections to the listener of that name on other nodes. */

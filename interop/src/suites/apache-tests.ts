@@ -77,6 +77,8 @@ const judge = ({ log, target }: SuiteContext, results: readonly TestResult[]): v
     const expected = new Set(failed.filter((each) => !faults.includes(each)).map(({ test }) => reasonOf(test)))
     const because = expected.size > 0 ? ` (${[...expected].join(', ')})` : ''
     log.note(`${className}: ${count('passed')} passed, ${failed.length} failed${because}, ${count('skipped')} skipped`)
+    const skipped = own.filter((result) => result.outcome === 'skipped').map(({ test, message }) => `${test} is skipped: ${message}`)
+    for (const line of new Set(skipped)) log.note(line)
   }
 }
 

@@ -57,10 +57,10 @@ final class NodeProperties {
     /** Some subclasses of StandardAuthorizer only record their calls, and some only deny one user. The node's own authorizer does their work. */
     private void replaceTestAuthorizer() {
         String name = given.getOrDefault(AUTHORIZER, "");
+        // This one denies a single API to a user who needs all others, which super.users cannot express.
+        if (given.getOrDefault("principal.builder.class", "").matches(".*AlterCredentialsTest.*Unauthorized")) return;
         boolean deniesOneUser = name.matches(".*(CredentialsTest|RequestQuotaTest)\\$.*");
         if (deniesOneUser) given.put("super.users", "User:ANONYMOUS");
-        // In these tests the nodes are that user too.
-        if (name.contains("CredentialsTest")) given.put("authorizer.node.principals", "User:ANONYMOUS;User:Unauthorized");
         if (deniesOneUser || name.endsWith("$TestableStandardAuthorizer")) given.put(AUTHORIZER, StandardAuthorizer.class.getName());
     }
 
@@ -115,7 +115,7 @@ final class NodeProperties {
         if (!given.containsKey("log.dirs") && !given.containsKey("log.dir")) properties.put("log.dirs", config.metadataLogDir());
         properties.keySet().removeIf(key -> PrincipalService.handles((String) key));
         // Samsa refuses to start if it expects to deny its own nodes on a plaintext listener.
-        if (PrincipalService.isNeeded(config)) properties.putIfAbsent("authorizer.node.principals", "User:ANONYMOUS");
+        if (PrincipalService.isNeeded(config)) properties.put("authorizer.node.principals", "User:ANONYMOUS");
         String voters = shared.controllerQuorumVotersFuture().join().entrySet().stream()
             .map(voter -> voter.getKey() + "@localhost:" + voter.getValue().getPort()).collect(Collectors.joining(","));
         if (!voters.isEmpty()) properties.put("controller.quorum.voters", voters);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /** The limits for which tests wait, from the metadata that a node has applied, and the rates and throttle times that it has measured. */
@@ -37,7 +39,9 @@ record RemoteQuotas(SamsaNode node) {
     }
 
     private Facade ofClients(String key) {
-        return new Facade().on("quota", call -> {
+        // Tests use sensors only as locks.
+        Facade.Answer sensor = call -> new Facade();
+        return new Facade().on("exemptSensor", sensor).on("getOrCreateQuotaSensors", call -> new Facade().on("quotaSensor throttleTimeSensor", sensor)).on("quota", call -> {
             String user = call.get(0) instanceof KafkaPrincipal principal ? principal.getName() : call.get(0);
             return Quota.upperBound(node.metadata.image().clientQuotas().entities().entrySet().stream()
                 .filter(it -> it.getValue().quotas().containsKey(key) && rank(it.getKey(), user, call.get(1)) > 0)
@@ -60,7 +64,12 @@ record RemoteQuotas(SamsaNode node) {
     Facade ofConnections() {
         return new Facade().on("connectionRateForIp", call -> Stream.of(call.<InetAddress>get(0).getHostAddress(), null)
             .map(ip -> node.metadata.image().clientQuotas().entities().get(new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.IP, ip))))
-            .filter(Objects::nonNull).findFirst().map(it -> it.quotas().get("connection_creation_rate").intValue()).orElse(Integer.MAX_VALUE));
+            .filter(Objects::nonNull).findFirst().map(it -> it.quotas().get("connection_creation_rate").intValue()).orElse(Integer.MAX_VALUE))
+            .on("maxConnectionsPerIpForIp", call -> node.call("changedProperties").path("max.connections.per.ip").asInt())
+            .on("maxConnectionsPerIpOverrideForIp", call -> {
+                var overrides = Utils.parseMap(node.call("changedProperties").path("max.connections.per.ip.overrides").asText(), ":", ",");
+                return Optional.ofNullable(overrides.get(call.<InetAddress>get(0).getHostName())).map(Integer::valueOf);
+            });
     }
 
     private long rate(String key) {
@@ -95,7 +104,9 @@ record RemoteQuotas(SamsaNode node) {
             .on("metric", call -> metric(call.get(0)))
             .on("metricName", call -> {
                 int last = call.arguments().length - 1;
-                return new MetricName(call.get(0), call.get(1), "", call.get(last) instanceof Map ? call.get(last) : Map.of());
+                Map<String, String> tags = new HashMap<>();
+                for (int at = 3; at < last; at += 2) tags.put(call.get(at), call.get(at + 1));
+                return new MetricName(call.get(0), call.get(1), "", call.get(last) instanceof Map ? call.get(last) : tags);
             });
     }
 
@@ -107,9 +118,9 @@ record RemoteQuotas(SamsaNode node) {
             .map(tag -> tag.replace('-', '_') + "=\"" + tags.get(tag) + "\"").collect(Collectors.joining(","));
         String sample = ("kafka_server_" + name.group() + "_" + name.name()).toLowerCase(Locale.ROOT).replace('-', '_') + (labels.isEmpty() ? "" : "{" + labels + "}");
         boolean isThrottleTime = name.name().equals("throttle-time");
-        if (!isThrottleTime && node.metric(sample).isEmpty()) return null;
+        if (!isThrottleTime && node.recentMetric(sample).isEmpty()) return null;
         return new Facade().on("metricValue", call -> {
-            double value = node.metric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
+            double value = node.recentMetric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
             List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
             return value;
         }).as(KafkaMetric.class);

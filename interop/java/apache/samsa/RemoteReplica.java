@@ -71,7 +71,7 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
             .does("roll", call -> roll())
             .on("truncateTo", call -> node.call("truncate", name.topic(), name.partition(), call.get(0)).asBoolean())
             .on("dir", call -> directory())
-            .on("renameDir", call -> directory().renameTo(new File(directory().getParent(), call.get(0))))
+            .does("renameDir", call -> directory().renameTo(new File(directory().getParent(), call.get(0))))
             .on("parentDir", call -> directory().getParent())
             .on("producerStateManager", call -> new Facade().on("activeProducers", inner -> producers()))
             .on("fetchOffsetByTimestamp", call -> byTimestamp(call.get(0)))
@@ -109,7 +109,7 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
             value.isArray() ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
                 : value.isBigInteger() ? String.valueOf(Long.MAX_VALUE) : value.asText()));
         values.put(LogConfig.INTERNAL_SEGMENT_BYTES_CONFIG, values.remove("segment.bytes"));
-        return new LogConfig(values);
+        return new LogConfig(values, node.metadata.cache().topicConfig(name.topic()).stringPropertyNames());
     }
 
     private List<LogSegment> segments() {

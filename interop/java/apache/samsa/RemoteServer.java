@@ -17,7 +17,7 @@ final class RemoteServer {
     private RemoteServer() { }
 
     static Facade of(SamsaNode node) {
-        Facade.Answer port = call -> node.properties.port(call.<ListenerName>get(0).value());
+        Facade.Answer port = call -> node.port(call.<ListenerName>get(0).value());
         return new Facade()
             .on("boundPort", port)
             .on("socketServer", call -> new Facade()

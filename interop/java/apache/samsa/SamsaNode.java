@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ import org.apache.kafka.server.ProcessRole;
 /** One node, and what can be observed of it: its metrics, its metadata log and its responses. */
 final class SamsaNode {
     private static final String SECURITY_PROPERTIES = "(java.security|org.apache.kafka.sasl)\\..*";
+    private static final long RECENT_MS = 50;
     private static final long LIMIT_MS = 120_000;
     private static final AtomicInteger COUNT = new AtomicInteger();
 
@@ -31,6 +33,7 @@ final class SamsaNode {
     final AppliedMetadata metadata;
     private final int id = COUNT.incrementAndGet();
     private final PrincipalService principals;
+    private final Map<String, Reading> readings = new ConcurrentHashMap<>();
     private volatile boolean hasBroker;
 
     SamsaNode(SharedServer shared) throws IOException {
@@ -52,6 +55,12 @@ final class SamsaNode {
 
     boolean isRunning() {
         return Set.of("starting", "ready").contains(state());
+    }
+
+    /** The port of a listener, which may have been added after the start. */
+    int port(String listener) {
+        JsonNode bound = call("port", listener);
+        return bound.isInt() ? bound.asInt() : properties.port(listener);
     }
 
     boolean runsBroker() {
@@ -128,6 +137,14 @@ final class SamsaNode {
     Optional<Double> metric(String name) {
         return samples(name + " ").findFirst();
     }
+
+    /** For tests that read a metric after each record: they would be too slow to exceed a quota. */
+    Optional<Double> recentMetric(String name) {
+        return readings.compute(name, (key, last) -> last != null && System.currentTimeMillis() - last.atMs() < RECENT_MS ? last
+            : new Reading(metric(name), System.currentTimeMillis())).value();
+    }
+
+    private record Reading(Optional<Double> value, long atMs) { }
 
     /** The sum of a metric over all its labels; absent if the node does not have it. */
     Optional<Double> total(String name) {

@@ -21,6 +21,7 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Runs a node of Samsa for each broker and controller of a test. Apache's harnesses still choose the configurations and format the
@@ -44,6 +45,8 @@ public final class Substitution implements LauncherSessionListener {
                 builder.visit(Advice.to(OnLoopback.class).on(named("openServerSocket"))))
             .type(named("org.apache.kafka.test.TestSslUtils")).transform((builder, type, loader, module, domain) ->
                 builder.visit(Advice.to(ReusedKeys.class).on(named("generateKeyPair"))))
+            .type(named("kafka.server.RequestQuotaTest")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(ServedApis.class).on(named("submitTest"))))
             .installOn(ByteBuddyAgent.install());
     }
 
@@ -85,6 +88,15 @@ public final class Substitution implements LauncherSessionListener {
         @Advice.OnMethodExit
         public static void exit(@Advice.Enter KeyPair reused, @Advice.Return(readOnly = false) KeyPair result) {
             if (reused != null) result = reused;
+        }
+    }
+
+    /** Tests that go through all APIs leave out those of share and streams groups. A test of only such an API is aborted. */
+    public static final class ServedApis {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        public static boolean enter(@Advice.Argument(0) Enum<?> api) {
+            if (new Throwable().getStackTrace()[1].getMethodName().contains("Share")) throw new TestAbortedException("share groups");
+            return api.name().matches(".*(SHARE|STREAMS)_.*");
         }
     }
 

@@ -8,21 +8,18 @@ const reasons: Readonly<Record<string, string>> = {
     AuthorizerIntegrationTest.testAuthorizationWithTopicExisting AuthorizerIntegrationTest.testAuthorizationWithTopicNotExisting
     BrokerApiVersionsCommandTest.testBrokerApiVersionsCommandOutput ClusterToolTest.testApiVersionsCommandOutputUsingBrokerServer
     GroupsCommandTest.testGroupCommand
-    GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedSimpleStreamsGroup
-    GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroupAndTombstoneRemoved
-    GroupCoordinatorIntegrationTest.testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroup
-    PlaintextAdminIntegrationTest.testDeleteStreamsGroupOffsets PlaintextAdminIntegrationTest.testListStreamsGroupOffsets
-    PlaintextAdminIntegrationTest.testDescribeStreamsGroups PlaintextAdminIntegrationTest.testDescribeStreamsGroupsForStatelessTopology
-    PlaintextAdminIntegrationTest.testDescribeStreamsGroupsNotReady PlaintextAdminIntegrationTest.testDeleteStreamsGroups
-    PlaintextAdminIntegrationTest.testAlterStreamsGroupOffsets PlaintextAdminIntegrationTest.testAlterShareGroupOffsets
-    PlaintextAdminIntegrationTest.testShareGroups PlaintextAdminIntegrationTest.testDeleteShareGroupOffsets
-    PlaintextAdminIntegrationTest.testListShareGroupOffsets PlaintextAdminIntegrationTest.testListGroups
+    PlaintextAdminIntegrationTest.testListGroups
   `,
   'it pauses or counts the threads of a server': `
     KRaftClusterTest.testTimedOutHeartbeats KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
     SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
     SslAdminIntegrationTest.testAclUpdatesUsingAsynchronousAuthorizer SslAdminIntegrationTest.testAclUpdatesUsingSynchronousAuthorizer
     SslAdminIntegrationTest.testSynchronousAuthorizerAclUpdatesBlockRequestThreads
+    DynamicBrokerReconfigurationTest.testThreadPoolResize DynamicBrokerReconfigurationTest.testLogCleanerConfig
+    DynamicBrokerReconfigurationTest.testReconfigureRemovedListener
+  `,
+  'it loads Java classes into a running broker': `
+    DynamicBrokerReconfigurationTest.testMetricsReporterUpdate DynamicBrokerReconfigurationTest.testUpdatesUsingConfigProvider
   `,
   'it expects the broker to have the Log4j loggers and levels of the test': `
     KRaftClusterTest.testSetLog4jConfigurations ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
@@ -35,6 +32,8 @@ const reasons: Readonly<Record<string, string>> = {
   `,
 }
 
+const OF_OTHER_GROUPS = /^((Authorizer|GroupCoordinator|PlaintextAdmin)Integration|RequestQuota)Test\..*(Share|Streams)/
+
 const byTest: ReadonlyMap<string, string> = new Map(
   Object.entries(reasons).flatMap(([reason, tests]) =>
     tests
@@ -46,4 +45,4 @@ const byTest: ReadonlyMap<string, string> = new Map(
 
 /** Why a test is expected to fail; undefined if it must pass. */
 export const expectedFailure = (className: string, test: string): string | undefined =>
-  /^AuthorizerIntegrationTest\..*(Share|Streams)/.test(test) ? 'share and streams groups' : (byTest.get(test) ?? byTest.get(className))
+  OF_OTHER_GROUPS.test(test) ? 'share and streams groups' : (byTest.get(test) ?? byTest.get(className))

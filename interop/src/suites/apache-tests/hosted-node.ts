@@ -67,6 +67,10 @@ export class HostedNode {
     return this.state === 'starting' || this.state === 'ready'
   }
 
+  port(listener: string): number | undefined {
+    return this.#node.port(listener)
+  }
+
   /** Begins a clean stop. `state` shows its end. */
   stop(): void {
     void this.#node.stop().then(() => this.kill())

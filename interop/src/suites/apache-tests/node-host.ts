@@ -28,6 +28,7 @@ const commands: Readonly<Record<string, (id: number, ...rest: never[]) => unknow
   kill: (id) => nodes.get(id)?.kill(),
   forget: (id) => nodes.delete(id),
   state: (id) => nodes.get(id)?.state,
+  port: (id, listener: string) => nodes.get(id)?.port(listener),
   output: (id) => nodes.get(id)?.lines.join('\n'),
   appliedOffset: (id) => nodes.get(id)?.appliedOffset ?? -1,
   metrics: (id, prefix: string) => (nodes.get(id)?.registry.expose() ?? '').split('\n').filter((line) => line.startsWith(prefix)),

@@ -226,6 +226,11 @@ test('the broker refuses a batch with an id that is not of the subject', async (
   const send = (value: Buffer | null) => producer.sendBatch('ids', [{ value: valid.value }, { value }])
   await assert.rejects(send(Buffer.from('text')), { errorName: 'INVALID_RECORD', message: /has no schema id/ })
   await assert.rejects(send(Buffer.of(0, 0, 0, 9, 9)), /2313, which the registry does not have/)
+  await assert.rejects(send(Buffer.of(0, 0x80, 0, 0, 0)), /has no schema id/)
+  for (const unknown of [Buffer.alloc(5), Buffer.of(0, 0x7f, 0xff, 0xff, 0xff), Buffer.alloc(17, 1)]) {
+    await assert.rejects(send(unknown), /which the registry does not have/)
+    await assert.rejects(read({ ...valid, value: unknown }), UnknownSchemaError)
+  }
   await assert.rejects(send(foreign.value), /no version of the subject ids-value/)
   await assert.rejects(producer.send({ ...valid, headers: [{ key: '__value_schema_id', value: foreign.value }] }), /no version/)
   assert.deepEqual(await broker.records('ids'), [])

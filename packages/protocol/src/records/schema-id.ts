@@ -10,9 +10,12 @@ export const SCHEMA_ID_HEADERS = { key: '__key_schema_id', value: '__value_schem
 const ID_BYTES = 5
 const GUID_BYTES = 17
 
-/** The id at the start of `bytes[at, at + length)`, or undefined if there is none. */
+/** The id at the start of `bytes[at, at + length)`, or undefined if there is none. No registry has negative ids. */
 export function readSchemaId(bytes: Buffer, at = 0, length = bytes.length): SchemaId | undefined {
-  if (bytes[at] === 0 && length >= ID_BYTES) return readInt32(bytes, at + 1)
+  if (bytes[at] === 0 && length >= ID_BYTES) {
+    const id = readInt32(bytes, at + 1)
+    return id < 0 ? undefined : id
+  }
   if (bytes[at] !== 1 || length < GUID_BYTES) return undefined
   const hex = bytes.toString('hex', at + 1, at + GUID_BYTES)
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { KafkaClientError } from '@samsa/client'
 import type { Consumer, Producer, Kafka } from '@samsa/client'
 import { Kafka as KafkaJs } from '@samsa/kafkajs'
+import { jsonSchema, SchemaRegistryClient, TypedKafka } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 
@@ -14,7 +15,21 @@ function ofClient(kafka: Kafka): { readonly producer: Producer; readonly consume
   return { producer: kafka.producer(), consumer: kafka.consumer({ groupId: 'readers', autoOffsetReset: 'earliest' }) }
 }
 
+/** The broker loads its validation from a file of its own. */
+async function checkSchemas(): Promise<void> {
+  const broker = await startKafka({ registry: true, config: { 'schema.validation.value.counts': 'payload' } })
+  const registry = new SchemaRegistryClient({ url: broker.registryUrl })
+  const topics = { counts: { value: jsonSchema<number>({ type: 'integer' }) } }
+  const producer = new TypedKafka(broker.client(), registry, topics, { validate: false }).producer()
+  await producer.send({ topic: 'counts', value: 1 })
+  // @ts-expect-error: not a number
+  const refused = await producer.send({ topic: 'counts', value: 'one' }).catch((error: unknown) => error)
+  await broker.close()
+  if (!String(refused).includes('must be integer')) throw new Error(`the broker's validation gives ${String(refused)}`)
+}
+
 async function main(): Promise<void> {
+  await checkSchemas()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-together-'))
   const broker: TestKafka = await startKafka({ topics: ['orders'], dataDirectory: folder })
   await broker.produce('orders', 'table')

@@ -28,7 +28,8 @@ async function run(paths: string[], options: TypesOptions): Promise<string> {
 
 const broker = await startKafka({ registry: true, topics: Object.keys(topics) })
 const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })
-const typed = new TypedKafka(kafka, new SchemaRegistryClient({ url: broker.registryUrl }), topics)
+const registry = new SchemaRegistryClient({ url: broker.registryUrl })
+const typed = new TypedKafka(kafka, registry, topics)
 const producer = typed.producer()
 after(async () => {
   await kafka.close()
@@ -49,6 +50,14 @@ test('the command writes the module that this test imports, and --check notices 
 })
 
 test('a handler receives values of the generated types, and the registry yields the same types', async () => {
+  // The serializer must find these texts. It would register descriptors, whose texts have full type names.
+  const proto = (file: string) => ({ schemaType: 'PROTOBUF', schema: readFileSync(join(SCHEMAS, file), 'utf8') }) as const
+  const device = 'common/device.proto'
+  await registry.register(device, proto(device))
+  await registry.register('page-clicks-value', {
+    ...proto('page-clicks-value.proto'),
+    references: [{ name: device, subject: device, version: 1 }],
+  })
   await producer.send({ topic: 'orders', key: 7, value: order })
   await producer.send({ topic: 'page-clicks', value: { at: new Date(9), order: { id: 1 } } })
   await producer.send({ topic: 'users', value: user })

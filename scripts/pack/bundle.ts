@@ -6,8 +6,8 @@ import type { InputOptions, OutputOptions, Plugin } from 'rolldown'
 import { root } from '../command.ts'
 import { WorkerModules } from './worker-modules.ts'
 
-/** Node's modules and the manifest's dependencies are not bundled. */
-const isForeign = (id: string): boolean => !/^[./\0]|^jobs:|^library:|^@samsa\//.test(id)
+/** Node's modules and the manifest's dependencies are not bundled. The bundler's helpers for newer syntax, such as `using`, are. */
+const isForeign = (id: string): boolean => !/^[./\0]|^jobs:|^library:|^@samsa\/|^@oxc-project\/runtime\//.test(id)
 
 const LIBRARY = 'library:'
 

@@ -25,10 +25,12 @@ export const registryKills: Suite = {
     const both = [leader, follower]
     const ledger = new Ledger()
     for (let round = 0; round < rounds; round++) {
-      for (const each of both) await ledger.registerOne(each)
+      await ledger.registerOne(leader)
       const victims = [[leader], [leader], [follower], both][round % 4] ?? []
       await ledger.whileRegistering(both, async () => {
-        await sleep(5 + Math.random() * 40)
+        // With this response, the writes of the others are under way however slow the machine is.
+        await ledger.registerOne(follower)
+        await sleep(Math.random() * 20)
         await Promise.all(victims.map((each) => each.end('SIGKILL')))
       })
       // In these rounds the follower takes over; in the others the victims may be back before that.
@@ -59,10 +61,9 @@ class Ledger {
   async whileRegistering(registries: readonly RegistryProcess[], work: () => Promise<void>): Promise<void> {
     let isDone = false
     const writers = [...registries, ...registries].map(async (each) => {
-      while (!isDone) if ((await this.#register(each)) !== undefined) return
+      while (!isDone) if ((await this.#register(each)) !== undefined) await sleep(100)
     })
-    await work()
-    isDone = true
+    await work().finally(() => (isDone = true))
     await Promise.all(writers)
   }
 

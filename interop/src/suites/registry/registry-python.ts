@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { interopDir, python } from '../../harness/artifacts.ts'
+import { interopDir, serializersPython } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { freePort } from '../../harness/nodes.ts'
 import type { Suite } from '../../harness/suite.ts'
@@ -10,7 +10,7 @@ export const registryPython: Suite = {
   title: "the management calls of Confluent's Python client for schema registries",
   ownNode: true,
   async run({ node }) {
-    const program = await python()
+    const program = await serializersPython()
     await node.format()
     await node.start()
     await using registry = await new RegistryProcess(node, await freePort()).start()

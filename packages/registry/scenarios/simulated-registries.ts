@@ -21,6 +21,8 @@ const BROKER = {
   'transaction.state.log.replication.factor': '1',
   'transaction.state.log.min.isr': '1',
   'transaction.state.log.num.partitions': '1',
+  'transactional.id.expiration.ms': '65000',
+  'transaction.remove.expired.transaction.cleanup.interval.ms': '5000',
 }
 
 /** A broker, registry nodes and a client in a simulation. */

@@ -64,6 +64,13 @@ test('a leader that another writer has fenced commits nothing, and aborted recor
       await assert.rejects(client.send('follower', `GET /subjects/${name}/versions`), { code: 40401 })
   }))
 
+test('a write succeeds after the broker has forgotten the transactional id', () =>
+  shared.run(async (client) => {
+    const id = await client.register('leader', 'Early')
+    await client.sleep(75_000)
+    assert.equal(await client.register('leader', 'Late'), id + 1)
+  }))
+
 test('a topic that could lose schemas or their order is refused', () =>
   shared.run(async (client) => {
     await using kafka = kafkaOf(client)

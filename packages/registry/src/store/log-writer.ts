@@ -9,6 +9,10 @@ import type { Election } from './election.ts'
 import type { LogReader } from './log-reader.ts'
 
 const CLOSE_MS = 1000
+/** Brokers forget an unused transactional id, and weeks may pass between two schemas. After this time a write has a new producer. */
+const MAX_IDLE_MS = 60_000
+/** An automatically created topic would not be compacted. */
+const PRODUCER = { allowAutoCreateTopics: false }
 
 /**
  * Runs the leader's writes one after another, each in a transaction. All nodes use the same transactional id, so a node that begins to
@@ -19,6 +23,7 @@ export class LogWriter {
   readonly #reader: LogReader
   readonly #election: Election
   readonly #settings: RegistrySettings
+  #committedAtMs = 0
   #queue: Promise<unknown> = Promise.resolve()
   /** `term` is set when the producer has fenced the others and the catalog has all their records. */
   #current: { readonly producer: Producer; readonly term?: number } | undefined
@@ -54,7 +59,7 @@ export class LogWriter {
   async close(): Promise<void> {
     if (this.#current === undefined) return
     await this.#release()
-    const producer = new Producer(this.#cluster, { enableIdempotence: false, maxBlockMs: CLOSE_MS })
+    const producer = new Producer(this.#cluster, { ...PRODUCER, enableIdempotence: false, maxBlockMs: CLOSE_MS })
     producer.send({ topic: this.#settings.topic, ...NOOP }).catch(() => undefined)
     await producer.close({ timeoutMs: CLOSE_MS }).catch(() => undefined)
   }
@@ -69,9 +74,10 @@ export class LogWriter {
   async #producer(): Promise<Producer> {
     if (!this.#election.isSelf(await this.#election.awaitLeader())) throw errors.unknownLeader()
     const { term } = this.#election
-    if (this.#current?.term === term) return this.#current.producer
+    const isRecent = this.#cluster.world.clock.monotonicMs() - this.#committedAtMs < MAX_IDLE_MS
+    if (this.#current?.term === term && isRecent) return this.#current.producer
     await this.#release()
-    const producer = new Producer(this.#cluster, { transactionalId: this.#settings.groupId, maxBlockMs: TIMEOUT_MS })
+    const producer = new Producer(this.#cluster, { ...PRODUCER, transactionalId: this.#settings.groupId, maxBlockMs: TIMEOUT_MS })
     this.#current = { producer }
     await producer.initTransactions()
     await this.#commit(producer, [NOOP])
@@ -83,6 +89,7 @@ export class LogWriter {
     const { topic } = this.#settings
     const outgoing = records.flatMap(({ key: own, value }) => this.#reader.spellingsOf(own).map((key) => ({ topic, key, value })))
     const written = await producer.transaction(() => producer.sendAll(outgoing))
+    this.#committedAtMs = this.#cluster.world.clock.monotonicMs()
     await this.#reader.reach(written.at(-1)?.offset ?? 0)
   }
 

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Kafka } from '@samsa/client'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { repositoryDir } from '../../harness/artifacts.ts'
+import { sleep } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { blocksOf, GuideShell } from '../../harness/guide.ts'
 import { freePort } from '../../harness/nodes.ts'
@@ -32,8 +34,30 @@ export const registryGuide: Suite = {
     await shell.refuses('samsa schemas register schemas', /Nothing was registered/)
     log.check('diff shows the new field', /to version 2[^]*^\+.*"note"/m.test(await shell.run(compatible)))
     await shell.refuses('sed -i s/USD/GBP/ schemas/currency.avsc; samsa schemas check schemas', /INCOMPATIBLE change of orders-value/)
+    await largeSchema(context, new SchemaRegistryClient({ url, timeoutMs: 120_000 }))
     await move(context, shell, new SchemaRegistryClient({ url }))
   },
+}
+
+async function largeSchema({ node, log }: SuiteContext, client: SchemaRegistryClient): Promise<void> {
+  await using kafka = new Kafka({ bootstrapServers: node.bootstrap })
+  const admin = kafka.admin()
+  await admin.describeCluster()
+  const fields = Array.from({ length: 20_000 }, (_, at) => ({ name: `f${at}`, type: 'int' }))
+  const schemaOf = (doc: string) => ({ schema: JSON.stringify({ type: 'record', name: 'Large', doc, fields }) })
+  await client.register('large', schemaOf('first'))
+  const beganMs = performance.now()
+  let [checkMs, longestMs] = [0, 0]
+  const probe = async (): Promise<void> => {
+    for (; checkMs === 0; await sleep(2)) {
+      const sentMs = performance.now()
+      await admin.describeCluster()
+      longestMs = Math.max(longestMs, performance.now() - sentMs)
+    }
+  }
+  await Promise.all([client.testCompatibility('large', schemaOf('second')).finally(() => (checkMs = performance.now() - beganMs)), probe()])
+  log.note(`20,000 fields were checked in ${checkMs.toFixed(0)} ms; the slowest response of the broker took ${longestMs.toFixed(0)} ms`)
+  for (const permanent of [false, true]) await client.deleteSubject('large', { permanent })
 }
 
 async function move({ node, log }: SuiteContext, shell: GuideShell, old: SchemaRegistryClient): Promise<void> {

@@ -63,10 +63,12 @@ async function afterSamsaSecure(log: Transcript): Promise<void> {
 }
 
 /** With unsecured tokens, which the broker accepts if they have not expired. */
-async function withTokens({ node, log }: SuiteContext): Promise<void> {
+async function withTokens({ node, log, target }: SuiteContext): Promise<void> {
   const jaas = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="admin";'
   const client = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=OAUTHBEARER', `sasl.jaas.config=${jaas}`]
+  const embedded = `http://127.0.0.1:${await freePort()}`
   node.configure({
+    'registry.listener': embedded,
     'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name': 'PLAINTEXT',
     'sasl.enabled.mechanisms': 'OAUTHBEARER',
@@ -86,7 +88,8 @@ async function withTokens({ node, log }: SuiteContext): Promise<void> {
     const parts = [{ alg }, { sub, exp: Math.round(Date.now() / 1000) + 3600 }]
     return { bearerToken: parts.map((part) => `${Buffer.from(JSON.stringify(part)).toString('base64url')}.`).join('') }
   }
-  await checkAccess(log, { url: registry.url }, { admin: tokenOf('admin'), shop: tokenOf('shop'), wrong: tokenOf('admin', 'RS256') })
+  for (const url of target === 'samsa' ? [registry.url, embedded] : [registry.url])
+    await checkAccess(log, { url }, { admin: tokenOf('admin'), shop: tokenOf('shop'), wrong: tokenOf('admin', 'RS256') })
   await node.kill()
 }
 

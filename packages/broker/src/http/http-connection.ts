@@ -10,7 +10,7 @@ export interface HttpReply {
 }
 
 export interface HttpRequest {
-  readonly connection: Connection
+  readonly connection: Pick<Connection, 'remoteHost' | 'remotePort' | 'tls'>
   /** The value of the header field. */
   readonly authorization: string | undefined
 }

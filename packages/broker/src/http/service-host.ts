@@ -1,7 +1,8 @@
 import type { BrokerConfig, Endpoint } from '@samsa/config'
-import type { Connection, Network } from '@samsa/ports'
+import type { Network } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import type { SaslClient } from '@samsa/wire'
+import type { HttpRequest } from './http-connection.ts'
 import { authenticate, defaultSecurityListener, httpSecurityListener } from './http-guard.ts'
 import type { HttpCaller, HttpGuardParts } from './http-guard.ts'
 
@@ -11,7 +12,7 @@ export interface ServiceHost {
   readonly listener: Endpoint
   readonly network: Network
   /** Resolves to undefined if the listener would refuse the client. */
-  readonly authenticate: (connection: Connection, authorization: string | undefined) => Promise<HttpCaller | undefined>
+  readonly authenticate: (connection: HttpRequest['connection'], authorization: string | undefined) => Promise<HttpCaller | undefined>
   /** Connects to the inter-broker listener with the identity of the node. */
   readonly toBrokers: { readonly network: Network; readonly sasl: SaslClient | undefined }
 }

@@ -83,7 +83,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   offerSystemCodecs(loadSystemCodec)
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
-  schemas = schemasAddress && new EmbeddedRegistry({ world, config, node, log: logging.logger('samsa.registry') }, schemasAddress)
+  schemas = schemasAddress && new EmbeddedRegistry({ config, node, log: logging.logger('samsa.registry') }, schemasAddress)
   const registry = await schemas?.listen()
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
   log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })

@@ -2,13 +2,13 @@ import { hostname } from 'node:os'
 import { isOnlyController } from '@samsa/broker'
 import type { Node, ServiceHost } from '@samsa/broker'
 import type { BrokerConfig } from '@samsa/config'
-import type { Connection, ConnectionHandler, Listener, Logger, World } from '@samsa/ports'
-import type { Registry } from '@samsa/registry'
+import type { Listener, Logger } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import { addressText, isLoopback, isWildcard, listenAddress } from '../start/listen-address.ts'
 import type { HostAndPort } from '../start/listen-address.ts'
 import { REGISTRY_PORT } from '../start/ports.ts'
 import { messageOf } from '../words.ts'
+import { RegistryThread } from './registry-thread.ts'
 
 const KEY = 'registry.listener'
 /** For this time a failed registry reports its error to clients. Then the next connection starts it again. */
@@ -21,13 +21,12 @@ export function registryAddress(config: BrokerConfig, defaultPort = REGISTRY_POR
 }
 
 interface Parts {
-  readonly world: World
   readonly config: BrokerConfig
   readonly node: Node
   readonly log: Logger
 }
 
-/** The registry of `samsa start`. Until its first connection it is only a port: no code is loaded, and no topic is created. */
+/** The registry of `samsa start`. Until its first connection it is only a port: no thread is started, and no topic is created. */
 export class EmbeddedRegistry {
   /** Undefined while it does not listen. */
   url: string | undefined
@@ -37,7 +36,7 @@ export class EmbeddedRegistry {
   /** After `listen`: the address for clients and other nodes. */
   #address: HostAndPort
   #listener: Listener | undefined
-  #registry: Promise<Registry> | undefined
+  #thread: RegistryThread | undefined
 
   constructor(parts: Parts, address: HostAndPort) {
     this.#address = address
@@ -55,7 +54,10 @@ export class EmbeddedRegistry {
       if (!isLoopback(address.host) && isLoopback(listener.host) && !listener.securityProtocol.startsWith('SASL_'))
         throw new Error(`the listener ${listener.listenerName} is on loopback and has no logins, so the registry must be on loopback too`)
       const port = await new Promise<number>((listening, failed) => {
-        this.#listener = network.listen({ ...address, backlog: 511 }, { listening, failed, accepted: (each) => this.#accept(each) })
+        this.#listener = network.listen(
+          { ...address, backlog: 511 },
+          { listening, failed, accepted: (each) => (this.#thread ??= this.#load()).accept(each) },
+        )
       })
       const host = isWildcard(address.host) ? this.#advertised(listener.listenerName).host : address.host
       this.#address = { host, port }
@@ -75,53 +77,21 @@ export class EmbeddedRegistry {
     await this.#unload()
   }
 
-  /** Keeps the events of the connection until the registry is loaded. */
-  #accept(connection: Connection): ConnectionHandler {
-    const early: Uint8Array[] = []
-    let isClosed = false
-    let handler: ConnectionHandler = {
-      data(chunk) {
-        early.push(Buffer.from(chunk))
-        connection.pause()
-      },
-      closed: () => void (isClosed = true),
-    }
-    const handOver = (registry: Registry): void => {
-      if (isClosed) return
-      handler = registry.accept(connection)
-      if (early.length > 0) connection.resume()
-      for (const chunk of early.splice(0)) handler.data(chunk)
-    }
-    this.#registry ??= this.#load()
-    this.#registry.then(handOver).catch((error: unknown) => {
-      this.#parts.log.error('The schema registry cannot be loaded', { error })
-      connection.destroy()
-    })
-    return { data: (chunk) => handler.data(chunk), drained: () => handler.drained?.(), closed: (error) => handler.closed(error) }
-  }
-
-  async #load(): Promise<Registry> {
-    const { world, config, log } = this.#parts
-    const { network, authenticate, toBrokers } = this.#host
-    const cluster = {
-      world: { ...world, network: toBrokers.network },
-      bootstrapServers: addressText(this.#advertised(config.interBrokerListenerName)),
-      clientId: 'samsa-registry',
-      ...(toBrokers.sasl === undefined ? {} : { sasl: toBrokers.sasl }),
-    }
-    const loaded = await import('@samsa/registry')
-    const registry = new loaded.Registry({ cluster, network, authenticate, log, address: { scheme: this.#scheme, ...this.#address } })
-    void registry.failed.then((error) => {
+  #load(): RegistryThread {
+    const { config, log } = this.#parts
+    const bootstrapServers = addressText(this.#advertised(config.interBrokerListenerName))
+    const thread = new RegistryThread(this.#host, log, { bootstrapServers, address: { scheme: this.#scheme, ...this.#address } })
+    void thread.failed.then((error) => {
       log.error('The schema registry has stopped', { reason: messageOf(error) })
       setTimeout(() => void this.#unload(), RESTART_MS).unref()
     })
-    return registry
+    return thread
   }
 
   async #unload(): Promise<void> {
-    const loading = this.#registry
-    this.#registry = undefined
-    await (await loading?.catch(() => undefined))?.close()
+    const thread = this.#thread
+    this.#thread = undefined
+    await thread?.close()
   }
 
   #advertised(name: string): HostAndPort {

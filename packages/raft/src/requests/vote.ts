@@ -65,7 +65,9 @@ export function answerVote(
   if (!isForUs(replica, request.voterId, asked.voterDirectoryId)) return answer(errors.INVALID_VOTER_KEY.code)
   const directoryId = asked.replicaDirectoryId === ZERO_UUID ? undefined : asked.replicaDirectoryId
   const candidate = { id: replicaId, directoryId }
-  const isUpToDate = replica.isUpToDate({ offset: lastOffset, epoch: lastOffsetEpoch })
+  // A leader of two voters that removed itself may be the only one with that record. It cannot stand for election, so the other needs its
+  // vote despite a shorter log. That is safe: neither of the two voter sets can have committed a record without the candidate.
+  const isUpToDate = replica.isUpToDate({ offset: lastOffset, epoch: lastOffsetEpoch }) || replica.voters.isOnlyVoter(candidate)
   const granted = roles.current.grants(candidate, isUpToDate, preVote)
   if (granted && !preVote) roles.voteFor(nowMs, candidate)
   return answer(errors.NONE.code, granted)

@@ -72,7 +72,8 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   cluster.print?.(`${cluster.simulation.trace.events} events, hash ${cluster.simulation.trace.hash}`)
 }
 
-async function recover(cluster: WatchedCluster, { running }: Clients): Promise<void> {
+async function recover(cluster: WatchedCluster, clients: Clients): Promise<void> {
+  const { running } = clients
   const { simulation } = cluster
   const deadlineMs = simulation.nowMs + RECOVERY_MS
   while (running.size > 0 || cluster.unsettled() !== undefined) {
@@ -81,7 +82,17 @@ async function recover(cluster: WatchedCluster, { running }: Clients): Promise<v
       () => `no recovery: ${cluster.unsettled() ?? 'the nodes are settled'}; clients at work: ${[...running].join()}`,
     )
     await simulation.run(200)
+    await electAfterLostDisks(cluster, clients)
   }
+}
+
+/** A partition whose last leader has lost its disk waits for an operator. The checks still require all committed records afterwards. */
+async function electAfterLostDisks(cluster: WatchedCluster, clients: Clients): Promise<void> {
+  const waiting = cluster.partitions().filter(({ leader, elr, lastKnownElr }) => leader < 0 && elr.length === 0 && lastKnownElr.length > 1)
+  if (waiting.length === 0) return
+  await clients.run(`election-${Math.floor(cluster.simulation.nowMs)}`, async ({ kafka, tolerate }) => {
+    await kafka.admin().electLeaders('UNCLEAN', waiting).catch(tolerate)
+  })
 }
 
 export const scenario: Scenario = { name: 'cluster', run }

@@ -67,7 +67,7 @@ export class WatchedCluster {
 
   logOf(nodeId: number, { topic, partition }: PartitionState): PartitionLog | undefined {
     const log = this.#brokers.get(nodeId)?.partitions.get(topic, partition)?.openedLog
-    return this.nodes.isReady(nodeId) && log?.isOffline === false ? log : undefined
+    return log?.isOffline === false && this.nodes.isReady(nodeId) ? log : undefined
   }
 
   checkReplicas(): void {

@@ -20,9 +20,9 @@ let isLoading = false
 
 /** The OpenTelemetry API if a trace provider is registered. The first call then starts loading the API; records sent after that have spans. */
 export function tracingApi(): Api | undefined {
-  if (api !== undefined) return api
   const registry: unknown = Reflect.get(globalThis, REGISTRY)
-  if (isLoading || typeof registry !== 'object' || registry === null || !('trace' in registry)) return undefined
+  if (typeof registry !== 'object' || registry === null || !('trace' in registry)) return undefined
+  if (api !== undefined || isLoading) return api
   isLoading = true
   import('@opentelemetry/api').then(
     (loaded) => {

@@ -17,6 +17,8 @@ const folder = join(cacheDir, `node-rdkafka-${VERSION}`)
 const testsDir = join(folder, 'package/deps/librdkafka/tests')
 /** The tests wait most of the time. */
 const PARALLEL_TESTS = 5
+/** The tests of each kind of cluster. 0045 has parts for both. */
+const SCENARIOS = { default: /^(?!0107|0111)/, noautocreate: /0045|0107|0111/ }
 
 const settings = {
   'num.partitions': '4',
@@ -31,10 +33,12 @@ async function build(): Promise<void> {
   if (existsSync(join(testsDir, 'test-runner'))) return
   mkdirSync(folder, { recursive: true })
   const script = `
+    [ -d /usr/include/rapidjson ] || apt-get install -y -qq rapidjson-dev
     tar xzf "$(npm pack --silent node-rdkafka@${VERSION})"
     cd package/deps/librdkafka
     ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols
     make libs
+    javac -proc:none -cp '${await kafkaJars()}/*' tests/java/TransactionProducerCli.java
     make -C tests build`
   await mustRun('sh', ['-ec', script], { cwd: folder, timeoutMs: 1_800_000 })
 }
@@ -70,13 +74,24 @@ async function runTest(name: string, flags: readonly string[], env: NodeJS.Proce
 }
 
 async function runTests(target: Target, names: readonly string[], protocol: string, flags: readonly string[]): Promise<TestResult[]> {
+  const results: TestResult[] = []
+  for (const [scenario, pattern] of Object.entries(SCENARIOS)) {
+    const own = names.filter((name) => pattern.test(name))
+    if (own.length === 0) continue
+    for (const result of await runScenario(target, scenario, own, protocol, flags))
+      results.push(scenario === 'default' ? result : { ...result, name: `${result.name}/${scenario}` })
+  }
+  return results
+}
+
+async function runScenario(target: Target, scenario: string, names: readonly string[], protocol: string, flags: readonly string[]): Promise<TestResult[]> {
   // Some tests deny the anonymous user, so it cannot be a super user. Several controllers would need that to hold their first election.
   const members = (['broker,controller', 'broker', 'broker'] as const).map((roles, index) => ({
     target,
     roles,
     settings: { 'broker.rack': `RACK${index + 1}` },
   }))
-  await using cluster = await Cluster.start(members, { settings })
+  await using cluster = await Cluster.start(members, { settings: { ...settings, 'auto.create.topics.enable': `${scenario === 'default'}` } })
   const { dir } = cluster.node(1)
   await writeRelease(dir)
   writeFileSync(join(dir, 'test.conf'), `bootstrap.servers=${cluster.bootstrap}\n`)
@@ -86,6 +101,7 @@ async function runTests(target: Target, names: readonly string[], protocol: stri
     RDKAFKA_TEST_CONF: join(dir, 'test.conf'),
     KAFKA_PATH: dir,
     BROKERS: cluster.bootstrap,
+    TEST_SCENARIO: scenario,
     TEST_CONSUMER_GROUP_PROTOCOL: protocol,
     // The runner then allows for a slow machine.
     CI: 'true',

@@ -84,14 +84,22 @@ async function runTests(target: Target, names: readonly string[], protocol: stri
   return results
 }
 
-async function runScenario(target: Target, scenario: string, names: readonly string[], protocol: string, flags: readonly string[]): Promise<TestResult[]> {
+async function runScenario(
+  target: Target,
+  scenario: string,
+  names: readonly string[],
+  protocol: string,
+  flags: readonly string[],
+): Promise<TestResult[]> {
   // Some tests deny the anonymous user, so it cannot be a super user. Several controllers would need that to hold their first election.
   const members = (['broker,controller', 'broker', 'broker'] as const).map((roles, index) => ({
     target,
     roles,
     settings: { 'broker.rack': `RACK${index + 1}` },
   }))
-  await using cluster = await Cluster.start(members, { settings: { ...settings, 'auto.create.topics.enable': `${scenario === 'default'}` } })
+  await using cluster = await Cluster.start(members, {
+    settings: { ...settings, 'auto.create.topics.enable': `${scenario === 'default'}` },
+  })
   const { dir } = cluster.node(1)
   await writeRelease(dir)
   writeFileSync(join(dir, 'test.conf'), `bootstrap.servers=${cluster.bootstrap}\n`)

@@ -19,6 +19,8 @@ interface Compiled {
 
 const MAX_COMPILED = 1000
 const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024
+/** A decoded value can take dozens of times the memory of its bytes. */
+const MAX_PAYLOAD_BYTES = 8 * 1024 * 1024
 
 const compiled = new Map<string, Compiled>()
 
@@ -37,6 +39,7 @@ function deepCheck(): DeepCheck {
       let entry = used.get(stored)
       if (entry === undefined) used.set(stored, (entry = compiledOf(stored.texts)))
       if (level === 'payload') {
+        if (bytes.length > MAX_PAYLOAD_BYTES) return { problem: `the broker validates at most ${MAX_PAYLOAD_BYTES} bytes` }
         entry.decode ??= compileDecoder(entry.schema, { strict: true, logicalTypes: false })
         entry.decode(bytes, start, indexes)
       }

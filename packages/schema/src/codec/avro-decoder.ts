@@ -2,7 +2,7 @@
 import { branchName } from '../avro/types.ts'
 import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
-import { conversionOf, decimalOf } from './avro-logical.ts'
+import { conversionOf, decimalOf, timeRescaling } from './avro-logical.ts'
 import { needsTypeTag, TYPE_TAG } from './avro-union.ts'
 import { ByteReader } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
@@ -66,6 +66,8 @@ class Resolver {
     if (read === undefined) return mismatch(from, to)
     // The writer's scale determines the amount of a decimal.
     const conversion = this.#logicalTypes ? ((decimalOf(to) && decimalOf(from)) ?? conversionOf(to)) : undefined
+    const rescale = this.#logicalTypes ? timeRescaling(from, to) : undefined
+    if (rescale !== undefined) return (reader) => rescale(reader.zigzag64())
     if (conversion === undefined) return read
     if (conversion.valueType === 'Date' && to.kind === 'long') return (reader) => dateOf(reader.zigzagNumber())
     return (reader) => conversion.fromRaw(read(reader))
@@ -103,7 +105,7 @@ class Resolver {
     return generate(
       { within, fields, ...numbered('read', reads) },
       `(reader) => {
-        reader.enter()
+        reader.enter(${fields.length})
         let field = 0
         try {
           ${fields.map((_field, index) => `field = ${index}; const value${index} = read${index}(reader)`).join('\n')}

@@ -99,3 +99,27 @@ export function decimalOf(type: AvroType): Conversion | undefined {
     fromRaw: (raw: Buffer) => formatDecimal(raw, scale),
   }
 }
+
+const UNIT_NANOS: Readonly<Record<string, bigint>> = { date: BigInt(DAY_MS) * 1_000_000n, millis: 1_000_000n, micros: 1000n, nanos: 1n }
+
+function unitNanosOf(type: AvroType): bigint | undefined {
+  const name = type.kind === 'int' || type.kind === 'long' ? type.properties.get('logicalType') : undefined
+  const key = typeof name === 'string' ? `${type.kind} ${name}` : ''
+  const isTime = conversions.has(key) || key === 'int time-millis' || key === 'long time-micros'
+  return isTime ? UNIT_NANOS[key.replace(/.*\W/, '')] : undefined
+}
+
+/**
+ * Converts the writer's time to a value of the reader's type, rounded down; undefined unless their units differ. Registries do not compare
+ * logical types, so they accept a change from milliseconds to microseconds.
+ */
+export function timeRescaling(from: AvroType, to: AvroType): ((raw: bigint) => bigint | Date) | undefined {
+  const [fromUnit, toUnit] = [unitNanosOf(from), unitNanosOf(to)]
+  if (fromUnit === undefined || toUnit === undefined || fromUnit === toUnit || to.kind !== 'long') return undefined
+  const isDate = conversionOf(to) === timestamp
+  return (raw) => {
+    const nanos = raw * fromUnit
+    const time = nanos / toUnit - (nanos % toUnit < 0n ? 1n : 0n)
+    return isDate ? dateOf(Number(time)) : time
+  }
+}

@@ -63,7 +63,7 @@ function firstThatFits(branches: readonly Branch[]): Write {
 function fitOf({ type, conversion }: Branch): (value: unknown) => Fit {
   switch (conversion?.valueType) {
     case 'string':
-      return (value) => typeof value === 'string' && 'exact'
+      return (value) => typeof value === 'string' && (isKept(conversion, value) ? 'exact' : 'loose')
     case 'Date':
       return (value) => value instanceof Date && 'exact'
     case 'object':
@@ -104,5 +104,14 @@ function fitOf({ type, conversion }: Branch): (value: unknown) => Fit {
     }
     case 'union':
       return () => false
+  }
+}
+
+/** A decimal would return the text '007' as '7.00'. */
+function isKept(conversion: Conversion, text: string): boolean {
+  try {
+    return conversion.fromRaw(conversion.toRaw(text)) === text
+  } catch {
+    return false
   }
 }

@@ -5,6 +5,9 @@ export const MAX_DEPTH = 500
 /** Nulls and empty records take no bytes, so the size of a payload alone does not limit its items. */
 const FREE_ITEMS = 1 << 20
 const ITEMS_PER_BYTE = 8
+/** Limits the memory of a decoded value. Fields count too: an empty Protobuf message has all its fields, however many the schema declares. */
+const FREE_SLOTS = 1 << 23
+const SLOTS_PER_BYTE = 2
 /** Strings up to this size are cut from a window of text, if they are ASCII. */
 const SHORT_STRING_BYTES = 96
 const WINDOW_BYTES = 256
@@ -26,12 +29,16 @@ export class ByteReader {
   /** Whether malformed UTF-8 is refused. Otherwise it is replaced with U+FFFD. */
   readonly isStrict: boolean
   #items = 0
+  #slots = 0
+  /** The reader of the whole payload, which counts the items of its parts. */
+  readonly #whole: ByteReader
   /** The upper half of the last varint. */
   #high = 0
   #window = ''
   #windowAt = 0
 
-  constructor(bytes: Buffer, at: number, isStrict: boolean) {
+  constructor(bytes: Buffer, at: number, isStrict: boolean, parent?: ByteReader) {
+    this.#whole = parent === undefined ? this : parent.#whole
     this.bytes = bytes
     this.at = at
     this.end = bytes.length
@@ -39,14 +46,21 @@ export class ByteReader {
   }
 
   /** Begins a record or message. The caller decrements `depth` at its end. */
-  enter(): void {
+  enter(fieldCount = 0): void {
     if (++this.depth > MAX_DEPTH) fail(`the value is nested more than ${MAX_DEPTH} levels deep`)
-    this.countItems(1)
+    this.countItems(1, fieldCount)
   }
 
-  countItems(count: number): void {
-    this.#items += count
-    if (this.#items > FREE_ITEMS && this.#items > ITEMS_PER_BYTE * this.bytes.length)
+  countItems(count: number, slots = count): void {
+    const whole = this.#whole
+    whole.#items += count
+    whole.#slots += slots
+    if (whole.#items > FREE_ITEMS || whole.#slots > FREE_SLOTS) whole.#checkCounts()
+  }
+
+  #checkCounts(): void {
+    const { length } = this.bytes
+    if (this.#items > Math.max(FREE_ITEMS, ITEMS_PER_BYTE * length) || this.#slots > FREE_SLOTS + SLOTS_PER_BYTE * length)
       fail('the payload declares too many items for its size')
   }
 

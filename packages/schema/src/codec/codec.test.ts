@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { Prng } from '@samsa/stdx'
 import { compileDecoder, compileEncoder, InvalidValueError, parseSchema } from '../index.ts'
 import type { DecoderOptions, Schema } from '../index.ts'
+import { ByteReader } from './byte-reader.ts'
 
 const avro = (schema: unknown): Schema => parseSchema({ type: 'AVRO', text: JSON.stringify(schema) })
 const json = (schema: unknown, references: Record<string, Schema> = {}): Schema =>
@@ -230,4 +231,40 @@ test('JSON is validated by its draft, with references', () => {
   const ids = json({ items: { type: 'integer' } })
   assert.deepEqual(decode(ids, encode(ids, [1, 2n ** 60n + 1n], { bigints: true }), { bigints: true }), [1, 2n ** 60n + 1n])
   assert.deepEqual(resolved(json({}), {}, json({ properties: { a: { default: 1 } }, required: ['a'] })), { a: 1 })
+})
+
+test('a large payload or a wide record does not lift the limit on memory', () => {
+  const reader = new ByteReader(Buffer.alloc(2 ** 21), 0, false)
+  refuses(() => reader.countItems(2 ** 24), /too many items/)
+  const wide = record('R', Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`f${index}`, 'null'])))
+  refuses(() => decode(avro({ type: 'array', items: wide }), `${encode(avro('int'), 90_000)}00`), /too many items/)
+})
+
+test('a time keeps its meaning if its unit changes, and a text in a union its spelling', () => {
+  const time = (logicalType: string, type = 'long') => avro({ type, logicalType })
+  assert.equal(resolved(time('timestamp-millis'), new Date(5), time('timestamp-micros')), 5000n)
+  assert.deepEqual(resolved(time('timestamp-micros'), -1500n, time('timestamp-millis')), new Date(-2))
+  assert.deepEqual(resolved(time('date', 'int'), new Date('2030-01-01'), time('timestamp-millis')), new Date('2030-01-01'))
+  assert.equal(resolved(time('time-millis', 'int'), 5, time('time-micros')), 5000n)
+  const union = avro([{ type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }, 'string'])
+  both(union, '007')
+  both(union, '0.07', '000207')
+})
+
+test('a value that would be written as another one is refused', () => {
+  refuses(() => encode(json({}), { a: [NaN] }), '$.a[0]: expected a finite number, not NaN')
+  refuses(() => encode(json({}), { a: new Set([1]) }), '$.a: expected a JSON value, not a Set')
+  refuses(() => encode(json({}), { a: 1n }), '$.a: a bigint needs the option bigints')
+  refuses(() => encode(json({ type: 'object' }), new Date(0)), '$: must be object')
+  refuses(() => encode(json({ required: ['message'] }), new Error('not enumerable')), '$.message: is missing')
+  refuses(() => encode(proto('int32 a = 1;'), Promise.resolve({ a: 1 })), '$: expected an object, not a Promise')
+})
+
+test('JSON Schemas that a registry accepts read their valid records', () => {
+  both(json({ multipleOf: 0.01 }), 1_234_567_890.13)
+  refuses(() => encode(json({ multipleOf: 1e7 }), 1), /multiple of 10000000/)
+  both(json({ pattern: '(?i)^abc$' }), 'ABC')
+  const properties = { a: { $id: '#/properties/a', nullable: true }, nullable: { $id: '#/properties/a', type: 'number' } }
+  both(json({ properties, additionalProperties: false }), { a: null, nullable: 1 })
+  assert.deepEqual(resolved(json({}), {}, json({ properties: { a: { type: 'string', default: null } } })), {})
 })

@@ -74,8 +74,11 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
       return strict && input.at < input.end ? fail(`${input.end - input.at} bytes follow the value`) : value
     }
   if (writer.type === 'AVRO' && reader.type === 'AVRO') return decoder(avroDecoder(writer.root, reader.root, logicalTypes))
-  if (writer.type === 'JSON' && reader.type === 'JSON')
-    return decoder(jsonDecoder(validate ? jsonValidator(reader, reader.text !== writer.text) : undefined, bigints))
+  if (writer.type === 'JSON' && reader.type === 'JSON') {
+    // A default does not have to match its own schema, and must not make a valid record unreadable.
+    const attempts = reader.text !== writer.text ? [true, false] : [false]
+    return decoder(jsonDecoder(validate ? attempts.map((useDefaults) => jsonValidator(reader, useDefaults)) : [], bigints))
+  }
   if (writer.type === 'PROTOBUF' && reader.type === 'PROTOBUF')
     return messageDecoder(writer, options.reader && findMessage(reader, options.message).message, logicalTypes, strict)
   return () => fail(`the payload is ${writer.type}, but the reader's schema is ${reader.type}`)

@@ -1,7 +1,8 @@
+import { MAX_DEPTH } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import type { Write } from './byte-writer.ts'
 import type { JsonValidator } from './json-validator.ts'
-import { expected, fail } from './value-error.ts'
+import { expected, fail, within } from './value-error.ts'
 
 /** ES2026, in Node since 21. */
 declare const JSON: typeof globalThis.JSON & { rawJSON(text: string): unknown }
@@ -14,19 +15,45 @@ function readBigint(_key: string, value: unknown, { source = '' }: { source?: st
 
 export function jsonEncoder(validate: JsonValidator | undefined, bigints: boolean): Write {
   return (writer, value) => {
+    const isPlain = checkJson(value, bigints, 0)
     const text = JSON.stringify(value, bigints ? writeBigint : undefined) ?? expected('a JSON value', value)
-    // A Date or a bigint is only valid in its JSON form, so a value that fails gets a second check in that form.
-    const error = validate?.(value) && validate(JSON.parse(text))
+    const error = validate?.(isPlain ? value : JSON.parse(text))
     if (error !== undefined) throw error
     writer.text(text)
   }
 }
 
-export function jsonDecoder(validate: JsonValidator | undefined, bigints: boolean): Read {
+/**
+ * Refuses what `JSON.stringify` would lose: it writes NaN as null, and a Map as {}. Returns whether the value equals its JSON form, which a Date
+ * or an instance with getters does not.
+ */
+function checkJson(value: unknown, bigints: boolean, depth: number): boolean {
+  if (typeof value === 'number') return Number.isFinite(value) || expected('a finite number', value)
+  if (typeof value === 'bigint' && !bigints && !('toJSON' in BigInt.prototype)) fail('a bigint needs the option bigints')
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean'
+  if (value === null) return true
+  const members = value as Record<string, unknown>
+  if (typeof members['toJSON'] === 'function') return false
+  if (depth >= MAX_DEPTH) fail(`the value contains itself or is nested more than ${MAX_DEPTH} levels deep`)
+  let isPlain = Array.isArray(value) || value.constructor === Object
+  if (!isPlain && (value instanceof Map || value instanceof Set || value instanceof Promise)) expected('a JSON value', value)
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+    try {
+      if (!checkJson(members[key], bigints, depth + 1)) isPlain = false
+    } catch (error) {
+      throw within(error, key)
+    }
+  }
+  return isPlain
+}
+
+/** Tries `validators` until one accepts the value. Each gets its own copy, because a validator may add defaults. */
+export function jsonDecoder(validators: readonly JsonValidator[], bigints: boolean): Read {
   return (reader) => {
     const text = reader.string(reader.end - reader.at)
-    const value = parse(text)
-    const error = validate?.(value)
+    let value = parse(text)
+    let error = validators[0]?.(value)
+    for (let next = 1; error !== undefined && next < validators.length; next++) error = validators[next]?.((value = parse(text)))
     if (error !== undefined) throw error
     return bigints && /\d{16}/.test(text) ? withBigints(value, JSON.parse(text, readBigint)) : value
   }

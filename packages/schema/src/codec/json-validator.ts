@@ -1,6 +1,6 @@
 // Validates values against a JSON Schema with Ajv.
 import { Ajv, MissingRefError } from 'ajv'
-import type { ErrorObject, Options, ValidateFunction } from 'ajv'
+import type { ErrorObject, KeywordDefinition, Options, ValidateFunction } from 'ajv'
 import draft04 from 'ajv-draft-04'
 import formats from 'ajv-formats'
 import { Ajv2019 } from 'ajv/dist/2019.js'
@@ -13,17 +13,35 @@ import { InvalidValueError } from './value-error.ts'
 /** Returns the first violation. */
 export type JsonValidator = (value: unknown) => InvalidValueError | undefined
 
+const SCHEMAS_BY_NAME = /^(?:properties|patternProperties|definitions|\$defs|dependen\w+)$/
+
 const validators = { '4': draft04.default, '6': Ajv, '7': Ajv, '2019-09': Ajv2019, '2020-12': Ajv2020 }
 
-/** Patterns that were written for Java contain escapes such as `\_`, which JavaScript only accepts without the flag `u`. */
-function regExp(pattern: string, flags: string): RegExp {
+/** Patterns that were written for Java begin with flags such as `(?i)`, or contain escapes such as `\_`, which JavaScript only accepts without `u`. */
+function regExp(written: string, flags: string): RegExp {
+  const [prefix = '', ownFlags = ''] = /^\(\?([ims]+)\)/.exec(written) ?? []
+  const pattern = written.slice(prefix.length)
   try {
-    return new RegExp(pattern, flags)
+    return new RegExp(pattern, flags + ownFlags)
   } catch {
-    return new RegExp(pattern)
+    return new RegExp(pattern, ownFlags)
   }
 }
 regExp.code = 'regExp'
+
+/** 19.99 is a multiple of 0.01, though not in binary floating point. Ajv's tolerance is absolute, and so refuses large amounts. */
+const multipleOf: KeywordDefinition = {
+  keyword: 'multipleOf',
+  type: 'number',
+  schemaType: 'number',
+  errors: false,
+  error: { message: ({ schema }) => `must be multiple of ${Number(schema)}` },
+  validate(step: number, value: number) {
+    if (Number.isInteger(step)) return value % step === 0
+    const steps = value / step
+    return Math.abs(steps - Math.round(steps)) <= 2 * Number.EPSILON * Math.abs(steps)
+  },
+}
 
 const OPTIONS: Options = {
   // The schema has been parsed, and may have keywords such as `connect.type`.
@@ -31,8 +49,6 @@ const OPTIONS: Options = {
   validateSchema: false,
   logger: false,
   strictNumbers: true,
-  // 19.99 is a multiple of 0.01, though not in binary floating point.
-  multipleOfPrecision: 6,
   code: { regExp },
 }
 
@@ -56,6 +72,7 @@ function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
   const ownProperties = Object.getOwnPropertyNames(Object.prototype).some((name) => texts.includes(`"${name}"`))
   const ajv = new validators[draft]({ ...OPTIONS, useDefaults, ignoreKeywordsWithRef, ownProperties })
   formats.default(ajv)
+  ajv.removeKeyword('multipleOf').addKeyword(multipleOf)
   const idKeyword = draft === '4' ? 'id' : '$id'
   if (draft !== '4') ajv.removeKeyword('id')
   const root = documentOf(schema)
@@ -81,7 +98,20 @@ function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
 /** `$async` is a keyword of Ajv alone, with which a validator would return a promise. */
 function documentOf({ text }: Schema): Record<string, unknown> {
   const document: boolean | object = JSON.parse(text)
+  dropIdleKeywords(document)
   return typeof document === 'boolean' ? { allOf: [document] } : { ...document, $async: false }
+}
+
+/** Removes what has no effect, but Ajv refuses: OpenAPI's `nullable` without a type, and the repeated `$id: '#/…'` of generated schemas. */
+function dropIdleKeywords(node: unknown): void {
+  if (typeof node !== 'object' || node === null) return
+  const schema = node as Record<string, unknown>
+  if (schema['type'] === undefined || schema['nullable'] !== true) delete schema['nullable']
+  for (const [keyword, value] of Object.entries(schema)) {
+    if (/^\$?id$/.test(keyword) && typeof value === 'string' && value.startsWith('#/')) delete schema[keyword]
+    else if (SCHEMAS_BY_NAME.test(keyword)) Object.values(value ?? {}).forEach(dropIdleKeywords)
+    else if (!['const', 'enum', 'default'].includes(keyword)) dropIdleKeywords(value)
+  }
 }
 
 function violation({ instancePath, message = 'is invalid', params }: ErrorObject): InvalidValueError {

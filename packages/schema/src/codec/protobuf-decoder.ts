@@ -61,7 +61,7 @@ function messageReader(fields: readonly ProtoField[], readers: readonly FieldRea
   return generate(
     { fields, within, setOwn, skipUnknown, failMissing, ...numbered('add', adds), ...numbered('finish', finishes) },
     `(reader) => {
-      reader.enter()
+      reader.enter(${fields.length})
       let ${variables.join(', ')}
       try {
         while (reader.at < reader.end) {

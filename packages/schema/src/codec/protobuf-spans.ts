@@ -53,8 +53,8 @@ export function readSpan(reader: ByteReader, span: Span, read: Read): unknown {
 function concatenation(reader: ByteReader, last: Span): ByteReader {
   const parts: Buffer[] = []
   for (let span: Span | undefined = last; span !== undefined; span = span.previous) parts.push(reader.bytes.subarray(span.start, span.end))
-  const merged = new ByteReader(Buffer.concat(parts.reverse()), 0, reader.isStrict)
+  const merged = new ByteReader(Buffer.concat(parts.reverse()), 0, reader.isStrict, reader)
   merged.depth = reader.depth
-  reader.countItems(merged.end)
+  reader.countItems(merged.end, 0)
   return merged
 }

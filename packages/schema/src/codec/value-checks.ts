@@ -31,9 +31,9 @@ export function asUint64(value: unknown): bigint | number {
   return expected('an unsigned 64-bit bigint or safe integer', value)
 }
 
-/** Arrays, Maps and bytes are no objects here: their contents are not their properties. */
+/** Arrays, Maps, bytes, Dates and Promises are no objects here: their contents are not their properties. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Date)
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Date || value instanceof Promise)
 }
 
 export function asObject(value: unknown): Readonly<Record<string, unknown>> {

@@ -39,7 +39,8 @@ function shown(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value)
   if (value instanceof Date) return value.toJSON() ?? 'an invalid Date'
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
-  return Array.isArray(value) ? 'an array' : value instanceof Map ? 'a Map' : 'an object'
+  if (value instanceof Map || value instanceof Set || value instanceof Promise) return `a ${value[Symbol.toStringTag]}`
+  return Array.isArray(value) ? 'an array' : 'an object'
 }
 
 function shortened(text: string, length: number): string {

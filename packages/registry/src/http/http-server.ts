@@ -92,6 +92,8 @@ export function hasBody({ method }: IncomingMessage): boolean {
 export function checkMediaTypes(request: IncomingMessage): void {
   const sent = hasBody(request) ? request.headers['content-type']?.split(';')[0]?.trim().toLowerCase() : undefined
   if (sent !== undefined && sent !== 'application/octet-stream' && !MEDIA_TYPES.includes(sent)) throw errors.unsupportedMediaType()
+  // A browser lets any web page post to loopback, as long as the request has no JSON media type.
+  if (sent === undefined && hasBody(request) && request.headers.origin !== undefined) throw errors.unsupportedMediaType()
   if (acceptedType(request) === undefined) throw errors.notAcceptable()
 }
 

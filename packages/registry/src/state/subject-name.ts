@@ -21,7 +21,7 @@ export function isContext(subject: string): boolean {
 export function qualified(name: string, context = ''): string {
   if (!name.startsWith(':.')) return name.startsWith(ANY_CONTEXT) ? name : context + name
   const closed = name.includes(':', 1) ? name : `${name}:`
-  return closed.startsWith(':.:') ? closed.slice(3) : closed
+  return closed.startsWith(':.:') ? qualified(closed.replace(/^(?::\.:)+/, '')) : closed
 }
 
 /** The name of a context in the REST API: `.staging`, or `.` for the default context. */

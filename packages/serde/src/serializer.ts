@@ -1,6 +1,7 @@
 import type { SerializerContext } from '@samsa/client'
 import { encodeSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { compileEncoder, recordName } from '@samsa/schema'
+import type { Encoder } from '@samsa/schema'
 import { Cached, perTopic } from './cached.ts'
 import { checkOptions, subjectOf } from './options.ts'
 import type { SerializerOptions } from './options.ts'
@@ -9,7 +10,6 @@ import { parseTree } from './schema-definition.ts'
 import { definitionOf } from './standard-schema.ts'
 import type { SchemaSource } from './standard-schema.ts'
 import { ownIdentity, refuseRules, selectedSchema, selectsSchema } from './writer-schema.ts'
-import type { WriterSchema } from './writer-schema.ts'
 
 /** A producer's `keySerializer` or `valueSerializer`. It returns a promise until it has the id for a topic, and from then on bytes. Null stays null. */
 export interface SchemaSerializer<T> {
@@ -18,7 +18,11 @@ export interface SchemaSerializer<T> {
   readonly prepare: (topic: string, isKey: boolean) => Promise<void>
 }
 
-type Write = (value: unknown, context: SerializerContext) => Buffer
+interface Writer {
+  readonly encode: Encoder['encode']
+  /** The schema id and the message indexes. */
+  readonly identity: Buffer
+}
 
 /**
  * Creates a serializer for Confluent's wire format. `source` may be undefined if a `use…` option selects the schema. Throws an InvalidSchemaError
@@ -37,15 +41,29 @@ export function schemaSerializer<T = unknown>(
   const definition = source === undefined ? undefined : definitionOf(source)
   const parsed = definition && parseTree(definition.type, definition)
   const name = parsed && recordName(parsed, definition?.message)
+  const isInHeader = options.schemaIdLocation === 'header'
+  let compiled: Encoder | undefined
+  const ownEncoder = (): Encoder | undefined =>
+    isSelected ? undefined : (compiled ??= parsed && compileEncoder(parsed, { ...options, message: name }))
 
-  async function load(topic: string, isKey: boolean): Promise<Write> {
+  async function load(topic: string, isKey: boolean): Promise<Writer> {
     const subject = subjectOf(options, { topic, isKey, recordName: name })
     const schema =
       definition === undefined || parsed === undefined || isSelected
         ? await selectedSchema(registry, subject, parsed, options)
         : { ...(await ownIdentity(registry, subject, definition, options)), parsed }
     if (options.ignoreRules !== true) refuseRules(schema)
-    return writerOf(schema, name, options)
+    const { encode, indexes } = ownEncoder() ?? compileEncoder(schema.parsed, { ...options, message: name })
+    // With a registry that has no guids the header has the id, which deserializers accept too.
+    return { encode, identity: Buffer.concat([encodeSchemaId(isInHeader ? (schema.guid ?? schema.id) : schema.id), indexes]) }
+  }
+
+  /** Encodes before it waits if the schema is known, because the caller may change the value meanwhile. */
+  async function writeWhenLoaded(loading: Promise<Writer>, value: T, context: SerializerContext): Promise<Buffer> {
+    const early = ownEncoder()?.encode(value)
+    const { encode, identity } = await loading
+    const payload = early ?? encode(value)
+    return isInHeader ? withHeader(payload, identity, context) : Buffer.concat([identity, payload])
   }
 
   const writers = perTopic((topic, isKey) => new Cached(registry.clock, () => load(topic, isKey), options.latestCacheTtlMs))
@@ -53,23 +71,16 @@ export function schemaSerializer<T = unknown>(
     if (context.headers.length > 0) removeSchemaId(context)
     if (value === null || value === undefined) return null
     definition?.refine?.(value)
-    const write = writers(context.topic, context.isKey).get()
-    return typeof write === 'function' ? write(value, context) : write.then((loaded) => loaded(value, context))
+    const writer = writers(context.topic, context.isKey).get()
+    if ('then' in writer) return writeWhenLoaded(writer, value, context)
+    return isInHeader ? withHeader(writer.encode(value), writer.identity, context) : writer.encode(value, writer.identity)
   }
   return Object.assign(serialize, { prepare: async (topic: string, isKey: boolean) => void (await writers(topic, isKey).get()) })
 }
 
-function writerOf({ parsed, id, guid }: WriterSchema, message: string | undefined, options: SerializerOptions): Write {
-  const { encode, indexes } = compileEncoder(parsed, { ...options, message })
-  const isInHeader = options.schemaIdLocation === 'header'
-  // With a registry that has no guids the header has the id, which deserializers accept too.
-  const identity = Buffer.concat([encodeSchemaId(isInHeader ? (guid ?? id) : id), indexes])
-  if (!isInHeader) return (value) => encode(value, identity)
-  return (value, { isKey, headers }) => {
-    const payload = encode(value)
-    headers.push({ key: SCHEMA_ID_HEADERS[isKey ? 'key' : 'value'], value: identity })
-    return payload
-  }
+function withHeader(payload: Buffer, identity: Buffer, { isKey, headers }: SerializerContext): Buffer {
+  headers.push({ key: SCHEMA_ID_HEADERS[isKey ? 'key' : 'value'], value: identity })
+  return payload
 }
 
 /** Headers that were copied from a consumed record may name its schema, and deserializers would prefer that to the prefix. */

@@ -219,6 +219,21 @@ test('a topic map types producers and handlers', async () => {
   assert.deepEqual(seen, new Set(['hello', 1n, null]))
 })
 
+test('send writes the value as it was at the call, before and after the id is known', async () => {
+  const writer = new TypedKafka(kafka, registry, { reused: { value: avro(V1) } }).producer()
+  const value = { n: 0 }
+  const send = (n: number) => writer.send({ topic: 'reused', value: Object.assign(value, { n }) })
+  await Promise.all([1, 2].map(send))
+  await Promise.all([3, 4].map(send))
+  const zigzags = (await broker.records('reused')).map((each) => Buffer.from(each.value ?? '').at(-1))
+  assert.deepEqual(zigzags, [2, 4, 6, 8])
+})
+
+test('a web page cannot register a schema', async () => {
+  const request = { method: 'POST', headers: { origin: 'https://example.org' }, body: Buffer.from(JSON.stringify({ schema: '"int"' })) }
+  assert.equal((await fetch(`${broker.registryUrl}/subjects/web/versions`, request)).status, 415)
+})
+
 test('the broker refuses a batch with an id that is not of the subject', async () => {
   await assert.rejects(configure('value.ids', 'yes'), /must be none, id or payload/)
   await configure('value.ids', 'id')
@@ -264,6 +279,8 @@ test('the broker validates compressed payloads, keys and record names, and names
   ])
   await assert.rejects(gzip.send(await serialized('deep', avro(V1))), /no version of the subject deep-a.R/)
   await assert.rejects(gzip.send({ ...valid, key: 'text' }), /The key has no schema id/)
+  const large = kafka.producer({ compressionType: 'gzip', maxRequestSize: 2 ** 24 })
+  await assert.rejects(large.send({ ...valid, value: '{}'.padEnd(2 ** 23 + 1) }), /validates at most 8388608 bytes/)
 })
 
 test('without the registry the broker accepts cached schemas, and lets producers retry the others', async () => {

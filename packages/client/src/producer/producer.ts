@@ -425,10 +425,11 @@ export class Producer<K = Data, V = Data> {
     if (this.#life !== 'open') throw new Error(CLOSED)
     const record = this.#interceptors.onSend(given)
     const work = async (before: Promise<unknown> | undefined): Promise<{ acknowledged: Promise<RecordMetadata> }> => {
+      const serialized = this.#serializers.begin(record.topic, record)
       if (before !== undefined) await before
       const topic = await this.#topic(record.topic, options)
       if (record.partition !== undefined && record.partition >= topic.partitionCount) await this.#mustHave(topic, record.partition, options)
-      const [key, value, headers] = await this.#serializers.serialize(record.topic, record)
+      const [key, value, headers] = await (serialized ?? this.#serializers.serialize(record.topic, record))
       if (!this.#room.isFree) await this.#room.wait(this.#blockMs(options), options.signal)
       const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
       const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata>()
@@ -447,8 +448,7 @@ export class Producer<K = Data, V = Data> {
     })
     this.#order.hold(record.topic, placed)
     try {
-      const { acknowledged } = await placed
-      const metadata = await acknowledged
+      const metadata = await (await placed).acknowledged
       this.#interceptors.onAcknowledgement(metadata, undefined)
       return metadata
     } catch (error) {

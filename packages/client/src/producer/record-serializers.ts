@@ -45,6 +45,15 @@ export class RecordSerializers {
     return checked(key, value)
   }
 
+  /** Calls the serializers before a record waits, because the caller may change its objects meanwhile. Undefined without serializers. */
+  begin(topic: string, record: BatchRecord<unknown, unknown>): Promise<SerializedRecord> | undefined {
+    if (!this.isUsed) return undefined
+    const serialized = new Promise<SerializedRecord>((resolve) => resolve(this.serialize(topic, record)))
+    // The record reports a failure when it has its turn.
+    serialized.catch(() => undefined)
+    return serialized
+  }
+
   /** Throws if a serializer returns a promise. */
   serializeNow(topic: string, record: BatchRecord<unknown, unknown>): SerializedRecord {
     const serialized = this.serialize(topic, record)

@@ -81,6 +81,7 @@ changes('JSON Schema', json, [
   [{ ...sealed, ...withA }, sealed, REMOVED_A],
   [{ ...closed, ...withA }, { ...closed, patternProperties: { '^a': string } }, ''],
   [{ ...closed, ...withA }, { ...closed, patternProperties: { '^(?!a)': string } }, REMOVED_A],
+  [{ ...closed, ...withA }, { ...closed, patternProperties: { [`^a|b{1000}${'c'.repeat(500)}`]: string } }, REMOVED_A],
   [{ dependencies: { a: ['b'] } }, { ...modern, dependentRequired: { a: ['b', 'c'] } }, 'DEPENDENCY_ARRAY_EXTENDED #/dependencies/a'],
   [array, { items: string, uniqueItems: true }, 'SCHEMA_ADDED #/items, UNIQUE_ITEMS_ADDED #/uniqueItems'],
   [{ items: string }, { items: string, additionalItems: false }, ''],

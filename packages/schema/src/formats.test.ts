@@ -70,6 +70,8 @@ const refusals: [SchemaType, string, RegExp][] = [
   ['AVRO', record('', 'a-b'), /Illegal character in: a-b/],
   ['AVRO', '["int",{"type":"int"}]', /Duplicate in union:int/],
   ['JSON', '{"properties":{"a":{"type":"text"}}}', /#\/properties\/a\/type must be .* not "text"/],
+  ['AVRO', `{"type":"fixed","size":1,"name":"F","namespace":"${'n'.repeat(2047)}"}`, /more than 2048 characters/],
+  ['JSON', `{"$id":"${'n'.repeat(2048)}"}`, /more than 2048 characters/],
   ['JSON', '{"minLength":1.5}', /#\/minLength must be an integer/],
   ['JSON', '{"$ref":"https://example.org/a.json"}', /not among the schema's references/],
   ['JSON', '{"items":{"$ref":"#/$defs/a"}}', /points to nothing/],

@@ -6,14 +6,15 @@ import formats from 'ajv-formats'
 import { Ajv2019 } from 'ajv/dist/2019.js'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { InvalidSchemaError } from '../invalid-schema.ts'
+import { parseJson, plainJson, textAt } from '../json-text.ts'
+import type { JsonObject } from '../json-text.ts'
+import { subschemasOf } from '../json/documents.ts'
 import { allReferences } from '../schema.ts'
 import type { JsonSchema, Schema } from '../schema.ts'
 import { InvalidValueError } from './value-error.ts'
 
 /** Returns the first violation. */
 export type JsonValidator = (value: unknown) => InvalidValueError | undefined
-
-const SCHEMAS_BY_NAME = /^(?:properties|patternProperties|definitions|\$defs|dependen\w+)$/
 
 const validators = { '4': draft04.default, '6': Ajv, '7': Ajv, '2019-09': Ajv2019, '2020-12': Ajv2020 }
 
@@ -97,21 +98,17 @@ function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
 
 /** `$async` is a keyword of Ajv alone, with which a validator would return a promise. */
 function documentOf({ text }: Schema): Record<string, unknown> {
-  const document: boolean | object = JSON.parse(text)
+  const document = parseJson(text)
+  if (!(document instanceof Map)) return { allOf: [document] }
   dropIdleKeywords(document)
-  return typeof document === 'boolean' ? { allOf: [document] } : { ...document, $async: false }
+  return { ...(plainJson(document) as object), $async: false }
 }
 
 /** Removes what has no effect, but Ajv refuses: OpenAPI's `nullable` without a type, and the repeated `$id: '#/…'` of generated schemas. */
-function dropIdleKeywords(node: unknown): void {
-  if (typeof node !== 'object' || node === null) return
-  const schema = node as Record<string, unknown>
-  if (schema['type'] === undefined || schema['nullable'] !== true) delete schema['nullable']
-  for (const [keyword, value] of Object.entries(schema)) {
-    if (/^\$?id$/.test(keyword) && typeof value === 'string' && value.startsWith('#/')) delete schema[keyword]
-    else if (SCHEMAS_BY_NAME.test(keyword)) Object.values(value ?? {}).forEach(dropIdleKeywords)
-    else if (!['const', 'enum', 'default'].includes(keyword)) dropIdleKeywords(value)
-  }
+function dropIdleKeywords(schema: JsonObject): void {
+  if (!schema.has('type') || schema.get('nullable') !== true) schema.delete('nullable')
+  for (const keyword of ['id', '$id']) if (textAt(schema, keyword)?.startsWith('#/')) schema.delete(keyword)
+  subschemasOf(schema).forEach(dropIdleKeywords)
 }
 
 function violation({ instancePath, message = 'is invalid', params }: ErrorObject): InvalidValueError {

@@ -2,6 +2,7 @@
 import { invalid } from '../invalid-schema.ts'
 import { textAt } from '../json-text.ts'
 import type { JsonNode, JsonObject } from '../json-text.ts'
+import { boundedName } from '../names.ts'
 import type { JsonDraft, JsonSchema } from '../schema.ts'
 import { draftAt } from './parse.ts'
 
@@ -88,7 +89,7 @@ export class Documents {
 }
 
 function absolute(address: string, baseUri: string): string {
-  return address === '' ? baseUri : (URL.parse(address, baseUri)?.href ?? address)
+  return address === '' ? baseUri : boundedName(URL.parse(address, baseUri)?.href ?? address)
 }
 
 /** Follows a JSON pointer (RFC 6901). As in Confluent's registry, `/$defs/x` also finds `/definitions/x`. */

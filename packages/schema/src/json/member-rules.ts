@@ -8,6 +8,10 @@ import { direct } from './shape.ts'
 import type { ArrayShape, ContentModel, ObjectShape, Shape } from './shape.ts'
 import { constantCase, limitProblems } from './value-rules.ts'
 
+/** For all patterns of an object. */
+const MAX_PATTERN_STEPS = 500_000
+const RE2_MAX_COPIES = 1000
+
 type Member = 'PROPERTY' | 'ITEM'
 
 /** What a content model allows for one unlisted member. */
@@ -132,7 +136,7 @@ function allowanceOf({ additional, unevaluated }: ContentModel): Allowance {
 
 /**
  * Returns the allowances that may apply to a name. RE2 matches in linear time, so a client's pattern cannot stall the registry. RE2 has no
- * lookaround and no backreferences: for such a pattern, the change must be compatible whether it matches or not.
+ * lookaround and no backreferences: for such a pattern, or a huge one, the change must be compatible whether it matches or not.
  */
 function propertyAllowances(object: ObjectShape): (name: string) => Allowance[] {
   const rest = allowanceOf(object)
@@ -140,13 +144,21 @@ function propertyAllowances(object: ObjectShape): (name: string) => Allowance[] 
   const unmatched = rest === 'open' && object.patterns.size > 0 ? 'closed' : rest
   let patterns: { expression: RE2JS | undefined; shape: Shape }[] | undefined
   return (name) => {
-    patterns ??= [...object.patterns].map(([pattern, shape]) => ({ expression: compile(pattern), shape }))
+    patterns ??= [...object.patterns].map(([pattern, shape]) => ({
+      expression: compile(pattern, MAX_PATTERN_STEPS / object.patterns.size),
+      shape,
+    }))
     const matched = patterns.find(({ expression }) => expression?.matcher(name).find())
     return [...patterns.filter(({ expression }) => expression === undefined).map(({ shape }) => shape), matched?.shape ?? unmatched]
   }
 }
 
-function compile(pattern: string): RE2JS | undefined {
+/** RE2 expands counted repetitions, so a short pattern can be a large program. */
+function compile(pattern: string, maxSteps: number): RE2JS | undefined {
+  const copies = pattern
+    .matchAll(/\{(?:\d+,)?(\d+),?\}/g)
+    .reduce((product, [, count]) => Math.min(product * (Number(count) || 1), RE2_MAX_COPIES), 1)
+  if (pattern.length * copies > maxSteps) return undefined
   try {
     return RE2JS.compile(RE2JS.translateRegExp(pattern))
   } catch {

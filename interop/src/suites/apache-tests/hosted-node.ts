@@ -3,6 +3,7 @@ import { startNode } from '@samsa/broker'
 import type { BrokerParts, Node } from '@samsa/broker'
 import { loadBrokerConfig } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
+import type { Histogram, Labels } from '@samsa/metrics'
 import { createLogging } from '@samsa/node-runtime'
 import type { World } from '@samsa/ports'
 import { Life } from '../../../../packages/testing/src/world/life.ts'
@@ -18,6 +19,15 @@ export interface Launch {
 
 const KEPT_LINES = 100
 const providers = { environment: process.env, readFile: (path: string) => readFileSync(path, 'utf8'), realPath: realpathSync }
+
+/** Tests poll the text of the metrics. Quantiles would take most of that time, so histograms are left out of it. */
+class PolledRegistry extends MetricRegistry {
+  readonly #histograms = new MetricRegistry()
+
+  override histogram(objectName: string, labels?: Labels): Histogram {
+    return this.#histograms.histogram(objectName, labels)
+  }
+}
 
 /** One run of a node, with real sockets and files. */
 export class HostedNode {
@@ -38,7 +48,7 @@ export class HostedNode {
     delete process.env['KRB5_CONFIG']
     const { config, problems } = loadBrokerConfig({ propertiesText, workingDirectory: process.cwd(), ...providers })
     if (config === undefined) throw new Error(problems.join('\n'))
-    this.registry = new MetricRegistry(world.clock.monotonicMs())
+    this.registry = new PolledRegistry(world.clock.monotonicMs())
     this.#life = new Life({ ...world, fault: () => undefined, isCutOff: () => false })
     this.#node = startNode({
       world: this.#life.world,

@@ -96,8 +96,9 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     'kafka-topics --describe --unavailable-partitions',
     'kafka-leader-election --election-type preferred --topic third --partition 0',
     'kafka-leader-election --election-type unclean --all-topic-partitions',
-    // With a throttle both tools would wait for the stopped broker.
-    reassign('--execute', 'stuck'),
+    reassign('--execute --throttle 5000', 'stuck'),
+    // The tools refuse a stopped broker, but the controller accepts it.
+    async () => void (await cluster.admin.alterPartitionReassignments([{ topic: 'moved', partition: 1, replicas: [2, 3] }])).all(),
     'kafka-reassign-partitions --list',
     'kafka-reassign-partitions --list --controller',
     DESCRIBE,

@@ -22,7 +22,7 @@ export class QuorumWatch {
   watch(nodeId: number, quorum: QuorumHost, log: PartitionLog): void {
     this.#logs.set(nodeId, [...(this.#logs.get(nodeId) ?? []), log])
     quorum.onLeaderChange(() => {
-      if (quorum.raft.isLeader) this.#elected(nodeId, quorum)
+      if (quorum.raft.isLeader) this.#elected(nodeId, quorum, log)
     })
     quorum.publishTo({
       name: 'quorum watch',
@@ -46,7 +46,7 @@ export class QuorumWatch {
     assert(different.size === 0, () => `metadata differs: node ${nodeId} at offset ${offset}, in ${[...different].join('\n')}`)
   }
 
-  #elected(nodeId: number, { raft }: QuorumHost): void {
+  #elected(nodeId: number, { raft }: QuorumHost, log: PartitionLog): void {
     const { epoch } = raft
     assert(
       (this.#leaders.get(epoch) ?? raft) === raft,
@@ -58,9 +58,10 @@ export class QuorumWatch {
     this.leader = { id: nodeId, epoch }
     const { lastContainedOffset: offset, lastContainedEpoch } = this.image.provenance
     if (offset < raft.startOffset) return
-    const [batch] = raft.read(offset, raft.endOffset)
+    // The log is not read, because its disk may be failing.
+    const epochEnd = log.endOffsetForEpoch(lastContainedEpoch)
     assert(
-      batch?.epoch === lastContainedEpoch,
+      epochEnd?.leaderEpoch === lastContainedEpoch && epochEnd.endOffset > offset,
       () => `metadata lost: node ${nodeId} leads epoch ${epoch} without the committed offset ${offset}`,
     )
   }

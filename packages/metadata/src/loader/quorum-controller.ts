@@ -1,5 +1,6 @@
 import type { Moment, QuorumRequest, QuorumResponse, RaftEffect, RaftNode } from '@samsa/raft'
 import { Refusal } from '@samsa/protocol'
+import { assert } from '@samsa/stdx'
 import { activationRecords } from '../controller/activation.ts'
 import { Controller } from '../controller/controller.ts'
 import type { ControllerOperations } from '../controller/operations.ts'
@@ -51,6 +52,7 @@ export class QuorumController {
   readonly #controller: Controller
   /** The operations without a response, ordered by offset. */
   #pending: Pending[] = []
+  #activeEpoch = -1
   #lastAppendMs = 0
   #wakeAtMs = Infinity
 
@@ -123,7 +125,9 @@ export class QuorumController {
 
   /** Does what is due: elections, expired sessions, leader balance, NoOpRecords, snapshots. */
   tick(now: Moment): readonly RaftEffect[] {
-    const effects: RaftEffect[] = [...this.#raft.tick(now)]
+    // The only voter wins an election within this tick. Until it is activated, its controller has the state of its last leadership.
+    const settled = this.#settle(now, this.#raft.tick(now))
+    const effects: RaftEffect[] = []
     if (this.isActive) {
       for (;;) {
         const records = this.#controller.tick(now.steadyMs, now.wallMs)
@@ -138,11 +142,12 @@ export class QuorumController {
     }
     this.#committed.maybeSnapshot(now)
     this.#wakeAtMs = Infinity
-    return this.#settle(now, effects)
+    return [...settled, ...this.#settle(now, effects)]
   }
 
   #append(now: Moment, records: readonly MetadataRecord[], values: readonly Uint8Array[], atomic: boolean): readonly RaftEffect[] {
     if (records.length === 0) return []
+    assert(this.#activeEpoch === this.#raft.epoch, 'a controller decided before it was activated in this epoch')
     const baseOffset = this.#raft.endOffset
     const { effects } = this.#raft.append(now, values, atomic)
     this.#controller.replay(records, baseOffset, this.#raft.epoch, now.wallMs)
@@ -181,6 +186,7 @@ export class QuorumController {
   /** Makes the controller active: loads the whole log, including uncommitted records, and appends the first records. */
   #activate(now: Moment): readonly RaftEffect[] {
     const raft = this.#raft
+    this.#activeEpoch = raft.epoch
     const whole = this.#options.loader.fork()
     const from = Math.max(whole.nextOffset, raft.startOffset)
     whole.loadBatches(raft.read(from, raft.endOffset))

@@ -325,3 +325,17 @@ test('a client that pipelines scrapes gets responses only as fast as it reads th
     talk.close()
   })
 })
+
+test('ApiVersions lists each API once, from Produce on', async () => {
+  const cluster = simCluster(11)
+  await cluster.ready()
+  await cluster.client(async (world) => {
+    const talk = dial(world, 9092)
+    await talk.wait(20)
+    talk.send(request(4))
+    await talk.wait(50)
+    const keys = decodeMessage(ApiVersionsResponse, 4, talk.received(), 8).apiKeys.map(({ apiKey }) => apiKey)
+    assert.equal(new Set(keys).size, keys.length)
+    assert.deepEqual(keys.slice(0, 6), [0, 1, 2, 3, 8, 9])
+  })
+})

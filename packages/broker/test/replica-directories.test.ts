@@ -191,3 +191,12 @@ test('a follower that was killed before a required flush reports the record only
   await cluster.timeUntil(() => cluster.replica(1, 't').registration.isr.length === 2)
   assert.equal(cluster.replica(2, 't').log?.recoveryPoint, 1)
 })
+
+test('the replicas of a deleted topic are removed with their logs', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('t', [1, 2])
+  await cluster.request({ request: DeleteTopicsRequest, response: DeleteTopicsResponse }, 5, { topicNames: ['t'], timeoutMs: 1000 })
+  for (const { partitions, store } of [cluster.parts(1), cluster.parts(2)]) {
+    assert.ok(partitions.get('t', 0) === undefined && store.log('t', 0) === undefined)
+  }
+})

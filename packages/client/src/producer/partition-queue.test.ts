@@ -148,3 +148,15 @@ test('a batch allocates its full size at once only if that is asked for (KIP-133
   assert.ok(new BuilderPool({}, size, true).take(100).heldBytes < size / 100)
   assert.ok(new BuilderPool({}, size, true, size).take(100).heldBytes >= size)
 })
+
+test('a batch is not sent again while another one of its partition is in flight', () => {
+  const queue = queueOf(120)
+  queue.add(null, Buffer.from('a'), [], 0, 0, silent, false)
+  const batch = queue.take()
+  assert.ok(batch !== undefined)
+  queue.putBack(batch)
+  queue.inFlight = 1
+  assert.equal(queue.readyAtMs(0), Infinity)
+  queue.inFlight = 0
+  assert.equal(queue.readyAtMs(0), queue.notBeforeMs)
+})

@@ -52,6 +52,7 @@ export class BrokerLifecycle {
   #epoch = -1
   #state: BrokerState = 'NOT_RUNNING'
   #isReady = false
+  #wasUnfenced = false
   #wantsShutdown = false
   #timer: Timer | undefined
   #registrationRetry: Timer | undefined
@@ -211,7 +212,11 @@ export class BrokerLifecycle {
       const { name } = errorByCode(response?.errorCode ?? -1)
       if (name !== this.#lastRefusal) log.warn('a heartbeat to the controller failed', { error: name })
       this.#lastRefusal = name
-      this.#schedule(retryBackoffMs)
+      // Until the first heartbeat opens a session, a delayed request of the previous process can replace the registration.
+      if (response?.errorCode === code.STALE_BROKER_EPOCH && !this.#wasUnfenced && !this.#wantsShutdown) {
+        this.#registrationRetry?.cancel()
+        this.#registrationRetry = this.#options.clock.after(retryBackoffMs, () => this.#register())
+      } else this.#schedule(retryBackoffMs)
       return
     }
     this.#lastRefusal = undefined
@@ -227,6 +232,7 @@ export class BrokerLifecycle {
     }
     if (this.#isReady && response.isFenced === false && this.#state !== 'RUNNING') {
       this.#state = 'RUNNING'
+      this.#wasUnfenced = true
       log.info('this broker was unfenced')
       this.#unfenced?.()
     }

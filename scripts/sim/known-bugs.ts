@@ -48,7 +48,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/fetch/partition-read.ts',
     code: 'if (diverging !== undefined) return',
     broken: 'if (diverging && follower) noteFetch(partition, log, target, follower)\nif (diverging) return',
-    seed: 5,
+    seed: 105,
   },
   'KAFKA-15583': {
     what: 'the high watermark advances below min.insync.replicas (KIP-966)',
@@ -72,7 +72,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
     file: 'broker/src/handlers/002-list-offsets.ts',
     code: 'isClient && partition.epochStartOffset > log.highWatermark',
     broken: 'false',
-    seed: 44,
+    seed: 74,
   },
   'KAFKA-5634': {
     what: 'retention deletes segments above the high watermark',

@@ -68,6 +68,11 @@ export class ReplicaWatch {
     )
   }
 
+  /** Includes the high watermark of this replica in `committedOffset`. */
+  remember(partition: Partition): void {
+    if (partition.openedLog !== undefined) this.#historyOf(partition).logs.add(partition.openedLog)
+  }
+
   committedOffset(topicId: string, index: number): number {
     const { endOffset = 0, logs = [] } = this.#histories.get(topicId)?.[index] ?? {}
     return Math.max(endOffset, ...Array.from(logs, (log) => log.highWatermark))

@@ -44,6 +44,13 @@ export class WatchedCluster {
         quorumOpened: (quorum, log) => {
           this.#quorumHosts.set(id, quorum)
           this.quorum.watch(id, quorum, log)
+          // This runs before the broker applies the change, which may remove a replica that no regular check has seen.
+          quorum.publishTo({
+            name: 'replica watch',
+            onMetadataUpdate: () => {
+              for (const partition of this.#brokers.get(id)?.partitions.all() ?? []) this.#replicas.remember(partition)
+            },
+          })
         },
       }),
       logged: (error) => this.simulation.fail(error),

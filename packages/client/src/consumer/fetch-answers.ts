@@ -63,6 +63,12 @@ export class FetchAnswers {
     if (answer.highWatermark >= 0) state.highWatermark = answer.highWatermark
     if (answer.lastStableOffset >= 0) state.lastStableOffset = answer.lastStableOffset
     if (answer.logStartOffset >= 0) state.logStartOffset = answer.logStartOffset
+    if (answer.preferredReadReplica >= 0 && !this.#cluster.brokers.has(answer.preferredReadReplica)) {
+      // That broker has started since the last metadata. The leader returns no records as long as it prefers it.
+      this.#cluster.forget(state.topic)
+      this.#wait(state)
+      return false
+    }
     state.failures = 0
     state.succeeded()
     if (answer.preferredReadReplica >= 0) {

@@ -10,7 +10,8 @@ const rows: readonly (readonly string[])[] = [
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
   ['wire', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
-  ['serde', 'registry', 'streams', 'connect', 'mirror', 'monitor', 'nestjs', 'testing', 'kafkajs'],
+  ['serde', 'registry', 'streams', 'connect', 'monitor', 'nestjs', 'testing', 'kafkajs'],
+  ['mirror', 'connect-*'],
   ['console', 'cli', 'samsa'],
 ]
 
@@ -48,7 +49,7 @@ export function layerFindings(sources: ReadonlyMap<string, Source>): Finding[] {
 }
 
 function rowOf(name: string): number {
-  return rows.findIndex((row) => row.includes(name))
+  return rows.findIndex((row) => row.includes(name.replace(/^connect-.*/, 'connect-*')))
 }
 
 function arrows(source: Source): Finding[] {

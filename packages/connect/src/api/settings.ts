@@ -1,0 +1,114 @@
+import { ConfigException, missingRequired, parseValue } from '@samsa/config'
+import type { ConfigType, ParsedValue, Validator } from '@samsa/config'
+import { ownValue } from '@samsa/stdx'
+
+/** A configuration as the REST API and properties files give it. */
+export type Properties = Readonly<Record<string, string>>
+
+type Default = boolean | number | bigint | string | readonly string[] | null
+
+export interface SettingOptions {
+  readonly doc: string
+  /** MEDIUM by default. */
+  readonly importance?: 'HIGH' | 'MEDIUM' | 'LOW'
+  /** One of `valid`, or your own. It does not check a value of null. */
+  readonly valid?: Validator
+  /** The section of a form. */
+  readonly group?: string
+  /** The position within the section. */
+  readonly order?: number
+  readonly width?: 'NONE' | 'SHORT' | 'MEDIUM' | 'LONG'
+  /** The label in a form; the key by default. */
+  readonly displayName?: string
+  /** The values that a form offers. */
+  readonly recommended?: readonly string[]
+  /** The keys that a form validates again when this one changes. */
+  readonly dependents?: readonly string[]
+}
+
+/** The description of one key, whose parsed value has type T. A key without a default is required. */
+export interface Setting<T = unknown> extends SettingOptions {
+  readonly type: ConfigType
+  readonly default?: Default | undefined
+  /** The only allowed values. They are matched without regard to case. */
+  readonly choices?: readonly string[]
+  /** Only carries the type. */
+  readonly parsed?: T
+}
+
+/** The description of a plugin's configuration. Parsing, validation, the reference and forms all derive from it. */
+export type Settings = Readonly<Record<string, Setting>>
+
+/** The parsed configuration that `S` describes. */
+export type ConfigOf<S extends Settings> = { readonly [K in keyof S]: S[K] extends Setting<infer T> ? T : never }
+
+type Value<T, D> = null extends D ? T | null : T
+
+type Describe<T, Given> = <D extends Given | null = Given>(
+  options: SettingOptions & { readonly default?: D },
+) => Setting<NoInfer<Value<T, D>>>
+
+function typed<T extends Default, Given extends Default = T>(type: ConfigType): Describe<T, Given> {
+  return (options) => ({ ...options, type })
+}
+
+/** Describes keys, with the types of Kafka's ConfigDef: `setting.int({ default: 100, doc: 'Rows per query.', valid: valid.atLeast(1) })`. */
+export const setting = {
+  boolean: typed<boolean>('BOOLEAN'),
+  short: typed<number>('SHORT'),
+  int: typed<number>('INT'),
+  /** Values beyond 2^53 - 1 are limited to it. */
+  long: typed<number, number | bigint>('LONG'),
+  double: typed<number>('DOUBLE'),
+  string: typed<string>('STRING'),
+  /** Never shown by validation, plans or logs. */
+  password: typed<string>('PASSWORD'),
+  className: typed<string>('CLASS'),
+  list: typed<readonly string[]>('LIST'),
+  /** One of `choices`, in any case. The parsed value has the spelling of `choices`. */
+  choice<const C extends string, D extends NoInfer<C> | null = C>(
+    choices: readonly C[],
+    options: SettingOptions & { readonly default?: D },
+  ): Setting<NoInfer<Value<C, D>>> {
+    return { recommended: choices, ...options, type: 'STRING', choices }
+  },
+}
+
+/** Parses the keys that `settings` describes, and ignores others. Throws a ConfigException for the first invalid or missing key. */
+export function parseSettings<S extends Settings>(settings: S, properties: Properties): ConfigOf<S> {
+  const entries = Object.entries(settings).map(([name, described]) => {
+    const parsed = parseSetting(name, described, ownValue(properties, name))
+    return [name, checkSetting(name, described, parsed).value]
+  })
+  return Object.fromEntries(entries)
+}
+
+/** Parses the text of one key, or its default. Throws a ConfigException. */
+export function parseSetting(name: string, described: Setting, given: string | undefined): ParsedValue {
+  if (given !== undefined) {
+    const parsed = parseValue(name, described.type, given)
+    if (described.valid?.dropsDuplicates !== true || !Array.isArray(parsed.value)) return parsed
+    const value = [...new Set<string>(parsed.value)]
+    return { value, text: value.join(',') }
+  }
+  const initial = described.default
+  if (initial === undefined) throw missingRequired(name)
+  if (initial === null || (typeof initial === 'string' && described.type === 'STRING')) return { value: initial, text: initial }
+  return parseValue(name, described.type, String(initial))
+}
+
+/** Applies the validator and the choices of a key. Throws a ConfigException. */
+export function checkSetting(name: string, { valid, choices }: Setting, parsed: ParsedValue): ParsedValue {
+  if (parsed.value === null) return parsed
+  valid?.check(name, parsed)
+  if (choices === undefined) return parsed
+  const choice = choices.find((each) => each.toLowerCase() === parsed.text?.toLowerCase())
+  if (choice !== undefined) return { value: choice, text: parsed.text }
+  throw new ConfigException(`Invalid value ${parsed.text} for configuration ${name}: String must be one of: ${choices.join(', ')}`)
+}
+
+/** The properties whose keys start with `prefix`, without it. */
+export function withPrefix(properties: Properties, prefix: string): Properties {
+  const found = Object.entries(properties).filter(([key]) => key.startsWith(prefix) && key.length > prefix.length)
+  return Object.fromEntries(found.map(([key, value]) => [key.slice(prefix.length), value]))
+}

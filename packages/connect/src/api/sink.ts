@@ -1,0 +1,67 @@
+import type { TopicPartition } from '@samsa/client'
+import type { SinkRecord } from '../data/record.ts'
+import type { Awaitable, ConnectorContext, ConnectorDescription, PluginContext, RunningConnector, TaskContext } from './connector.ts'
+import type { ConfigOf, Settings } from './settings.ts'
+
+/** The offset of the next record of a partition. The topic is the one in Kafka, before any transform. */
+export interface SinkOffset extends TopicPartition {
+  readonly offset: number
+}
+
+export interface SinkTaskContext extends TaskContext {
+  readonly assignment: () => readonly TopicPartition[]
+  /** Continues at these offsets, for a sink that keeps offsets in the other system. Usually called in `open`. */
+  readonly seek: (offsets: readonly SinkOffset[]) => void
+  readonly pause: (partitions: readonly TopicPartition[]) => void
+  readonly resume: (partitions: readonly TopicPartition[]) => void
+  /** Commits after the current `put`, without waiting for `offset.flush.interval.ms`. */
+  readonly requestCommit: () => void
+  /** The longest time until the next `put`; after a RetriableError, the time until the retry. Applies once. */
+  readonly timeout: (ms: number) => void
+  /**
+   * Sends a record that the other system refuses to the dead-letter queue and the error log (KIP-610). Commits wait for it. Throws unless
+   * `errors.tolerance=all`. Undefined if neither the queue nor the log is configured.
+   */
+  readonly reportError: ((record: SinkRecord, error: unknown) => void) | undefined
+}
+
+/** Writes to another system. Each task has its own thread, and the worker never runs two of these methods at the same time. */
+export interface SinkTask {
+  /** Runs before the first records of newly assigned partitions. */
+  open?(partitions: readonly TopicPartition[]): Awaitable<void>
+  /**
+   * Writes or buffers records. While no records arrive, it runs about once a second with an empty array. After a RetriableError it runs
+   * again with the same records; any other error fails the task.
+   */
+  put(records: readonly SinkRecord[]): Awaitable<void>
+  /** Makes all records of earlier `put` calls durable. The worker then commits their offsets. */
+  flush?(): Awaitable<void>
+  /** Replaces `flush`: receives the offsets after the delivered records, and returns those that are safe to commit. */
+  preCommit?(offsets: readonly SinkOffset[]): Awaitable<readonly SinkOffset[]>
+  /** Runs after the last commit for partitions that the task loses. Drop what is buffered for them. */
+  close?(partitions: readonly TopicPartition[]): Awaitable<void>
+  /** Runs last, also after a failure. */
+  stop?(): Awaitable<void>
+}
+
+export interface SinkConnector<S extends Settings = Settings> extends ConnectorDescription<S> {
+  readonly kind: 'sink'
+  /** Divides the work. Without it the connector has `tasks.max` equal tasks. */
+  start?(config: ConfigOf<S>, context: ConnectorContext): Awaitable<RunningConnector>
+  /**
+   * Starts a task. Import drivers here, with `await import`, so that a worker only loads those that it uses. When the task stops,
+   * `context.signal` aborts before the last `flush`.
+   */
+  task(config: ConfigOf<S>, context: SinkTaskContext): Awaitable<SinkTask>
+  /** Runs before a user's change of offsets is stored (KIP-875); null removes an offset. Throw to refuse it. */
+  alterOffsets?(
+    config: ConfigOf<S>,
+    offsets: readonly (TopicPartition & { readonly offset: number | null })[],
+    context: PluginContext,
+  ): Awaitable<void>
+}
+
+/** Defines a sink connector. Export the result from a package or file on the worker's `plugin.path`. */
+export function sinkConnector<S extends Settings>(connector: Omit<SinkConnector<S>, 'kind'>): SinkConnector<S> {
+  return { ...connector, kind: 'sink' }
+}

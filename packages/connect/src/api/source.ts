@@ -1,0 +1,73 @@
+import type { SourcePosition, SourceRecord } from '../data/record.ts'
+import type { Awaitable, ConnectorContext, ConnectorDescription, PluginContext, RunningConnector, TaskContext } from './connector.ts'
+import type { ConfigOf, Settings } from './settings.ts'
+
+export interface SourceOffset {
+  readonly partition: SourcePosition | null
+  /** Null removes the offset. */
+  readonly offset: SourcePosition | null
+}
+
+export interface OffsetReader {
+  /** The last committed offset of a source partition. The order of its fields does not matter. */
+  readonly offset: (partition: SourcePosition | null) => Promise<SourcePosition | undefined>
+  /** All committed offsets of the connector. */
+  readonly offsets: () => Promise<readonly SourceOffset[]>
+}
+
+/** Ends transactions when `transaction.boundary=connector` (KIP-618): after `record`, or without one after the batch of the current poll. */
+export interface TransactionContext {
+  commit(record?: SourceRecord): void
+  abort(record?: SourceRecord): void
+}
+
+export interface SourceTaskContext extends TaskContext, OffsetReader {
+  /** Whether the worker writes records and offsets in one transaction. */
+  readonly exactlyOnce: boolean
+  /** Only present when the connector defines the boundaries of transactions. */
+  readonly transaction: TransactionContext | undefined
+}
+
+export type SourceConnectorContext = ConnectorContext & OffsetReader
+
+/** Where a record was written. */
+export interface WrittenRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+}
+
+/** Reads from another system. Each task has its own thread. */
+export interface SourceTask {
+  /**
+   * Returns the next records. Without any, it should wait for up to about a second and return an empty array. Use one `sourcePartition`
+   * object for all records of a partition, and do not change an offset object afterwards. A RetriableError leads to another poll; any other
+   * error fails the task.
+   */
+  poll(): Awaitable<readonly SourceRecord[]>
+  /** Runs after offsets were stored, with those that changed (maybe none). All records up to them are in Kafka. It may run during a poll. */
+  commit?(offsets: readonly SourceOffset[]): Awaitable<void>
+  /** Runs when a record is acknowledged, or its transaction committed. `written` is undefined for a record that was filtered or skipped. */
+  commitRecord?(record: SourceRecord, written: WrittenRecord | undefined): void
+  /** Runs last: after `signal` has aborted, the poll has returned and offsets are committed. Also runs after a failure. */
+  stop?(): Awaitable<void>
+}
+
+export interface SourceConnector<S extends Settings = Settings> extends ConnectorDescription<S> {
+  readonly kind: 'source'
+  /** Divides the work. Without it the connector has one task. */
+  start?(config: ConfigOf<S>, context: SourceConnectorContext): Awaitable<RunningConnector>
+  /** Starts a task. Import drivers here, with `await import`, so that a worker only loads those that it uses. */
+  task(config: ConfigOf<S>, context: SourceTaskContext): Awaitable<SourceTask>
+  /** Whether tasks continue exactly after their last offsets, and no two tasks read the same partition (KIP-618). */
+  exactlyOnce?(config: ConfigOf<S>): boolean
+  /** Whether tasks use `context.transaction`. */
+  definesTransactions?(config: ConfigOf<S>): boolean
+  /** Runs before a user's change of offsets is stored (KIP-875). Throw to refuse it. */
+  alterOffsets?(config: ConfigOf<S>, offsets: readonly SourceOffset[], context: PluginContext): Awaitable<void>
+}
+
+/** Defines a source connector. Export the result from a package or file on the worker's `plugin.path`. */
+export function sourceConnector<S extends Settings>(connector: Omit<SourceConnector<S>, 'kind'>): SourceConnector<S> {
+  return { ...connector, kind: 'source' }
+}

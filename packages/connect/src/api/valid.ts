@@ -1,0 +1,22 @@
+import { atLeast, between, invalidValue, listOf, nonEmptyString, oneOf, oneOfIgnoringCase } from '@samsa/config'
+import type { Validator } from '@samsa/config'
+
+/** Validators for `setting`, with the messages of Kafka's ConfigDef. */
+export const valid = {
+  atLeast,
+  between,
+  oneOf,
+  oneOfIgnoringCase,
+  listOf,
+  nonEmpty: nonEmptyString,
+  /** Your own rule. `text` describes the allowed values; `problemOf` returns what is wrong with a value, or undefined. */
+  that(text: string, problemOf: (value: string) => string | undefined): Validator {
+    return {
+      text,
+      check(name, parsed) {
+        const problem = problemOf(parsed.text ?? '')
+        if (problem !== undefined) throw invalidValue(name, parsed.text, problem)
+      },
+    }
+  },
+}

@@ -1,0 +1,18 @@
+/** A failure in a connector, converter or transform. */
+export class ConnectError extends Error {
+  override readonly name: string = 'ConnectError'
+  /** The class of the same failure in Apache Kafka. Dead letters carry it, because their readers match on it. */
+  readonly javaClass: string = 'org.apache.kafka.connect.errors.ConnectException'
+}
+
+/** A record cannot be converted, transformed or stored. Trying again does not help. */
+export class DataError extends ConnectError {
+  override readonly name: string = 'DataError'
+  override readonly javaClass: string = 'org.apache.kafka.connect.errors.DataException'
+}
+
+/** The operation may succeed later, so the worker repeats it. */
+export class RetriableError extends ConnectError {
+  override readonly name: string = 'RetriableError'
+  override readonly javaClass: string = 'org.apache.kafka.connect.errors.RetriableException'
+}

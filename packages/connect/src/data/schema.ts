@@ -1,0 +1,131 @@
+import { DataError } from './errors.ts'
+import type { Value } from './value.ts'
+
+export type NumberType = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64'
+export type PrimitiveType = NumberType | 'boolean' | 'string' | 'bytes'
+export type SchemaType = PrimitiveType | 'array' | 'map' | 'struct'
+
+/** What every schema can have beside its type. */
+export interface SchemaOptions {
+  /** Whether the value may be null. Default: false. */
+  readonly optional?: boolean | undefined
+  /** The name of a struct or of a logical type. */
+  readonly name?: string | undefined
+  readonly version?: number | undefined
+  readonly doc?: string | undefined
+  readonly parameters?: Readonly<Record<string, string>> | undefined
+  /** Replaces null where a value is read or written. */
+  readonly defaultValue?: Value | undefined
+}
+
+interface Described extends SchemaOptions {
+  readonly optional: boolean
+}
+
+export interface PrimitiveSchema extends Described {
+  readonly type: PrimitiveType
+}
+
+export interface ArraySchema extends Described {
+  readonly type: 'array'
+  readonly items: Schema
+}
+
+export interface MapSchema extends Described {
+  readonly type: 'map'
+  readonly keys: Schema
+  readonly values: Schema
+}
+
+export interface StructSchema extends Described {
+  readonly type: 'struct'
+  readonly fields: readonly Field[]
+}
+
+export interface Field {
+  readonly name: string
+  /** The position in `StructSchema.fields` and `Struct.values`. */
+  readonly index: number
+  readonly schema: Schema
+}
+
+/**
+ * The type of a key, value or header, independent of its format in a topic.
+ * Make a schema once and use it for all records: converters and transforms cache their work by its identity.
+ */
+export type Schema = PrimitiveSchema | ArraySchema | MapSchema | StructSchema
+
+/** The schema names of Connect's logical types. */
+export const logicalNames = {
+  decimal: 'org.apache.kafka.connect.data.Decimal',
+  date: 'org.apache.kafka.connect.data.Date',
+  time: 'org.apache.kafka.connect.data.Time',
+  timestamp: 'org.apache.kafka.connect.data.Timestamp',
+} as const
+
+/** The options of a schema without its type, always with the same properties. */
+export function optionsOf({ optional = false, name, version, doc, parameters, defaultValue }: SchemaOptions = {}): Described {
+  return { optional, name, version, doc, parameters, defaultValue: defaultValue ?? undefined }
+}
+
+function primitive(type: PrimitiveType, fixed?: SchemaOptions): (options?: SchemaOptions) => PrimitiveSchema {
+  const plain = { type, ...optionsOf(fixed) }
+  return (options) => (options === undefined ? plain : { type, ...optionsOf({ ...fixed, ...options }) })
+}
+
+type FieldList = Iterable<readonly [name: string, schema: Schema]>
+
+function struct(given: Readonly<Record<string, Schema>> | FieldList, options?: SchemaOptions): StructSchema {
+  const names = new Set<string>()
+  const fields = Array.from(Symbol.iterator in given ? given : Object.entries(given), ([name, schema], index) => {
+    if (name === '') throw new DataError('The name of a field must not be empty')
+    if (names.has(name)) throw new DataError(`Cannot create field because of field name duplication ${name}`)
+    names.add(name)
+    return { name, index, schema }
+  })
+  return { type: 'struct', ...optionsOf(options), fields }
+}
+
+/** Makes schemas: `Schema.struct({ id: Schema.int64(), note: Schema.string({ optional: true }) }, { name: 'Order' })`. */
+export const Schema = {
+  int8: primitive('int8'),
+  int16: primitive('int16'),
+  int32: primitive('int32'),
+  int64: primitive('int64'),
+  float32: primitive('float32'),
+  float64: primitive('float64'),
+  boolean: primitive('boolean'),
+  string: primitive('string'),
+  bytes: primitive('bytes'),
+  /** A `Date` at midnight UTC. */
+  date: primitive('int32', { name: logicalNames.date, version: 1 }),
+  /** A `Date` on 1970-01-01 UTC. */
+  time: primitive('int32', { name: logicalNames.time, version: 1 }),
+  /** Any `Date`. */
+  timestamp: primitive('int64', { name: logicalNames.timestamp, version: 1 }),
+  /** A `Decimal` with `scale` digits after the point. */
+  decimal: (scale: number, options?: SchemaOptions): PrimitiveSchema => ({
+    type: 'bytes',
+    ...optionsOf({ name: logicalNames.decimal, version: 1, ...options, parameters: { scale: String(scale), ...options?.parameters } }),
+  }),
+  array: (items: Schema, options?: SchemaOptions): ArraySchema => ({ type: 'array', ...optionsOf(options), items }),
+  map: (keys: Schema, values: Schema, options?: SchemaOptions): MapSchema => ({ type: 'map', ...optionsOf(options), keys, values }),
+  /** Takes an object, or pairs where the names come from data. Throws DataError for an empty or repeated name. */
+  struct,
+}
+
+/** Remembers the result of `derive` for each schema, as long as that schema is in use. */
+export function perSchema<S extends Schema, T extends {}>(derive: (schema: S) => T): (schema: S) => T {
+  const known = new WeakMap<S, T>()
+  return (schema) => {
+    let result = known.get(schema)
+    if (result === undefined) known.set(schema, (result = derive(schema)))
+    return result
+  }
+}
+
+const fieldsByName = perSchema((schema: StructSchema) => new Map(schema.fields.map((field) => [field.name, field])))
+
+export function fieldOf(schema: StructSchema, name: string): Field | undefined {
+  return fieldsByName(schema).get(name)
+}

@@ -1,0 +1,8 @@
+export { ConfigException } from '@samsa/config'
+export type { TopicPartition } from '@samsa/client'
+export type * from './api/connector.ts'
+export * from './api/settings.ts'
+export * from './api/sink.ts'
+export * from './api/source.ts'
+export { valid } from './api/valid.ts'
+export * from './data/index.ts'

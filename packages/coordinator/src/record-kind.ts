@@ -15,6 +15,8 @@ interface RecordOf<Type extends string, Key extends MessageSchema, Value extends
 
 /** Encodes and decodes one kind of record. */
 export interface RecordKind<Type extends string, Key extends MessageSchema, Value extends MessageSchema> {
+  /** The number with which its keys begin. */
+  readonly keyType: number
   encode(key: Input<Key>, value: Input<Value> | null, version?: number): EncodedRecord
   /** Returns undefined if the version of the value is not known. */
   decode(key: Uint8Array, value: Uint8Array | null): RecordOf<Type, Key, Value> | undefined
@@ -27,9 +29,11 @@ export function recordKind<Type extends string, Key extends MessageSchema, Value
   valueSchema: Value,
   writtenVersion = 0,
 ): RecordKind<Type, Key, Value> {
+  const keyType = keySchema.apiKey ?? -1
   return {
+    keyType,
     encode: (key, value, version = writtenVersion) => ({
-      key: concat(keySchema.apiKey ?? -1, encodeMessage(keySchema, 0, key)),
+      key: concat(keyType, encodeMessage(keySchema, 0, key)),
       value: value === null ? null : concat(version, encodeMessage(valueSchema, version, value)),
     }),
     decode(keyBytes, valueBytes) {

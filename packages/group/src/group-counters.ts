@@ -7,8 +7,9 @@ export interface GroupCounters {
   completedRebalances: number
   /** New epochs of consumer groups that call for a new assignment. */
   consumerRebalances: number
+  shareRebalances: number
 }
 
 export function newGroupCounters(): GroupCounters {
-  return { offsetCommits: 0, offsetExpirations: 0, offsetDeletions: 0, completedRebalances: 0, consumerRebalances: 0 }
+  return { offsetCommits: 0, offsetExpirations: 0, offsetDeletions: 0, completedRebalances: 0, consumerRebalances: 0, shareRebalances: 0 }
 }

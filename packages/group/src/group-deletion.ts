@@ -9,17 +9,43 @@ import { expireOffsets } from './offsets/offset-expiration.ts'
 import type { OffsetStore } from './offsets/offset-store.ts'
 import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
+import { shareGroupTombstones } from './share/records.ts'
+import { deleteState, topicsWithState } from './share/state-partitions.ts'
 
 export type DeletedGroups = NonNullable<Input<typeof DeleteGroupsResponse>['results']>[number][]
 
-/** Deletes groups without members, with their offsets, all in one batch. */
+/** Deletes groups without members, with their offsets, all in one batch. The state of share groups is deleted first. */
 export function deleteGroups(scope: Scope, offsets: OffsetStore, groupIds: readonly string[], to: Answer<DeletedGroups>): void {
-  const { decision, groups } = scope
+  const withState = groupIds
+    .flatMap((id) => scope.groups.share(id) ?? [])
+    .filter((group) => group.state === 'Empty' && topicsWithState(group).size > 0)
+  const stateErrors = new Map<string, number | undefined>()
+  let missing = withState.length
+  if (missing === 0) writeTombstones(scope, offsets, groupIds, stateErrors, to)
+  for (const group of withState) {
+    deleteState(scope, group, topicsWithState(group), (later, [failure]) => {
+      stateErrors.set(group.groupId, failure?.errorCode)
+      if (--missing === 0) writeTombstones(later, offsets, groupIds, stateErrors, to)
+    })
+  }
+}
+
+function writeTombstones(
+  { decision, groups }: Scope,
+  offsets: OffsetStore,
+  groupIds: readonly string[],
+  stateErrors: ReadonlyMap<string, number | undefined>,
+  to: Answer<DeletedGroups>,
+): void {
   const records: GroupRecord[] = []
   const results: DeletedGroups = groupIds.map((groupId) => {
     const group = groups.get(groupId)
     if (group === undefined || group.state === 'Dead') return { groupId, errorCode: errors.GROUP_ID_NOT_FOUND.code }
     if (group.state !== 'Empty') return { groupId, errorCode: errors.NON_EMPTY_GROUP.code }
+    if (group.type === 'share' && topicsWithState(group).size > 0) {
+      // Without an error, a member has come and gone while the state was deleted.
+      return { groupId, errorCode: stateErrors.get(groupId) ?? errors.NON_EMPTY_GROUP.code }
+    }
     pushAll(records, offsets.keysOf(groupId).map(offsetTombstone))
     pushAll(records, tombstonesOf(group))
     return { groupId, errorCode: 0 }
@@ -34,10 +60,11 @@ export function deleteGroups(scope: Scope, offsets: OffsetStore, groupIds: reado
   })
 }
 
-/** Deletes expired offsets, and groups that have neither members nor offsets. */
+/** Deletes expired offsets, and groups that have neither members nor offsets. Share groups do not expire. */
 export function expireGroups({ decision, settings, counters, groups, timers }: Scope, offsets: OffsetStore): void {
   const records: GroupRecord[] = []
   for (const group of groups.all.values()) {
+    if (group.type === 'share') continue
     const before = records.length
     const isNoneLeft = expireOffsets(offsets, group, decision.nowMs, settings.offsetsRetentionMs, records)
     counters.offsetExpirations += records.length - before
@@ -48,5 +75,6 @@ export function expireGroups({ decision, settings, counters, groups, timers }: S
 }
 
 function tombstonesOf(group: Group): GroupRecord[] {
+  if (group.type === 'share') return shareGroupTombstones(group.groupId)
   return group.type === 'consumer' ? groupTombstones(group) : [{ type: 'GroupMetadata', key: { group: group.groupId }, value: null }]
 }

@@ -16,6 +16,17 @@ export interface GroupSettings {
   /** `offsets.retention.check.interval.ms` */
   readonly offsetsRetentionCheckIntervalMs: number
   readonly consumer: ConsumerGroupSettings
+  readonly share: ShareGroupSettings
+}
+
+/** Share groups (KIP-932). */
+export interface ShareGroupSettings {
+  /** `group.share.max.size` */
+  readonly maxSize: number
+  /** `group.share.initialize.retry.interval.ms` */
+  readonly initializeRetryIntervalMs: number
+  /** As for consumer groups, from the keys with `share` in place of `consumer`. */
+  timesOf(groupId: string): ConsumerGroupTimes
 }
 
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
@@ -61,4 +72,5 @@ export const defaultGroupSettings: GroupSettings = {
     regexRefreshIntervalMs: 600_000,
     timesOf: () => defaultTimes,
   },
+  share: { maxSize: 200, initializeRetryIntervalMs: 30_000, timesOf: () => defaultTimes },
 }

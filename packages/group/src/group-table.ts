@@ -3,7 +3,8 @@ import type { ClassicGroup } from './classic/classic-group.ts'
 import { applyConsumerRecord } from './consumer/apply.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { Group } from './group.ts'
-import type { ConsumerGroupRecord, GroupRecord } from './record.ts'
+import type { ConsumerGroupRecord, GroupRecord, ShareGroupRecord } from './record.ts'
+import { ShareGroup } from './share/share-group.ts'
 
 /** The groups of a shard, by id. */
 export class GroupTable {
@@ -27,6 +28,11 @@ export class GroupTable {
     return group?.type === 'consumer' ? group : undefined
   }
 
+  share(groupId: string): ShareGroup | undefined {
+    const group = this.#groups.get(groupId)
+    return group?.type === 'share' ? group : undefined
+  }
+
   /** Changes memory only; the caller writes the record. */
   set(group: Group): void {
     this.#groups.set(group.groupId, group)
@@ -37,9 +43,18 @@ export class GroupTable {
   }
 
   apply(record: Exclude<GroupRecord, { readonly type: 'OffsetCommit' }>): void {
-    if (record.type !== 'GroupMetadata') this.#applyConsumer(record)
+    if (isShareRecord(record)) this.#applyShare(record)
+    else if (record.type !== 'GroupMetadata') this.#applyConsumer(record)
     else if (record.value === null) this.#groups.delete(record.key.group)
     else this.#groups.set(record.key.group, loadedClassicGroup(record.key.group, record.value))
+  }
+
+  #applyShare(record: ShareGroupRecord): void {
+    const { groupId } = record.key
+    if (record.value !== null && this.share(groupId) === undefined) this.set(new ShareGroup(groupId))
+    const group = this.share(groupId)
+    group?.apply(record)
+    if (group !== undefined && record.type === 'ShareGroupMetadata' && record.value === null) this.#groups.delete(groupId)
   }
 
   #applyConsumer(record: ConsumerGroupRecord): void {
@@ -54,4 +69,8 @@ export class GroupTable {
     if (record.type === 'ConsumerGroupMetadata' && record.value === null) this.#groups.delete(groupId)
     else applyConsumerRecord(group, record)
   }
+}
+
+function isShareRecord(record: GroupRecord): record is ShareGroupRecord {
+  return record.type.startsWith('Share')
 }

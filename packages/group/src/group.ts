@@ -1,8 +1,9 @@
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { ConsumerGroup } from './consumer/consumer-group.ts'
+import type { ShareGroup } from './share/share-group.ts'
 
-/** A group, of either protocol. */
-export type Group = ClassicGroup | ConsumerGroup
+/** A group, of any protocol. */
+export type Group = ClassicGroup | ConsumerGroup | ShareGroup
 
 /** The sender of an offset commit. */
 export interface CommitIdentity {

@@ -22,6 +22,10 @@ export function joinGroup(scope: Scope, join: Join): void {
     joinClassicGroup(scope, known, join)
     return
   }
+  if (known?.type === 'share') {
+    decision.reply(join.to, { errorCode: errors.INCONSISTENT_GROUP_PROTOCOL.code })
+    return
+  }
   if (known !== undefined && known.state !== 'Empty') {
     joinConsumerGroup(scope, known, join)
     return

@@ -47,8 +47,7 @@ test('records of version 0, of other group types and of unknown versions', () =>
   const read = decodeGroupRecord(legacy, old)
   assert.equal(read?.type === 'OffsetCommit' && read.value?.offset, 5)
   assert.equal(decodeGroupRecord(legacy, null)?.value, null)
-  // A share group's and a streams group's.
-  assert.equal(decodeGroupRecord(Buffer.from('000b000167', 'hex'), Buffer.from('000000000001', 'hex')), undefined)
+  // A streams group's.
   assert.equal(decodeGroupRecord(Buffer.from('0011000167', 'hex'), Buffer.from('000000000001', 'hex')), undefined)
   assert.equal(decodeGroupRecord(Buffer.from('0063', 'hex'), null), undefined)
   assert.equal(decodeGroupRecord(legacy, Buffer.from('0009', 'hex')), undefined)

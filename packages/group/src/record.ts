@@ -20,6 +20,18 @@ import {
   LegacyOffsetCommitValue,
   OffsetCommitKey,
   OffsetCommitValue,
+  ShareGroupCurrentMemberAssignmentKey,
+  ShareGroupCurrentMemberAssignmentValue,
+  ShareGroupMemberMetadataKey,
+  ShareGroupMemberMetadataValue,
+  ShareGroupMetadataKey,
+  ShareGroupMetadataValue,
+  ShareGroupStatePartitionMetadataKey,
+  ShareGroupStatePartitionMetadataValue,
+  ShareGroupTargetAssignmentMemberKey,
+  ShareGroupTargetAssignmentMemberValue,
+  ShareGroupTargetAssignmentMetadataKey,
+  ShareGroupTargetAssignmentMetadataValue,
   ZERO_UUID,
 } from '@samsa/protocol'
 import { readVersion, recordKind } from '@samsa/coordinator'
@@ -59,6 +71,28 @@ const kinds = {
     ConsumerGroupRegularExpressionKey,
     ConsumerGroupRegularExpressionValue,
   ),
+  ShareGroupCurrentMemberAssignment: recordKind(
+    'ShareGroupCurrentMemberAssignment',
+    ShareGroupCurrentMemberAssignmentKey,
+    ShareGroupCurrentMemberAssignmentValue,
+  ),
+  ShareGroupMemberMetadata: recordKind('ShareGroupMemberMetadata', ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue),
+  ShareGroupMetadata: recordKind('ShareGroupMetadata', ShareGroupMetadataKey, ShareGroupMetadataValue),
+  ShareGroupStatePartitionMetadata: recordKind(
+    'ShareGroupStatePartitionMetadata',
+    ShareGroupStatePartitionMetadataKey,
+    ShareGroupStatePartitionMetadataValue,
+  ),
+  ShareGroupTargetAssignmentMember: recordKind(
+    'ShareGroupTargetAssignmentMember',
+    ShareGroupTargetAssignmentMemberKey,
+    ShareGroupTargetAssignmentMemberValue,
+  ),
+  ShareGroupTargetAssignmentMetadata: recordKind(
+    'ShareGroupTargetAssignmentMetadata',
+    ShareGroupTargetAssignmentMetadataKey,
+    ShareGroupTargetAssignmentMetadataValue,
+  ),
 } as const
 
 type Kinds = typeof kinds
@@ -69,29 +103,15 @@ export type GroupRecord = { [Type in keyof Kinds]: NonNullable<ReturnType<Kinds[
 /** The records of consumer groups (KIP-848). */
 export type ConsumerGroupRecord = Extract<GroupRecord, { readonly type: `Consumer${string}` }>
 
+/** The records of share groups (KIP-932). */
+export type ShareGroupRecord = Extract<GroupRecord, { readonly type: `Share${string}` }>
+
+const kindsByKeyType = new Map(Object.values(kinds).map((kind) => [kind.keyType, kind]))
+
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
-  switch (record.type) {
-    case 'OffsetCommit': {
-      const expires = record.value !== null && record.value.expireTimestamp !== NO_EXPIRY
-      return kinds.OffsetCommit.encode(record.key, record.value, expires ? EXPIRING_OFFSET_COMMIT_VALUE_VERSION : undefined)
-    }
-    case 'GroupMetadata':
-      return kinds.GroupMetadata.encode(record.key, record.value)
-    case 'ConsumerGroupMetadata':
-      return kinds.ConsumerGroupMetadata.encode(record.key, record.value)
-    case 'ConsumerGroupPartitionMetadata':
-      return kinds.ConsumerGroupPartitionMetadata.encode(record.key, record.value)
-    case 'ConsumerGroupMemberMetadata':
-      return kinds.ConsumerGroupMemberMetadata.encode(record.key, record.value)
-    case 'ConsumerGroupTargetAssignmentMetadata':
-      return kinds.ConsumerGroupTargetAssignmentMetadata.encode(record.key, record.value)
-    case 'ConsumerGroupTargetAssignmentMember':
-      return kinds.ConsumerGroupTargetAssignmentMember.encode(record.key, record.value)
-    case 'ConsumerGroupCurrentMemberAssignment':
-      return kinds.ConsumerGroupCurrentMemberAssignment.encode(record.key, record.value)
-    case 'ConsumerGroupRegularExpression':
-      return kinds.ConsumerGroupRegularExpression.encode(record.key, record.value)
-  }
+  const expires = record.type === 'OffsetCommit' && record.value !== null && record.value.expireTimestamp !== NO_EXPIRY
+  const kind: { encode(key: object, value: object | null, version?: number): EncodedRecord } = kinds[record.type]
+  return kind.encode(record.key, record.value, expires ? EXPIRING_OFFSET_COMMIT_VALUE_VERSION : undefined)
 }
 
 /**
@@ -99,33 +119,11 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
  * types and versions it does not know. Throws ProtocolError for malformed bytes.
  */
 export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | undefined {
-  switch (readVersion(key)) {
-    case LegacyOffsetCommitKey.apiKey: {
-      if (value === null || readVersion(value) !== 0) return kinds.OffsetCommit.decode(key, value)
-      const legacy = decodeMessage(LegacyOffsetCommitValue, 0, value, 2)
-      return { type: 'OffsetCommit', key: decodeMessage(OffsetCommitKey, 0, key, 2), value: { ...NEW_FIELDS, ...legacy } }
-    }
-    case OffsetCommitKey.apiKey:
-      return kinds.OffsetCommit.decode(key, value)
-    case GroupMetadataKey.apiKey:
-      return kinds.GroupMetadata.decode(key, value)
-    case ConsumerGroupMetadataKey.apiKey:
-      return kinds.ConsumerGroupMetadata.decode(key, value)
-    case ConsumerGroupPartitionMetadataKey.apiKey:
-      return kinds.ConsumerGroupPartitionMetadata.decode(key, value)
-    case ConsumerGroupMemberMetadataKey.apiKey:
-      return kinds.ConsumerGroupMemberMetadata.decode(key, value)
-    case ConsumerGroupTargetAssignmentMetadataKey.apiKey:
-      return kinds.ConsumerGroupTargetAssignmentMetadata.decode(key, value)
-    case ConsumerGroupTargetAssignmentMemberKey.apiKey:
-      return kinds.ConsumerGroupTargetAssignmentMember.decode(key, value)
-    case ConsumerGroupCurrentMemberAssignmentKey.apiKey:
-      return kinds.ConsumerGroupCurrentMemberAssignment.decode(key, value)
-    case ConsumerGroupRegularExpressionKey.apiKey:
-      return kinds.ConsumerGroupRegularExpression.decode(key, value)
-    default:
-      return undefined
-  }
+  const keyType = readVersion(key) ?? -1
+  if (keyType !== LegacyOffsetCommitKey.apiKey) return kindsByKeyType.get(keyType)?.decode(key, value)
+  if (value === null || readVersion(value) !== 0) return kinds.OffsetCommit.decode(key, value)
+  const legacy = decodeMessage(LegacyOffsetCommitValue, 0, value, 2)
+  return { type: 'OffsetCommit', key: decodeMessage(OffsetCommitKey, 0, key, 2), value: { ...NEW_FIELDS, ...legacy } }
 }
 
 const NEW_FIELDS = { leaderEpoch: -1, expireTimestamp: NO_EXPIRY, topicId: ZERO_UUID }

@@ -2,7 +2,16 @@ import { errors } from '@samsa/protocol'
 import { decide } from '@samsa/coordinator'
 import { pushAll } from '@samsa/stdx'
 import type { Answer } from '@samsa/coordinator'
-import type { HeartbeatRequest, HeartbeatResponse, Input, LeaveGroupRequest, LeaveGroupResponse, ListGroupsRequest } from '@samsa/protocol'
+import type {
+  AlterShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsRequest,
+  HeartbeatRequest,
+  HeartbeatResponse,
+  Input,
+  LeaveGroupRequest,
+  LeaveGroupResponse,
+  ListGroupsRequest,
+} from '@samsa/protocol'
 import { ClassicGroup } from './classic/classic-group.ts'
 import type { Join } from './classic/join.ts'
 import { heartbeatClassicGroup, leaveClassicGroup } from './classic/leave.ts'
@@ -12,6 +21,7 @@ import { describeConsumerGroup } from './consumer/describe.ts'
 import type { DescribedConsumerGroup } from './consumer/describe.ts'
 import { heartbeatConsumerGroup } from './consumer/heartbeat.ts'
 import type { ConsumerHeartbeat } from './consumer/heartbeat.ts'
+import type { Partitions } from './consumer/partitions.ts'
 import type { RegexSearches } from './consumer/regexes.ts'
 import { describeGroup, listGroups } from './describe.ts'
 import type { DescribedGroup, ListedGroup } from './describe.ts'
@@ -39,6 +49,13 @@ import type { FetchedGroup, OffsetFetchGroup } from './offsets/offset-fetch.ts'
 import { OffsetStore } from './offsets/offset-store.ts'
 import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
+import { describeShareGroup } from './share/describe.ts'
+import type { DescribedShareGroup } from './share/describe.ts'
+import { heartbeatShareGroup } from './share/heartbeat.ts'
+import type { ShareHeartbeat } from './share/heartbeat.ts'
+import { alterShareOffsets, deleteShareOffsets } from './share/offsets.ts'
+import type { AlteredShareOffsets, DeletedShareOffsets } from './share/offsets.ts'
+import { forgetTopics, initializedPartitions } from './share/state-partitions.ts'
 import { GroupTimers } from './timers.ts'
 import { resumeGroups, wakeGroup } from './wake.ts'
 
@@ -139,7 +156,8 @@ export class GroupShard {
     const group = this.#groups.get(sync.request.groupId)
     return this.#decide(nowMs, (scope) => {
       if (group?.type === 'classic') syncClassicGroup(scope, group, sync)
-      else if (group === undefined || group.state === 'Empty') scope.decision.reply(sync.to, { errorCode: errors.UNKNOWN_MEMBER_ID.code })
+      else if (group?.type !== 'consumer' || group.state === 'Empty')
+        scope.decision.reply(sync.to, { errorCode: errors.UNKNOWN_MEMBER_ID.code })
       else syncConsumerGroup(scope, group, sync)
     })
   }
@@ -149,7 +167,7 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => {
       let errorCode: number = errors.UNKNOWN_MEMBER_ID.code
       if (group?.type === 'classic') errorCode = heartbeatClassicGroup(scope, group, request)
-      else if (group !== undefined) errorCode = heartbeatInConsumerGroup(scope, group, request)
+      else if (group?.type === 'consumer') errorCode = heartbeatInConsumerGroup(scope, group, request)
       scope.decision.reply(to, { errorCode })
     })
   }
@@ -165,7 +183,7 @@ export class GroupShard {
       const { decision } = scope
       const errorCode = errors.UNKNOWN_MEMBER_ID.code
       if (group?.type === 'classic') decision.reply(to, leaveClassicGroup(scope, group, request.members))
-      else if (group !== undefined) leaveConsumerGroup(scope, group, request.members, to)
+      else if (group?.type === 'consumer') leaveConsumerGroup(scope, group, request.members, to)
       else
         decision.reply(to, { members: request.members.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })) })
     })
@@ -174,6 +192,29 @@ export class GroupShard {
   /** ConsumerGroupHeartbeat (KIP-848). */
   heartbeatOfConsumer(nowMs: number, heartbeat: ConsumerHeartbeat): readonly Effect[] {
     return this.#decide(nowMs, (scope) => heartbeatConsumerGroup(scope, heartbeat))
+  }
+
+  /** ShareGroupHeartbeat (KIP-932). */
+  heartbeatOfShareMember(nowMs: number, heartbeat: ShareHeartbeat): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => heartbeatShareGroup(scope, heartbeat))
+  }
+
+  describeShareGroups(nowMs: number, groupIds: readonly string[], to: Answer<DescribedShareGroup[]>): readonly Effect[] {
+    const described = groupIds.map((groupId) => describeShareGroup(this.#groups.get(groupId), groupId, this.#topics))
+    return this.#decide(nowMs, ({ decision }) => decision.reply(to, described, refusedGroups(groupIds)))
+  }
+
+  /** The partitions for which a share group has state, by topic id. */
+  sharePartitions(nowMs: number, groupId: string, to: Answer<Partitions | { readonly errorCode: number }>): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => scope.decision.reply(to, initializedPartitions(scope, groupId)))
+  }
+
+  alterShareOffsets(nowMs: number, request: AlterShareGroupOffsetsRequest, to: Answer<AlteredShareOffsets>): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => alterShareOffsets(scope, request, to))
+  }
+
+  deleteShareOffsets(nowMs: number, request: DeleteShareGroupOffsetsRequest, to: Answer<DeletedShareOffsets>): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => deleteShareOffsets(scope, request, to))
   }
 
   commitOffsets(nowMs: number, commit: OffsetCommit): readonly Effect[] {
@@ -227,17 +268,17 @@ export class GroupShard {
     for (const name of names) this.#hashes.forget(name)
     return this.#decide(nowMs, ({ groups }) => {
       for (const group of groups.all.values()) {
-        if (group.type === 'consumer' && group.subscribedTopics.keys().some((topic) => names.has(topic))) group.requestMetadataRefresh()
+        if (group.type !== 'classic' && group.subscribedTopics.keys().some((topic) => names.has(topic))) group.requestMetadataRefresh()
       }
     })
   }
 
   /** Deletes the offsets of deleted topics, given by name and former id. */
   topicsDeleted(nowMs: number, topics: ReadonlyMap<string, string>): readonly Effect[] {
-    return this.#decide(nowMs, ({ decision }) => {
-      const records: GroupRecord[] = []
+    return this.#decide(nowMs, (scope) => {
+      const records = forgetTopics(scope, new Set(topics.values()))
       for (const [name, id] of topics) pushAll(records, this.#offsets.keysOfTopic(name, id).map(offsetTombstone))
-      if (records.length > 0) decision.append(records, () => {}, { isSplittable: true })
+      if (records.length > 0) scope.decision.append(records, () => {}, { isSplittable: true })
     })
   }
 

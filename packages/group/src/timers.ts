@@ -15,6 +15,7 @@ export type TimerEvent =
   | { readonly on: 'rejoin'; readonly groupId: string; readonly memberId: string }
   | { readonly on: 'resync'; readonly groupId: string; readonly memberId: string }
   | { readonly on: 'regexes'; readonly groupId: string }
+  | { readonly on: 'shareSession'; readonly groupId: string; readonly memberId: string }
 
 /** The timers of a shard of `__consumer_offsets`. */
 export class GroupTimers extends Timers<TimerEvent> {
@@ -39,6 +40,7 @@ function keyOf(event: TimerEvent): string {
   switch (event.on) {
     case 'heartbeat':
     case 'session':
+    case 'shareSession':
     case 'revocation':
     case 'rejoin':
     case 'resync':

@@ -10,6 +10,7 @@ import { fenceMember } from './consumer/fence.ts'
 import { resolveRegexes } from './consumer/regexes.ts'
 import type { Scope } from './scope.ts'
 import type { TimerEvent } from './timers.ts'
+import { expireShareMember } from './share/heartbeat.ts'
 
 /** Handles a group's timer. It is ignored if the group was deleted or converted meanwhile. */
 export function wakeGroup(scope: Scope, event: Exclude<TimerEvent, { readonly on: 'expiration' }>): void {
@@ -19,6 +20,9 @@ export function wakeGroup(scope: Scope, event: Exclude<TimerEvent, { readonly on
     case 'resync':
     case 'revocation':
       fenceMember(scope, event)
+      return
+    case 'shareSession':
+      expireShareMember(scope, event.groupId, event.memberId)
       return
     case 'regexes': {
       const group = scope.groups.consumer(event.groupId)
@@ -59,6 +63,11 @@ export function resumeGroups(scope: Scope): void {
     if (group.type === 'classic') {
       for (const member of group.members.values()) rescheduleHeartbeat(scope, group, member)
       if (group.members.size > settings.maxSize) prepareRebalance(scope, group)
+      continue
+    }
+    if (group.type === 'share') {
+      const timeoutMs = settings.share.timesOf(groupId).sessionTimeoutMs
+      for (const memberId of group.members.keys()) timers.set(decision, { on: 'shareSession', groupId, memberId }, timeoutMs)
       continue
     }
     const { sessionTimeoutMs } = settings.consumer.timesOf(groupId)

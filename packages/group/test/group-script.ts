@@ -313,7 +313,7 @@ export class GroupScript {
           ({ memberId, groupInstanceId, memberAssignment }) =>
             `${memberId}${groupInstanceId == null ? '' : ` (${groupInstanceId})`} ${assignmentText(memberAssignment)}`,
         )
-        const generation = known?.generationId
+        const generation = known?.type === 'classic' ? known.generationId : undefined
         this.#lines.push(
           [`${group?.groupState} generation=${generation} protocol=${group?.protocolData ?? ''}`, ...members]
             .map((line) => line.trimEnd())

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import type { EncodedRecord, AppendEffect } from '@samsa/coordinator'
-import { unreachable } from '@samsa/stdx'
 import { ScriptedEffects } from '@samsa/coordinator/testing'
 import { decodeGroupRecord, encodeGroupRecord, GroupShard } from '../src/index.ts'
-import type { Effect, GroupRecord, GroupSettings } from '../src/index.ts'
+import type { Effect, GroupRecord, GroupSettings, ShareStateRequest } from '../src/index.ts'
 import { ScriptedTopics } from './scripted-topics.ts'
 
 const NOT_COORDINATOR = 16
@@ -12,10 +11,12 @@ const NOT_COORDINATOR = 16
 type LogEntry = (EncodedRecord & { readonly producerId: number }) | { readonly producerId: number; readonly isCommitted: boolean }
 
 /** Runs a shard as a broker does, over a log in memory. */
-export class ScriptedHost extends ScriptedEffects<GroupRecord> {
+export class ScriptedHost extends ScriptedEffects<GroupRecord, ShareStateRequest> {
   readonly #settings: GroupSettings
   readonly topics = new ScriptedTopics()
   readonly log: LogEntry[] = []
+  /** Requests to share coordinators, which the test answers. */
+  readonly stateRequests: ShareStateRequest[] = []
   shard: GroupShard
 
   constructor(settings: GroupSettings) {
@@ -63,7 +64,7 @@ export class ScriptedHost extends ScriptedEffects<GroupRecord> {
     return this.shard.wake(this.nowMs, key)
   }
 
-  protected override write({ records, isApplied, producer }: AppendEffect<GroupRecord>): void {
+  protected override write({ records, isApplied, producer }: AppendEffect<GroupRecord, ShareStateRequest>): void {
     assert.ok(records.length > 0, 'an append has records')
     const producerId = producer?.producerId ?? -1
     for (const record of records) {
@@ -72,7 +73,7 @@ export class ScriptedHost extends ScriptedEffects<GroupRecord> {
     }
   }
 
-  protected override outside(request: never): void {
-    unreachable(request)
+  protected override outside(request: ShareStateRequest): void {
+    this.stateRequests.push(request)
   }
 }

@@ -1,7 +1,7 @@
 import { partitionForId } from '@samsa/coordinator'
 import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import { decodeGroupRecord, encodeGroupRecord, GroupShard, newGroupCounters } from '@samsa/group'
-import type { Effect, GroupRecord, GroupSettings } from '@samsa/group'
+import type { Effect, GroupRecord, GroupSettings, ShareStateRequest } from '@samsa/group'
 import type { MetadataDelta } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
 import { compressionTypeOf } from '@samsa/protocol'
@@ -15,7 +15,7 @@ import type { EndMarker } from '../partitions/end-marker.ts'
 import type { RecordFormat } from './coordinator-shard.ts'
 import { CoordinatorTopic } from './coordinator-topic.ts'
 import { HostedShard } from './hosted-shard.ts'
-import { consumerGroupSettings } from './consumer-group-settings.ts'
+import { consumerGroupSettings, shareGroupSettings } from './consumer-group-settings.ts'
 import { groupTopics } from './group-topics.ts'
 import { HostedShards } from './hosted-shards.ts'
 import { LoadTimes } from './load-times.ts'
@@ -37,13 +37,13 @@ export interface GroupCoordinatorOptions {
 }
 
 type Question = (shard: GroupShard, nowMs: number) => readonly Effect[]
-type HostedGroupShard = HostedShard<GroupRecord, never, GroupShard>
+type HostedGroupShard = HostedShard<GroupRecord, ShareStateRequest, GroupShard>
 
 /** The group coordinator of this node: a shard for each partition of `__consumer_offsets` that it leads. */
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #topic: CoordinatorTopic
-  readonly #shards: HostedShards<GroupRecord, never, GroupShard>
+  readonly #shards: HostedShards<GroupRecord, ShareStateRequest, GroupShard>
   readonly counters = newGroupCounters()
   readonly loadTimes: LoadTimes
 
@@ -119,7 +119,11 @@ export class GroupCoordinator {
 
   #host(partition: Partition): HostedGroupShard {
     const { clock, log, turn, config, metadata } = this.#options
-    const settings = { ...settingsOf(config.current), consumer: consumerGroupSettings(config, metadata) }
+    const settings = {
+      ...settingsOf(config.current),
+      consumer: consumerGroupSettings(config, metadata),
+      share: shareGroupSettings(config, metadata),
+    }
     const shard = new GroupShard(settings, this.counters, groupTopics(metadata))
     return new HostedShard(partition, {
       clock,
@@ -153,7 +157,7 @@ const groupRecords: RecordFormat<GroupRecord> = {
   },
 }
 
-function settingsOf(config: BrokerConfig): Omit<GroupSettings, 'consumer'> {
+function settingsOf(config: BrokerConfig): Omit<GroupSettings, 'consumer' | 'share'> {
   return {
     minSessionTimeoutMs: config.get('group.min.session.timeout.ms'),
     maxSessionTimeoutMs: config.get('group.max.session.timeout.ms'),

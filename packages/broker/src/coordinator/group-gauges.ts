@@ -19,11 +19,14 @@ export function addGroupGauges(registry: MetricRegistry, coordinator: GroupCoord
   for (const state of STATES) {
     registry.attribute(BEAN, 'classic-group-count', () => countGroups(coordinator, 'classic', state), { state })
   }
-  for (const type of ['classic', 'consumer'] as const) {
+  for (const type of ['classic', 'consumer', 'share'] as const) {
     registry.attribute(BEAN, 'group-count', () => countGroups(coordinator, type), { protocol: type })
   }
   for (const state of CONSUMER_STATES) {
     registry.attribute(BEAN, 'consumer-group-count', () => countGroups(coordinator, 'consumer', state), { state })
+  }
+  for (const state of ['Empty', 'Stable', 'Dead'] as const) {
+    registry.attribute(BEAN, 'share-group-count', () => countGroups(coordinator, 'share', state), { state })
   }
   for (const state of ['loading', 'active', 'failed'] as const) {
     registry.attribute(BEAN, 'num-partitions', () => countShards(coordinator, state), { state })
@@ -35,6 +38,7 @@ export function addGroupGauges(registry: MetricRegistry, coordinator: GroupCoord
   counted('offset-deletion-count', () => counters.offsetDeletions)
   counted('group-completed-rebalance-count', () => counters.completedRebalances)
   counted('consumer-group-rebalance-count', () => counters.consumerRebalances)
+  counted('share-group-rebalance-count', () => counters.shareRebalances)
   counted('partition-load-time-max', () => coordinator.loadTimes.maxMs)
   counted('partition-load-time-avg', () => coordinator.loadTimes.averageMs)
 }

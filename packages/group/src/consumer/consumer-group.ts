@@ -1,5 +1,6 @@
 import { errors } from '@samsa/protocol'
 import type { CommitIdentity, CommitVerdict } from '../group.ts'
+import { ModernGroup } from '../modern/modern-group.ts'
 import { isReconciledTo, regexOf } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { PartitionOwners } from './partition-owners.ts'
@@ -17,16 +18,10 @@ export interface ResolvedRegex {
   readonly timestampMs: number
 }
 
-/**
- * A consumer group of KIP-848. Decisions produce records, and only `apply` changes the group. The one exception is the metadata refresh
- * deadline, which is not in the log.
- */
-export class ConsumerGroup {
+/** A consumer group of KIP-848. */
+export class ConsumerGroup extends ModernGroup {
   readonly type = 'consumer'
   readonly protocolType = 'consumer'
-  readonly groupId: string
-  groupEpoch = 1
-  metadataHash = 0n
   /** A record of before Kafka 4.1 that the next change of the metadata hash removes. */
   hasPartitionMetadataRecord = false
   readonly target = new TargetAssignment()
@@ -41,12 +36,6 @@ export class ConsumerGroup {
   readonly #stableByEpoch = new Map<number, number>()
   readonly #classicProtocols = new Map<string, number>()
   #classicCount = 0
-  #refreshDeadlineMs = 0
-  #refreshEpoch = 0
-
-  constructor(groupId: string) {
-    this.groupId = groupId
-  }
 
   get members(): ReadonlyMap<string, ConsumerMember> {
     return this.#members
@@ -137,22 +126,6 @@ export class ConsumerGroup {
     else this.#resolvedRegexes.set(regex, resolved)
   }
 
-  /** Whether the subscribed topics must be checked for changes. */
-  isMetadataStale(nowMs: number): boolean {
-    return nowMs >= this.#refreshDeadlineMs || this.groupEpoch < this.#refreshEpoch
-  }
-
-  requestMetadataRefresh(): void {
-    this.#refreshDeadlineMs = 0
-    this.#refreshEpoch = 0
-  }
-
-  /** If the records that led to `groupEpoch` are lost, the metadata counts as stale. */
-  metadataRefreshed(nowMs: number, groupEpoch: number): void {
-    this.#refreshDeadlineMs = nowMs + METADATA_REFRESH_INTERVAL_MS
-    this.#refreshEpoch = groupEpoch
-  }
-
   /** Whether a member may commit offsets. With an older epoch it may commit only partitions that it has owned since that epoch. */
   commitVerdict({ memberId, generationIdOrMemberEpoch: epoch, ...identity }: CommitIdentity): CommitVerdict {
     if (epoch < 0 && this.#members.size === 0) return 0
@@ -203,9 +176,6 @@ export class ConsumerGroup {
     }
   }
 }
-
-/** Metadata needs no refresh until a topic changes. The value is a constant in Kafka too. */
-const METADATA_REFRESH_INTERVAL_MS = 2147483647
 
 /** From this version on an offset commit can carry a member epoch. */
 const CONSUMER_COMMIT_VERSION = 9

@@ -54,7 +54,7 @@ function membersOf(group: ConsumerGroup, topics: GroupTopics): DescribedMember[]
 }
 
 /** Topics that are gone are left out. */
-function assignmentOf(parts: readonly (Partitions | PartitionEpochs)[], topics: GroupTopics): DescribedAssignment {
+export function assignmentOf(parts: readonly (Partitions | PartitionEpochs)[], topics: GroupTopics): DescribedAssignment {
   const found = new Map<string, { topicId: string; topicName: string; partitions: number[] }>()
   for (const { topicId, partitions } of parts.flatMap((part) => listed(part))) {
     const topicName = topics.topicById(topicId)?.name

@@ -9,6 +9,7 @@ import { regexOf } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { groupEpochRecord, memberTombstones, regexRecord, targetEpochRecord } from './records.ts'
 import { addCount, Subscriptions } from './subscriptions.ts'
+import { RETRY_MS } from '../modern/heartbeats.ts'
 
 /**
  * Removes members that left or timed out. The others get their partitions with the next heartbeat. If only members of the
@@ -80,9 +81,6 @@ function resumeSessions({ decision, settings, timers }: Scope, { groupId }: Cons
     timers.set(decision, { on: 'session', groupId, memberId }, classic?.sessionTimeoutMs ?? sessionTimeoutMs)
   }
 }
-
-/** A failed write is retried after this time, as in Kafka. */
-const RETRY_MS = 500
 
 type MemberEvent = Extract<TimerEvent, { readonly on: 'session' | 'rejoin' | 'resync' | 'revocation' }>
 

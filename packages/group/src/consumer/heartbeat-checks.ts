@@ -3,6 +3,7 @@ import type { ConsumerGroupHeartbeatRequest } from '@samsa/protocol'
 import { LEAVE_EPOCH, LEAVE_STATIC_EPOCH } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { PartitionEpochs } from './partitions.ts'
+import { invalid, isBlank } from '../modern/heartbeats.ts'
 
 /** From this version on members choose their own ids (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
@@ -61,12 +62,4 @@ function isWithin(owned: ConsumerGroupHeartbeatRequest['topicPartitions'], assig
     const known = assigned.get(topicId)
     return known !== undefined && partitions.every((partition) => known.has(partition))
   })
-}
-
-function isBlank(text: string | null): boolean {
-  return text !== null && text.trim() === ''
-}
-
-function invalid(message: string): Refusal {
-  return new Refusal('INVALID_REQUEST', message)
 }

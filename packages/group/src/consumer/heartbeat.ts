@@ -9,12 +9,13 @@ import { LEAVE_STATIC_EPOCH, sameMember, sameTopicNames } from './consumer-membe
 import type { ConsumerMember } from './consumer-member.ts'
 import { fenceMembers } from './fence.ts'
 import { requestProblem } from './heartbeat-checks.ts'
-import { fullGroupProblem, memberOf, staticMemberBy, unknownMember } from './membership.ts'
+import { fullGroupProblem, memberOf, staticMemberBy } from './membership.ts'
 import { listed, NO_PARTITION_EPOCHS, samePartitionEpochs } from './partitions.ts'
 import { reconcile, updateGroupEpoch, updateTarget } from './rebalance.ts'
 import type { MemberChange } from './rebalance.ts'
 import { currentAssignmentRecord, memberRecord } from './records.ts'
 import { updateRegexes } from './regexes.ts'
+import { answerWith, unknownMember } from '../modern/heartbeats.ts'
 
 type HeartbeatBody = Input<typeof ConsumerGroupHeartbeatResponse>
 
@@ -134,12 +135,4 @@ function knownGroup({ groups }: Scope, groupId: string): ConsumerGroup | Refusal
   const group = groups.get(groupId)
   if (group === undefined) return new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} not found.`)
   return group.type === 'consumer' ? group : new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
-}
-
-function answerWith({ decision }: Scope, records: readonly GroupRecord[], to: Answer<HeartbeatBody>, body: HeartbeatBody): void {
-  if (records.length === 0) {
-    decision.reply(to, body)
-    return
-  }
-  decision.append(records, (later, errorCode) => later.reply(to, errorCode === 0 ? body : { errorCode }), { mayTimeOut: true })
 }

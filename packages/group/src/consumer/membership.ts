@@ -7,6 +7,7 @@ import { LEAVE_STATIC_EPOCH, newMember } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { epochProblem } from './heartbeat-checks.ts'
 import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from './records.ts'
+import { unknownMember } from '../modern/heartbeats.ts'
 
 /** The sender of a request to join or stay in the group. */
 export interface Applicant {
@@ -29,10 +30,6 @@ export function fullGroupProblem(
   const { maxSize } = settings.consumer
   if (group.members.size < maxSize || group.members.has(memberId) || group.staticMembers.has(instanceId ?? '')) return undefined
   return new Refusal('GROUP_MAX_SIZE_REACHED', `The consumer group has reached its maximum capacity of ${maxSize} members.`)
-}
-
-export function unknownMember(group: ConsumerGroup, memberId: string): Refusal {
-  return new Refusal('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${group.groupId}.`)
 }
 
 /** The member as it is before the request; a new one if it joins. Records of a static member's replacement are added. */

@@ -39,3 +39,8 @@ export function listed(partitions: Partitions | PartitionEpochs): { topicId: str
   for (const [topicId, each] of partitions) topics.push({ topicId, partitions: [...each.keys()].sort((a, b) => a - b) })
   return topics
 }
+
+/** The reverse of `listed`. */
+export function partitionsOf(topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]): Partitions {
+  return new Map(topics.filter(({ partitions }) => partitions.length > 0).map(({ topicId, partitions }) => [topicId, new Set(partitions)]))
+}

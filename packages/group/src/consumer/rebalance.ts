@@ -16,6 +16,7 @@ import type { Partitions } from './partitions.ts'
 import { currentAssignmentRecord, groupEpochRecord, partitionMetadataTombstone, targetEpochRecord, targetRecord } from './records.ts'
 import { countRegexes, isHomogeneous, Subscriptions } from './subscriptions.ts'
 import type { SubscriptionCounts } from './subscriptions.ts'
+import { isOldEnough } from '../modern/heartbeats.ts'
 
 /** One member's change, before its records are written. */
 export interface MemberChange {
@@ -96,10 +97,6 @@ export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: num
 
 function assignorOf(name: string): Assignor {
   return name === 'range' ? assignRanges : assignUniformly
-}
-
-function isOldEnough(timestampMs: number, intervalMs: number, nowMs: number): boolean {
-  return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs
 }
 
 /** A returning static member takes over its predecessor's target. A dynamic member that becomes static keeps its own. */

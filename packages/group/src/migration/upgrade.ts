@@ -23,7 +23,7 @@ export function openGroup(scope: Scope, groupId: string, mayCreate: boolean, rec
     return mayCreate ? new ConsumerGroup(groupId) : new Refusal('GROUP_ID_NOT_FOUND', `Consumer group ${groupId} not found.`)
   }
   if (group.type === 'consumer') return group
-  if (!mayCreate) return new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
+  if (!mayCreate || group.type !== 'classic') return new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
   if (group.state !== 'Empty') return upgrade(scope, group, records)
   records.push(tombstoneOf(group))
   return new ConsumerGroup(groupId)

@@ -33,7 +33,7 @@ export function expireOffsets(store: OffsetStore, group: Group, nowMs: number, r
 /** The start of the retention period; undefined while nothing may expire. */
 function expiresSince(group: Group): ((committed: CommittedOffset) => number) | undefined {
   const sinceCommit = (committed: CommittedOffset): number => committed.commitTimestampMs
-  if (group.type === 'consumer' || group.protocolType === null) return sinceCommit
+  if (group.type !== 'classic' || group.protocolType === null) return sinceCommit
   if (group.state === 'Empty') return (committed) => group.stateTimestampMs ?? committed.commitTimestampMs
   return group.state === 'Stable' && group.subscribedTopics !== undefined ? sinceCommit : undefined
 }

@@ -1,0 +1,38 @@
+import type { Answer } from '@samsa/coordinator'
+import { Refusal } from '@samsa/protocol'
+import type { GroupRecord } from '../record.ts'
+import type { Scope } from '../scope.ts'
+
+/** A failed write of a timer is retried after this time, as in Kafka. */
+export const RETRY_MS = 500
+
+/** Sends the body when the records are committed, or only an error code if they are not. */
+export function answerWith<Body>(
+  { decision }: Pick<Scope, 'decision'>,
+  records: readonly GroupRecord[],
+  to: Answer<Body | { readonly errorCode: number }>,
+  body: Body,
+): void {
+  if (records.length === 0) decision.reply(to, body)
+  else
+    decision.append(records, (later, errorCode) => later.reply<Body | { errorCode: number }>(to, errorCode === 0 ? body : { errorCode }), {
+      mayTimeOut: true,
+    })
+}
+
+/** Whether a target assignment of this time may be replaced. Timestamp 0 means unknown, interval 0 no limit. */
+export function isOldEnough(timestampMs: number, intervalMs: number, nowMs: number): boolean {
+  return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs
+}
+
+export function unknownMember({ groupId }: { readonly groupId: string }, memberId: string): Refusal {
+  return new Refusal('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
+}
+
+export function isBlank(text: string | null): boolean {
+  return text !== null && text.trim() === ''
+}
+
+export function invalid(message: string): Refusal {
+  return new Refusal('INVALID_REQUEST', message)
+}

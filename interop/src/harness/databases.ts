@@ -1,0 +1,194 @@
+// Private servers of PostgreSQL, MariaDB and MySQL in temporary folders. Each writes the log that change data capture reads.
+import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import { chownSync, existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { createConnection } from 'mysql2/promise'
+import pg from 'pg'
+import { cacheDir, debianProgram } from './artifacts.ts'
+import { exited, mustRun, run, start } from './children.ts'
+import { eventually } from './eventually.ts'
+import { freePort } from './nodes.ts'
+
+export type DatabaseKind = 'postgresql' | 'mariadb' | 'mysql'
+
+/** The values of a row, as the server prints them. */
+export type TextRow = (string | null)[]
+
+type Command = readonly [program: string, ...args: string[]]
+
+interface Product {
+  readonly user: string
+  readonly database: string
+  /** Installs the server if it is missing. */
+  commands(dir: string, port: number): Promise<{ readonly initialize: Command; readonly serve: Command }>
+  query(port: number, sql: string): Promise<TextRow[]>
+}
+
+const HOST = '127.0.0.1'
+const INSTALL_MS = 600_000
+/** The servers refuse to run as root. */
+const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined
+
+const postgresql: Product = {
+  user: 'postgres',
+  database: 'postgres',
+  async commands(dir, port) {
+    const find = (): string | undefined => globSync('/usr/lib/postgresql/*/bin/initdb').sort().at(-1)
+    if (!find()) await mustRun('apt-get', ['install', '-y', '-qq', 'postgresql'], { timeoutMs: INSTALL_MS })
+    const [initdb, data] = [find() ?? 'initdb', join(dir, 'data')]
+    const settings = ['--wal_level=logical', '--timezone=UTC', '--dynamic_shared_memory_type=mmap']
+    return {
+      initialize: [initdb, '-D', data, '-U', 'postgres', '--auth=trust', '--encoding=UTF8', '--locale=C.UTF-8', '--no-sync'],
+      serve: [join(dirname(initdb), 'postgres'), '-D', data, '-h', HOST, '-p', `${port}`, '-k', dir, ...settings],
+    }
+  },
+  async query(port, text) {
+    const client = new pg.Client({ host: HOST, port, user: 'postgres', types: { getTypeParser: () => String } })
+    client.on('error', () => {}) // The query fails with the same error.
+    await client.connect()
+    try {
+      return [await client.query<TextRow>({ text, rowMode: 'array' })].flat().at(-1)?.rows ?? []
+    } finally {
+      await client.end()
+    }
+  },
+}
+
+const binlogServer = (program: string, dir: string, port: number): Command => [
+  program,
+  ...['--no-defaults', `--datadir=${dir}/data`, `--socket=${dir}/socket`, `--bind-address=${HOST}`, `--port=${port}`],
+  ...['--server-id=1', '--log-bin=binlog', '--binlog-format=ROW', '--character-set-server=utf8mb4', '--default-time-zone=+00:00'],
+]
+
+const mariadb: Product = {
+  user: 'root',
+  database: 'test',
+  async commands(dir, port) {
+    await debianProgram('my_print_defaults', 'mariadb-client-core')
+    const install = await debianProgram('mariadb-install-db', 'mariadb-server-core')
+    return {
+      initialize: [install, '--no-defaults', `--datadir=${dir}/data`, '--auth-root-authentication-method=normal', '--skip-test-db'],
+      serve: binlogServer('/usr/sbin/mariadbd', dir, port),
+    }
+  },
+  async query(port, sql) {
+    const connection = await createConnection({ host: HOST, port, user: 'root', multipleStatements: true, rowsAsArray: true })
+    try {
+      await connection.query('USE test').catch(() => connection.query('CREATE DATABASE test; USE test'))
+      // The first statement makes the driver return a list of results in every case.
+      const [results] = await connection.query({ sql: `DO 0; ${sql}`, typeCast: (field) => field.string('utf8') })
+      const last: unknown = [results].flat().at(-1)
+      return Array.isArray(last) ? last : []
+    } finally {
+      await connection.end().catch(() => connection.destroy())
+    }
+  },
+}
+
+const mysql: Product = {
+  ...mariadb,
+  async commands(dir, port) {
+    const prefix = join(cacheDir, 'mysql-9.6')
+    const program = join(prefix, 'bin/mysqld')
+    if (!existsSync(program))
+      await mustRun('micromamba', ['create', '-y', '-p', prefix, '-c', 'conda-forge', 'mysql-server=9.6'], { timeoutMs: INSTALL_MS })
+    return {
+      initialize: [program, '--no-defaults', '--initialize-insecure', `--datadir=${dir}/data`],
+      serve: [...binlogServer(program, dir, port), '--mysqlx=OFF'],
+    }
+  },
+}
+
+const products = { postgresql, mariadb, mysql }
+
+/** A server whose administrator `user` logs in with an empty password. */
+export class Database implements AsyncDisposable {
+  readonly host = HOST
+  readonly kind: DatabaseKind
+  readonly port: number
+  readonly user: string
+  readonly database: string
+  readonly dir = mkdtempSync(join(tmpdir(), 'samsa-database-'))
+  #serve: Command | undefined
+  #child: ChildProcessWithoutNullStreams | undefined
+  #output = ''
+
+  private constructor(kind: DatabaseKind, port: number) {
+    this.kind = kind
+    this.port = port
+    this.user = products[kind].user
+    this.database = products[kind].database
+    if (account) chownSync(this.dir, account.uid, account.gid)
+    process.on('exit', this.#remove)
+  }
+
+  /** `settings` are variables of the server, such as `{ fsync: 'off' }`. */
+  static async start(kind: DatabaseKind, settings: Readonly<Record<string, string>> = {}): Promise<Database> {
+    const server = new Database(kind, await freePort())
+    const { initialize, serve } = await products[kind].commands(server.dir, server.port)
+    await mustRun(initialize[0], initialize.slice(1), { ...account, cwd: server.dir, timeoutMs: INSTALL_MS })
+    server.#serve = [...serve, ...Object.entries(settings).map(([key, value]) => `--${key}=${value}`)]
+    await server.start()
+    return server
+  }
+
+  get jdbcUrl(): string {
+    return `jdbc:${this.kind}://${this.host}:${this.port}/${this.database}`
+  }
+
+  /** The connection string of psql. */
+  get conninfo(): string {
+    return `host=${this.host} port=${this.port} user=${this.user}`
+  }
+
+  /** Runs statements on a new connection and returns the rows of the last one. PostgreSQL runs them as one transaction. */
+  query(sql: string): Promise<TextRow[]> {
+    return products[this.kind].query(this.port, sql)
+  }
+
+  /** The first value of the first row. */
+  async value(sql: string): Promise<string | undefined> {
+    return (await this.query(sql))[0]?.[0] ?? undefined
+  }
+
+  /** Waits until the server answers. PostgreSQL exits while a process of its last run exists, so it is started again. */
+  async start(): Promise<void> {
+    await eventually(`${this.kind} answers`, async () => {
+      if (!this.#child) this.#spawn()
+      return await this.query('SELECT 1').then(
+        () => undefined,
+        (error: unknown) => `${String(error)}\n${this.#output}`,
+      )
+    })
+  }
+
+  /** kill -9 of the server and its child processes. */
+  async kill(): Promise<void> {
+    const child = this.#child
+    if (!child) return
+    child.kill('SIGSTOP')
+    const backends = (await run('ps', ['-o', 'pid=', '--ppid', `${child.pid}`])).stdout.match(/\d+/g) ?? []
+    for (const pid of backends) process.kill(Number(pid), 'SIGKILL')
+    child.kill('SIGKILL')
+    await exited(child)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const child = this.#child
+    // After SIGQUIT, PostgreSQL frees its shared memory.
+    child?.kill(this.kind === 'postgresql' ? 'SIGQUIT' : 'SIGKILL')
+    if (child) await exited(child)
+    process.off('exit', this.#remove)
+    this.#remove()
+  }
+
+  #spawn(): void {
+    const [program = '', ...args] = this.#serve ?? []
+    this.#child = start(program, args, { ...account, cwd: this.dir }).on('exit', () => (this.#child = undefined))
+    for (const stream of [this.#child.stdout, this.#child.stderr])
+      stream.on('data', (chunk: Buffer) => (this.#output = (this.#output + chunk.toString()).slice(-3000)))
+  }
+
+  readonly #remove = (): void => rmSync(this.dir, { recursive: true, force: true, maxRetries: 5 })
+}

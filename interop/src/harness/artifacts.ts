@@ -154,3 +154,6 @@ export const goMember = async (): Promise<string> => {
   }
   return program
 }
+
+/** The folder with Debezium's connectors for PostgreSQL, MariaDB and MySQL. */
+export const debeziumJars = (): Promise<string> => fetched('debezium/pom.xml', 'debezium-libs', /^debezium-connector-mariadb-/)

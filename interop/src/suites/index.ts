@@ -7,6 +7,7 @@ import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
 import { apacheTests } from './apache-tests.ts'
+import { cdcSuites } from './cdc/index.ts'
 import { chaos, chaosSmoke } from './chaos.ts'
 import { client } from './client.ts'
 import { clientGroups } from './client-groups.ts'
@@ -139,6 +140,7 @@ export const suites: readonly Suite[] = [
   registrySecurity,
   registryPython,
   apacheTests,
+  ...cdcSuites,
   ...clusterGuideSuites,
   ...securityGuideSuites,
   ...toolSuites,

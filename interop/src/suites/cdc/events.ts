@@ -1,0 +1,88 @@
+// Debezium and Samsa capture the same statements, and must write the same records. A file in workloads/ has a statement on each line, and:
+//   -- connector NAME KEY=VALUE …   starts a connector and waits until it streams
+//   -- wait                         waits until all connectors have written the changes so far
+//   -- only KIND: STATEMENT         runs a statement on one kind of server
+import { readFileSync } from 'node:fs'
+import { Database } from '../../harness/databases.ts'
+import type { DatabaseKind } from '../../harness/databases.ts'
+import { eventually } from '../../harness/eventually.ts'
+import type { Suite, SuiteContext } from '../../harness/suite.ts'
+import { allRecords, captureConfig, startBroker, startWorker, topicNames } from './setup.ts'
+import type { TextRecord } from './setup.ts'
+
+/** Replaces what differs between two runs. It works on text, because JSON.parse rounds 64-bit numbers. */
+const stable = (text: string): string =>
+  text
+    .replaceAll(/"(ts_ms|ts_us|ts_ns|lsn|txId|pos|thread)":\d+/g, '"$1":"~"')
+    .replaceAll(/"(version|sequence|gtid)":"(?:[^"\\]|\\.)*"/g, '"$1":"~"')
+    .replaceAll(/"id":"(\d+:\d+|\d+-\d+-\d+|file=[^"]*)"/g, '"id":"~"')
+    .replaceAll(/(runId",")[^"]*/g, '$1~')
+
+/** A line for each record, and one for each schema before its first use. */
+function linesOf(records: readonly TextRecord[]): string[] {
+  const lines: string[] = []
+  const schemas = new Map<string, number>()
+  const side = (text: string | null): string => {
+    const [, schema, payload] = /^\{"schema":(.*?),"payload":(.*)\}$/s.exec(text ?? '') ?? []
+    if (schema === undefined) return String(text)
+    if (!schemas.has(schema)) lines.push(`{"schema":${schemas.set(schema, schemas.size).size - 1},"is":${schema}}`)
+    return `[${schemas.get(schema)},${payload}]`
+  }
+  for (const { key, value, headers } of records)
+    lines.push(`{"key":${side(key)},"value":${side(value)},"headers":${JSON.stringify(headers)}}`)
+  return lines.map(stable)
+}
+
+async function play(kind: DatabaseKind, workload: string, { target, node, log }: SuiteContext): Promise<void> {
+  await startBroker(node)
+  await using database = await Database.start(kind)
+  await using worker = await startWorker(target, node)
+  const read = (topic: string): Promise<TextRecord[]> => allRecords(node.bootstrap, topic)
+  const running = new Set<string>()
+  let mark = 1_000_000
+  const reached = (name: string): Promise<void> =>
+    eventually(`${name} has written mark ${mark}`, async () => {
+      const failure = (await worker.states(name)).find(({ state }) => state === 'FAILED')
+      if (failure && running.delete(name)) log.check(`${name} runs`, false, failure.trace)
+      const topic = (await topicNames(node.bootstrap)).find((each) => each.startsWith(`${name}.`) && each.endsWith('.marks'))
+      return failure || (topic && (await read(topic)).at(-1)?.key?.includes(`${mark}`)) ? undefined : worker.output.slice(-2000)
+    })
+  await database.query(`CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (${mark})`)
+  for (const line of readFileSync(new URL(`workloads/${workload}.sql`, import.meta.url), 'utf8').split('\n')) {
+    if (line.startsWith('-- connector ')) {
+      const [name = '', ...settings] = line.split(' ').slice(2)
+      await worker.put(name, {
+        ...captureConfig(database, node.bootstrap, name),
+        ...Object.fromEntries(settings.map((each) => each.split('='))),
+      })
+      running.add(name)
+      await reached(name)
+    } else if (line === '-- wait') {
+      await database.query(`INSERT INTO marks VALUES (${++mark})`)
+      for (const name of running) await reached(name)
+    } else if (line.startsWith(`-- only ${kind}: `)) await database.query(line.slice(line.indexOf(':') + 2))
+    else if (line !== '' && !line.startsWith('--'))
+      await database.query(line).catch((error: unknown) => log.check(line, false, String(error)))
+  }
+  for (const topic of await topicNames(node.bootstrap)) {
+    // Debezium writes its watermarks into the signal table. The number of heartbeats depends on time.
+    if (/^(connect|history)-|\.signals$/.test(topic)) continue
+    await log.step(topic, async () => linesOf((await read(topic)).slice(0, topic.includes('heartbeat') ? 1 : undefined)).join('\n'))
+  }
+}
+
+const workloads = [
+  ['postgresql', 'postgres-types'],
+  ['postgresql', 'postgres-features'],
+  ['mariadb', 'binlog-types'],
+  ['mariadb', 'binlog-features'],
+  ['mysql', 'binlog-types'],
+  ['mysql', 'binlog-features'],
+] as const
+
+export const eventSuites: readonly Suite[] = workloads.map(([kind, workload]) => ({
+  name: `cdc-${kind}-${workload.split('-')[1]}`,
+  title: `Change events of ${kind} beside Debezium's: ${workload}.sql`,
+  ownNode: true,
+  run: (context) => play(kind, workload, context),
+}))

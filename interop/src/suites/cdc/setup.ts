@@ -1,0 +1,80 @@
+// What the suites for change data capture share.
+import { Kafka } from '@samsa/client'
+import { debeziumJars } from '../../harness/artifacts.ts'
+import { ConnectWorker } from '../../harness/connect-worker.ts'
+import type { Properties } from '../../harness/connect-worker.ts'
+import type { Database } from '../../harness/databases.ts'
+import type { BrokerNode, Target } from '../../harness/nodes.ts'
+
+const classes = {
+  postgresql: 'io.debezium.connector.postgresql.PostgresConnector',
+  mariadb: 'io.debezium.connector.mariadb.MariaDbConnector',
+  mysql: 'io.debezium.connector.mysql.MySqlConnector',
+}
+
+let serverId = 100
+
+/** A configuration for Debezium and for Samsa. `name` is the prefix of the topics. */
+export function captureConfig(database: Database, bootstrap: string, name: string): Properties {
+  const common = {
+    'connector.class': classes[database.kind],
+    'database.hostname': database.host,
+    'database.port': `${database.port}`,
+    'database.user': database.user,
+    'database.password': '',
+    'topic.prefix': name,
+  }
+  if (database.kind === 'postgresql')
+    return { ...common, 'database.dbname': database.database, 'plugin.name': 'pgoutput', 'slot.name': name, 'publication.name': name }
+  return {
+    ...common,
+    'database.server.id': `${serverId++}`,
+    'schema.history.internal.kafka.topic': `history-${name}`,
+    'schema.history.internal.kafka.bootstrap.servers': bootstrap,
+  }
+}
+
+/** The broker is always Samsa. The target of these suites selects the worker and its connectors. */
+export async function startBroker(node: BrokerNode): Promise<void> {
+  node.target = 'samsa'
+  node.configure({ 'transaction.state.log.num.partitions': '1' })
+  await node.format()
+  await node.start()
+}
+
+export async function startWorker(target: Target, node: BrokerNode, settings: Properties = {}): Promise<ConnectWorker> {
+  return await ConnectWorker.start(target, node.bootstrap, { settings, jars: target === 'kafka' ? [await debeziumJars()] : [] })
+}
+
+export interface TextRecord {
+  readonly key: string | null
+  readonly value: string | null
+  readonly headers: readonly (readonly [string, string | null])[]
+}
+
+const textOf = (bytes: Uint8Array | string | null): string | null => (bytes === null ? null : Buffer.from(bytes).toString())
+
+/** The committed records of a topic with one partition. */
+async function* recordsOf(bootstrapServers: string, topic: string): AsyncGenerator<TextRecord> {
+  await using consumer = new Kafka({ bootstrapServers }).consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: 20 })
+  const place = { topic, partition: 0, offset: 0 }
+  const end = (await consumer.endOffsets([place])).get(`${topic}-0`) ?? 0
+  consumer.assign([place])
+  const deadlineMs = performance.now() + 600_000
+  while ((await consumer.position(place)) < end) {
+    if (performance.now() > deadlineMs) throw new Error(`could not read ${topic} to its end`)
+    for (const { key, value, headers } of await consumer.poll({ timeoutMs: 100 }))
+      yield { key: textOf(key), value: textOf(value), headers: headers.map((header) => [header.key, textOf(header.value)]) }
+  }
+}
+
+export async function topicNames(bootstrapServers: string): Promise<string[]> {
+  await using admin = new Kafka({ bootstrapServers }).admin()
+  return (await admin.listTopics()).map(({ name }) => name).sort()
+}
+
+export async function allRecords(bootstrapServers: string, topic: string): Promise<TextRecord[]> {
+  const records: TextRecord[] = []
+  for await (const record of recordsOf(bootstrapServers, topic)) records.push(record)
+  return records
+}

@@ -5,10 +5,10 @@ import type { Finding, Source } from './sources.ts'
 
 /** The table in docs/architecture.md: a package imports only from the rows above it … */
 const rows: readonly (readonly string[])[] = [
-  ['stdx'],
+  ['stdx', 'config-value'],
   ['ports', 'protocol', 'config', 'metrics'],
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
-  ['wire', 'node-runtime', 'sim', 'certificates'],
+  ['wire', 'http', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'nestjs', 'testing', 'kafkajs'],
   ['mirror', 'connect-*'],

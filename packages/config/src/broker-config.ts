@@ -1,5 +1,6 @@
+import { ConfigException, ConfigProblems } from '@samsa/config-value'
+import type { ParsedValue } from '@samsa/config-value'
 import { brokerChecks } from './broker-checks.ts'
-import { ConfigException, ConfigProblems } from './config-exception.ts'
 import type { Properties } from './config-entry.ts'
 import { brokerDefinition } from './definitions.ts'
 import type { BrokerKeyName, BrokerValue } from './definitions.ts'
@@ -7,7 +8,6 @@ import { listenerSecurityProtocolMap, parseEndpoints, parsePairs, securityProtoc
 import type { Endpoint, SecurityProtocol } from './listener.ts'
 import { parseQuorumServers, parseQuorumVoters } from './quorum.ts'
 import type { QuorumVoter } from './quorum.ts'
-import type { ParsedValue } from './value.ts'
 
 export type ProcessRole = 'broker' | 'controller'
 

@@ -1,5 +1,5 @@
+import { ConfigException } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
-import { ConfigException } from './config-exception.ts'
 import { clientMetricsDefinition } from './definitions.ts'
 import { nullValues } from './null-values.ts'
 

@@ -1,8 +1,7 @@
-import { ConfigException } from './config-exception.ts'
+import { ConfigException, missingRequired, parseValue } from '@samsa/config-value'
+import type { ConfigValue, ParsedValue } from '@samsa/config-value'
 import type { Properties } from './config-entry.ts'
 import type { Key, KeyDescription } from './key.ts'
-import { missingRequired, parseValue } from './value.ts'
-import type { ConfigValue, ParsedValue } from './value.ts'
 
 /** A key with its name. */
 export interface ConfigKey extends KeyDescription {

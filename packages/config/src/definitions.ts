@@ -1,3 +1,4 @@
+import type { ConfigType } from '@samsa/config-value'
 import { ConfigResourceType } from './config-entry.ts'
 import { Definition } from './definition.ts'
 import type { ValueOf } from './key.ts'
@@ -14,7 +15,6 @@ import { securityKeys } from './keys/security.ts'
 import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
-import type { ConfigType } from './value.ts'
 import { VALIDATION_RULE_KEY } from './schema-validation-config.ts'
 
 const brokerKeys = {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { configTypeCodes } from '@samsa/config-value'
 import { BrokerConfig } from './broker-config.ts'
 import { ConfigSource } from './config-entry.ts'
 import type { ConfigEntry } from './config-entry.ts'
@@ -9,7 +10,6 @@ import { topicDefinition } from './definitions.ts'
 import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 import { parseProperties } from './properties-file.ts'
 import { topicOrder } from './topic-order.ts'
-import { configTypeCodes } from './value.ts'
 
 /** The DescribeConfigs responses of Apache Kafka 4.4.0 with `testdata/server.properties`, before and after the changes below. */
 const testdata = new URL('../testdata/', import.meta.url)

@@ -1,3 +1,4 @@
+import { configTypeCodes } from '@samsa/config-value'
 import type { BrokerConfig } from './broker-config.ts'
 import { ConfigSource } from './config-entry.ts'
 import type { ConfigEntry, ConfigSynonym, DescribeOptions, Properties } from './config-entry.ts'
@@ -15,7 +16,6 @@ import { topicValues } from './log-config.ts'
 import { brokerSynonyms, groupSynonyms, topicSynonyms } from './synonyms.ts'
 import { groupDefaults } from './topic-defaults.ts'
 import { topicOrder } from './topic-order.ts'
-import { configTypeCodes } from './value.ts'
 
 /** Describes the configuration of a broker (`perBroker`), or the dynamic configuration of the cluster. */
 export function describeBroker(dynamic: DynamicBrokerConfig, perBroker: boolean, options: DescribeOptions): readonly ConfigEntry[] {

@@ -1,6 +1,6 @@
+import { ConfigException, ConfigProblems } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
 import { BrokerConfig } from './broker-config.ts'
-import { ConfigException, ConfigProblems } from './config-exception.ts'
 import type { Properties } from './config-entry.ts'
 import { resolveVariables } from './config-providers.ts'
 import type { ProviderAccess } from './config-providers.ts'

@@ -1,12 +1,11 @@
+import { ConfigException, hasDuplicates } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
 import type { BrokerConfig } from './broker-config.ts'
-import { ConfigException } from './config-exception.ts'
 import type { Properties } from './config-entry.ts'
 import { brokerDefinition, groupDefinition } from './definitions.ts'
 import type { BrokerKeyName } from './definitions.ts'
 import type { groupKeys } from './keys/group.ts'
 import { nullValues } from './null-values.ts'
-import { hasDuplicates } from './value.ts'
 
 type GroupKeyName = keyof typeof groupKeys
 

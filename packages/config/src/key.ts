@@ -1,6 +1,5 @@
-import { LONG_MAX } from './value.ts'
-import type { ConfigType } from './value.ts'
-import type { Validator } from './validator.ts'
+import { LONG_MAX } from '@samsa/config-value'
+import type { ConfigType, Validator } from '@samsa/config-value'
 
 export type Importance = 'HIGH' | 'MEDIUM' | 'LOW'
 

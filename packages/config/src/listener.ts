@@ -1,5 +1,5 @@
+import { ConfigException } from '@samsa/config-value'
 import { isIpv4, isIpv6 } from './address.ts'
-import { ConfigException } from './config-exception.ts'
 
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 

@@ -1,3 +1,4 @@
+import type { ParsedValue } from '@samsa/config-value'
 import type { BrokerConfig } from './broker-config.ts'
 import type { Properties } from './config-entry.ts'
 import { topicDefinition } from './definitions.ts'
@@ -5,7 +6,6 @@ import type { TopicKeyName } from './definitions.ts'
 import type { ValueOf } from './key.ts'
 import type { topicKeys } from './keys/topic.ts'
 import { topicDefaults } from './topic-defaults.ts'
-import type { ParsedValue } from './value.ts'
 
 /**
  * The configuration of a partition's log (Kafka's LogConfig). The fields have the names of the topic keys in camel case, and their units.

@@ -1,6 +1,6 @@
+import { ConfigException } from '@samsa/config-value'
+import type { Validator } from '@samsa/config-value'
 import { isHostPattern, parseAddress } from './address.ts'
-import { ConfigException } from './config-exception.ts'
-import type { Validator } from './validator.ts'
 
 export interface QuorumVoter {
   readonly nodeId: number

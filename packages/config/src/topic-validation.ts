@@ -1,11 +1,11 @@
+import { ConfigException, invalidValue } from '@samsa/config-value'
+import type { ParsedValue } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
 import type { BrokerConfig } from './broker-config.ts'
-import { ConfigException, invalidValue } from './config-exception.ts'
 import type { Properties } from './config-entry.ts'
 import { topicDefinition } from './definitions.ts'
 import { nullValues } from './null-values.ts'
 import { topicDefaults } from './topic-defaults.ts'
-import type { ParsedValue } from './value.ts'
 
 /**
  * Validates the configurations of a topic when it is created or changed. `proposed` are all configurations that the topic would have,

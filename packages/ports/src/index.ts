@@ -1,5 +1,6 @@
 export type { Clock, Timer } from './clock.ts'
 export type { Compute, Job, JobContext, JobFunction } from './compute.ts'
+export { Conditions } from './conditions.ts'
 export { incomplete, isPassing } from './disk-fault.ts'
 export { DiskError } from './disk.ts'
 export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk.ts'

@@ -3,7 +3,7 @@ import { BrokerConfig } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
-import { exchange } from '../src/http/http-client.ts'
+import { exchange } from '@samsa/http'
 import type { RegistryOptions } from '../src/options.ts'
 import { startRegistry } from '../src/registry-server.ts'
 
@@ -84,7 +84,7 @@ export class SimulatedClient {
   async send<T = { id: number; schema: string }>(host: string, line: string, body?: unknown, headers = {}): Promise<T> {
     const [method = '', path = ''] = line.split(' ')
     const request = { method, path, headers, body: JSON.stringify(body) ?? '' }
-    const reply = await exchange(this.world.network, this.world.clock, { scheme: 'http', host, port: 8081 }, request)
+    const reply = await exchange(this.world.network, this.world.clock, { host, port: 8081 }, request)
     const json = JSON.parse(reply.body || 'null')
     if (reply.status >= 400) throw Object.assign(new Error(json.message), { code: json.error_code })
     return json

@@ -1,5 +1,6 @@
 import type { ClusterOptions } from '@samsa/client'
-import type { Connection, Logger, Network } from '@samsa/ports'
+import type * as http from '@samsa/http'
+import type { Logger, Network } from '@samsa/ports'
 import type { Permissions } from './rest/call.ts'
 import type { CompatibilityLevel } from './state/settings.ts'
 
@@ -43,16 +44,8 @@ export function urlOf({ scheme, host, port }: NodeAddress): string {
   return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** A client that has logged in. */
-export interface Caller {
-  /** Returns the permissions for one request. */
-  access(): Permissions
-  /** When its credential expires, in milliseconds since the epoch. */
-  readonly expiresAtMs?: number | undefined
-}
-
-/** Checks a client's certificate or its Authorization header. Resolves to undefined if the client is refused. */
-export type Authenticate = (connection: Connection, authorization: string | undefined) => Promise<Caller | undefined>
+export type Caller = http.Caller<Permissions>
+export type Authenticate = http.Authenticate<Permissions>
 
 export interface RegistryOptions extends Partial<RegistrySettings> {
   /** The cluster that stores the schemas. */

@@ -1,15 +1,15 @@
 import type { IncomingMessage } from 'node:http'
 import { unrestricted } from '@samsa/auth'
 import { Cluster } from '@samsa/client'
+import { exchange, HttpServer, Logins } from '@samsa/http'
+import type { Reply } from '@samsa/http'
 import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
 import { errors, RestError } from './errors.ts'
-import { exchange } from './http/http-client.ts'
-import { checkMediaTypes, hasBody, HttpServer, readBody } from './http/http-server.ts'
-import type { Reply } from './http/http-server.ts'
-import { Logins } from './http/logins.ts'
 import { defaultSettings, urlOf } from './options.ts'
 import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
 import { Call, Write } from './rest/call.ts'
+import type { Permissions } from './rest/call.ts'
+import { bodyOf, checkMediaTypes, hasBody, MEDIA_TYPE, withMediaType } from './rest/messages.ts'
 import { Router } from './rest/router.ts'
 import { allRoutes } from './rest/routes.ts'
 import { SchemaParser } from './rules/schema-parser.ts'
@@ -19,7 +19,7 @@ import { Election } from './store/election.ts'
 import { LogReader } from './store/log-reader.ts'
 import { LogWriter } from './store/log-writer.ts'
 import { prepareTopic } from './store/schemas-topic.ts'
-import { inSlices } from './waiting.ts'
+import { inSlices } from './slices.ts'
 
 /** A node of the schema registry. It starts at once, and serves the connections that `accept` is given. */
 export class Registry implements AsyncDisposable {
@@ -36,7 +36,7 @@ export class Registry implements AsyncDisposable {
   readonly #election: Election
   readonly #writer: LogWriter
   readonly #router: Router
-  readonly #logins: Logins | undefined
+  readonly #logins: Logins<Permissions> | undefined
   readonly #server: HttpServer
   #state: 'loading' | 'ready' | 'closed' | RestError = 'loading'
 
@@ -55,7 +55,10 @@ export class Registry implements AsyncDisposable {
     )
     this.#logins = options.authenticate && new Logins(this.#clock, options.authenticate)
     this.#server = new HttpServer(this.#clock, (request, connection) =>
-      this.#serve(request, connection).catch((error: unknown) => this.#refusal(request, error)),
+      this.#serve(request, connection).then(
+        (reply) => withMediaType(request, reply),
+        (error: unknown) => withMediaType(request, this.#refusal(request, error)),
+      ),
     )
 
     const loaded = Promise.withResolvers<void>()
@@ -94,10 +97,12 @@ export class Registry implements AsyncDisposable {
     const { method = '', url = '', headers } = request
     // The root is the health check. It shows no data.
     const logins = url === '/' && method === 'GET' ? undefined : this.#logins
-    const permissions = logins === undefined ? unrestricted : await logins.permissionsOf(connection, headers.authorization)
+    const login = logins?.permissionsOf(connection, headers.authorization).catch((error: unknown) => Promise.reject(errors.store(error)))
+    const permissions = login === undefined ? unrestricted : await login
+    if (permissions === undefined) throw errors.unauthorized()
     const target = this.#router.find(method, url)
     checkMediaTypes(request)
-    const body = hasBody(request) ? await readBody(request) : ''
+    const body = hasBody(request) ? await bodyOf(request) : ''
     if (this.#state === 'loading') await this.ready.catch((error: unknown) => Promise.reject(errors.store(error)))
     if (this.#state instanceof RestError) throw this.#state
 
@@ -128,7 +133,11 @@ export class Registry implements AsyncDisposable {
   /** The leader checks the client's credential again. A request is forwarded only once. */
   async #forward(leader: NodeAddress, { method = '', url: path = '', headers: given }: IncomingMessage, body: string): Promise<Reply> {
     if (given['x-forward'] === 'true') throw errors.unknownLeader()
-    const headers = { 'x-forward': 'true', ...(given.authorization === undefined ? {} : { authorization: given.authorization }) }
+    const headers = {
+      'content-type': MEDIA_TYPE,
+      'x-forward': 'true',
+      ...(given.authorization === undefined ? {} : { authorization: given.authorization }),
+    }
     const reply = await exchange(this.#options.network, this.#clock, leader, { method, path, headers, body }).catch((error: unknown) => {
       throw errors.forwarding(urlOf(leader), error)
     })

@@ -1,5 +1,5 @@
+import { listOf } from '@samsa/config-value'
 import { int, list } from '../key.ts'
-import { listOf } from '../validator.ts'
 
 /** Keys of a client-metrics subscription (KIP-714). */
 export const clientMetricsKeys = {

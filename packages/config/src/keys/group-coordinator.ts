@@ -1,5 +1,5 @@
+import { atLeast, between, listOf, oneOfIgnoringCase } from '@samsa/config-value'
 import { boolean, className, int, list, long, short, string } from '../key.ts'
-import { atLeast, between, listOf, oneOfIgnoringCase } from '../validator.ts'
 
 /** The group coordinator, for classic, consumer, share and streams groups. */
 export const groupCoordinatorKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, listOf, oneOf, shareOffsetReset } from '@samsa/config-value'
 import { boolean, int, list, long, string } from '../key.ts'
-import { atLeast, listOf, oneOf, shareOffsetReset } from '../validator.ts'
 
 /** Keys of a group (KIP-848, KIP-932, KIP-1071). */
 export const groupKeys = {

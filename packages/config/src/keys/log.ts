@@ -1,5 +1,5 @@
+import { atLeast, between, betweenOr, listOf, oneOf } from '@samsa/config-value'
 import { boolean, double, int, list, long, string, unlimited } from '../key.ts'
-import { atLeast, between, betweenOr, listOf, oneOf } from '../validator.ts'
 
 /** Topics by default, and the logs of partitions. Most are the broker-wide side of a topic key. */
 export const logKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, listOf, oneOf } from '@samsa/config-value'
 import { int, list, long, string } from '../key.ts'
-import { atLeast, listOf, oneOf } from '../validator.ts'
 
 /** Listeners, connections, requests and their limits. */
 export const networkKeys = {

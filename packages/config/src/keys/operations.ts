@@ -1,5 +1,5 @@
+import { atLeast, listOf, nonNullString } from '@samsa/config-value'
 import { className, int, list, long, string, unlimited } from '../key.ts'
-import { atLeast, listOf, nonNullString } from '../validator.ts'
 
 /** Authorization, quotas, metrics, providers. */
 export const operationsKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, between, nonEmptyString } from '@samsa/config-value'
 import { boolean, double, int, long, string, unlimited } from '../key.ts'
-import { atLeast, between, nonEmptyString } from '../validator.ts'
 
 /** Tiered storage. */
 export const remoteStorageKeys = {

@@ -1,5 +1,5 @@
+import { atLeast } from '@samsa/config-value'
 import { boolean, int, long, string } from '../key.ts'
-import { atLeast } from '../validator.ts'
 
 /** Copies on other brokers. */
 export const replicationKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, between, listOf, oneOf, oneOfIgnoringCase } from '@samsa/config-value'
 import { boolean, className, double, int, list, long, password, short, string } from '../key.ts'
-import { atLeast, between, listOf, oneOf, oneOfIgnoringCase } from '../validator.ts'
 
 /** TLS, SASL, delegation tokens. */
 export const securityKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, between, betweenOr, listOf, oneOf, throttledReplicaList } from '@samsa/config-value'
 import { boolean, double, int, list, long, string, unlimited } from '../key.ts'
-import { atLeast, between, betweenOr, listOf, oneOf, throttledReplicaList } from '../validator.ts'
 
 /** Keys of a topic. What a topic does not set comes from the broker keys in `synonyms.ts`. */
 export const topicKeys = {

@@ -1,5 +1,5 @@
+import { atLeast, between } from '@samsa/config-value'
 import { boolean, int, short } from '../key.ts'
-import { atLeast, between } from '../validator.ts'
 
 /** The transaction coordinator and the share coordinator. */
 export const transactionKeys = {

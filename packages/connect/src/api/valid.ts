@@ -1,5 +1,5 @@
-import { atLeast, between, invalidValue, listOf, nonEmptyString, oneOf, oneOfIgnoringCase } from '@samsa/config'
-import type { Validator } from '@samsa/config'
+import { atLeast, between, invalidValue, listOf, nonEmptyString, oneOf, oneOfIgnoringCase } from '@samsa/config-value'
+import type { Validator } from '@samsa/config-value'
 
 /** Validators for `setting`, with the messages of Kafka's ConfigDef. */
 export const valid = {

@@ -1,11 +1,11 @@
 import { GroupCoordinator, KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { Conditions } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { errors, messageOf } from '../errors.ts'
 import { TIMEOUT_MS, urlOf } from '../options.ts'
 import type { NodeAddress, RegistrySettings } from '../options.ts'
-import { Conditions } from '../waiting.ts'
 import { assignmentsFor, encodeIdentity, leaderIn, PROTOCOL } from './election-protocol.ts'
 
 const JOIN = { request: protocol.JoinGroupRequest, response: protocol.JoinGroupResponse }

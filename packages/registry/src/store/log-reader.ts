@@ -1,12 +1,13 @@
 import { Cluster, offsetsFor, PartitionReader } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
+import { Conditions } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import type { Record } from '@samsa/protocol'
 import { errors, messageOf } from '../errors.ts'
 import { TIMEOUT_MS } from '../options.ts'
 import type { Catalog } from '../state/catalog.ts'
 import { decodeRecord, encodeKey } from '../state/records.ts'
-import { Conditions, inSlices } from '../waiting.ts'
+import { inSlices } from '../slices.ts'
 
 const FETCH_WAIT_MS = 2000
 /** A read is answered from memory after this time, even if the cluster is away. */

@@ -1,31 +1,32 @@
 import { request } from 'node:http'
-import type { Clock, Network } from '@samsa/ports'
-import { TIMEOUT_MS } from '../options.ts'
-import type { NodeAddress } from '../options.ts'
+import type { Clock, Network, RemoteAddress } from '@samsa/ports'
 import { ConnectionStream } from './connection-stream.ts'
-import { MEDIA_TYPE, readBody } from './http-server.ts'
+import { readBody } from './http-server.ts'
 import type { Reply } from './http-server.ts'
 
 interface Outgoing {
   readonly method: string
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
+  /** JSON, or empty. */
   readonly body: string
+  /** 30000 by default. */
+  readonly timeoutMs?: number
 }
 
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024
 
-/** Sends one request to another node, on a connection of its own. Rejects if there is no complete response. */
+/** Sends one request, on a connection of its own. Rejects if there is no complete response. */
 export async function exchange(
   network: Network,
   clock: Clock,
-  { host, port }: NodeAddress,
-  { body, ...outgoing }: Outgoing,
+  { host, port }: RemoteAddress,
+  { body, timeoutMs = 30_000, ...outgoing }: Outgoing,
 ): Promise<Reply> {
   const { promise, resolve, reject } = Promise.withResolvers<Reply>()
   const stream = new ConnectionStream((handler) => network.connect({ host, port }, handler))
-  const timer = clock.after(TIMEOUT_MS, () => reject(new Error(`no response within ${TIMEOUT_MS} ms`)))
-  const headers = { 'content-type': MEDIA_TYPE, connection: 'keep-alive', ...outgoing.headers }
+  const timer = clock.after(timeoutMs, () => reject(new Error(`no response within ${timeoutMs} ms`)))
+  const headers = { 'content-type': 'application/json', connection: 'keep-alive', ...outgoing.headers }
   stream.on('error', reject).once('opened', () => stream.uncork())
   stream.cork()
   try {

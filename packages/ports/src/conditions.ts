@@ -1,5 +1,4 @@
-import type { Clock } from '@samsa/ports'
-import { SHARE_MS } from '@samsa/wire'
+import type { Clock } from './clock.ts'
 
 /** Lets callers wait for a condition on state that another task changes. */
 export class Conditions {
@@ -40,19 +39,5 @@ export class Conditions {
   close(): void {
     this.#isClosed = true
     this.changed()
-  }
-}
-
-const ITEMS_PER_CLOCK_READ = 32
-
-/** Visits all items, and lets other clients run between slices of the work. */
-export async function inSlices<T>(clock: Clock, items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-  let count = 0
-  let endMs = clock.monotonicMs() + SHARE_MS
-  for (const item of items) {
-    visit(item)
-    if (++count % ITEMS_PER_CLOCK_READ !== 0 || clock.monotonicMs() < endMs) continue
-    await new Promise<void>((resolve) => clock.after(0, resolve))
-    endMs = clock.monotonicMs() + SHARE_MS
   }
 }

@@ -2,20 +2,17 @@ import { createServer } from 'node:http'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Clock, Connection, ConnectionHandler, Timer } from '@samsa/ports'
-import { errors } from '../errors.ts'
 import { ConnectionStream } from './connection-stream.ts'
 
 export interface Reply {
   readonly status: number
   readonly body: string
+  /** Names and values in turn. */
+  readonly headers?: readonly string[]
 }
 
 type Serve = (request: IncomingMessage, connection: Connection) => Promise<Reply>
 
-export const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
-const MEDIA_TYPES = [MEDIA_TYPE, 'application/vnd.schemaregistry+json', 'application/json']
-/** Twice the largest record, for the white space that the canonical form drops. */
-const MAX_BODY_BYTES = 2 * 1024 * 1024
 /** A connection is closed if no request begins between two sweeps. */
 const SWEEP_MS = 120_000
 
@@ -52,12 +49,13 @@ export class HttpServer {
     const client = this.#clients.get(request.socket)
     if (client === undefined) return
     client.isIdle = false
-    const { status, body } = await this.#serve(request, client.connection)
-    const headers = ['Content-Type', acceptedType(request) ?? MEDIA_TYPE, 'Content-Length', String(Buffer.byteLength(body))]
+    const { status, body, headers: given = [] } = await this.#serve(request, client.connection)
+    const headers = [...given]
+    if (status !== 204) headers.push('Content-Length', String(Buffer.byteLength(body)))
     if (status === 401) headers.push('WWW-Authenticate', 'Basic realm="Samsa", charset="UTF-8"')
     response.sendDate = false
     await this.#endOfTurn()
-    response.writeHead(status, status === 204 ? [] : headers).end(body)
+    response.writeHead(status, headers).end(body)
   }
 
   /** The responses of one turn of the event loop are sent together, which wakes their clients less often. */
@@ -79,35 +77,20 @@ export class HttpServer {
   }
 }
 
-function acceptedType({ headers: { accept } }: IncomingMessage): string | undefined {
-  if (!accept) return MEDIA_TYPE
-  const ranges = accept.toLowerCase()
-  return MEDIA_TYPES.find((type) => ranges.includes(type)) ?? (/(?:\*|application)\/\*/.test(ranges) ? MEDIA_TYPE : undefined)
-}
-
-export function hasBody({ method }: IncomingMessage): boolean {
-  return method === 'POST' || method === 'PUT'
-}
-
-export function checkMediaTypes(request: IncomingMessage): void {
-  const sent = hasBody(request) ? request.headers['content-type']?.split(';')[0]?.trim().toLowerCase() : undefined
-  if (sent !== undefined && sent !== 'application/octet-stream' && !MEDIA_TYPES.includes(sent)) throw errors.unsupportedMediaType()
-  // A browser lets any web page post to loopback, as long as the request has no JSON media type.
-  if (sent === undefined && hasBody(request) && request.headers.origin !== undefined) throw errors.unsupportedMediaType()
-  if (acceptedType(request) === undefined) throw errors.notAcceptable()
-}
-
-export function readBody(message: IncomingMessage, maxBytes = MAX_BODY_BYTES): Promise<string> {
+/** Rejects with a RangeError if the body is longer than `maxBytes`. */
+export function readBody(message: IncomingMessage, maxBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let bytes = 0
-    const broken = (): void => reject(errors.badRequest('The connection was closed before the end of the body'))
+    const broken = (): void => reject(new Error('The connection was closed before the end of the body'))
     if (message.destroyed) broken()
     message.on('error', broken)
     message.on('data', (chunk: Buffer) => {
       bytes += chunk.length
       if (bytes <= maxBytes) chunks.push(chunk)
     })
-    message.on('end', () => (bytes <= maxBytes ? resolve(Buffer.concat(chunks).toString()) : reject(errors.tooLarge())))
+    message.on('end', () =>
+      bytes <= maxBytes ? resolve(Buffer.concat(chunks).toString()) : reject(new RangeError(`The body is longer than ${maxBytes} bytes`)),
+    )
   })
 }

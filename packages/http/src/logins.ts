@@ -1,26 +1,37 @@
 import { hash } from 'node:crypto'
 import type { Clock, Connection } from '@samsa/ports'
-import { errors } from '../errors.ts'
-import type { Authenticate, Caller } from '../options.ts'
-import type { Permissions } from '../rest/call.ts'
+
+/** A client that has logged in. */
+export interface Caller<Permissions> {
+  /** Returns the permissions for one request. */
+  access(): Permissions
+  /** When its credential expires, in milliseconds since the epoch. */
+  readonly expiresAtMs?: number | undefined
+}
+
+/** Checks a client's certificate or its Authorization header. Resolves to undefined if the client is refused. */
+export type Authenticate<Permissions> = (
+  connection: Connection,
+  authorization: string | undefined,
+) => Promise<Caller<Permissions> | undefined>
 
 /** A changed password or a removed user takes effect after this time. */
 const REMEMBER_MS = 10_000
 
 /** Remembers successful logins, because HTTP sends the credential with every request and a check takes milliseconds. */
-export class Logins {
+export class Logins<Permissions> {
   readonly #clock: Clock
-  readonly #authenticate: Authenticate
-  readonly #callers = new Map<string, Promise<Caller | undefined>>()
+  readonly #authenticate: Authenticate<Permissions>
+  readonly #callers = new Map<string, Promise<Caller<Permissions> | undefined>>()
   #forgetAtMs = 0
 
-  constructor(clock: Clock, authenticate: Authenticate) {
+  constructor(clock: Clock, authenticate: Authenticate<Permissions>) {
     this.#clock = clock
     this.#authenticate = authenticate
   }
 
-  /** Rejects with status 401 if the client is refused. */
-  async permissionsOf(connection: Connection, authorization: string | undefined): Promise<Permissions> {
+  /** Resolves to undefined if the client is refused. Rejects if the login cannot be checked. */
+  async permissionsOf(connection: Connection, authorization: string | undefined): Promise<Permissions | undefined> {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#forgetAtMs) {
       this.#callers.clear()
@@ -31,10 +42,10 @@ export class Logins {
     this.#callers.set(key, login)
     const caller = await login.catch((error: unknown) => {
       this.#callers.delete(key)
-      throw errors.store(error)
+      throw error
     })
     if (caller !== undefined && this.#clock.nowMs() < (caller.expiresAtMs ?? Infinity)) return caller.access()
     this.#callers.delete(key)
-    throw errors.unauthorized()
+    return undefined
   }
 }

@@ -1,0 +1,3 @@
+export * from './config-exception.ts'
+export * from './validator.ts'
+export * from './value.ts'

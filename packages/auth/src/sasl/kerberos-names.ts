@@ -1,4 +1,4 @@
-import { javaPattern, javaReplacement } from '../java-regex.ts'
+import { javaPattern, javaReplacement } from '@samsa/stdx'
 import { SaslConfigError } from './jaas.ts'
 
 /** Takes the realm followed by the components of a principal. Returns undefined if the rule does not apply. */

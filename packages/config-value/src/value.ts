@@ -83,7 +83,7 @@ function saturate(exact: bigint): number {
   return Number(exact)
 }
 
-function parseJavaDouble(text: string): number | undefined {
+export function parseJavaDouble(text: string): number | undefined {
   const match = /^([+-]?)(NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)[dDfF]?$/.exec(text)
   if (match === null) return undefined
   const magnitude = match[2] === 'NaN' ? Number.NaN : Number(match[2])

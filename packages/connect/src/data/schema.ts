@@ -129,3 +129,6 @@ const fieldsByName = perSchema((schema: StructSchema) => new Map(schema.fields.m
 export function fieldOf(schema: StructSchema, name: string): Field | undefined {
   return fieldsByName(schema).get(name)
 }
+
+/** Stands for the items, keys or values of a header such as `[1,"a"]`, which have no common schema. Treat them as values without one. */
+export const mixedSchema: Schema = Schema.string({ optional: true, name: 'samsa.connect.Mixed' })

@@ -124,3 +124,17 @@ export function sized(type: SchemaType | undefined, value: Value): Value {
 export function unsized(value: Value): Value {
   return value instanceof SizedNumber ? value.value : value
 }
+
+/** Turns structs, and maps with string keys, into objects, and other maps into pairs. Bigints, bytes, dates and decimals stay. */
+export function toPlain(value: Value): unknown {
+  if (value instanceof Struct) return Object.fromEntries(value.schema.fields.map((field) => [field.name, toPlain(value.get(field, false))]))
+  if (isList(value)) return value.map(toPlain)
+  const map = asMap(value)
+  if (map === undefined) return unsized(value)
+  const pairs = Array.from(map, (pair) => pair.map(toPlain))
+  return pairs.every(([key]) => typeof key === 'string') ? Object.fromEntries(pairs) : pairs
+}
+
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+}

@@ -1,0 +1,97 @@
+import type { HeaderConverter } from '../../api/converter.ts'
+import { setting } from '../../api/settings.ts'
+import { valid } from '../../api/valid.ts'
+import { perSchema } from '../../data/schema.ts'
+import type { Schema } from '../../data/schema.ts'
+import type { SchemaAndValue } from '../../data/value.ts'
+import { NOTHING, universalConverter } from '../plugin.ts'
+import { cursorAt, EnvelopeReader } from './envelope.ts'
+import { jsonReader } from './reader.ts'
+import { schemaFromJson, schemaToJson } from './schema-text.ts'
+import { toJsonText } from './writer.ts'
+import type { JsonOptions } from './writer.ts'
+
+const schemas = { group: 'Schemas', importance: 'HIGH', width: 'MEDIUM' } as const
+const serialization = { group: 'Serialization', importance: 'LOW', width: 'MEDIUM' } as const
+
+const settings = {
+  'schemas.enable': setting.boolean({
+    default: true,
+    doc: 'Whether each record is an envelope of `schema` and `payload`.',
+    ...schemas,
+    order: 0,
+    displayName: 'Enable Schemas',
+  }),
+  'schemas.cache.size': setting.int({
+    default: 1000,
+    doc: 'How many parsed schemas are kept.',
+    ...schemas,
+    order: 1,
+    displayName: 'Schema Cache Size',
+  }),
+  'schema.content': setting.string({
+    default: null,
+    doc: 'The schema with which a sink reads records that have no envelope (KIP-1054). It needs `schemas.enable=true`.',
+    ...schemas,
+    order: 2,
+    displayName: 'Schema Content',
+  }),
+  'decimal.format': setting.choice(['BASE64', 'NUMERIC'], {
+    default: 'BASE64',
+    valid: valid.oneOfIgnoringCase('BASE64', 'NUMERIC'),
+    recommended: [],
+    doc: 'How decimals are written. Both forms are read.',
+    ...serialization,
+    order: 0,
+    displayName: 'Decimal Format',
+  }),
+  'replace.null.with.default': setting.boolean({
+    default: true,
+    doc: 'Whether null becomes the default of its schema.',
+    ...serialization,
+    order: 1,
+    displayName: 'Replace null with default',
+  }),
+}
+
+export const jsonConverter = universalConverter('json.JsonConverter', settings, (config) => {
+  const { 'schemas.enable': enveloped, 'schema.content': content, 'replace.null.with.default': useDefaults } = config
+  const options = { decimalFormat: config['decimal.format'], useDefaults }
+  const fixedSchema = content ? schemaFromJson(content, options) : null
+  const envelopes = enveloped && fixedSchema === null ? new EnvelopeReader(config['schemas.cache.size'], useDefaults) : undefined
+  const readBare = bareReader(enveloped ? fixedSchema : null, useDefaults)
+  const writeEnvelope = envelopeWriter(options)
+  return {
+    read: (bytes) => (bytes === null ? NOTHING : (envelopes?.read(bytes) ?? readBare(bytes))),
+    write(schema, value) {
+      if (schema === null && value === null) return null
+      return enveloped ? writeEnvelope(schema, value) : toJsonText(schema, value, options)
+    },
+  }
+})
+
+function envelopeWriter(options: JsonOptions): HeaderConverter['write'] {
+  const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${schemaToJson(schema, options)},"payload":`))
+  return (schema, value) => {
+    const rest = `${toJsonText(schema, value, options)}}`
+    if (schema === null) return `{"schema":null,"payload":${rest}`
+    const prefix = prefixOf(schema)
+    const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(rest))
+    bytes.set(prefix)
+    bytes.write(rest, prefix.length)
+    return bytes
+  }
+}
+
+/** Like Jackson, it ignores text after the first value, unless that text continues a number or a word. */
+function bareReader(schema: Schema | null, useDefaults: boolean): (bytes: Buffer) => SchemaAndValue {
+  const read = jsonReader(schema, useDefaults)
+  return (bytes) => {
+    const cursor = cursorAt(bytes)
+    if (schema === null && cursor.peek() < 0) return NOTHING
+    const value = read(cursor)
+    const { text, at } = cursor
+    if (at < text.length && /\d\S|[el]\w/.test(text.slice(at - 1, at + 1))) cursor.fail('the end of the value')
+    return { schema, value }
+  }
+}

@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { ProducerRecord } from '@samsa/client'
+import { surroundings } from '../../test/context.ts'
+import { converters, DataError, defineTransform, predicates, RetriableError, Schema, toPlain, transforms } from '../index.ts'
+import type { Properties, Transform } from '../index.ts'
+import type { ConsumedRecord } from './dead-letters.ts'
+import type { PipelineSetup } from './setup.ts'
+import { sinkPipeline } from './sink-pipeline.ts'
+import { sourcePipeline } from './source-pipeline.ts'
+
+const tolerant = { 'errors.tolerance': 'all' }
+const queue = { 'errors.deadletterqueue.topic.name': 'dead', 'errors.deadletterqueue.context.headers.enable': 'true' }
+const own = { transforms: 'own', 'transforms.own.type': 'Own' }
+
+/** Time only passes in `sleep`. */
+function setupOf(properties: Properties, transform: Transform = (record) => record) {
+  const plugins = [
+    ...converters,
+    ...transforms,
+    ...predicates,
+    defineTransform({ className: 'test.Own', settings: {}, create: () => transform }),
+  ]
+  const pauses: number[] = []
+  const logged: unknown[] = []
+  const stop = new AbortController()
+  const now = (): number => pauses.reduce((sum, ms) => sum + ms, 1)
+  const setup: PipelineSetup = {
+    connectorName: 'c',
+    taskId: 3,
+    properties,
+    workerProperties: { 'key.converter': 'StringConverter', 'value.converter': 'JsonConverter', 'value.converter.schemas.enable': 'false' },
+    find: (kind, name) => plugins.find((plugin) => plugin.kind === kind && plugin.className.endsWith(`.${name}`)),
+    log: { ...surroundings.log, error: (_message, fields) => void logged.push(fields) },
+    world: { ...surroundings.world, clock: { ...surroundings.world.clock, nowMs: now, monotonicMs: now } },
+    signal: stop.signal,
+    sleep: async (ms) => void pauses.push(ms),
+  }
+  return { ...setup, pauses, logged, stop }
+}
+
+async function sinkOf(setup: PipelineSetup, acknowledge = async () => {}) {
+  const letters: ProducerRecord[] = []
+  const send = (letter: ProducerRecord): Promise<void> => {
+    letters.push(letter)
+    return acknowledge()
+  }
+  return { letters, sink: await sinkPipeline(setup, async () => send) }
+}
+
+const consumed = (value: string): ConsumedRecord => ({
+  topic: 'in',
+  partition: 1,
+  offset: 7,
+  timestamp: 99,
+  key: Buffer.from('k'),
+  value: Buffer.from(value),
+  headers: [{ key: 'h', value: Buffer.from('007') }],
+})
+
+function failing(times: number): Transform {
+  return (record) => {
+    if (times-- > 0) throw new RetriableError('later')
+    return record
+  }
+}
+
+test('a source record passes its transforms in order, without a promise', async () => {
+  const source = await sourcePipeline(
+    setupOf({
+      transforms: 'drop, wrap',
+      'transforms.drop.type': 'Filter',
+      'transforms.drop.predicate': 'p',
+      'transforms.drop.negate': 'true',
+      'predicates.p.type': 'HasHeaderKey',
+      'predicates.p.name': 'h',
+      'transforms.wrap.type': 'HoistField$Value',
+      'transforms.wrap.field': 'line',
+    }),
+  )
+  assert.equal(source.convert({ topic: 't', value: 'a' }), undefined)
+  assert.deepEqual(
+    source.convert({ topic: 't', key: 1, value: { n: 2 }, timestamp: 5, headers: [{ key: 'h', schema: Schema.float64(), value: 1 }] }),
+    { topic: 't', partition: undefined, timestampMs: 5, key: '1', value: '{"line":{"n":2}}', headers: [{ key: 'h', value: '1.0' }] },
+  )
+})
+
+test("a converter's keys come from where its class is named", async () => {
+  const written = async (properties: Properties) =>
+    (await (await sourcePipeline(setupOf(properties))).convert({ topic: 't', value: 1 }))?.value
+  assert.equal(await written({ 'value.converter.schemas.enable': 'true' }), '1')
+  assert.equal(await written({ 'value.converter': 'JsonConverter' }), '{"schema":null,"payload":1}')
+  await assert.rejects(written({ 'value.converter': 'Nope' }), /value.converter: Class Nope could not be found/)
+})
+
+test('without tolerance a bad record fails the task, and the error names it', async () => {
+  const { sink } = await sinkOf(setupOf({}))
+  await assert.rejects(async () => sink.convert(consumed('{"a"')), /VALUE_CONVERTER for in-1 at offset 7: .*position 4: expected ':'/)
+  assert.equal(sink.reportError, undefined)
+})
+
+test('a dead letter has the original bytes and the headers of KIP-298', async () => {
+  const { sink, letters } = await sinkOf(setupOf({ ...tolerant, ...queue, ...own }, async (record) => ({ ...record, topic: 'routed' })))
+  const record = (await sink.convert(consumed('{"a": 1}')))!
+  assert.deepEqual([record.topic, record.originalTopic, toPlain(record.value), record.headers[0]?.value], ['routed', 'in', { a: 1n }, 7])
+  sink.reportError?.(record, new DataError('refused'))
+  const { headers = [], ...letter } = letters[0]!
+  assert.deepEqual(letter, { topic: 'dead', key: Buffer.from('k'), value: Buffer.from('{"a": 1}'), timestampMs: 99 })
+  assert.deepEqual(
+    headers.map(({ key, value }) => `${key.replace('__connect.errors', '')}=${String(value).split('\n')[0]}`),
+    [
+      'h=007',
+      '.topic=in',
+      '.partition=1',
+      '.offset=7',
+      '.connector.name=c',
+      '.task.id=3',
+      '.stage=TASK_PUT',
+      '.class.name=org.apache.kafka.connect.sink.SinkTask',
+      '.exception.class.name=org.apache.kafka.connect.errors.DataException',
+      '.exception.message=refused',
+      '.exception.stacktrace=DataError: refused',
+    ],
+  )
+})
+
+test('no commit passes a record whose dead letter is not acknowledged', async () => {
+  const answer = Promise.withResolvers<void>()
+  const { sink } = await sinkOf(setupOf({ ...tolerant, ...queue }), () => answer.promise)
+  assert.equal(await sink.convert(consumed('broken')), undefined)
+  const flushed = sink.flush()
+  setImmediate(() => answer.reject(new Error('too large')))
+  await assert.rejects(flushed, /in-1 at offset 7 to the dead-letter topic dead: Error: too large/)
+  await assert.rejects(sink.flush(), /too large/)
+})
+
+test('a reported record fails an intolerant task even if the connector catches the error', async () => {
+  const { sink } = await sinkOf(setupOf(queue))
+  const record = (await sink.convert(consumed('1')))!
+  assert.throws(() => sink.reportError?.(record, 'no'), /Tolerance exceeded/)
+  await assert.rejects(sink.flush(), /Tolerance exceeded/)
+})
+
+test('retries double their pause up to the limit', async () => {
+  const setup = setupOf({ ...own, 'errors.retry.timeout': '-1', 'errors.retry.delay.max.ms': '1200' }, failing(40))
+  const source = await sourcePipeline(setup)
+  assert.equal((await source.convert({ topic: 't', value: 1 }))?.value, '1')
+  assert.deepEqual([setup.pauses.slice(0, 3), Math.max(...setup.pauses), source.counters['total-retries']], [[300, 600, 1200], 1200, 40])
+})
+
+test('retries end at their timeout, and other errors are not retried', async () => {
+  const setup = setupOf({ ...own, ...tolerant, 'errors.retry.timeout': '1000' }, failing(Infinity))
+  const { sink } = await sinkOf(setup)
+  for (const value of ['broken', '1']) assert.equal(await sink.convert(consumed(value)), undefined)
+  assert.deepEqual([setup.pauses, sink.counters['total-records-skipped']], [[300, 600, 100], 2])
+})
+
+test('a stop during retries does not skip the record', async () => {
+  const setup = setupOf({ ...own, ...tolerant, ...queue, 'errors.retry.timeout': '-1' }, failing(Infinity))
+  const { sink, letters } = await sinkOf(setup)
+  const converted = sink.convert(consumed('1'))
+  setup.stop.abort()
+  await assert.rejects(async () => converted, { name: 'AbortError' })
+  assert.deepEqual(letters, [])
+})
+
+test('the error log shows content only on request', async () => {
+  for (const shown of [true, false]) {
+    const setup = setupOf({ ...tolerant, 'errors.log.enable': 'true', 'errors.log.include.messages': String(shown) })
+    const source = await sourcePipeline(setup)
+    source.produceFailed({ topic: 't', value: 'private' }, new Error('too large'))
+    assert.match(JSON.stringify(setup.logged), /KAFKA_PRODUCE.*too large/)
+    assert.equal(JSON.stringify(setup.logged).includes('private'), shown)
+  }
+})

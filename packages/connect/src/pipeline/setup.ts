@@ -1,0 +1,85 @@
+import { ConfigException } from '@samsa/config-value'
+import type { PluginDescription, TaskContext } from '../api/connector.ts'
+import type { Converter, ConverterPlugin, HeaderConverter, HeaderConverterPlugin } from '../api/converter.ts'
+import { parseSettings, setting, withPrefix } from '../api/settings.ts'
+import type { Properties } from '../api/settings.ts'
+import type { Predicate, PredicatePlugin, Transform, TransformPlugin } from '../api/transform.ts'
+
+/** What a task needs to build its pipeline. `properties` are those of the connector. */
+export interface PipelineSetup extends Pick<TaskContext, 'connectorName' | 'taskId' | 'properties' | 'log' | 'world' | 'signal' | 'sleep'> {
+  /** Holds the converters that apply where the connector names none. */
+  readonly workerProperties: Properties
+  /** Finds a plugin of this kind by any of its names. */
+  readonly find: (kind: keyof Plugins, name: string) => PluginDescription | undefined
+}
+
+interface Plugins {
+  readonly converter: ConverterPlugin
+  readonly header_converter: HeaderConverterPlugin
+  readonly transformation: TransformPlugin
+  readonly predicate: PredicatePlugin
+}
+
+/** A configured plugin, with the name that error reports give it. */
+export interface Named<T> {
+  readonly className: string
+  readonly instance: T
+}
+
+export interface Converters {
+  readonly key: Named<Converter>
+  readonly value: Named<Converter>
+  readonly header: Named<HeaderConverter>
+}
+
+function pluginAt<K extends keyof Plugins>({ find }: PipelineSetup, kind: K, properties: Properties, key: string): Plugins[K] {
+  const name = properties[key]?.trim()
+  if (name === undefined) throw new ConfigException(`Missing required configuration "${key}" which has no default value.`)
+  const plugin = find(kind, name)
+  if (plugin?.kind !== kind) throw new ConfigException(`Invalid value ${name} for configuration ${key}: Class ${name} could not be found.`)
+  return plugin as Plugins[K]
+}
+
+function argumentsOf({ settings }: PluginDescription, properties: Properties, { log, world }: PipelineSetup) {
+  return [parseSettings(settings, properties), { properties, log, world }] as const
+}
+
+/** As in Apache Kafka, the keys of a converter come from the same place as its class: the connector, or else the worker. */
+export async function convertersOf(setup: PipelineSetup): Promise<Converters> {
+  const choose = <K extends keyof Plugins>(kind: K, part: keyof Converters) => {
+    const key = `${part}.converter`
+    const source = key in setup.properties ? setup.properties : { 'header.converter': 'SimpleHeaderConverter', ...setup.workerProperties }
+    const plugin = pluginAt(setup, kind, source, key)
+    return { plugin, given: argumentsOf(plugin, { ...withPrefix(source, `${key}.`), 'converter.type': part }, setup) }
+  }
+  const [key, value, header] = [choose('converter', 'key'), choose('converter', 'value'), choose('header_converter', 'header')]
+  return {
+    key: { className: key.plugin.className, instance: await key.plugin.create(...key.given) },
+    value: { className: value.plugin.className, instance: await value.plugin.create(...value.given) },
+    header: { className: header.plugin.className, instance: await header.plugin.create(...header.given) },
+  }
+}
+
+const conditionSettings = {
+  predicate: setting.string({ default: '', doc: 'The alias of the predicate that selects the records for this transform.' }),
+  negate: setting.boolean({ default: false, doc: 'Whether the transform applies to the records that the predicate refuses.' }),
+}
+
+/** The connector's transforms in order, each with its predicate. */
+export function transformsOf(setup: PipelineSetup): Named<Transform>[] {
+  const aliases = (setup.properties['transforms'] ?? '').split(',').map((alias) => alias.trim())
+  return [...new Set(aliases)].filter(Boolean).map((alias): Named<Transform> => {
+    const plugin = pluginAt(setup, 'transformation', setup.properties, `transforms.${alias}.type`)
+    const properties = withPrefix(setup.properties, `transforms.${alias}.`)
+    const transform = plugin.create(...argumentsOf(plugin, properties, setup))
+    const { predicate, negate } = parseSettings(conditionSettings, properties)
+    if (predicate === '') return { className: plugin.className, instance: transform }
+    const matches = predicateOf(setup, predicate)
+    return { className: plugin.className, instance: (record) => (matches(record) === negate ? record : transform(record)) }
+  })
+}
+
+function predicateOf(setup: PipelineSetup, alias: string): Predicate {
+  const plugin = pluginAt(setup, 'predicate', setup.properties, `predicates.${alias}.type`)
+  return plugin.create(...argumentsOf(plugin, withPrefix(setup.properties, `predicates.${alias}.`), setup))
+}

@@ -1,0 +1,93 @@
+import type { OutgoingHeader } from '@samsa/client'
+import type { Awaitable } from '../api/connector.ts'
+import type { Converted } from '../api/converter.ts'
+import type { SourceRecord } from '../data/record.ts'
+import { displayText } from '../text/display.ts'
+import { errorCounters, ErrorPolicy, storing } from './error-policy.ts'
+import type { ErrorCounters, Step } from './error-policy.ts'
+import { convertersOf, transformsOf } from './setup.ts'
+import type { Converters, PipelineSetup } from './setup.ts'
+
+/** A source record after its transforms and converters. */
+export interface OutgoingRecord {
+  readonly topic: string
+  readonly partition: number | undefined
+  readonly timestampMs: number | undefined
+  key: Converted
+  value: Converted
+  headers: readonly OutgoingHeader[] | undefined
+}
+
+export interface SourcePipeline {
+  readonly counters: Readonly<ErrorCounters>
+  /** Returns undefined for a record that was filtered or skipped. Rejects if the task has to fail, or stops during retries. */
+  convert(record: SourceRecord): Awaitable<OutgoingRecord | undefined>
+  /** Reports a record that the producer could not write (KIP-779). Throws unless `errors.tolerance=all`. */
+  produceFailed(record: SourceRecord, error: unknown): void
+}
+
+/** Builds the transforms and converters of a source task. Throws ConfigException. */
+export async function sourcePipeline(setup: PipelineSetup): Promise<SourcePipeline> {
+  const counters = errorCounters()
+  const policy = new ErrorPolicy<SourceRecord>(setup, {
+    counters,
+    position: ({ sourcePartition = null, sourceOffset = null }) => `${displayText(sourcePartition)} at ${displayText(sourceOffset)}`,
+    content: ({ topic, key = null, value }) => ({ topic, key: displayText(key), value: displayText(value) }),
+  })
+  const transforms = transformsOf(setup).map(({ className, instance }): Step<SourceRecord, SourceRecord> => ({
+    stage: 'TRANSFORMATION',
+    className,
+    run: instance,
+  }))
+  const converters = converterSteps(await convertersOf(setup))
+  const write = (record: SourceRecord | undefined): Awaitable<OutgoingRecord | undefined> => {
+    if (record === undefined) return undefined
+    const { topic, partition, timestamp } = record
+    const timestampMs = timestamp === -1 ? undefined : timestamp
+    return policy.run(converters, { topic, partition, timestampMs, key: null, value: null, headers: undefined }, record)
+  }
+  return {
+    counters,
+    convert(record) {
+      if (transforms.length === 0) return write(record)
+      const transformed = policy.run(transforms, record, record)
+      return transformed instanceof Promise ? transformed.then(write) : write(transformed)
+    },
+    produceFailed: (record, error) =>
+      policy.fail(record, { stage: 'KAFKA_PRODUCE', className: 'org.apache.kafka.connect.runtime.WorkerSourceTask' }, error),
+  }
+}
+
+function converterSteps({ key, value, header }: Converters): Step<OutgoingRecord, SourceRecord>[] {
+  return [
+    {
+      stage: 'HEADER_CONVERTER',
+      className: header.className,
+      run(outgoing, { headers }) {
+        outgoing.headers = headers?.map((each) => ({ key: each.key, value: header.instance.write(each.schema, each.value) }))
+        return outgoing
+      },
+    },
+    {
+      stage: 'KEY_CONVERTER',
+      className: key.className,
+      run: (outgoing, record) => storing(outgoing, key.instance.write(record.keySchema ?? null, record.key ?? null, record.topic), setKey),
+    },
+    {
+      stage: 'VALUE_CONVERTER',
+      className: value.className,
+      run: (outgoing, record) =>
+        storing(outgoing, value.instance.write(record.valueSchema ?? null, record.value ?? null, record.topic), setValue),
+    },
+  ]
+}
+
+function setKey(outgoing: OutgoingRecord, key: Converted): OutgoingRecord {
+  outgoing.key = key
+  return outgoing
+}
+
+function setValue(outgoing: OutgoingRecord, value: Converted): OutgoingRecord {
+  outgoing.value = value
+  return outgoing
+}

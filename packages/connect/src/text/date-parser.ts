@@ -1,0 +1,130 @@
+import { DAY_MS } from '../data/dates.ts'
+import { dayOf, modulo, monthNames, sundayOf, weekdayNames, weekdayOf } from './calendar.ts'
+
+/** Literal text, or a run of one pattern letter. */
+export type PatternPart = string | PatternField
+
+interface PatternField {
+  readonly letter: string
+  readonly width: number
+}
+
+/** The numbers that were read, by pattern letter, in the order of the text. */
+type Fields = Map<string, number>
+type Reading = readonly [value: number, length: number] | undefined
+
+/** Letters that set the same field as another letter. */
+const synonyms: Readonly<Record<string, string>> = { L: 'M', u: 'E', k: 'H', h: 'K', z: 'Z', X: 'Z' }
+/** The number that stands for 0 in a field that counts from 1. */
+const zeros: Readonly<Record<string, number>> = { u: 7, k: 24, h: 12 }
+
+// oxfmt-ignore
+const zoneHours: Readonly<Record<string, number>> = {
+  UTC: 0, GMT: 0, 'COORDINATED UNIVERSAL TIME': 0, WET: 0, WEST: 1, BST: 1, CET: 1, CEST: 2, EET: 2, EEST: 3, MSK: 3, JST: 9, KST: 9,
+  AEST: 10, AEDT: 11, EST: -5, EDT: -4, CST: -6, CDT: -5, MST: -7, MDT: -6, PST: -8, PDT: -7, HST: -10,
+}
+
+export function parseDate(parts: readonly PatternPart[], text: string, nowMs: number): number | undefined {
+  const fields: Fields = new Map()
+  let shortYear: string | undefined
+  let rest = text
+  for (const [index, part] of parts.entries()) {
+    if (typeof part === 'string') {
+      if (!rest.startsWith(part)) return undefined
+      rest = rest.slice(part.length)
+      continue
+    }
+    // Only a number that another number follows directly is limited to its width.
+    const limited = isNumeric(part) && isNumeric(parts[index + 1])
+    if (limited && rest.length < part.width) return undefined
+    const start = Math.max(0, rest.search(/[^ \t]/))
+    const reading = readField(part, rest.slice(start, limited ? part.width : undefined))
+    if (reading === undefined) return undefined
+    const [value, length] = reading
+    const { letter, width } = part
+    if ('yY'.includes(letter) && width <= 2 && length === 2 && value >= 0) shortYear = letter
+    fields.set(synonyms[letter] ?? letter, value === zeros[letter] ? 0 : value)
+    rest = rest.slice(start + length)
+  }
+  if (rest === text) return undefined
+  return shortYear === undefined ? instantOf(fields) : inCenturyAround(nowMs, fields, shortYear)
+}
+
+function isNumeric(part: PatternPart | undefined): boolean {
+  return typeof part === 'object' && ('ML'.includes(part.letter) ? part.width < 3 : !'GEazZX'.includes(part.letter))
+}
+
+function readField(field: PatternField, text: string): Reading {
+  if (isNumeric(field)) {
+    const digits = /^-?\d{1,15}/.exec(text)?.[0]
+    return digits === undefined ? undefined : [Number(digits) | 0, digits.length]
+  }
+  const { letter, width } = field
+  if (letter === 'G') return readName(['BC', 'AD'], text)
+  if (letter === 'a') return readName(['AM', 'PM'], text)
+  if (letter === 'E') return readName(weekdayNames, text)
+  if (letter === 'M' || letter === 'L') return readName(monthNames, text, 1)
+  if (letter === 'X')
+    return text.startsWith('Z') ? [0, 1] : readOffset([/^([+-])(\d\d)/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/][width - 1]!, text)
+  if (/^GMT[+-]/i.test(text)) return readOffset(/^GMT([+-])(\d\d?):(\d\d)/i, text)
+  const zone = Object.entries(zoneHours).find(([name]) => text.toUpperCase().startsWith(name))
+  return zone === undefined ? readOffset(/^([+-])(\d\d)(\d\d)/, text) : [zone[1] * 60, zone[0].length]
+}
+
+function readName(names: readonly string[], text: string, first = 0): Reading {
+  for (const [index, name] of names.entries()) {
+    const found = [name, name.slice(0, 3)].find((form) => text.toLowerCase().startsWith(form.toLowerCase()))
+    if (found !== undefined) return [first + index, found.length]
+  }
+  return undefined
+}
+
+/** Reads minutes east of Greenwich. */
+function readOffset(form: RegExp, text: string): Reading {
+  const [all, sign, hours, minutes = 0] = form.exec(text) ?? []
+  if (all === undefined || Number(hours) > 23 || Number(minutes) > 59) return undefined
+  return [(sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)), all.length]
+}
+
+function inCenturyAround(nowMs: number, fields: Fields, letter: string): number {
+  const now = new Date(nowMs)
+  const firstYear = now.getUTCFullYear() - 80
+  const year = firstYear + modulo(fields.get(letter)! - firstYear, 100)
+  const ms = instantOf(fields.set(letter, year))
+  return year === firstYear && ms < now.setUTCFullYear(firstYear) ? instantOf(fields.set(letter, year + 100)) : ms
+}
+
+/** Where fields contradict each other, the last one in the text decides. */
+function lastOf(fields: Fields, letters: string): string | undefined {
+  return [...fields.keys()].findLast((letter) => letters.includes(letter))
+}
+
+function instantOf(fields: Fields): number {
+  const get = (letter: string): number => fields.get(letter) ?? 0
+  const twelveHours = !fields.has('H') || (fields.has('K') && fields.has('a') && lastOf(fields, 'HKa') !== 'H')
+  const hour = twelveHours ? get('K') + 12 * get('a') : get('H')
+  return dayFrom(fields) * DAY_MS + ((hour * 60 + get('m') - get('Z')) * 60 + get('s')) * 1000 + get('S')
+}
+
+function dayFrom(fields: Fields): number {
+  const get = (letter: string): number => fields.get(letter) ?? 1
+  const weekday = fields.get('E') ?? 0
+  const inWeek = (first: number, week: number): number => sundayOf(first) + 7 * (week - 1) + weekday
+  if (lastOf(fields, 'yY') === 'Y') return inWeek(dayOf(get('Y'), 0, 1), get('w'))
+  const yearOfEra = fields.get('y') ?? 1970
+  const year = get('G') === 1 ? yearOfEra : 1 - yearOfEra
+  const firstOfMonth = dayOf(year, get('M') - 1, 1)
+  switch (lastOf(fields, fields.has('E') ? 'dDwWF' : 'dD') ?? lastOf(fields, 'wWFE')) {
+    case 'D':
+      return dayOf(year, 0, get('D'))
+    case 'w':
+      return inWeek(dayOf(year, 0, 1), get('w'))
+    case 'W':
+      return inWeek(firstOfMonth, get('W'))
+    case 'F':
+    case 'E':
+      return firstOfMonth + modulo(weekday - weekdayOf(firstOfMonth), 7) + 7 * (get('F') - 1)
+    default:
+      return dayOf(year, get('M') - 1, get('d'))
+  }
+}

@@ -1,0 +1,132 @@
+import { ConfigException, invalidValue, parseJavaDouble } from '@samsa/config-value'
+import { setting } from '../api/settings.ts'
+import { classOf } from '../data/checks.ts'
+import { dateToNumber } from '../data/dates.ts'
+import { Decimal } from '../data/decimal.ts'
+import { DataError } from '../data/errors.ts'
+import { integerBits, narrow } from '../data/numbers.ts'
+import { perSchema, Schema } from '../data/schema.ts'
+import type { NumberType, SchemaOptions } from '../data/schema.ts'
+import { sized, typeOf, unsized } from '../data/value.ts'
+import type { Value } from '../data/value.ts'
+import { literalText } from '../text/display.ts'
+import {
+  copyOf,
+  identityOf,
+  keyAndValue,
+  nullSettings,
+  requireMap,
+  requireStruct,
+  requireStructSchema,
+  reshape,
+  splitPair,
+  withEntries,
+} from './plugin.ts'
+import type { FieldPlan, PartTransform } from './plugin.ts'
+
+const PURPOSE = 'cast types'
+const targets = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const
+const TARGET_NAMES = targets.join(', ').toUpperCase()
+type Target = (typeof targets)[number]
+
+const settings = {
+  spec: setting.list({
+    doc: `Pairs such as \`price:float64\`, or one type for the whole key or value. The types are ${targets.join(', ')}.`,
+    importance: 'HIGH',
+    valid: { text: 'field:type,… or one type', check: (_name, { text }) => void parseSpec(text ? text.split(',') : []) },
+  }),
+  ...nullSettings,
+}
+
+export const cast = keyAndValue('Cast', settings, (config) => {
+  const spec = parseSpec(config.spec)
+  const change = typeof spec === 'string' ? wholeCast(spec) : fieldCasts(spec, config['replace.null.with.default'])
+  return (schema, value, record) => (value === null ? { schema, value } : change(schema, value, record))
+})
+
+function parseSpec(entries: readonly string[]): Target | Map<string, Target> {
+  if (entries.length === 0) throw new ConfigException('Must specify at least one field to cast.')
+  const byField = new Map<string, Target>()
+  for (const entry of entries) {
+    const [first = '', second, extra] = splitPair(entry).map((part) => part.trim())
+    if (extra !== undefined) throw invalidValue('spec', `[${entries.join(', ')}]`, `Invalid cast: ${entry}`)
+    const target = targetOf(second ?? first)
+    if (second !== undefined) byField.set(first, target)
+    else if (entries.length === 1) return target
+    else
+      throw new ConfigException(
+        'Cast transformations that specify a type to cast the entire value to may only specify a single cast in their spec',
+      )
+  }
+  return byField
+}
+
+function targetOf(name: string): Target {
+  const target = targets.find((each) => each === name.toLowerCase())
+  if (target !== undefined) return target
+  throw new ConfigException(`Cast transformation does not support casting to ${name.toUpperCase()}; supported types are [${TARGET_NAMES}]`)
+}
+
+function wholeCast(target: Target): PartTransform {
+  const schemaAfter = perSchema((schema) => castSchema(schema, target, identityOf(schema)))
+  return (schema, value) => ({ schema: schema && schemaAfter(schema), value: castValue(schema, value, target) })
+}
+
+function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean): PartTransform {
+  const planOf = perSchema((schema) => {
+    const fields = requireStructSchema(schema).fields.map((field): FieldPlan => {
+      const target = byField.get(field.name)
+      if (target === undefined) return copyOf(field, useDefaults)
+      return {
+        name: field.name,
+        schema: castSchema(field.schema, target),
+        read: (struct) => castValue(field.schema, struct.get(field, useDefaults), target),
+      }
+    })
+    return reshape(fields, { ...identityOf(schema), optional: schema.optional })
+  })
+  return (schema, value) => {
+    if (schema !== null) return planOf(schema)(requireStruct(value, PURPOSE))
+    return withEntries(requireMap(value, PURPOSE), byField.keys(), (entry, name) => castValue(null, entry, byField.get(name)!))
+  }
+}
+
+function castSchema(schema: Schema, target: Target, identity?: SchemaOptions): Schema {
+  return Schema[target]({ ...identity, optional: schema.optional, defaultValue: castValue(schema, schema.defaultValue ?? null, target) })
+}
+
+function castValue(schema: Schema | null, value: Value, target: Target): Value {
+  if (value === null) return null
+  const type = schema?.type ?? typeOf(value)
+  if (type === undefined)
+    throw new DataError(
+      `Cast transformation was passed a value of type class ${classOf(value)} which is not supported by Connect's data API`,
+    )
+  if (type === 'array' || type === 'map' || type === 'struct')
+    throw new DataError(
+      `Cast transformation does not support casting from ${type.toUpperCase()}; supported types are [${TARGET_NAMES}, BYTES]`,
+    )
+  if (target === 'string') return literalText(value, schema)
+  if (target === 'boolean')
+    return typeof value === 'string' ? value.toLowerCase() === 'true' : narrow('int64', numeric(schema, value)) !== 0n
+  const number = narrow(target, typeof value === 'string' ? parseNumber(value, target) : numeric(schema, value))
+  return schema === null ? sized(target, number) : number
+}
+
+/** Integers become bigints, because `narrow` treats a number as floating-point. */
+function numeric(schema: Schema | null, value: Value): number | bigint | Decimal {
+  const plain = unsized(value)
+  if (plain instanceof Decimal) return plain
+  if (plain instanceof Date && schema !== null) return BigInt(dateToNumber(schema, plain))
+  if (typeof plain === 'number' && typeOf(sized(schema?.type, value))?.startsWith('float') === true) return plain
+  if (typeof plain === 'object') throw new DataError(`Unexpected type in Cast transformation: class ${classOf(value)}`)
+  return BigInt(plain)
+}
+
+function parseNumber(text: string, type: NumberType): number | bigint {
+  if (type === 'float32' || type === 'float64') {
+    const number = parseJavaDouble(text.trim())
+    if (number !== undefined) return number
+  } else if (/^[+-]?\d{1,100}$/.test(text) && BigInt.asIntN(integerBits[type], BigInt(text)) === BigInt(text)) return BigInt(text)
+  throw new DataError(`Value (${text}) was out of range for requested data type`)
+}

@@ -1,0 +1,120 @@
+import type { StepContext } from '../api/converter.ts'
+import { setting } from '../api/settings.ts'
+import type { ConfigOf, Settings } from '../api/settings.ts'
+import { defineTransform } from '../api/transform.ts'
+import type { TransformPlugin } from '../api/transform.ts'
+import { checkedStruct, classOf } from '../data/checks.ts'
+import { DataError } from '../data/errors.ts'
+import type { ConnectRecord, Header } from '../data/record.ts'
+import { Schema } from '../data/schema.ts'
+import type { Field, SchemaOptions, StructSchema } from '../data/schema.ts'
+import { asMap, Struct } from '../data/value.ts'
+import type { SchemaAndValue, Value } from '../data/value.ts'
+
+export const PACKAGE = 'org.apache.kafka.connect.transforms'
+
+export const nullSettings = {
+  'replace.null.with.default': setting.boolean({ default: true, doc: 'Whether a field that is null gets the default of its schema.' }),
+}
+
+/** Changes the key or the value of a record, and possibly its headers. */
+export type PartTransform = (
+  schema: Schema | null,
+  value: Value,
+  record: ConnectRecord,
+) => SchemaAndValue & { readonly headers?: readonly Header[] }
+
+/** The plugins `NAME$Key` and `NAME$Value`. */
+export function keyAndValue<S extends Settings>(
+  name: string,
+  settings: S,
+  create: (config: ConfigOf<S>, context: StepContext) => PartTransform,
+): TransformPlugin[] {
+  return [
+    defineTransform({
+      className: `${PACKAGE}.${name}$Key`,
+      settings,
+      create(config, context) {
+        const change = create(config, context)
+        return (record) => {
+          const { schema, value, headers = record.headers } = change(record.keySchema ?? null, record.key ?? null, record)
+          return { ...record, keySchema: schema, key: value, headers }
+        }
+      },
+    }),
+    defineTransform({
+      className: `${PACKAGE}.${name}$Value`,
+      settings,
+      create(config, context) {
+        const change = create(config, context)
+        return (record) => {
+          const { schema, value, headers = record.headers } = change(record.valueSchema ?? null, record.value, record)
+          return { ...record, valueSchema: schema, value, headers }
+        }
+      },
+    }),
+  ]
+}
+
+export function requireMap(value: Value, purpose: string): ReadonlyMap<Value, Value> {
+  const map = asMap(value)
+  if (map === undefined) throw new DataError(`Only Map objects supported in absence of schema for [${purpose}], found: ${classOf(value)}`)
+  return map
+}
+
+export function requireStruct(value: Value, purpose: string): Struct {
+  if (value instanceof Struct) return value
+  throw new DataError(`Only Struct objects supported for [${purpose}], found: ${classOf(value)}`)
+}
+
+export function requireStructSchema(schema: Schema): StructSchema {
+  if (schema.type !== 'struct') throw new DataError('Cannot list fields on non-struct type')
+  return schema
+}
+
+/** What a transformed schema inherits. As in Apache Kafka, that is neither `optional` nor the default. */
+export function identityOf({ name, version, doc, parameters }: Schema): SchemaOptions {
+  return { name, version, doc, parameters }
+}
+
+/** A field of a transformed struct, and where its value comes from. */
+export interface FieldPlan {
+  readonly name: string
+  readonly schema: Schema
+  readonly read: (struct: Struct) => Value
+}
+
+export function copyOf(field: Field, useDefaults: boolean): FieldPlan {
+  return { name: field.name, schema: field.schema, read: (struct) => struct.get(field, useDefaults) }
+}
+
+export function schemaOf(fields: readonly Pick<Field, 'name' | 'schema'>[], options?: SchemaOptions): StructSchema {
+  const pairs = fields.map(({ name, schema }) => [name, schema] as const)
+  return Schema.struct(pairs, options)
+}
+
+/** Compiles a change of structs. A transform does that once for each schema that it meets. */
+export function reshape(
+  fields: readonly FieldPlan[],
+  options?: SchemaOptions,
+): (struct: Struct | null) => { schema: StructSchema; value: Struct | null } {
+  const schema = schemaOf(fields, options)
+  const valuesOf = (struct: Struct): Value[] => fields.map(({ read }) => read(struct))
+  return (struct) => ({ schema, value: struct && checkedStruct(schema, valuesOf(struct)) })
+}
+
+/** Replaces entries of a map. A missing entry counts as null and is added. */
+export function withEntries(
+  map: ReadonlyMap<Value, Value>,
+  names: Iterable<string>,
+  change: (value: Value, name: string) => Value,
+): SchemaAndValue {
+  const copy = new Map(map)
+  for (const name of names) copy.set(name, change(map.get(name) ?? null, name))
+  return { schema: null, value: copy }
+}
+
+/** Splits `from:to`. Like Java's `split`, it drops empty parts at the end. */
+export function splitPair(text: string): string[] {
+  return text.replace(/:+$/, '').split(':')
+}

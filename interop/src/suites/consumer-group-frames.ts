@@ -437,7 +437,7 @@ async function coordinatorKnows(speaker: Speaker, groupId: string, topic: string
   await speaker.ask('DeleteGroups', 2, { groupsNames: [groupId] })
 }
 
-async function ready(node: BrokerNode): Promise<void> {
+export async function ready(node: BrokerNode): Promise<void> {
   const speaker = new Speaker(node.port)
   for (let attempt = 0; attempt < 200; attempt++) {
     const found = await speaker.text('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] })

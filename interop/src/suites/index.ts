@@ -26,6 +26,7 @@ import { frameworkSuites } from './frameworks.ts'
 import { franzGo } from './franz-go.ts'
 import { fuzz } from './fuzz.ts'
 import { consumerGroupHandover } from './consumer-group-handover.ts'
+import { streamsGroupFrames } from './streams-group-frames.ts'
 import { consumerGroupFrames } from './consumer-group-frames.ts'
 import { coordinatorFrames } from './coordinator-frames.ts'
 import { coordinatorHandover } from './coordinator-handover.ts'
@@ -108,6 +109,7 @@ export const suites: readonly Suite[] = [
   quotaRates,
   groupFrames,
   consumerGroupFrames,
+  streamsGroupFrames,
   consumerGroupHandover,
   coordinatorFrames,
   coordinatorHandover,

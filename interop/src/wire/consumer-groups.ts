@@ -66,6 +66,7 @@ export class GroupDialogue {
         this.name(id, `id of ${name}`)
         return id
       }
+      await sleep(50)
     }
     throw new Error(`topic ${name} does not appear`)
   }

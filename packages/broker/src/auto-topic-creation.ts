@@ -9,6 +9,7 @@ import { code } from './error-codes.ts'
 const API_VERSION = 7
 /** The most partitions that the controller creates for one request. */
 const MOST_TOPICS = 10_000
+const FAILURES_KEPT = 1000
 
 /** Creates missing topics that clients requested (Kafka's AutoTopicCreationManager). There is one request per topic at a time. */
 export class AutoTopicCreation {
@@ -16,6 +17,8 @@ export class AutoTopicCreation {
   readonly #controller: ControllerChannel
   readonly #log: Logger
   readonly #inFlight = new Set<string>()
+  /** Why the last attempt failed, for the topics that failed most recently. */
+  readonly #failures = new Map<string, string>()
 
   constructor(config: DynamicBrokerConfig, controller: ControllerChannel, log: Logger) {
     this.#config = config
@@ -25,7 +28,19 @@ export class AutoTopicCreation {
 
   /** Requests the creation and returns immediately. The client gets an error and retries. The names must be valid. Without a caller the broker's own permissions apply. */
   create(names: readonly string[], caller = ownCaller(API_VERSION)): void {
-    const fresh = names.filter((name) => !this.#inFlight.has(name))
+    this.createAs(
+      names.map((name) => this.#topic(name)),
+      caller,
+    )
+  }
+
+  failureOf(name: string): string | undefined {
+    return this.#failures.get(name)
+  }
+
+  /** As `create`, for topics with sizes and configurations of their own. */
+  createAs(topics: CreateTopicsRequest['topics'], caller: ReturnType<typeof ownCaller>): void {
+    const fresh = topics.filter(({ name }) => !this.#inFlight.has(name))
     if (fresh.length === 0) return
     if (fresh.length > MOST_TOPICS) {
       // The controller would refuse each of them.
@@ -33,20 +48,23 @@ export class AutoTopicCreation {
       return
     }
     const body: CreateTopicsRequest = {
-      topics: fresh.map((name) => this.#topic(name)),
+      topics: fresh,
       timeoutMs: this.#config.current.get('request.timeout.ms'),
       validateOnly: false,
     }
-    for (const name of fresh) this.#inFlight.add(name)
+    for (const { name } of fresh) this.#inFlight.add(name)
     this.#controller.send(createTopicsApi, { ...caller, apiVersion: API_VERSION }, body, (response) => {
-      for (const name of fresh) this.#inFlight.delete(name)
+      for (const { name } of fresh) this.#inFlight.delete(name)
       for (const topic of response?.topics ?? []) {
-        const errorCode = topic.errorCode ?? 0
+        const { name = '', errorCode = 0 } = topic
+        this.#failures.delete(name)
         // The metadata of this broker can be older than the topic.
         if (errorCode !== 0 && errorCode !== code.TOPIC_ALREADY_EXISTS) {
           this.#log.warn('auto topic creation failed', { topic: topic.name, errorCode: topic.errorCode, message: topic.errorMessage })
+          this.#failures.set(name, topic.errorMessage ?? `error ${errorCode}`)
         }
       }
+      for (const name of this.#failures.keys().take(Math.max(0, this.#failures.size - FAILURES_KEPT))) this.#failures.delete(name)
     })
   }
 

@@ -18,8 +18,12 @@ export class Timers<Event> {
     decision.wake(key, afterMs)
   }
 
+  has(event: Event): boolean {
+    return this.#events.has(this.#keyOf(event))
+  }
+
   setIfAbsent(decision: Waking, event: Event, afterMs: number): void {
-    if (!this.#events.has(this.#keyOf(event))) this.set(decision, event, afterMs)
+    if (!this.has(event)) this.set(decision, event, afterMs)
   }
 
   cancel(decision: Waking, event: Event): void {

@@ -16,7 +16,7 @@ export function listGroups(groups: ReadonlyMap<string, Group>, { statesFilter, t
   const types = new Set(typesFilter.map((type) => type.toLowerCase()))
   const listed: ListedGroup[] = []
   for (const { groupId, protocolType, state, type } of inTimelineOrder(groups)) {
-    if (states.size > 0 && !states.has(state.toLowerCase())) continue
+    if (states.size > 0 && !states.has(state === 'NotReady' ? 'not_ready' : state.toLowerCase())) continue
     if (types.size > 0 && !types.has(type)) continue
     listed.push({ groupId, protocolType: protocolType ?? '', groupState: state, groupType: type })
   }

@@ -8,8 +8,17 @@ export interface GroupCounters {
   /** New epochs of consumer groups that call for a new assignment. */
   consumerRebalances: number
   shareRebalances: number
+  streamsRebalances: number
 }
 
 export function newGroupCounters(): GroupCounters {
-  return { offsetCommits: 0, offsetExpirations: 0, offsetDeletions: 0, completedRebalances: 0, consumerRebalances: 0, shareRebalances: 0 }
+  return {
+    offsetCommits: 0,
+    offsetExpirations: 0,
+    offsetDeletions: 0,
+    completedRebalances: 0,
+    consumerRebalances: 0,
+    shareRebalances: 0,
+    streamsRebalances: 0,
+  }
 }

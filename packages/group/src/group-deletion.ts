@@ -11,6 +11,7 @@ import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
 import { shareGroupTombstones } from './share/records.ts'
 import { deleteState, topicsWithState } from './share/state-partitions.ts'
+import { streamsGroupTombstones } from './streams/records.ts'
 
 export type DeletedGroups = NonNullable<Input<typeof DeleteGroupsResponse>['results']>[number][]
 
@@ -74,7 +75,8 @@ export function expireGroups({ decision, settings, counters, groups, timers }: S
   if (records.length > 0) decision.append(records, () => {}, { isSplittable: true })
 }
 
-function tombstonesOf(group: Group): GroupRecord[] {
+export function tombstonesOf(group: Group): GroupRecord[] {
+  if (group.type === 'streams') return streamsGroupTombstones(group)
   if (group.type === 'share') return shareGroupTombstones(group.groupId)
   return group.type === 'consumer' ? groupTombstones(group) : [{ type: 'GroupMetadata', key: { group: group.groupId }, value: null }]
 }

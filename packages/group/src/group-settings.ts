@@ -17,6 +17,26 @@ export interface GroupSettings {
   readonly offsetsRetentionCheckIntervalMs: number
   readonly consumer: ConsumerGroupSettings
   readonly share: ShareGroupSettings
+  readonly streams: StreamsGroupSettings
+}
+
+/** Streams groups (KIP-1071). */
+export interface StreamsGroupSettings {
+  /** `group.streams.max.size` */
+  readonly maxSize: number
+  /** Whether members are asked for the description of their topology (KIP-1331). */
+  readonly keepsDescriptions: boolean
+  configOf(groupId: string): StreamsGroupConfig
+}
+
+/** A group's `streams.*` keys, or else the broker's `group.streams.*` keys. */
+export interface StreamsGroupConfig extends ConsumerGroupTimes {
+  readonly initialRebalanceDelayMs: number
+  readonly standbyReplicas: number
+  readonly rackAwareTags: readonly string[]
+  readonly taskOffsetIntervalMs: number
+  /** In records. */
+  readonly acceptableRecoveryLag: number
 }
 
 /** Share groups (KIP-932). */
@@ -73,4 +93,16 @@ export const defaultGroupSettings: GroupSettings = {
     timesOf: () => defaultTimes,
   },
   share: { maxSize: 200, initializeRetryIntervalMs: 30_000, timesOf: () => defaultTimes },
+  streams: {
+    maxSize: 2147483647,
+    keepsDescriptions: false,
+    configOf: () => ({
+      ...defaultTimes,
+      initialRebalanceDelayMs: 3000,
+      standbyReplicas: 0,
+      rackAwareTags: [],
+      taskOffsetIntervalMs: 60_000,
+      acceptableRecoveryLag: 10_000,
+    }),
+  },
 }

@@ -3,8 +3,10 @@ import type { ClassicGroup } from './classic/classic-group.ts'
 import { applyConsumerRecord } from './consumer/apply.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { Group } from './group.ts'
-import type { ConsumerGroupRecord, GroupRecord, ShareGroupRecord } from './record.ts'
+import type { ConsumerGroupRecord, GroupRecord, ShareGroupRecord, StreamsGroupRecord } from './record.ts'
 import { ShareGroup } from './share/share-group.ts'
+import { applyStreamsRecord } from './streams/records.ts'
+import { StreamsGroup } from './streams/streams-group.ts'
 
 /** The groups of a shard, by id. */
 export class GroupTable {
@@ -33,6 +35,11 @@ export class GroupTable {
     return group?.type === 'share' ? group : undefined
   }
 
+  streams(groupId: string): StreamsGroup | undefined {
+    const group = this.#groups.get(groupId)
+    return group?.type === 'streams' ? group : undefined
+  }
+
   /** Changes memory only; the caller writes the record. */
   set(group: Group): void {
     this.#groups.set(group.groupId, group)
@@ -44,6 +51,7 @@ export class GroupTable {
 
   apply(record: Exclude<GroupRecord, { readonly type: 'OffsetCommit' }>): void {
     if (isShareRecord(record)) this.#applyShare(record)
+    else if (isStreamsRecord(record)) this.#applyStreams(record)
     else if (record.type !== 'GroupMetadata') this.#applyConsumer(record)
     else if (record.value === null) this.#groups.delete(record.key.group)
     else this.#groups.set(record.key.group, loadedClassicGroup(record.key.group, record.value))
@@ -55,6 +63,15 @@ export class GroupTable {
     const group = this.share(groupId)
     group?.apply(record)
     if (group !== undefined && record.type === 'ShareGroupMetadata' && record.value === null) this.#groups.delete(groupId)
+  }
+
+  #applyStreams(record: StreamsGroupRecord): void {
+    const { groupId } = record.key
+    if (record.value !== null && this.streams(groupId) === undefined) this.set(new StreamsGroup(groupId))
+    const group = this.streams(groupId)
+    if (group === undefined) return
+    if (record.type === 'StreamsGroupMetadata' && record.value === null) this.#groups.delete(groupId)
+    else applyStreamsRecord(group, record)
   }
 
   #applyConsumer(record: ConsumerGroupRecord): void {
@@ -73,4 +90,8 @@ export class GroupTable {
 
 function isShareRecord(record: GroupRecord): record is ShareGroupRecord {
   return record.type.startsWith('Share')
+}
+
+function isStreamsRecord(record: GroupRecord): record is StreamsGroupRecord {
+  return record.type.startsWith('Streams')
 }

@@ -1,9 +1,10 @@
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { ConsumerGroup } from './consumer/consumer-group.ts'
 import type { ShareGroup } from './share/share-group.ts'
+import type { StreamsGroup } from './streams/streams-group.ts'
 
 /** A group, of any protocol. */
-export type Group = ClassicGroup | ConsumerGroup | ShareGroup
+export type Group = ClassicGroup | ConsumerGroup | ShareGroup | StreamsGroup
 
 /** The sender of an offset commit. */
 export interface CommitIdentity {
@@ -16,4 +17,4 @@ export interface CommitIdentity {
 }
 
 /** An error code or 0, or a check per partition. An error for one partition fails the whole request. */
-export type CommitVerdict = number | ((topicId: string, partition: number) => number)
+export type CommitVerdict = number | ((topicId: string, partition: number, topic: string) => number)

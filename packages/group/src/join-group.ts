@@ -2,14 +2,14 @@ import { errors } from '@samsa/protocol'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { joinClassicGroup } from './classic/join.ts'
 import type { Join } from './classic/join.ts'
-import { groupTombstones } from './consumer/records.ts'
+import { tombstonesOf } from './group-deletion.ts'
 import type { Decision } from './effect.ts'
 import type { Group } from './group.ts'
 import { joinConsumerGroup } from './migration/join.ts'
 import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
 
-/** JoinGroup: to a group of either kind, or to a new classic one. An empty consumer group is replaced. */
+/** JoinGroup: to a group of either kind, or to a new classic one. An empty consumer or streams group is replaced. */
 export function joinGroup(scope: Scope, join: Join): void {
   const { decision, groups, settings } = scope
   const { groupId, memberId, sessionTimeoutMs } = join.request
@@ -22,11 +22,11 @@ export function joinGroup(scope: Scope, join: Join): void {
     joinClassicGroup(scope, known, join)
     return
   }
-  if (known?.type === 'share') {
+  if (known?.type === 'share' || (known?.type === 'streams' && known.state !== 'Empty')) {
     decision.reply(join.to, { errorCode: errors.INCONSISTENT_GROUP_PROTOCOL.code })
     return
   }
-  if (known !== undefined && known.state !== 'Empty') {
+  if (known?.type === 'consumer' && known.state !== 'Empty') {
     joinConsumerGroup(scope, known, join)
     return
   }
@@ -39,7 +39,7 @@ export function joinGroup(scope: Scope, join: Join): void {
   const record = emptyGroupRecord(group)
   joinClassicGroup(scope, group, join)
   // The group exists from now on, so it needs a record.
-  const before = known === undefined ? [] : groupTombstones(known)
+  const before = known === undefined ? [] : tombstonesOf(known)
   decision.persist([...before, record], (later, errorCode) => {
     if (errorCode !== 0) withdraw(scope, later, group, known, errorCode)
   })

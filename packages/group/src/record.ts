@@ -32,6 +32,18 @@ import {
   ShareGroupTargetAssignmentMemberValue,
   ShareGroupTargetAssignmentMetadataKey,
   ShareGroupTargetAssignmentMetadataValue,
+  StreamsGroupCurrentMemberAssignmentKey,
+  StreamsGroupCurrentMemberAssignmentValue,
+  StreamsGroupMemberMetadataKey,
+  StreamsGroupMemberMetadataValue,
+  StreamsGroupMetadataKey,
+  StreamsGroupMetadataValue,
+  StreamsGroupTargetAssignmentMemberKey,
+  StreamsGroupTargetAssignmentMemberValue,
+  StreamsGroupTargetAssignmentMetadataKey,
+  StreamsGroupTargetAssignmentMetadataValue,
+  StreamsGroupTopologyKey,
+  StreamsGroupTopologyValue,
   ZERO_UUID,
 } from '@samsa/protocol'
 import { readVersion, recordKind } from '@samsa/coordinator'
@@ -93,6 +105,24 @@ const kinds = {
     ShareGroupTargetAssignmentMetadataKey,
     ShareGroupTargetAssignmentMetadataValue,
   ),
+  StreamsGroupCurrentMemberAssignment: recordKind(
+    'StreamsGroupCurrentMemberAssignment',
+    StreamsGroupCurrentMemberAssignmentKey,
+    StreamsGroupCurrentMemberAssignmentValue,
+  ),
+  StreamsGroupMemberMetadata: recordKind('StreamsGroupMemberMetadata', StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue),
+  StreamsGroupMetadata: recordKind('StreamsGroupMetadata', StreamsGroupMetadataKey, StreamsGroupMetadataValue),
+  StreamsGroupTargetAssignmentMember: recordKind(
+    'StreamsGroupTargetAssignmentMember',
+    StreamsGroupTargetAssignmentMemberKey,
+    StreamsGroupTargetAssignmentMemberValue,
+  ),
+  StreamsGroupTargetAssignmentMetadata: recordKind(
+    'StreamsGroupTargetAssignmentMetadata',
+    StreamsGroupTargetAssignmentMetadataKey,
+    StreamsGroupTargetAssignmentMetadataValue,
+  ),
+  StreamsGroupTopology: recordKind('StreamsGroupTopology', StreamsGroupTopologyKey, StreamsGroupTopologyValue),
 } as const
 
 type Kinds = typeof kinds
@@ -106,6 +136,9 @@ export type ConsumerGroupRecord = Extract<GroupRecord, { readonly type: `Consume
 /** The records of share groups (KIP-932). */
 export type ShareGroupRecord = Extract<GroupRecord, { readonly type: `Share${string}` }>
 
+/** The records of streams groups (KIP-1071). */
+export type StreamsGroupRecord = Extract<GroupRecord, { readonly type: `Streams${string}` }>
+
 const kindsByKeyType = new Map(Object.values(kinds).map((kind) => [kind.keyType, kind]))
 
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
@@ -115,8 +148,8 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
 }
 
 /**
- * Reads a record back; its bytes are views. Undefined for what this coordinator has no state for: records of other kinds of groups, and
- * types and versions it does not know. Throws ProtocolError for malformed bytes.
+ * Reads a record back; its bytes are views. Undefined for types and versions that this coordinator does not know.
+ * Throws ProtocolError for malformed bytes.
  */
 export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | undefined {
   const keyType = readVersion(key) ?? -1

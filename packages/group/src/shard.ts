@@ -11,6 +11,7 @@ import type {
   LeaveGroupRequest,
   LeaveGroupResponse,
   ListGroupsRequest,
+  StreamsGroupTopologyDescriptionUpdateRequest,
 } from '@samsa/protocol'
 import { ClassicGroup } from './classic/classic-group.ts'
 import type { Join } from './classic/join.ts'
@@ -58,6 +59,11 @@ import type { AlteredShareOffsets, DeletedShareOffsets } from './share/offsets.t
 import { forgetTopics, initializedPartitions } from './share/state-partitions.ts'
 import { GroupTimers } from './timers.ts'
 import { resumeGroups, wakeGroup } from './wake.ts'
+import { describeStreamsGroup } from './streams/describe.ts'
+import type { DescribedStreamsGroup } from './streams/describe.ts'
+import { heartbeatStreamsGroup } from './streams/heartbeat.ts'
+import type { StreamsHeartbeat } from './streams/heartbeat.ts'
+import { storeDescription } from './streams/topology-description.ts'
 
 /** Topics that have changed, by name. */
 export interface TopicsChange {
@@ -217,6 +223,34 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => deleteShareOffsets(scope, request, to))
   }
 
+  /** StreamsGroupHeartbeat (KIP-1071). */
+  heartbeatOfStreamsMember(nowMs: number, heartbeat: StreamsHeartbeat): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => heartbeatStreamsGroup(scope, heartbeat))
+  }
+
+  describeStreamsGroups(
+    nowMs: number,
+    groupIds: readonly string[],
+    includesDescription: boolean,
+    to: Answer<DescribedStreamsGroup[]>,
+  ): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => {
+      const described = groupIds.map((groupId) => describeStreamsGroup(scope, groupId, includesDescription))
+      scope.decision.reply(to, described, refusedGroups(groupIds))
+    })
+  }
+
+  storeTopologyDescription(
+    nowMs: number,
+    request: StreamsGroupTopologyDescriptionUpdateRequest,
+    to: Answer<{ readonly errorCode: number; readonly errorMessage?: string | null }>,
+  ): readonly Effect[] {
+    return this.#decide(nowMs, (scope) => {
+      const { errorCode = 0, errorMessage = null } = storeDescription(scope, request) ?? {}
+      scope.decision.reply(to, { errorCode, errorMessage })
+    })
+  }
+
   commitOffsets(nowMs: number, commit: OffsetCommit): readonly Effect[] {
     return this.#decide(nowMs, (scope) => commitOffsets(scope, this.#groups.get(commit.request.groupId), commit))
   }
@@ -268,7 +302,8 @@ export class GroupShard {
     for (const name of names) this.#hashes.forget(name)
     return this.#decide(nowMs, ({ groups }) => {
       for (const group of groups.all.values()) {
-        if (group.type !== 'classic' && group.subscribedTopics.keys().some((topic) => names.has(topic))) group.requestMetadataRefresh()
+        if ((group.type === 'consumer' || group.type === 'share') && group.subscribedTopics.keys().some((topic) => names.has(topic)))
+          group.requestMetadataRefresh()
       }
     })
   }

@@ -16,6 +16,10 @@ export type TimerEvent =
   | { readonly on: 'resync'; readonly groupId: string; readonly memberId: string }
   | { readonly on: 'regexes'; readonly groupId: string }
   | { readonly on: 'shareSession'; readonly groupId: string; readonly memberId: string }
+  | { readonly on: 'streamsSession'; readonly groupId: string; readonly memberId: string }
+  | { readonly on: 'streamsRevocation'; readonly groupId: string; readonly memberId: string; readonly memberEpoch: number }
+  /** A streams group has waited long enough for its first members. */
+  | { readonly on: 'initialAssignment'; readonly groupId: string }
 
 /** The timers of a shard of `__consumer_offsets`. */
 export class GroupTimers extends Timers<TimerEvent> {
@@ -41,6 +45,8 @@ function keyOf(event: TimerEvent): string {
     case 'heartbeat':
     case 'session':
     case 'shareSession':
+    case 'streamsSession':
+    case 'streamsRevocation':
     case 'revocation':
     case 'rejoin':
     case 'resync':
@@ -51,6 +57,7 @@ function keyOf(event: TimerEvent): string {
       return `join:${event.groupId}`
     case 'sync':
     case 'regexes':
+    case 'initialAssignment':
       return `${event.on}:${event.groupId}`
     case 'expiration':
       return 'expiration'

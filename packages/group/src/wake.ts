@@ -11,6 +11,8 @@ import { resolveRegexes } from './consumer/regexes.ts'
 import type { Scope } from './scope.ts'
 import type { TimerEvent } from './timers.ts'
 import { expireShareMember } from './share/heartbeat.ts'
+import { expireStreamsMember, startTimers } from './streams/membership.ts'
+import { assignAfterDelay } from './streams/rebalance.ts'
 
 /** Handles a group's timer. It is ignored if the group was deleted or converted meanwhile. */
 export function wakeGroup(scope: Scope, event: Exclude<TimerEvent, { readonly on: 'expiration' }>): void {
@@ -23,6 +25,13 @@ export function wakeGroup(scope: Scope, event: Exclude<TimerEvent, { readonly on
       return
     case 'shareSession':
       expireShareMember(scope, event.groupId, event.memberId)
+      return
+    case 'streamsSession':
+    case 'streamsRevocation':
+      expireStreamsMember(scope, event)
+      return
+    case 'initialAssignment':
+      assignAfterDelay(scope, event.groupId)
       return
     case 'regexes': {
       const group = scope.groups.consumer(event.groupId)
@@ -68,6 +77,10 @@ export function resumeGroups(scope: Scope): void {
     if (group.type === 'share') {
       const timeoutMs = settings.share.timesOf(groupId).sessionTimeoutMs
       for (const memberId of group.members.keys()) timers.set(decision, { on: 'shareSession', groupId, memberId }, timeoutMs)
+      continue
+    }
+    if (group.type === 'streams') {
+      for (const member of group.members.values()) startTimers(scope, groupId, member, true)
       continue
     }
     const { sessionTimeoutMs } = settings.consumer.timesOf(groupId)

@@ -40,6 +40,17 @@ export const testGroups: readonly TestGroup[] = [
       'ConsumerGroupDescribeRequestTest ConsumerGroupHeartbeatRequestTest TxnOffsetCommitRequestTest WriteTxnMarkersRequestTest ApiVersionsRequestTest DescribeQuorumRequestTest',
     ),
   },
+  {
+    name: 'streams groups',
+    classes: [
+      ...server(
+        'StreamsGroupHeartbeatRequestTest StreamsGroupDescribeRequestTest StreamsGroupTopologyDescriptionRequestTest StreamsGroupTopologyDescriptionNoPluginRequestTest',
+      ),
+      ...tools(
+        'streams.ListStreamsGroupTest streams.DescribeStreamsGroupTest streams.DeleteStreamsGroupTest streams.DeleteStreamsGroupOffsetTest streams.ResetStreamsGroupOffsetTest',
+      ),
+    ],
+  },
   { name: 'migration', classes: [...server('ConsumerProtocolMigrationTest'), 'kafka.api.GroupCoordinatorIntegrationTest'] },
   {
     name: 'requests',

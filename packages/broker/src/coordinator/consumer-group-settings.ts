@@ -1,5 +1,5 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
-import type { ConsumerGroupSettings, ConsumerGroupTimes, MigrationPolicy, ShareGroupSettings } from '@samsa/group'
+import type { ConsumerGroupSettings, ConsumerGroupTimes, MigrationPolicy, ShareGroupSettings, StreamsGroupSettings } from '@samsa/group'
 import { configKey, ResourceType } from '@samsa/metadata'
 import type { MetadataView } from '../metadata-view.ts'
 
@@ -32,9 +32,32 @@ export function shareGroupSettings(config: DynamicBrokerConfig, metadata: Metada
   }
 }
 
+export function streamsGroupSettings(config: DynamicBrokerConfig, metadata: MetadataView): StreamsGroupSettings {
+  return {
+    maxSize: config.current.get('group.streams.max.size'),
+    keepsDescriptions: config.current.get('group.streams.topology.description.plugin.class') !== null,
+    configOf(groupId) {
+      const { current } = config
+      const own = metadata.image.configs.get(configKey({ type: ResourceType.GROUP, name: groupId }))?.values
+      const read = (
+        name: 'initial.rebalance.delay.ms' | 'num.standby.replicas' | 'task.offset.interval.ms' | 'acceptable.recovery.lag',
+      ): number => Number(own?.get(`streams.${name}`) ?? current.get(`group.streams.${name}`))
+      const tags = own?.get('streams.rack.aware.assignment.tags')?.split(',') ?? current.get('group.streams.rack.aware.assignment.tags')
+      return {
+        ...groupTimes('streams', groupId, config, metadata),
+        initialRebalanceDelayMs: read('initial.rebalance.delay.ms'),
+        standbyReplicas: Math.min(read('num.standby.replicas'), current.get('group.streams.max.standby.replicas')),
+        rackAwareTags: tags.map((tag) => tag.trim()).filter((tag) => tag !== ''),
+        taskOffsetIntervalMs: Math.max(read('task.offset.interval.ms'), current.get('group.streams.min.task.offset.interval.ms')),
+        acceptableRecoveryLag: read('acceptable.recovery.lag'),
+      }
+    },
+  }
+}
+
 /** A group's own values override the broker's, within the broker's current limits. */
 function groupTimes(
-  type: 'consumer' | 'share',
+  type: 'consumer' | 'share' | 'streams',
   groupId: string,
   { current }: DynamicBrokerConfig,
   metadata: MetadataView,

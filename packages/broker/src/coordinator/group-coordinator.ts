@@ -15,7 +15,7 @@ import type { EndMarker } from '../partitions/end-marker.ts'
 import type { RecordFormat } from './coordinator-shard.ts'
 import { CoordinatorTopic } from './coordinator-topic.ts'
 import { HostedShard } from './hosted-shard.ts'
-import { consumerGroupSettings, shareGroupSettings } from './consumer-group-settings.ts'
+import { consumerGroupSettings, shareGroupSettings, streamsGroupSettings } from './consumer-group-settings.ts'
 import { groupTopics } from './group-topics.ts'
 import { HostedShards } from './hosted-shards.ts'
 import { LoadTimes } from './load-times.ts'
@@ -123,6 +123,7 @@ export class GroupCoordinator {
       ...settingsOf(config.current),
       consumer: consumerGroupSettings(config, metadata),
       share: shareGroupSettings(config, metadata),
+      streams: streamsGroupSettings(config, metadata),
     }
     const shard = new GroupShard(settings, this.counters, groupTopics(metadata))
     return new HostedShard(partition, {
@@ -157,7 +158,7 @@ const groupRecords: RecordFormat<GroupRecord> = {
   },
 }
 
-function settingsOf(config: BrokerConfig): Omit<GroupSettings, 'consumer' | 'share'> {
+function settingsOf(config: BrokerConfig): Omit<GroupSettings, 'consumer' | 'share' | 'streams'> {
   return {
     minSessionTimeoutMs: config.get('group.min.session.timeout.ms'),
     maxSessionTimeoutMs: config.get('group.max.session.timeout.ms'),

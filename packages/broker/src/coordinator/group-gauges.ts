@@ -19,7 +19,7 @@ export function addGroupGauges(registry: MetricRegistry, coordinator: GroupCoord
   for (const state of STATES) {
     registry.attribute(BEAN, 'classic-group-count', () => countGroups(coordinator, 'classic', state), { state })
   }
-  for (const type of ['classic', 'consumer', 'share'] as const) {
+  for (const type of ['classic', 'consumer', 'share', 'streams'] as const) {
     registry.attribute(BEAN, 'group-count', () => countGroups(coordinator, type), { protocol: type })
   }
   for (const state of CONSUMER_STATES) {
@@ -27,6 +27,9 @@ export function addGroupGauges(registry: MetricRegistry, coordinator: GroupCoord
   }
   for (const state of ['Empty', 'Stable', 'Dead'] as const) {
     registry.attribute(BEAN, 'share-group-count', () => countGroups(coordinator, 'share', state), { state })
+  }
+  for (const state of [...CONSUMER_STATES, 'NotReady'] as const) {
+    registry.attribute(BEAN, 'streams-group-count', () => countGroups(coordinator, 'streams', state), { state })
   }
   for (const state of ['loading', 'active', 'failed'] as const) {
     registry.attribute(BEAN, 'num-partitions', () => countShards(coordinator, state), { state })
@@ -39,6 +42,7 @@ export function addGroupGauges(registry: MetricRegistry, coordinator: GroupCoord
   counted('group-completed-rebalance-count', () => counters.completedRebalances)
   counted('consumer-group-rebalance-count', () => counters.consumerRebalances)
   counted('share-group-rebalance-count', () => counters.shareRebalances)
+  counted('streams-group-rebalance-count', () => counters.streamsRebalances)
   counted('partition-load-time-max', () => coordinator.loadTimes.maxMs)
   counted('partition-load-time-avg', () => coordinator.loadTimes.averageMs)
 }

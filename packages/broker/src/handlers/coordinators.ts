@@ -21,6 +21,9 @@ import { describeTransactions } from './065-describe-transactions.ts'
 import { listTransactions } from './066-list-transactions.ts'
 import { consumerGroupHeartbeat } from './068-consumer-group-heartbeat.ts'
 import { consumerGroupDescribe } from './069-consumer-group-describe.ts'
+import { streamsGroupHeartbeat } from './088-streams-group-heartbeat.ts'
+import { streamsGroupDescribe } from './089-streams-group-describe.ts'
+import { streamsGroupTopologyDescriptionUpdate } from './093-streams-group-topology-description-update.ts'
 
 export const coordinatorHandlers: readonly ApiHandler<BrokerParts>[] = [
   offsetCommit,
@@ -44,4 +47,7 @@ export const coordinatorHandlers: readonly ApiHandler<BrokerParts>[] = [
   listTransactions,
   consumerGroupHeartbeat,
   consumerGroupDescribe,
+  streamsGroupHeartbeat,
+  streamsGroupDescribe,
+  streamsGroupTopologyDescriptionUpdate,
 ]

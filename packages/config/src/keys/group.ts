@@ -93,59 +93,52 @@ export const groupKeys = {
     10000,
     'MEDIUM',
     'Largest lag in records with which a copy of a task may take over the task in the streams group.',
-    { valid: atLeast(0), pending: 'streams groups', internal: true },
+    { valid: atLeast(0), internal: true },
   ),
-  'streams.assignor.name': string(null, 'MEDIUM', "Assignor of the streams group: one of the broker's `group.streams.assignors`.", {
-    pending: 'streams groups',
-  }),
+  'streams.assignor.name': string(null, 'MEDIUM', "Assignor of the streams group: one of the broker's `group.streams.assignors`."),
   'streams.assignor.offload.enable': boolean(
     true,
     'MEDIUM',
     'Whether new assignments of the streams group are computed in another thread.',
     {
-      pending: 'streams groups',
       internal: true,
     },
   ),
   'streams.num.warmup.replicas': int(2, 'MEDIUM', 'Extra copies that may be built at a time before a task of the streams group moves.', {
     valid: atLeast(0),
-    pending: 'streams groups',
     internal: true,
   }),
   'streams.rack.aware.assignment.tags': list(
     [],
     'LOW',
     'Client tags over whose values the standby copies of the streams group are spread.',
-    { valid: listOf({ empty: true }), pending: 'streams groups' },
+    { valid: listOf({ empty: true }) },
   ),
   'streams.task.offset.interval.ms': int(
     60000,
     'MEDIUM',
     'Interval in milliseconds between the task offset reports of the members of the streams group.',
-    { valid: atLeast(1), pending: 'streams groups', internal: true },
+    { valid: atLeast(1), internal: true },
   ),
   'streams.assignment.interval.ms': int(1000, 'MEDIUM', 'Shortest time in milliseconds between two new assignments of the streams group.', {
     valid: atLeast(0),
-    pending: 'streams groups',
   }),
   'streams.heartbeat.interval.ms': int(
     5000,
     'MEDIUM',
     'Interval in milliseconds between the heartbeats of the members of the streams group.',
-    { valid: atLeast(1), pending: 'streams groups' },
+    { valid: atLeast(1) },
   ),
   'streams.initial.rebalance.delay.ms': int(
     3000,
     'MEDIUM',
     'How long, in milliseconds, the first assignment of the empty streams group waits for more members.',
-    { valid: atLeast(0), pending: 'streams groups' },
+    { valid: atLeast(0) },
   ),
   'streams.num.standby.replicas': int(0, 'MEDIUM', "Standby copies of each task's state in the streams group.", {
     valid: atLeast(0),
-    pending: 'streams groups',
   }),
   'streams.session.timeout.ms': int(45000, 'MEDIUM', 'Milliseconds without a heartbeat after which a member leaves the streams group.', {
     valid: atLeast(1),
-    pending: 'streams groups',
   }),
 } as const

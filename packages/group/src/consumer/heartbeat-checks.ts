@@ -3,7 +3,7 @@ import type { ConsumerGroupHeartbeatRequest } from '@samsa/protocol'
 import { LEAVE_EPOCH, LEAVE_STATIC_EPOCH } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { PartitionEpochs } from './partitions.ts'
-import { invalid, isBlank } from '../modern/heartbeats.ts'
+import { fencedEpoch, invalid, isBlank } from '../modern/heartbeats.ts'
 
 /** From this version on members choose their own ids (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1
@@ -49,11 +49,7 @@ export function epochProblem(
   const isAhead = epoch > member.memberEpoch
   // The response with the current epoch may have been lost.
   if (!isAhead && epoch === member.previousMemberEpoch && isWithin(owned, member.assigned)) return undefined
-  return new Refusal(
-    'FENCED_MEMBER_EPOCH',
-    `The consumer group member has a ${isAhead ? 'greater' : 'smaller'} member epoch (${epoch}) than the one known by the group ` +
-      `coordinator (${member.memberEpoch}). The member must abandon all its partitions and rejoin.`,
-  )
+  return fencedEpoch('consumer', epoch, member.memberEpoch)
 }
 
 function isWithin(owned: ConsumerGroupHeartbeatRequest['topicPartitions'], assigned: PartitionEpochs): boolean {

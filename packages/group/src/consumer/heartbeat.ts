@@ -9,13 +9,13 @@ import { LEAVE_STATIC_EPOCH, sameMember, sameTopicNames } from './consumer-membe
 import type { ConsumerMember } from './consumer-member.ts'
 import { fenceMembers } from './fence.ts'
 import { requestProblem } from './heartbeat-checks.ts'
-import { fullGroupProblem, memberOf, staticMemberBy } from './membership.ts'
+import { fullGroupProblem, memberOf } from './membership.ts'
 import { listed, NO_PARTITION_EPOCHS, samePartitionEpochs } from './partitions.ts'
 import { reconcile, updateGroupEpoch, updateTarget } from './rebalance.ts'
 import type { MemberChange } from './rebalance.ts'
 import { currentAssignmentRecord, memberRecord } from './records.ts'
 import { updateRegexes } from './regexes.ts'
-import { answerWith, unknownMember } from '../modern/heartbeats.ts'
+import { answerWith, staticMemberBy, unknownMember } from '../modern/heartbeats.ts'
 
 type HeartbeatBody = Input<typeof ConsumerGroupHeartbeatResponse>
 

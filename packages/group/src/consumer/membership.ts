@@ -7,7 +7,7 @@ import { LEAVE_STATIC_EPOCH, newMember } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { epochProblem } from './heartbeat-checks.ts'
 import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from './records.ts'
-import { unknownMember } from '../modern/heartbeats.ts'
+import { staticMemberBy, unknownMember, unreleasedInstance } from '../modern/heartbeats.ts'
 
 /** The sender of a request to join or stay in the group. */
 export interface Applicant {
@@ -60,11 +60,7 @@ function staticMemberOf(
   if (current === undefined) return group.members.get(memberId) ?? newMember(memberId)
   const speakConsumer = memberEpoch !== undefined && current.classic === null
   if (speakConsumer && current.memberEpoch !== LEAVE_STATIC_EPOCH) {
-    return new Refusal(
-      'UNRELEASED_INSTANCE_ID',
-      `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ` +
-        `${current.memberId} member.`,
-    )
+    return unreleasedInstance(memberId, instanceId, current.memberId)
   }
   const successor = { ...current, memberId, memberEpoch: 0, previousMemberEpoch: 0 }
   // The predecessor's timers keep running. They find no member, unless this write fails.
@@ -75,15 +71,4 @@ function staticMemberOf(
     currentAssignmentRecord(group.groupId, successor),
   )
   return successor
-}
-
-/** The static member with this instance id, if it also has this member id. */
-export function staticMemberBy(group: ConsumerGroup, instanceId: string, memberId: string): ConsumerMember | Refusal {
-  const member = group.staticMember(instanceId)
-  if (member === undefined) return new Refusal('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`)
-  if (member.memberId === memberId) return member
-  return new Refusal(
-    'FENCED_INSTANCE_ID',
-    `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`,
-  )
 }

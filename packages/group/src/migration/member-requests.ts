@@ -5,10 +5,9 @@ import type { Answer } from '@samsa/coordinator'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
 import type { ClassicFacts, ConsumerMember } from '../consumer/consumer-member.ts'
 import { fenceMembers } from '../consumer/fence.ts'
-import { staticMemberBy } from '../consumer/membership.ts'
 import type { Scope } from '../scope.ts'
 import { writeAssignment } from './embedded-protocol.ts'
-import { unknownMember } from '../modern/heartbeats.ts'
+import { staticMemberBy, unknownMember } from '../modern/heartbeats.ts'
 
 /** A member of the classic protocol. */
 interface ClassicSpeaker {

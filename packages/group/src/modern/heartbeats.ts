@@ -29,6 +29,36 @@ export function unknownMember({ groupId }: { readonly groupId: string }, memberI
   return new Refusal('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
 }
 
+/** The static member with this instance id, if it also has this member id. */
+export function staticMemberBy<Member extends { readonly memberId: string }>(
+  group: { staticMember(instanceId: string): Member | undefined },
+  instanceId: string,
+  memberId: string,
+): Member | Refusal {
+  const member = group.staticMember(instanceId)
+  if (member === undefined) return new Refusal('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`)
+  if (member.memberId === memberId) return member
+  return new Refusal(
+    'FENCED_INSTANCE_ID',
+    `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`,
+  )
+}
+
+export function unreleasedInstance(memberId: string, instanceId: string, ownerId: string): Refusal {
+  return new Refusal(
+    'UNRELEASED_INSTANCE_ID',
+    `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${ownerId} member.`,
+  )
+}
+
+export function fencedEpoch(type: 'consumer' | 'streams', epoch: number, knownEpoch: number): Refusal {
+  return new Refusal(
+    'FENCED_MEMBER_EPOCH',
+    `The ${type} group member has a ${epoch > knownEpoch ? 'greater' : 'smaller'} member epoch (${epoch}) than the one known by the group ` +
+      `coordinator (${knownEpoch}). The member must abandon all its partitions and rejoin.`,
+  )
+}
+
 export function isBlank(text: string | null): boolean {
   return text !== null && text.trim() === ''
 }

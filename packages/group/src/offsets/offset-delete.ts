@@ -51,6 +51,6 @@ export function deleteOffsets(scope: Scope, store: OffsetStore, group: Group | u
 
 function deleteError(group: Group | undefined): number {
   if (group === undefined || group.state === 'Dead' || group.type === 'share') return errors.GROUP_ID_NOT_FOUND.code
-  if (group.type === 'consumer') return 0
+  if (group.type !== 'classic') return 0
   return group.state === 'Empty' || group.usesConsumerProtocol ? 0 : errors.NON_EMPTY_GROUP.code
 }

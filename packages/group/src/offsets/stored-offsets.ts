@@ -69,9 +69,9 @@ export function storeOffsets(scope: Scope, { groupId, topics, expireTimestamp, p
 /** The first error of any partition of a commit, or 0. */
 export function partitionError(verdict: CommitVerdict, topics: readonly CommitTopic[]): number {
   if (typeof verdict === 'number') return verdict
-  for (const { topicId, partitions } of topics) {
+  for (const { name, topicId, partitions } of topics) {
     for (const { partitionIndex } of partitions) {
-      const error = verdict(topicId, partitionIndex)
+      const error = verdict(topicId, partitionIndex, name)
       if (error !== 0) return error
     }
   }

@@ -1,0 +1,30 @@
+import {
+  StreamsGroupTopologyDescriptionUpdateRequest as Request,
+  StreamsGroupTopologyDescriptionUpdateResponse as Response,
+} from '@samsa/protocol'
+import { apiHandler, LATER } from '../api-handler.ts'
+import { one } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { streamsGroupSettings } from '../coordinator/consumer-group-settings.ts'
+import { code } from '../error-codes.ts'
+import { speaksStreamsProtocol } from './streams-protocol.ts'
+
+/** 0 KIP-1331 */
+export const streamsGroupTopologyDescriptionUpdate = apiHandler<BrokerParts, typeof Request, typeof Response>({
+  request: Request,
+  response: Response,
+  needs: [one('Group', 'Read', ({ groupId }) => groupId)],
+  handle(parts, request, call) {
+    if (!speaksStreamsProtocol(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (!streamsGroupSettings(parts.config, parts.metadata).keepsDescriptions) {
+      return {
+        errorCode: code.UNSUPPORTED_VERSION,
+        errorMessage: 'The broker has no streams group topology description plugin configured.',
+      }
+    }
+    const errorCode = parts.groups.ask(request.groupId, (shard, nowMs) =>
+      shard.storeTopologyDescription(nowMs, request, (body) => call.reply(body)),
+    )
+    return errorCode === 0 ? LATER : { errorCode }
+  },
+})

@@ -1,0 +1,55 @@
+import type { Effect, GroupShard } from '@samsa/group'
+import { eachInTurns } from '../answer-in-turns.ts'
+import { authorizedOperations } from '../authorization/authorized-operations.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import type { Call } from '../call.ts'
+import { code } from '../error-codes.ts'
+
+interface Failed {
+  readonly groupId: string
+  readonly errorCode: number
+  readonly errorMessage?: string
+}
+
+/** What differs between the requests that describe consumer, share and streams groups. */
+interface Describer<Group> {
+  readonly isEnabled: boolean
+  describe(shard: GroupShard, nowMs: number, groupIds: string[], to: (groups: Group[]) => void): readonly Effect[]
+  /** A client sees a group only if it may describe all these topics. Otherwise it gets `hiddenMessage`. */
+  topicsOf(group: Group): Iterable<string>
+  readonly hiddenMessage: string
+  reply(groups: (Group | Failed)[]): void
+}
+
+/** Asks the shard of each group, and replies when all have answered. */
+export function describeEachGroup<Group extends { readonly errorCode?: number | undefined }>(
+  parts: BrokerParts,
+  { groupIds, includeAuthorizedOperations }: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
+  call: Call,
+  describer: Describer<Group>,
+): ReturnType<typeof eachInTurns> | { groups: Failed[] } {
+  if (!describer.isEnabled || groupIds.length === 0)
+    return { groups: groupIds.map((groupId) => ({ groupId, errorCode: code.UNSUPPORTED_VERSION })) }
+  const { access } = call
+  const shown = (groupId: string, group: Group): Group | Failed => {
+    if (new Set(describer.topicsOf(group)).values().some((topic) => !access.allows('Describe', 'Topic', topic))) {
+      return { groupId, errorCode: code.TOPIC_AUTHORIZATION_FAILED, errorMessage: describer.hiddenMessage }
+    }
+    if (!includeAuthorizedOperations || (group.errorCode ?? 0) !== 0) return group
+    return { ...group, authorizedOperations: authorizedOperations(access, 'Group', groupId) }
+  }
+  const answers: (Group | Failed)[][] = groupIds.map(() => [])
+  let missing = answers.length
+  return eachInTurns(parts, call, groupIds.entries(), ([index, groupId]) => {
+    const answered = (groups: (Group | Failed)[]): void => {
+      answers[index] = groups
+      if (--missing === 0) describer.reply(answers.flat())
+    }
+    if (!access.allows('Describe', 'Group', groupId)) return answered([{ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED }])
+    if (groupId === '') return answered([{ groupId, errorCode: code.INVALID_GROUP_ID }])
+    const errorCode = parts.groups.ask(groupId, (shard, nowMs) =>
+      describer.describe(shard, nowMs, [groupId], (groups) => answered(groups.map((group) => shown(groupId, group)))),
+    )
+    if (errorCode !== 0) answered([{ groupId, errorCode }])
+  })
+}

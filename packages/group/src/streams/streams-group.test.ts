@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errors } from '@samsa/protocol'
+import { present, Prng } from '@samsa/stdx'
+import { ScriptedHost } from '../../test/scripted-host.ts'
+import { StreamsClient } from '../../test/streams-client.ts'
+import { defaultGroupSettings } from '../group-settings.ts'
+import type { StreamsGroupConfig } from '../group-settings.ts'
+import { StreamsGroup } from './streams-group.ts'
+
+function hostWith(config: Partial<StreamsGroupConfig> = {}, partitions = 2): ScriptedHost {
+  const { streams } = defaultGroupSettings
+  const own = { ...streams.configOf(''), initialRebalanceDelayMs: 0, assignmentIntervalMs: 0, ...config }
+  const host = new ScriptedHost({ ...defaultGroupSettings, streams: { ...streams, keepsDescriptions: true, configOf: () => own } })
+  for (const topic of ['in', 'by-key', 'changelog']) host.setTopic(topic, partitions)
+  return host
+}
+
+function groupOf({ shard }: Pick<ScriptedHost, 'shard'>): StreamsGroup {
+  const group = shard.group('app')
+  assert.ok(group instanceof StreamsGroup)
+  return group
+}
+
+function settle(...clients: StreamsClient[]): void {
+  for (let round = 0; round < 6; round++) for (const client of clients) client.beat()
+}
+
+function tasksOf(client: StreamsClient, role = 'active'): string[] {
+  return [...client.tasks.keys()].filter((id) => client.tasks.get(id) === role).sort()
+}
+
+test('a streams group gets tasks when its source and internal topics exist', () => {
+  const host = hostWith({}, 0)
+  const a = new StreamsClient(host, 'a')
+  assert.equal(a.beat().status?.[0]?.statusDetail, 'Source topics in are missing.')
+  host.setTopic('in', 3)
+  assert.deepEqual(
+    a.beat().missingTopics?.map((each) => `${each.name}:${each.partitions}`),
+    ['by-key:3', 'changelog:3'],
+  )
+  host.setTopic('by-key', 3)
+  host.setTopic('changelog', 2)
+  assert.match(a.beat().status?.[0]?.statusDetail ?? '', /changelog .* expected 3, found 2/)
+  assert.equal(groupOf(host).state, 'NotReady')
+  host.setTopic('changelog', 3)
+  assert.deepEqual(a.beat().status, [])
+  assert.equal(a.tasks.size, 6)
+})
+
+test('members that join during the initial delay share the first assignment', () => {
+  const host = hostWith({ initialRebalanceDelayMs: 3000 })
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]
+  settle(a, b)
+  assert.equal(a.tasks.size + b.tasks.size, 0)
+  host.advance(3000)
+  assert.equal(groupOf(host).state, 'Reconciling')
+  for (const client of [a, b]) client.beat()
+  assert.deepEqual([a.tasks.size, b.tasks.size], [2, 2])
+})
+
+test('a member is removed if it keeps revoked tasks or is silent, also after the coordinator has moved', () => {
+  const host = hostWith()
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]
+  for (const client of [a, b]) client.beat()
+  a.send()
+  host.restart()
+  host.advance(10_000)
+  assert.deepEqual([...groupOf(host).members.keys()], ['b'])
+  host.advance(35_000)
+  assert.equal(groupOf(host).state, 'Empty')
+})
+
+test('a task moves to its standby, or else to the member with the most of its state', () => {
+  const host = hostWith({ standbyReplicas: 1 }, 1)
+  const offsets = (offset: number): object => ({ taskOffsets: [{ subtopologyId: '1', partition: 0, offset }] })
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]
+  settle(a, b)
+  assert.deepEqual([tasksOf(b), tasksOf(a, 'standby')], [['1_0'], ['1_0']])
+  const [c, d, e] = [
+    new StreamsClient(host, 'c', offsets(1)),
+    new StreamsClient(host, 'd', offsets(5)),
+    new StreamsClient(host, 'e', offsets(9)),
+  ]
+  settle(a, b, c)
+  settle(a, b, c, d, e)
+  b.beat({ memberEpoch: -1 })
+  settle(a, c, d, e)
+  assert.deepEqual([tasksOf(c), tasksOf(e, 'standby')], [['1_0'], ['1_0']])
+})
+
+test('a member with an old epoch commits only for the tasks that it has run since then', () => {
+  const host = hostWith()
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]
+  settle(a, b)
+  const identity = { memberId: 'a', groupInstanceId: null, generationIdOrMemberEpoch: a.epoch, isTransactional: true, apiVersion: 5 }
+  b.beat({ memberEpoch: -1 })
+  settle(a)
+  host.restart()
+  const verdict = groupOf(host).commitVerdict(identity)
+  assert.ok(typeof verdict === 'function')
+  assert.deepEqual([verdict('', 0, 'in'), verdict('', 1, 'in')], [0, errors.STALE_MEMBER_EPOCH.code])
+})
+
+test('a new coordinator asks for the description of the topology again', () => {
+  const host = hostWith()
+  const a = new StreamsClient(host, 'a')
+  assert.ok(a.beat().topologyDescriptionRequired)
+  const request = { groupId: 'app', memberId: 'a', topologyEpoch: 0, topologyDescription: { subtopologies: [], globalStores: [] } }
+  host.perform(host.shard.storeTopologyDescription(host.nowMs, request, () => {}))
+  host.advance(40_000)
+  assert.equal(a.beat().topologyDescriptionRequired, false)
+  host.restart()
+  assert.deepEqual([a.beat().topologyDescriptionRequired, a.beat().topologyDescriptionRequired], [true, false])
+})
+
+test('a task is active once and open once per process, whatever members and coordinators do', () => {
+  for (let seed = 1; seed <= 60; seed++) {
+    const prng = new Prng(seed)
+    const [partitions, standbyReplicas] = [prng.between(1, 7), prng.below(3)]
+    const host = hostWith({ standbyReplicas }, partitions)
+    const clients = Array.from({ length: prng.between(2, 6) }, (_, at) => {
+      return new StreamsClient(host, `m${at}`, { processId: `p${prng.below(3)}`, instanceId: prng.chance(0.3) ? `i${at}` : null })
+    })
+    for (let step = 0; step < 60; step++) {
+      const client = present(prng.pick(clients), 'there are clients')
+      if (prng.chance(0.03)) host.restart()
+      else if (client.epoch > 0 && prng.chance(0.2))
+        client.beat({ memberEpoch: client.fields.instanceId !== null && prng.chance(0.5) ? -2 : -1 })
+      else if (client.fields.instanceId === null && prng.chance(0.2)) client.send()
+      else client.beat()
+      const held = clients.flatMap((each) => [...tasksOf(each), ...each.tasks.keys().map((id) => `${each.fields.processId}/${id}`)])
+      assert.equal(new Set(held).size, held.length, `seed ${seed}: ${held.join()}`)
+    }
+    settle(...clients)
+    const counts = clients.map((each) => tasksOf(each).length)
+    const processes = new Set(clients.map((each) => each.fields.processId)).size
+    assert.equal(groupOf(host).state, 'Stable', `seed ${seed}`)
+    assert.ok(Math.max(...counts) - Math.min(...counts) <= 1, `seed ${seed}: ${counts.join()}`)
+    assert.equal(clients.flatMap((each) => tasksOf(each)).length, 2 * partitions, `seed ${seed}`)
+    assert.equal(clients.flatMap((each) => tasksOf(each, 'standby')).length, Math.min(standbyReplicas, processes - 1) * partitions)
+    assert.deepEqual(groupOf({ shard: host.loadedShard() }).members, groupOf(host).members)
+  }
+})

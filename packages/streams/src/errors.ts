@@ -1,0 +1,13 @@
+/** Kafka's StreamsException: the base of all errors of this package. */
+export class StreamsError extends Error {
+  override name = 'StreamsError'
+}
+
+/** Kafka's TopologyException: the topology cannot be built. */
+export class TopologyError extends StreamsError {
+  override name = 'TopologyError'
+
+  constructor(problem: string) {
+    super(`Invalid topology: ${problem}`)
+  }
+}

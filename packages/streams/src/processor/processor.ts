@@ -1,0 +1,65 @@
+import type { StoreBuilder } from '../state/store-builder.ts'
+import type { Headers, RecordMetadata, StreamRecord } from './record.ts'
+
+/** One step of a topology in one task. */
+export interface Processor<K = unknown, V = unknown> {
+  /** May return a promise. Later records with the same key, and commits, wait for it. */
+  process(record: StreamRecord<K, V>): void | Promise<void>
+  close?(): void
+}
+
+/** Creates the processor of one task, once the task's stores are restored. It takes the place of Java's `get()` and `init()`. */
+export type ProcessorSupplier<K = unknown, V = unknown, KOut = unknown, VOut = unknown> = (
+  context: ProcessorContext<KOut, VOut>,
+) => Processor<K, V>
+
+export type PunctuationType = 'stream-time' | 'wall-clock-time'
+
+export interface Cancellable {
+  cancel(): void
+}
+
+/** A processor's access to its task. Each processor has its own. */
+export interface ProcessorContext<K = unknown, V = unknown> {
+  readonly applicationId: string
+  /** `<sub-topology>_<partition>` */
+  readonly taskId: string
+  readonly appConfigs: Readonly<Record<string, unknown>>
+  /** Passes a record to all children, depth first in the order in which they were added, or to the named one. */
+  forward(record: StreamRecord<K, V>, childName?: string): void
+  /** Throws a StreamsError unless the store is global or connected to this processor. */
+  getStateStore<S>(store: StoreBuilder<S> | string): S
+  /** Calls `punctuator` every `intervalMs`; missed calls collapse into one. With `startMs` the calls are aligned to that time (KIP-1146). */
+  schedule(intervalMs: number, type: PunctuationType, punctuator: (timestamp: number) => void, startMs?: number): Cancellable
+  /** Requests a commit as soon as possible. */
+  commit(): void
+  /** Undefined in a punctuator. */
+  recordMetadata(): RecordMetadata | undefined
+  currentSystemTimeMs(): number
+  /** The highest timestamp that the task has seen, or -1. */
+  currentStreamTimeMs(): number
+}
+
+/** What a cache or a buffer keeps with an entry, so that the entry is forwarded as a part of the input that caused it. */
+export interface RecordContext {
+  /** Null in a punctuator, where partition and offset are -1. */
+  readonly topic: string | null
+  readonly partition: number
+  readonly offset: number
+  readonly timestamp: number
+  readonly headers: Headers
+}
+
+/** What the operators of the DSL need besides. Every context that a task creates is one of these. */
+export interface OperatorContext<K = unknown, V = unknown> extends ProcessorContext<K, V> {
+  /** The current input, with the timestamp and the headers of the record that this processor has received. */
+  recordContext(): RecordContext
+  /** Forwards a record that was buffered under another input. */
+  forwardFrom(origin: RecordContext, record: StreamRecord<K, V>): void
+  /** Counts the current record in `dropped-records-total` and logs the reason. */
+  drop(reason: string): void
+  /** Numbers that are committed with the task's offsets and are there again after a restart. */
+  readonly processorMetadata: Map<string, number>
+  /** State that the operators of one task share. */
+  readonly shared: Map<string, unknown>
+}

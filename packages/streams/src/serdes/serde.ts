@@ -1,0 +1,44 @@
+import type { RecordHeader } from '@samsa/protocol'
+
+/** The topic and the headers of the record. For a store, the topic is its changelog. */
+export interface SerdeContext {
+  readonly topic: string
+  readonly isKey: boolean
+  readonly headers: readonly RecordHeader[]
+}
+
+/** Converts between values and bytes, synchronously. Null stays null and never reaches a serde. */
+export interface Serde<T> {
+  serialize(value: T, context: SerdeContext): Buffer
+  /** `bytes` may be a view of memory that is reused: copy what the result keeps. */
+  deserialize(bytes: Buffer, context: SerdeContext): T
+  /** Loads what `serialize` needs for a topic, such as the id of a schema. A task waits for it before its first record. */
+  prepareTopic?(topic: string, isKey: boolean): Promise<unknown>
+  /** Returns a promise if something must be loaded before `deserialize` can read these bytes. */
+  prepareBytes?(bytes: Buffer, context: SerdeContext): Promise<unknown> | undefined
+}
+
+export function toBytes<T>(serde: Serde<T>, value: T | null | undefined, context: SerdeContext): Buffer | null {
+  return value === null || value === undefined ? null : serde.serialize(value, context)
+}
+
+export function fromBytes<T>(serde: Serde<T>, bytes: Buffer | null, context: SerdeContext): T | null {
+  return bytes === null ? null : serde.deserialize(bytes, context)
+}
+
+/** Kafka's SerializationException: a value or its bytes do not fit the serde. */
+export class SerializationError extends Error {
+  override name = 'SerializationError'
+}
+
+/** The `prepare` methods of a serde that embeds the bytes of `inner` at the places that `parts` returns. */
+export function preparing(
+  inner: Serde<unknown>,
+  parts: (bytes: Buffer) => readonly (Buffer | null)[],
+): Pick<Serde<unknown>, 'prepareTopic' | 'prepareBytes'> {
+  const prepareBytes = (bytes: Buffer, context: SerdeContext): Promise<unknown> | undefined => {
+    const loading = parts(bytes).flatMap((part) => (part && inner.prepareBytes?.(part, context)) ?? [])
+    return loading.length === 0 ? undefined : Promise.all(loading)
+  }
+  return { ...(inner.prepareTopic && { prepareTopic: inner.prepareTopic.bind(inner) }), ...(inner.prepareBytes && { prepareBytes }) }
+}

@@ -1,0 +1,57 @@
+import { DiskTable } from './disk-table.ts'
+import type { TableSnapshot } from './disk-table.ts'
+import type { Engine } from './engine.ts'
+import { MemoryTable } from './memory-table.ts'
+import type { Table } from './table.ts'
+
+export interface StorageSnapshot {
+  readonly tables: Readonly<Record<string, TableSnapshot>>
+  readonly variables: Readonly<Record<string, object>>
+}
+
+/** The tables and variables of one store. A checkpoint saves them together. */
+export class Storage {
+  readonly #home: { readonly engine: Engine; readonly path: string } | undefined
+  readonly #saved: StorageSnapshot | undefined
+  readonly #memoryTables: MemoryTable[] = []
+  readonly #diskTables = new Map<string, DiskTable>()
+  readonly #variables: Record<string, object> = {}
+
+  /** Without a home, everything is in memory. */
+  constructor(home?: { readonly engine: Engine; readonly path: string }, saved?: StorageSnapshot) {
+    this.#home = home
+    this.#saved = saved
+  }
+
+  get diskTables(): DiskTable[] {
+    return [...this.#diskTables.values()]
+  }
+
+  /** Opens a table; once for each name. With `suffixBytes`, a range whose bounds differ only in their last bytes must hold only keys of that length. */
+  table(name: string, suffixBytes = 0): Table {
+    if (this.#home === undefined) {
+      const table = new MemoryTable()
+      this.#memoryTables.push(table)
+      return table
+    }
+    const table = new DiskTable(this.#home.engine, `${this.#home.path}/${name}`, suffixBytes, this.#saved?.tables[name])
+    this.#diskTables.set(name, table)
+    return table
+  }
+
+  /** Returns `initial` with the values of the last checkpoint. Later checkpoints save it as JSON. */
+  variables<T extends object>(name: string, initial: T): T {
+    this.#variables[name] = Object.assign(initial, this.#saved?.variables[name])
+    return initial
+  }
+
+  snapshot(): StorageSnapshot {
+    const tables = Object.fromEntries(this.#diskTables.entries().map(([name, table]) => [name, table.snapshot()]))
+    return { tables, variables: this.#variables }
+  }
+
+  close(): void {
+    for (const table of [...this.#memoryTables, ...this.diskTables]) table.close()
+    this.#diskTables.clear()
+  }
+}

@@ -1,0 +1,82 @@
+import type { Clock } from '@samsa/ports'
+
+import type { RecordContext } from '../processor/processor.ts'
+import type { Headers } from '../processor/record.ts'
+import type { Serde } from '../serdes/serde.ts'
+import type { CacheBudget } from './cache/cache-budget.ts'
+import type { Storage } from './engine/storage.ts'
+import type { StoreActivity } from './store-activity.ts'
+import type { StoreSerde } from './store-serde.ts'
+
+export type StoreKind = 'key-value' | 'window' | 'session' | 'versioned' | 'buffer' | 'custom'
+
+/** What a store keeps with each value: nothing, its timestamp, or also its headers. */
+export type StoreFormat = 'plain' | 'timestamped' | 'headers'
+
+/** The definition of a store. Each task opens its own instance, whose API is `S`. `Stores` creates the built-in kinds. */
+export interface StoreBuilder<S = unknown> {
+  readonly name: string
+  readonly kind: StoreKind
+  readonly format: StoreFormat
+  /** Whether the contents outlive the process. */
+  readonly persistent: boolean
+  readonly caching: boolean
+  /** The application's settings of the changelog topic, or false if the store has none. */
+  readonly logging: Readonly<Record<string, string>> | false
+  /** The retention of windows, sessions or history. */
+  readonly retentionMs?: number
+  /** Names the settings that the files depend on. Files with another layout are discarded, and the store is restored. */
+  readonly layout?: string
+  readonly key?: Serde<unknown>
+  readonly value?: Serde<unknown>
+  open(context: StoreContext): OpenStore<S>
+}
+
+/** A task, as its stores see it. */
+export interface StoreHost {
+  /** The current input. A cache replaces it while it flushes an entry. */
+  record: RecordContext
+  /** Sends a record to the task's partition of a changelog. Copies the bytes before it returns. */
+  logChange(topic: string, key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void
+  /** Counts the current record in `dropped-records-total` and logs the reason. */
+  drop(reason: string): void
+}
+
+export interface StoreContext {
+  readonly name: string
+  readonly host: StoreHost
+  readonly clock: Clock
+  /** The topic that serdes are given: the changelog, or the name that it would have. */
+  readonly topic: string
+  /** The store's own directory, if it is persistent. The test driver has none: it keeps everything in memory. */
+  readonly directory: string | undefined
+  /** Creates ordered tables of bytes, on disk if the store is persistent. The task checkpoints and closes them. */
+  readonly storage: Storage
+  /** Undefined if the store has no record cache. */
+  readonly cache: CacheBudget | undefined
+  readonly activity: StoreActivity
+  /** Binds a serde to the store. Call it while the store is opened, always in the same order. */
+  serde<T>(serde: Serde<T>, isKey: boolean): StoreSerde<T>
+  /** Writes to the changelog, if the store has one. */
+  log(key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void
+}
+
+/** A store in one task. */
+export interface OpenStore<S = unknown> {
+  readonly store: S
+  /** Applies a record of the changelog. The bytes are only valid during the call. */
+  restore(key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void
+  /** Called before a commit: logs the changes that have not been logged yet. */
+  flush?(): void
+  /** Called before a checkpoint, for a store that has files of its own: makes them durable. Such a store logs each change before it writes it. */
+  persist?(): void
+  close?(): void
+}
+
+/** Receives an entry that leaves a record cache. `origin` is the input that wrote it last, and is the current input during the call. */
+export type FlushListener<K, V> = (key: K, value: V | null, oldValue: V | null, origin: RecordContext) => void
+
+export interface Cached<K, V> {
+  /** Returns false if the store has no record cache. `oldValue` is null without `sendOldValues`. */
+  setFlushListener(listener: FlushListener<K, V>, sendOldValues: boolean): boolean
+}

@@ -1,0 +1,197 @@
+import type { RecordSlice } from '@samsa/client'
+import { DiskError } from '@samsa/ports'
+import type { Clock } from '@samsa/ports'
+
+import { StreamsError } from '../errors.ts'
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers } from '../processor/record.ts'
+import type { Serde } from '../serdes/serde.ts'
+import type { PlannedStore } from '../topology/plan.ts'
+import type { CacheBudget } from './cache/cache-budget.ts'
+import { CheckpointFile, storesPath } from './checkpoint-file.ts'
+import type { Checkpoint } from './checkpoint-file.ts'
+import { Scratch } from './engine/bytes.ts'
+import { Storage } from './engine/storage.ts'
+import { FieldReader } from './record-format.ts'
+import { CorruptStateError } from './state-errors.ts'
+import { StoreActivity } from './store-activity.ts'
+import type { OpenStore, StoreContext, StoreHost } from './store-builder.ts'
+import { StoreSerde } from './store-serde.ts'
+import type { ThreadState } from './thread-state.ts'
+
+export interface StorePartitionOptions {
+  readonly applicationId: string
+  readonly thread: ThreadState
+  /** The task's directory. Without it all stores are in memory. */
+  readonly directory?: string | undefined
+  readonly exactlyOnce: boolean
+}
+
+/** The host of a store whose task is not active. */
+export function idleHost(): StoreHost {
+  return { record: { topic: null, partition: -1, offset: -1, timestamp: 0, headers: NO_HEADERS }, logChange() {}, drop() {} }
+}
+
+/** One store in one task: its files, its checkpoint and its position in the changelog. */
+export class StorePartition implements StoreContext {
+  readonly store: PlannedStore
+  readonly name: string
+  readonly topic: string
+  readonly clock: Clock
+  readonly directory: string | undefined
+  readonly cache: CacheBudget | undefined
+  readonly storage: Storage
+  readonly activity: StoreActivity
+  readonly opened: OpenStore
+  host = idleHost()
+  /** The offset of the next changelog record; undefined if the store has to be restored from the beginning. */
+  offset: number | undefined
+  /** For a global store, the next offsets by `topic:partition`. */
+  readonly partitionOffsets: Record<string, number>
+  readonly #options: StorePartitionOptions
+  readonly #checkpointFile: CheckpointFile | undefined
+  readonly #logs: boolean
+  readonly #serdes: StoreSerde<unknown>[] = []
+  readonly #key = new Scratch()
+  readonly #value = new Scratch()
+  #checkpointedOffset: number | undefined
+  #hasChanged = false
+
+  /** Opens the store as it was at its last checkpoint, or empty if the files of that checkpoint cannot be used. */
+  static open(store: PlannedStore, options: StorePartitionOptions): StorePartition {
+    try {
+      return new StorePartition(store, options, true)
+    } catch (error) {
+      if (!(error instanceof CorruptStateError || (error instanceof DiskError && error.code === 'ENOENT'))) throw error
+      options.thread.logger?.warn('Discarding the local state of a store', { store: store.builder.name, reason: error.message })
+      return new StorePartition(store, options, false)
+    }
+  }
+
+  private constructor(store: PlannedStore, options: StorePartitionOptions, usesCheckpoint: boolean) {
+    const { builder } = store
+    const { engine, clock, cache } = options.thread
+    this.store = store
+    this.name = builder.name
+    this.topic = store.changelogTopic ?? `${options.applicationId}-${builder.name}-changelog`
+    this.clock = clock
+    this.cache = builder.caching ? cache : undefined
+    this.#options = options
+    this.#logs = store.changelogTopic !== undefined && !store.isSourceChangelog && builder.logging !== false
+    let saved: Checkpoint | undefined
+    if (engine !== undefined && options.directory !== undefined && builder.persistent) {
+      this.directory = `${storesPath(options.directory)}/${encodeURIComponent(builder.name).replace(/^\./, '%2E')}`
+      this.#checkpointFile = new CheckpointFile(engine.disk, this.directory)
+      saved = usesCheckpoint ? this.#checkpointFile.read() : undefined
+      if (saved?.layout !== this.#layout) {
+        saved = undefined
+        this.removeFiles()
+      }
+      engine.disk.makeDirectory(this.directory)
+      this.storage = new Storage({ engine, path: this.directory }, saved)
+    } else this.storage = new Storage()
+    this.offset = this.#checkpointedOffset = saved?.offset
+    this.partitionOffsets = this.storage.variables('offsets', {})
+    this.activity = new StoreActivity(builder.name, this.storage.variables('position', []))
+    try {
+      this.opened = builder.open(this)
+    } catch (error) {
+      this.storage.close()
+      throw error
+    }
+  }
+
+  serde<T>(serde: Serde<T>, isKey: boolean): StoreSerde<T> {
+    const bound = new StoreSerde(serde, this.name, this.topic, isKey, this.storage.variables(`schemas-${this.#serdes.length}`, []))
+    this.#serdes.push(bound)
+    return bound
+  }
+
+  log(key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void {
+    // A store with files of its own cannot go back to a checkpoint, so it must not have one while it has uncommitted changes.
+    if (!this.#hasChanged && this.#options.exactlyOnce && this.opened.persist !== undefined) this.#checkpointFile?.remove()
+    this.#hasChanged = true
+    if (this.#logs) this.host.logChange(this.topic, key, value, timestamp, headers)
+  }
+
+  async prepare(): Promise<void> {
+    for (const serde of this.#serdes) await serde.prepare()
+  }
+
+  /** Applies a record of the changelog. One without a key is skipped. */
+  restore(key: Buffer | null, value: Buffer | null, timestamp: number, headers: Headers): void {
+    if (key === null) return
+    this.activity.restored++
+    this.opened.restore(key, value, timestamp, headers)
+  }
+
+  /** Applies the records from `offset` up to, but without, `endOffset`, and advances `offset`. Returns their number. */
+  restoreSlice(slice: RecordSlice, endOffset = Infinity): number {
+    const cursor = slice.cursor()
+    const { buffer } = cursor
+    const firstOffset = this.offset ?? 0
+    let count = 0
+    while (cursor.next()) {
+      const offset = slice.baseOffset + cursor.offsetDelta
+      if (offset >= endOffset) break
+      if (offset < firstOffset) continue
+      const { keyAt, keyLength, valueAt, valueLength, headerCount } = cursor
+      try {
+        this.restore(
+          keyLength < 0 ? null : this.#key.slice(buffer, keyAt, keyAt + keyLength),
+          valueLength < 0 ? null : this.#value.slice(buffer, valueAt, valueAt + valueLength),
+          slice.logAppendTime >= 0 ? slice.logAppendTime : slice.baseTimestamp + cursor.timestampDelta,
+          headerCount === 0 ? NO_HEADERS : new FieldReader(buffer.subarray(cursor.headersAt)).varintHeaders(headerCount),
+        )
+      } catch (cause) {
+        if (!(cause instanceof RangeError)) throw cause
+        throw new StreamsError(`Cannot restore store ${this.name} from offset ${offset} of ${this.topic}: ${cause.message}`, { cause })
+      }
+      this.offset = offset + 1
+      count++
+    }
+    if (cursor.error !== undefined)
+      throw new StreamsError(`Cannot read the batch at offset ${slice.baseOffset} of ${this.topic}: ${cursor.error}`)
+    return count
+  }
+
+  /** Takes the offsets that belong to this store's changelog. */
+  advance(nextOffsets: ReadonlyMap<string, number>): void {
+    for (const [name, offset] of nextOffsets) {
+      if (name === this.topic) this.offset = offset
+      else if (name.startsWith(`${this.topic}:`) && this.partitionOffsets[name] !== offset) {
+        this.partitionOffsets[name] = offset
+        this.#hasChanged = true
+      }
+    }
+  }
+
+  checkpoint(): void {
+    if (this.#checkpointFile === undefined || !this.activity.isOpen) return
+    if (!this.#hasChanged && this.offset === this.#checkpointedOffset) return
+    this.opened.persist?.()
+    this.#checkpointFile.write({ layout: this.#layout, offset: this.offset, ...this.storage.snapshot() })
+    for (const table of this.storage.diskTables) table.files.removeObsolete()
+    this.#checkpointedOffset = this.offset
+    this.#hasChanged = false
+  }
+
+  close(): void {
+    if (!this.activity.isOpen) return
+    this.activity.isOpen = false
+    const isDamaged = this.storage.diskTables.some((table) => table.runs.some((run) => run.isDamaged))
+    this.storage.close()
+    this.opened.close?.()
+    if (isDamaged) this.removeFiles()
+  }
+
+  removeFiles(): void {
+    this.#checkpointFile?.remove()
+    if (this.directory !== undefined) this.#options.thread.engine?.disk.removeTree(this.directory)
+  }
+
+  get #layout(): string {
+    const { kind, format, layout } = this.store.builder
+    return [this.store.changelogTopic, kind, format, layout].filter((part) => part !== undefined).join(', ')
+  }
+}

@@ -1,0 +1,58 @@
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers } from '../processor/record.ts'
+import type { Serde, SerdeContext } from '../serdes/serde.ts'
+
+/** By the first byte of a value in a registry's wire format: the length of its schema's id or GUID, with that byte. */
+const SCHEMA_ID_BYTES = [5, 17]
+const MAX_SCHEMAS = 1000
+
+/** A serde as one store uses it. Stores are read synchronously, so it remembers the schemas of the stored bytes and loads them before the task runs. */
+export class StoreSerde<T> {
+  readonly #serde: Serde<T>
+  readonly #context: SerdeContext
+  readonly #storeName: string
+  readonly #schemaIds: string[]
+
+  constructor(serde: Serde<T>, storeName: string, topic: string, isKey: boolean, schemaIds: string[]) {
+    this.#serde = serde
+    this.#storeName = storeName
+    this.#context = { topic, isKey, headers: NO_HEADERS }
+    this.#schemaIds = schemaIds
+  }
+
+  write(value: T, headers = NO_HEADERS): Buffer {
+    if (value === null || value === undefined)
+      throw new TypeError(`A ${this.#context.isKey ? 'key' : 'value'} of store ${this.#storeName} cannot be ${String(value)}`)
+    const bytes = this.#serde.serialize(value, this.#with(headers))
+    this.noteSchema(bytes)
+    return bytes
+  }
+
+  writeNullable(value: T | null | undefined, headers = NO_HEADERS): Buffer | null {
+    return value === null || value === undefined ? null : this.write(value, headers)
+  }
+
+  read(bytes: Buffer, headers = NO_HEADERS): T {
+    return this.#serde.deserialize(bytes, this.#with(headers))
+  }
+
+  readNullable(bytes: Buffer | null, headers = NO_HEADERS): T | null {
+    return bytes === null ? null : this.read(bytes, headers)
+  }
+
+  /** Must see all bytes that are restored. */
+  noteSchema(bytes: Buffer | null): void {
+    if (this.#serde.prepareBytes === undefined || bytes === null) return
+    const id = bytes.toString('hex', 0, SCHEMA_ID_BYTES[bytes[0] ?? -1] ?? 0)
+    if (id !== '' && this.#schemaIds.length < MAX_SCHEMAS && !this.#schemaIds.includes(id)) this.#schemaIds.push(id)
+  }
+
+  async prepare(): Promise<void> {
+    await this.#serde.prepareTopic?.(this.#context.topic, this.#context.isKey)
+    for (const id of this.#schemaIds) await this.#serde.prepareBytes?.(Buffer.from(id, 'hex'), this.#context)
+  }
+
+  #with(headers: Headers): SerdeContext {
+    return headers.length === 0 ? this.#context : { ...this.#context, headers }
+  }
+}

@@ -1,0 +1,87 @@
+import type { OperatorContext, Processor, RecordContext } from '../processor/processor.ts'
+import type { RecordMetadata, StreamRecord } from '../processor/record.ts'
+import type { Serde } from '../serdes/serde.ts'
+import type { StoreBuilder } from '../state/store-builder.ts'
+
+/** Returns the time of a record in milliseconds; a negative result drops the record. `partitionTimeMs` is the partition's highest time so far, or -1. */
+export type TimestampExtractor<K = unknown, V = unknown> = (record: StreamRecord<K, V> & RecordMetadata, partitionTimeMs: number) => number
+
+/** Returns the partition of a record, several partitions, an empty list to drop it, or undefined for the producer's choice. */
+export type StreamPartitioner<K = unknown, V = unknown> = (
+  topic: string,
+  key: K,
+  value: V,
+  partitionCount: number,
+) => number | readonly number[] | undefined
+
+export type TopicNameExtractor<K = unknown, V = unknown> = (key: K, value: V, context: RecordContext) => string
+
+/** Where a source starts without a committed offset. */
+export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly byDurationMs: number }
+
+export interface SourceNode {
+  readonly kind: 'source'
+  readonly name: string
+  readonly children: readonly string[]
+  /** A pattern must match the whole name of a topic. */
+  readonly topics: readonly string[] | RegExp
+  readonly key: Serde<unknown>
+  readonly value: Serde<unknown>
+  /** Undefined for `default.timestamp.extractor`. */
+  readonly timestampExtractor: TimestampExtractor | undefined
+  readonly offsetReset: OffsetReset | undefined
+}
+
+export interface ProcessorNode {
+  readonly kind: 'processor'
+  readonly name: string
+  readonly children: readonly string[]
+  readonly create: (context: OperatorContext) => Processor
+  readonly stores: readonly string[]
+}
+
+export interface SinkNode {
+  readonly kind: 'sink'
+  readonly name: string
+  readonly topic: string | TopicNameExtractor
+  readonly key: Serde<unknown>
+  readonly value: Serde<unknown>
+  readonly partitioner: StreamPartitioner | undefined
+}
+
+export type TopologyNode = SourceNode | ProcessorNode | SinkNode
+
+export interface PlannedStore {
+  readonly builder: StoreBuilder
+  /** Undefined if logging is off. */
+  readonly changelogTopic: string | undefined
+  /** The changelog is an input topic: the store is restored from it, but the application neither creates it nor writes to it. */
+  readonly isSourceChangelog: boolean
+  /** Set if restoring must pass the records through this processor and not copy their bytes (KIP-813). */
+  readonly reprocess: { readonly source: SourceNode; readonly processor: ProcessorNode } | undefined
+}
+
+export interface Subtopology {
+  readonly id: number
+  /** Parents come before their children. Processors are created in this order. */
+  readonly nodes: readonly TopologyNode[]
+  /** In the order in which their caches are flushed. */
+  readonly stores: readonly PlannedStore[]
+}
+
+export interface GlobalStore extends PlannedStore {
+  readonly id: number
+  readonly changelogTopic: string
+  readonly source: SourceNode
+  readonly processor: ProcessorNode
+}
+
+/** A topology as tasks run it. The names of internal topics begin with the application's id. */
+export interface TopologyPlan {
+  readonly subtopologies: readonly Subtopology[]
+  readonly globalStores: readonly GlobalStore[]
+  /** Each with its number of partitions, if the application has set one. */
+  readonly repartitionTopics: ReadonlyMap<string, number | undefined>
+  /** The topics of a group must have the same number of partitions. */
+  readonly copartitionGroups: readonly (readonly string[])[]
+}

@@ -21,7 +21,7 @@ import { Producer } from './producer/producer.ts'
 import type { ProducerConfig } from './producer/producer-config.ts'
 
 /** One properties file may configure all clients: each client uses only its own keys. */
-const allKeys = { ...adminKeys, ...producerKeys, ...consumerKeys }
+export const allKeys = { ...adminKeys, ...producerKeys, ...consumerKeys }
 
 /** The settings that all clients of a `Kafka` share. Keys are in camelCase or have Kafka's names. */
 export interface KafkaConfig extends ConnectionSettings, SecuritySettings {

@@ -22,7 +22,8 @@ export function clientConfigReference(): string {
   ].join('\n')
 }
 
-function section(title: string, keys: Definition): string {
+/** A table of keys in Markdown. */
+export function section(title: string, keys: Definition): string {
   const lines = [`## ${title}\n`, '| key | default | allowed | |', '|---|---|---|---|']
   for (const [name, key] of Object.entries(keys).toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     const effect = key.noEffect === undefined ? '' : ` **No effect**: ${key.noEffect}.`

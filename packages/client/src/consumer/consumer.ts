@@ -208,6 +208,12 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     return state.position
   }
 
+  /** The offset of the next record, without waiting; undefined until it is known. */
+  currentPosition({ topic, partition }: TopicPartition): number | undefined {
+    const state = this.#engine.subscription.must(topic, partition)
+    return state.hasPosition ? state.position : undefined
+  }
+
   /** Sets the offset of the next record. */
   seek({ topic, partition }: TopicPartition, offset: number | OffsetAndMetadata): void {
     const state = this.#engine.subscription.must(topic, partition)

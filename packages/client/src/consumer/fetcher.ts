@@ -49,6 +49,7 @@ interface FetchNode {
 }
 
 const FETCH = { request: FetchRequest, response: FetchResponse }
+const SHORTEST_WAIT_MS = 5
 const LAST_VERSION_WITH_NAMES = 12
 
 /**
@@ -68,6 +69,8 @@ export class Fetcher {
   readonly #failures: FetchFailure[] = []
   readonly #refreshing = new Set<string>()
   #isClosed = false
+  /** When records arrived last, on the monotonic clock. */
+  #receivedAtMs = -Infinity
 
   constructor(cluster: Cluster, subscription: SubscriptionState, settings: FetchSettings, wakeup: Wakeup, meters: FetchMeters) {
     this.#cluster = cluster
@@ -251,7 +254,7 @@ export class Fetcher {
       const connection = this.#cluster.openNode(nodeId) ?? (await this.#cluster.node(nodeId))
       const request = node.session.build(states.map((state) => this.#sessionPartition(state, connection)))
       const startedAtMs = clock.monotonicMs()
-      const response = await this.#call(connection, request, maxBytes, this.#settings.maxWaitMs)
+      const response = await this.#call(connection, request, maxBytes, this.#maxWaitMs(startedAtMs))
       node.failures = 0
       this.#meters.answered(clock.monotonicMs() - startedAtMs, response.throttleTimeMs)
       if (response.errorCode === 0) {
@@ -278,6 +281,19 @@ export class Fetcher {
     }
     this.send()
     this.#wakeup.ring()
+  }
+
+  /**
+   * A fetch leaves out partitions that are paused or have a full buffer. If the other partitions are idle, it would wait at the broker and delay the next
+   * fetch of the busy ones. So it only waits as long as no records have arrived: briefly at first, then longer.
+   */
+  #maxWaitMs(nowMs: number): number {
+    const { maxWaitMs, maxPartitionBytes } = this.#settings
+    for (const state of this.#subscription.assigned.values()) {
+      if (state.isPaused || state.bufferedBytes >= maxPartitionBytes)
+        return Math.min(maxWaitMs, Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs)))
+    }
+    return maxWaitMs
   }
 
   #pause(node: FetchNode, delayMs: number): void {
@@ -358,6 +374,7 @@ export class Fetcher {
         if (answer.records === null || answer.records === undefined || answer.records.length === 0) continue
         const fetched = new FetchedPartition(state, offset, answer, this.#settings)
         this.#meters.fetched(state, fetched.bytes)
+        this.#receivedAtMs = this.#cluster.world.clock.monotonicMs()
         state.buffered.push(fetched)
         state.bufferedBytes += fetched.bytes
         state.fetchOffset = fetched.endOffset

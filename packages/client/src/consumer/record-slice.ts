@@ -32,6 +32,16 @@ export class RecordSlice {
     return new RecordCursor(this.buffer, this.start, this.end, this.count)
   }
 
+  /** The records with a lower offset. */
+  before(offset: number): RecordSlice {
+    const cursor = this.cursor()
+    while (cursor.next()) {
+      if (this.baseOffset + cursor.offsetDelta >= offset)
+        return new RecordSlice({ buffer: this.buffer, start: this.start, end: cursor.start, count: cursor.read - 1 }, this)
+    }
+    return this
+  }
+
   /** The records before and after the one at `offset`; this slice if it does not contain that record. */
   without(offset: number): RecordSlice[] {
     const cursor = this.cursor()

@@ -69,7 +69,7 @@ export class ClassicDivision {
     this.#counts = counts
     return [...(await assignor.assign(assignable, subscriptions))].map(([memberId, partitions]) => ({
       memberId,
-      assignment: encodeAssignment(partitions),
+      assignment: encodeAssignment(partitions, assignor.assignmentData?.(memberId)),
     }))
   }
 

@@ -20,7 +20,7 @@ import { ClassicDivision } from './classic-division.ts'
 import type { ClassicEffect } from './classic-effect.ts'
 import { ClassicMembership } from './classic-membership.ts'
 import type { ClassicSettings } from './classic-membership.ts'
-import { PROTOCOL_TYPE, decodeAssignment, encodeSubscription } from './consumer-protocol.ts'
+import { PROTOCOL_TYPE, assignmentUserData, decodeAssignment, encodeSubscription } from './consumer-protocol.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { GroupMember, GroupMembershipOperation, PartitionHost } from './group-member.ts'
 import type { CommitIdentity } from './group-offsets.ts'
@@ -255,6 +255,7 @@ export class ClassicMember implements GroupMember {
       await this.#host.commitBeforeRebalance()
       await this.#host.revoke(this.#isCooperative ? owned.filter((each) => !this.#host.isSubscribed(each.topic)) : owned)
     }
+    for (const assignor of this.#settings.assignors) if (assignor.beforeJoin !== undefined) await assignor.beforeJoin()
     this.#run(this.#core.prepared(this.#nowMs))
   }
 
@@ -265,6 +266,7 @@ export class ClassicMember implements GroupMember {
       this.#run(this.#core.installed(this.#nowMs, 'received assignment does not match the current subscription'))
       return
     }
+    this.#settings.assignors.find((each) => each.name === protocol)?.onAssignment?.(all, assignmentUserData(bytes))
     const owned = this.#host.owned()
     const before = new Set(owned.map((each) => partitionKey(each.topic, each.partition)))
     const after = new Set(all.map((each) => partitionKey(each.topic, each.partition)))

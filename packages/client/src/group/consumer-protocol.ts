@@ -42,6 +42,11 @@ export function decodeAssignment(bytes: Uint8Array): TopicPartition[] {
   return data.assignedPartitions.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
 }
 
+export function assignmentUserData(bytes: Uint8Array): Uint8Array | null {
+  if (bytes.length === 0) return null
+  return decodeMessage(ConsumerProtocolAssignment, versionOf(bytes, ConsumerProtocolAssignment), bytes, 2).userData
+}
+
 export function byTopicThenNumber(a: TopicPartition, b: TopicPartition): number {
   return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition
 }

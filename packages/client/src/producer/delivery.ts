@@ -1,3 +1,4 @@
+import type { Record } from '@samsa/protocol'
 import type { RecordMetadata } from './record-metadata.ts'
 
 /** Receives the outcome of records. Consecutive records of a batch that were added with the same delivery are reported together. */
@@ -14,6 +15,8 @@ export interface DeliveredRun {
   readonly firstOffset: number
   readonly count: number
   readonly logAppendTimeMs: number
+  /** After a failure: decodes the records. Their bytes are only valid during `settle`. */
+  readonly records?: () => Record[]
 }
 
 /** The promise of one record. */

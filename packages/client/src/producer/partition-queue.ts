@@ -1,4 +1,5 @@
 import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { partitionKey } from '../topic-partition.ts'
 import type { BuilderPool } from './builder-pool.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutgoingHeader } from './outgoing-record.ts'
@@ -27,6 +28,8 @@ const MOST_COMPRESSION = 16
 export class PartitionQueue {
   readonly topic: string
   readonly partition: number
+  /** `topic-partition` */
+  readonly key: string
   readonly #options: QueueOptions
   #open: ProducerBatch | undefined
   readonly #closed: ProducerBatch[] = []
@@ -51,6 +54,7 @@ export class PartitionQueue {
   constructor(topic: string, partition: number, options: QueueOptions) {
     this.topic = topic
     this.partition = partition
+    this.key = partitionKey(topic, partition)
     this.#options = options
   }
 

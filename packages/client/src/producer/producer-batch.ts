@@ -1,5 +1,5 @@
 import { RecordBatch } from '@samsa/protocol'
-import type { BatchBuilder } from '@samsa/protocol'
+import type { BatchBuilder, Record } from '@samsa/protocol'
 import type { BuilderPool } from './builder-pool.ts'
 import type { Delivery } from './delivery.ts'
 import type { PartitionQueue } from './partition-queue.ts'
@@ -126,14 +126,14 @@ export class ProducerBatch {
   refuse(reasonOf: (delivery: Delivery, index: number) => Error | undefined, builders: BuilderPool): ProducerBatch | undefined {
     const whole = new RecordBatch(this.records(false))
     const cursor = whole.cursor()
-    const failed: [Delivery, Error][] = []
+    const failed: [Delivery, Error, Record][] = []
     let rest: ProducerBatch | undefined
     let at = 0
     for (const [run, delivery] of this.#deliveries.entries()) {
       for (let left = this.#counts[run] ?? 0; left > 0 && cursor.next(); left--) {
         const reason = reasonOf(delivery, at++)
         if (reason !== undefined) {
-          failed.push([delivery, reason])
+          failed.push([delivery, reason, whole.recordAt(cursor)])
           continue
         }
         if (rest === undefined) {
@@ -150,13 +150,17 @@ export class ProducerBatch {
     }
     this.#isSettled = true
     const { topic, partition } = this.queue
-    for (const [delivery, reason] of failed) delivery.settle(reason, { topic, partition, firstOffset: -1, count: 1, logAppendTimeMs: -1 })
+    for (const [delivery, reason, record] of failed) delivery.settle(reason, { topic, partition, firstOffset: -1, count: 1, logAppendTimeMs: -1, records: () => [record] })
     return rest
   }
 
   /** The deliveries of the records, each with its number of consecutive records. */
   *deliveries(): Generator<readonly [Delivery, count: number]> {
     for (const [run, delivery] of this.#deliveries.entries()) yield [delivery, this.#counts[run] ?? 0]
+  }
+
+  #decoder(from: number, count: number): () => Record[] {
+    return () => [...new RecordBatch(this.records(false)).records()].slice(from, from + count)
   }
 
   /** Reports the outcome to all deliveries, once. `baseOffset` is -1 if it is not known. */
@@ -168,7 +172,8 @@ export class ProducerBatch {
     for (let index = 0; index < this.#deliveries.length; index++) {
       const count = this.#counts[index] ?? 1
       const firstOffset = baseOffset < 0 ? -1 : baseOffset + at
-      this.#deliveries[index]?.settle(error, { topic, partition, firstOffset, count, logAppendTimeMs })
+      const run = { topic, partition, firstOffset, count, logAppendTimeMs }
+      this.#deliveries[index]?.settle(error, error === undefined ? run : { ...run, records: this.#decoder(at, count) })
       at += count
     }
     this.#deliveries = []

@@ -7,8 +7,7 @@ import { KafkaTimeoutError, asError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
 import { isRetriable } from '../retry.ts'
 import type { OperationOptions } from '../retry.ts'
-import { partitionKey } from '../topic-partition.ts'
-import { loadTracing, traceSend, watchesSends } from '../tracing.ts'
+import { loadTracing } from '../tracing.ts'
 import { TransactionStateError } from '../transaction/transaction-errors.ts'
 import { Transactions } from '../transaction/transactions.ts'
 import { BuilderPool } from './builder-pool.ts'
@@ -17,9 +16,9 @@ import type { Delivery, DeliveryCallback, WrittenRun } from './delivery.ts'
 import { IncompleteBatches } from './incomplete-batches.ts'
 import { InterceptorChain } from './interceptor-chain.ts'
 import { bytesOf } from './outgoing-record.ts'
-import type { BatchRecord, Data, OutgoingHeader, ProducerRecord } from './outgoing-record.ts'
+import type { BatchRecord, Data, ProducerRecord } from './outgoing-record.ts'
 import type { QueueOptions } from './partition-queue.ts'
-import { RecordPlacement } from './record-placement.ts'
+import { CLOSED, RecordAppender } from './record-appender.ts'
 import { StickyPartitioner } from './partitioner.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { ProducerMeters } from './producer-meters.ts'
@@ -29,24 +28,16 @@ import { compressionOf, preference, producerSettings } from './producer-settings
 import { IdempotentState, TransactionalState, anonymous } from './producer-state.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { RecordMetadata } from './record-metadata.ts'
-import { checkMany, checkPartition, checkRecord, checkRecords, checkSend, checkSize, topicOf } from './record-checks.ts'
+import { checkMany, checkPartition, checkRecord, checkRecords, checkSend, topicOf } from './record-checks.ts'
 import { RecordSerializers } from './record-serializers.ts'
 import { RoomQueue } from './room-queue.ts'
 import { Sender } from './sender.ts'
 import { TopicOrder } from './topic-order.ts'
 import { TopicQueues } from './topic-queues.ts'
+import { TopicWriter } from './topic-writer.ts'
 import { runTransaction } from './transaction-run.ts'
 import type { Transaction } from './transaction-run.ts'
 
-interface Turn {
-  readonly monotonicMs: number
-  readonly isWatched: boolean
-  /** Whether several records are sent by one call. */
-  readonly isBulk: boolean
-}
-
-const CLOSED = 'The producer is closed'
-const NO_HEADERS: readonly OutgoingHeader[] = []
 /** If `batch.size` is not set, batches grow up to this size when their records do not have to wait longer for it. */
 const BULK_BYTES = 65_536
 /** Before compression, the records of a batch are at most this many times as large as `batch.size`. */
@@ -62,7 +53,7 @@ export class Producer<K = Data, V = Data> {
   readonly #state: ProducerState
   readonly #transactions: Transactions | undefined
   readonly #meters: ProducerMeters
-  readonly #placement: RecordPlacement
+  readonly #appender: RecordAppender
   readonly #interceptors: InterceptorChain
   readonly #serializers: RecordSerializers
   readonly #room: RoomQueue
@@ -94,7 +85,6 @@ export class Producer<K = Data, V = Data> {
     this.#room = new RoomQueue(cluster.world.clock, values.bufferMemory)
     this.#serializers = new RecordSerializers(values.keySerializer, values.valueSerializer)
     this.#interceptors = new InterceptorChain(values.interceptorClasses)
-    this.#placement = new RecordPlacement(values)
     const isCompressed = values.compressionType !== 'none'
     const bulkBytes = given.has('batch.size') ? 0 : BULK_BYTES
     const builders = new BuilderPool(
@@ -156,6 +146,7 @@ export class Producer<K = Data, V = Data> {
         if (this.#transactions !== undefined) this.#transactions.wake()
       },
     )
+    this.#appender = new RecordAppender(values, { cluster, sender: this.#sender, room: this.#room, transactions: this.#transactions, bulkBytes })
   }
 
   /**
@@ -172,7 +163,7 @@ export class Producer<K = Data, V = Data> {
         const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
         const key = bytesOf(record.key, 'key')
         const value = bytesOf(record.value, 'value')
-        this.#add(topic, record, key, value, timestampMs, this.#turn(topic), new PendingSend(timestampMs, resolve, reject))
+        this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic), new PendingSend(timestampMs, resolve, reject))
       } catch (error) {
         reject(this.#refused(error))
       }
@@ -220,21 +211,21 @@ export class Producer<K = Data, V = Data> {
     if (largest !== undefined && largest >= topic.partitionCount) await this.#mustHave(topic, largest, options)
     const { clock } = this.#cluster.world
     let nowMs = clock.nowMs()
-    let turn = this.#turn(topic, true)
+    let turn = this.#appender.turn(topic, true)
     for (const record of records) {
       if (!this.#room.isFree) {
         await this.#room.wait(this.#blockMs(options), options.signal)
         nowMs = clock.nowMs()
-        turn = this.#turn(topic, true)
+        turn = this.#appender.turn(topic, true)
       }
       if (largest === undefined) checkRecord(record)
       const timestampMs = record.timestampMs ?? nowMs
       if (isSerialized) {
         const serialized = this.#serializers.serialize(topicName, record)
         const [key, value, headers] = serialized instanceof Promise ? await serialized : serialized
-        this.#add(topic, record, key, value, timestampMs, this.#turn(topic, true), delivery, headers)
+        this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic, true), delivery, headers)
       } else {
-        this.#add(topic, record, bytesOf(record.key, 'key'), bytesOf(record.value, 'value'), timestampMs, turn, delivery)
+        this.#appender.add(topic, record, bytesOf(record.key, 'key'), bytesOf(record.value, 'value'), timestampMs, turn, delivery)
       }
       delivery.added()
     }
@@ -256,7 +247,7 @@ export class Producer<K = Data, V = Data> {
       const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
       const [key, value, headers] = this.#serializers.serializeNow(record.topic, record)
       const delivery = callback === undefined ? this.#withoutCallback : new PendingCallback(timestampMs, callback)
-      this.#add(topic, record, key, value, timestampMs, this.#turn(topic), delivery, headers)
+      this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic), delivery, headers)
     } catch (error) {
       throw this.#refused(error)
     }
@@ -281,6 +272,11 @@ export class Producer<K = Data, V = Data> {
   async prepare(topic: string, options: OperationOptions = {}): Promise<void> {
     await this.#topic(topic, options)
     if (this.#serializers.isUsed) await this.#serializers.prepare(topic)
+  }
+
+  /** Requests the metadata of the topic and returns a writer of bytes. `delivery` receives the outcomes of its records, once for each batch. */
+  async writer(topic: string, delivery: Delivery, options: OperationOptions = {}): Promise<TopicWriter> {
+    return new TopicWriter(this.#appender, await this.#topic(topic, options), delivery)
   }
 
   async partitionsFor(topic: string, options: OperationOptions = {}): Promise<readonly PartitionMetadata[]> {
@@ -377,6 +373,7 @@ export class Producer<K = Data, V = Data> {
       if (end === 'late') this.#sender.failWaiting(new KafkaTimeoutError('The producer was closed before the record could be sent'))
     } finally {
       this.#life = 'closed'
+      this.#appender.isClosed = true
       timer?.cancel()
       this.#transactions?.close()
       this.#sender.stop()
@@ -434,7 +431,7 @@ export class Producer<K = Data, V = Data> {
       const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
       const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata>()
       // Wrapped in an object: the next record may follow when this one has its place in a batch, before it is acknowledged.
-      this.#add(topic, record, key, value, timestampMs, this.#turn(topic), new PendingSend(timestampMs, resolve, reject), headers)
+      this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic), new PendingSend(timestampMs, resolve, reject), headers)
       return { acknowledged: promise }
     }
     try {
@@ -456,45 +453,5 @@ export class Producer<K = Data, V = Data> {
       this.#interceptors.onAcknowledgement(failed, asError(error))
       throw error
     }
-  }
-
-  /** Values that are looked up once for all records that are added in the same turn. */
-  #turn(topic: TopicQueues, isBulk = false): Turn {
-    topic.refresh()
-    return { monotonicMs: this.#cluster.world.clock.monotonicMs(), isWatched: watchesSends(), isBulk }
-  }
-
-  #add(
-    topic: TopicQueues,
-    record: BatchRecord<K, V>,
-    key: Uint8Array | null,
-    value: Uint8Array | null,
-    timestampMs: number,
-    turn: Turn,
-    delivery: Delivery,
-    headers: readonly OutgoingHeader[] | undefined = record.headers,
-  ): void {
-    if (this.#life === 'closed') throw new Error(CLOSED)
-    checkSize(key, value, headers ?? NO_HEADERS, this.#maxRequestBytes)
-    const partition = this.#placement.partition(topic, record, key, value)
-    this.#transactions?.core.use(partitionKey(topic.name, partition))
-    const queue = topic.queue(partition)
-    let told = delivery
-    let sent = headers ?? NO_HEADERS
-    const trace = turn.isWatched ? traceSend(topic.name, sent, this.#cluster.clientId) : undefined
-    if (trace !== undefined) {
-      sent = trace.headers
-      told = {
-        call: delivery.call,
-        settle(error, place) {
-          trace.ended(partition, place.firstOffset, error)
-          delivery.settle(error, place)
-        },
-      }
-    }
-    const bytes = queue.add(key, value, sent, timestampMs, turn.monotonicMs, told, turn.isBulk)
-    if (record.partition === undefined) this.#placement.placed(topic, key, bytes, queue, turn.isBulk ? this.#queueOptions.bulkBytes : 0)
-    this.#room.take(bytes)
-    this.#sender.added(queue)
   }
 }

@@ -193,6 +193,7 @@ export type {
   ValidProduce,
 } from './records/produce-outcome.ts'
 export { CorruptBatchError } from './records/corrupt-batch-error.ts'
+export { sizeOfVarint, writeVarint } from './records/varint.ts'
 export { DEFAULT_MAX_DECOMPRESSED_BYTES, RecordBatch } from './records/record-batch.ts'
 export type { ReadRecordsOptions } from './records/record-batch.ts'
 export { RecordCursor } from './records/record-cursor.ts'

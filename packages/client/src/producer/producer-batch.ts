@@ -150,7 +150,8 @@ export class ProducerBatch {
     }
     this.#isSettled = true
     const { topic, partition } = this.queue
-    for (const [delivery, reason, record] of failed) delivery.settle(reason, { topic, partition, firstOffset: -1, count: 1, logAppendTimeMs: -1, records: () => [record] })
+    for (const [delivery, reason, record] of failed)
+      delivery.settle(reason, { topic, partition, firstOffset: -1, count: 1, logAppendTimeMs: -1, records: () => [record] })
     return rest
   }
 

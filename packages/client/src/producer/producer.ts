@@ -146,7 +146,13 @@ export class Producer<K = Data, V = Data> {
         if (this.#transactions !== undefined) this.#transactions.wake()
       },
     )
-    this.#appender = new RecordAppender(values, { cluster, sender: this.#sender, room: this.#room, transactions: this.#transactions, bulkBytes })
+    this.#appender = new RecordAppender(values, {
+      cluster,
+      sender: this.#sender,
+      room: this.#room,
+      transactions: this.#transactions,
+      bulkBytes,
+    })
   }
 
   /**
@@ -163,7 +169,15 @@ export class Producer<K = Data, V = Data> {
         const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
         const key = bytesOf(record.key, 'key')
         const value = bytesOf(record.value, 'value')
-        this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic), new PendingSend(timestampMs, resolve, reject))
+        this.#appender.add(
+          topic,
+          record,
+          key,
+          value,
+          timestampMs,
+          this.#appender.turn(topic),
+          new PendingSend(timestampMs, resolve, reject),
+        )
       } catch (error) {
         reject(this.#refused(error))
       }
@@ -431,7 +445,16 @@ export class Producer<K = Data, V = Data> {
       const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
       const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata>()
       // Wrapped in an object: the next record may follow when this one has its place in a batch, before it is acknowledged.
-      this.#appender.add(topic, record, key, value, timestampMs, this.#appender.turn(topic), new PendingSend(timestampMs, resolve, reject), headers)
+      this.#appender.add(
+        topic,
+        record,
+        key,
+        value,
+        timestampMs,
+        this.#appender.turn(topic),
+        new PendingSend(timestampMs, resolve, reject),
+        headers,
+      )
       return { acknowledged: promise }
     }
     try {

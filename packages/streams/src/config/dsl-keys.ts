@@ -1,0 +1,79 @@
+import { toolkit } from '@samsa/client'
+
+const { boolean, custom, oneOf } = toolkit
+
+const OPTIMIZATIONS = ['reuse.ktable.source.topics', 'merge.repartition.topics', 'single.store.self.join'] as const
+export type Optimization = (typeof OPTIMIZATIONS)[number]
+
+function readOptimizations(given: string | readonly Optimization[]): readonly Optimization[] | undefined {
+  if (given === 'all') return OPTIMIZATIONS
+  if (given === 'none') return []
+  const names = new Set(
+    String(given)
+      .split(/[\s,]+/)
+      .filter((name) => name !== ''),
+  )
+  const known = OPTIMIZATIONS.filter((name) => names.has(name))
+  return known.length === names.size ? known : undefined
+}
+
+/** The keys that shape a topology of the DSL. */
+export const dslKeys = {
+  'topology.optimization': custom<readonly Optimization[], string | readonly Optimization[]>(
+    'string',
+    [],
+    `none, all, or a list of ${OPTIMIZATIONS.join(', ')}`,
+    'Saves internal topics and stores, and so changes their names. It has an effect only if it is passed to `builder.build`.',
+    readOptimizations,
+    { initialText: '`none`' },
+  ),
+  'ensure.explicit.internal.resource.naming': boolean(
+    false,
+    'Whether `builder.build` rejects generated names of stores and internal topics (KIP-1111).',
+  ),
+  'default.dsl.store': oneOf(
+    'on_disk',
+    ['on_disk', 'in_memory', 'rocksDB'],
+    "Where the DSL keeps a store without the option `inMemory`. `rocksDB` is Java's name for `on_disk`.",
+  ),
+  'dsl.store.suppliers.class': custom<string>(
+    'class',
+    '',
+    "the name of one of Java's two built-in classes",
+    "Java's other way to set `default.dsl.store`.",
+    (given) => (/^$|\$(InMemory|RocksDB)DslStoreSuppliers$/.test(given) ? given : undefined),
+  ),
+  'dsl.store.format': custom<string>(
+    'string',
+    'DEFAULT',
+    'DEFAULT or HEADERS',
+    'Whether the stores of the DSL have the format with headers (KIP-1285).',
+    (given) => (/^(default|headers)$/i.test(given) ? given.toUpperCase() : undefined),
+  ),
+}
+
+export type DslConfig = toolkit.InputOf<typeof dslKeys> & {
+  readonly applicationId?: string | undefined
+  readonly [name: `${string}.${string}`]: unknown
+}
+
+export interface DslSettings {
+  readonly optimizations: readonly Optimization[]
+  readonly requiresNames: boolean
+  readonly inMemory: boolean
+  readonly keepsHeaders: boolean
+}
+
+const ownNames = new Set(Object.keys(dslKeys).flatMap((name) => [name, toolkit.camelName(name)]))
+
+/** Ignores all other keys. Throws a ConfigError. */
+export function dslSettings(config: object): DslSettings {
+  const { values } = toolkit.readConfig(dslKeys, Object.fromEntries(Object.entries(config).filter(([name]) => ownNames.has(name))))
+  return {
+    optimizations: values.topologyOptimization,
+    requiresNames: values.ensureExplicitInternalResourceNaming,
+    inMemory:
+      values.dslStoreSuppliersClass === '' ? values.defaultDslStore === 'in_memory' : values.dslStoreSuppliersClass.includes('InMemory'),
+    keepsHeaders: values.dslStoreFormat === 'HEADERS',
+  }
+}

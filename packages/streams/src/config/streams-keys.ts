@@ -1,0 +1,164 @@
+import { toolkit } from '@samsa/client'
+
+import type { TaskAssignor } from '../assignment/task-assignor.ts'
+import type { DeserializationExceptionHandler, ProcessingExceptionHandler, ProductionExceptionHandler } from '../task/exception-handlers.ts'
+import { TimestampExtractors } from '../task/timestamp-extractors.ts'
+import type { TimestampExtractor } from '../topology/plan.ts'
+import { dslKeys } from './dsl-keys.ts'
+
+const { boolean, custom, int, list, nonEmpty, oneOf, string } = toolkit
+
+/** A function, or the name of a built-in choice. The name of a Java class selects the choice whose name it contains. */
+function choice<T, Name extends string>(
+  choices: Readonly<Record<Name, T>>,
+  initial: Name,
+  documentation: string,
+): toolkit.Key<T, T | Name> {
+  const read = (given: T | string): T | undefined => {
+    if (typeof given === 'function') return given
+    const javaClass = /^org\.apache\.kafka\.streams\..*\.(\w+)$/.exec(String(given))?.[1]?.toLowerCase()
+    if (javaClass?.startsWith('default') === true) return choices[initial]
+    return Object.entries<T>(choices).find(([name]) => name === given || javaClass?.includes(name.toLowerCase()) === true)?.[1]
+  }
+  const allowed = `${Object.keys(choices).join(', ')} or a function`
+  return custom<T, T | Name>('class', choices[initial], allowed, documentation, read, { initialText: `\`${initial}\`` })
+}
+
+function matching(pattern: RegExp, allowed: string, documentation: string): toolkit.Key<string, string> {
+  return custom<string>('string', '', allowed, documentation, (given) =>
+    typeof given === 'string' && pattern.test(given) ? given : undefined,
+  )
+}
+
+const handlers = { fail: () => 'fail' as const, continue: () => 'continue' as const }
+
+/** The keys of Kafka's StreamsConfig. The keys of the clients are accepted too. */
+export const streamsKeys = {
+  'application.id': matching(
+    /^(?!\.\.?$)[\w.-]+$/,
+    "letters, digits, '.', '_' and '-'",
+    'Required. The id of the group, and the prefix of the internal topics.',
+  ),
+  'application.server': matching(
+    /^(?:(?:\w+:\/\/)?[^/\s]+:\d{1,5})?$/,
+    'host:port',
+    'The address at which other instances send interactive queries to this one.',
+  ),
+  'client.id': string('', 'The prefix of the ids of all clients. By default the id of the application and the id of the process.'),
+  'processing.guarantee': oneOf(
+    'at_least_once',
+    ['at_least_once', 'exactly_once_v2'],
+    'With `exactly_once_v2`, results, changelogs and offsets are committed in one transaction.',
+  ),
+  'commit.interval.ms': int(30_000, { min: 0 }, 'The time between two commits. A commit also empties the record caches.', {
+    initialText: '`30000`; `100` with `exactly_once_v2`',
+  }),
+  'group.protocol': oneOf(
+    'classic',
+    ['classic', 'streams'],
+    'With `streams` the broker assigns the tasks and creates the internal topics (KIP-1071).',
+  ),
+  'num.stream.threads': int(1, { min: 0 }, 'The number of stream threads. They share one event loop unless `topology.module` is set.'),
+  'topology.module': custom<string | undefined, URL | string>(
+    'string',
+    undefined,
+    'a URL or a path',
+    'A module that exports the `topology`. Every stream thread but the first then runs in a worker thread, which imports it. Settings that contain functions must be in its export `config`.',
+    (given) => (given instanceof URL || (typeof given === 'string' && given !== '') ? String(given) : undefined),
+    { isOwn: true },
+  ),
+  'async.max.in.flight': int(100, { min: 1 }, 'The number of records that one asynchronous step of one task works on at a time.', {
+    isOwn: true,
+  }),
+  'task.timeout.ms': int(
+    300_000,
+    { min: 0 },
+    'A stream thread fails if one asynchronous call takes this long, or if errors prevent its commits for this long.',
+  ),
+  'poll.ms': int(100, { min: 0 }, 'The longest time for which an idle stream thread waits for records.'),
+  'max.task.idle.ms': int(
+    0,
+    { min: -1 },
+    'How long a task waits for new records of an empty input before it processes its other inputs. With 0 it only waits for records that the broker already has, with -1 never.',
+  ),
+  'buffered.records.per.partition': int(
+    1000,
+    { min: 0 },
+    'A task takes no more fetched records of a partition while it holds more than this many.',
+  ),
+  'default.timestamp.extractor': choice<TimestampExtractor | 'wallclock', keyof typeof TimestampExtractors | 'wallclock'>(
+    { ...TimestampExtractors, wallclock: 'wallclock' },
+    'failOnInvalidTimestamp',
+    'Determines the time of a record, unless its source has an extractor.',
+  ),
+
+  'deserialization.exception.handler': choice<DeserializationExceptionHandler, 'fail' | 'continue'>(
+    handlers,
+    'fail',
+    'Decides what happens if an input cannot be deserialized.',
+  ),
+  'processing.exception.handler': choice<ProcessingExceptionHandler, 'fail' | 'continue'>(
+    handlers,
+    'fail',
+    'Decides what happens if a step or a punctuator throws or rejects.',
+  ),
+  'processing.exception.handler.global.enabled': boolean(false, 'Whether the processing exception handler also applies to global stores.'),
+  'production.exception.handler': choice<ProductionExceptionHandler, 'retry' | 'fail' | 'continue'>(
+    { retry: () => 'retry', ...handlers },
+    'retry',
+    'Decides what happens if a result cannot be serialized or sent. `retry` fails unless the error is retriable.',
+  ),
+  'errors.dead.letter.queue.topic.name': nonEmpty(
+    'The topic for the inputs that reach an exception handler (KIP-1034). The application does not create it.',
+  ),
+
+  ...dslKeys,
+
+  'state.dir': string('', 'The directory for stores. Each instance on a machine needs its own.', {
+    initialText: '`samsa-streams` in the temporary directory',
+  }),
+  'state.cleanup.delay.ms': int(600_000, { min: 0 }, 'How long the stores of a task are kept after it has moved away.'),
+  'statestore.cache.max.bytes': int(
+    10_485_760,
+    { min: 0 },
+    'The memory of the record caches of all stream threads. With 0 every update is forwarded.',
+  ),
+  'replication.factor': int(-1, { min: -1 }, "The replication factor of internal topics; -1 for the broker's default."),
+  'windowstore.changelog.additional.retention.ms': int(86_400_000, { min: 0 }, 'How much longer than its store a changelog keeps windows.'),
+  'repartition.purge.interval.ms': int(30_000, { min: 0 }, 'How often processed records are deleted from repartition topics.'),
+
+  'num.standby.replicas': int(0, { min: 0 }, 'The number of other processes that keep a copy of the stores of each task.'),
+  'max.warmup.replicas': int(
+    2,
+    { min: 1 },
+    'The number of tasks whose stores are copied at a time, so that the tasks can move without a pause (KIP-441).',
+  ),
+  'acceptable.recovery.lag': int(10_000, { min: 0 }, 'A task may move to an instance that has to restore at most this many offsets.'),
+  'probing.rebalance.interval.ms': int(
+    600_000,
+    { min: 1000 },
+    'How often the group checks whether warm-up replicas have caught up. A replica that catches up also starts a rebalance itself.',
+  ),
+  'task.assignor.class': choice<TaskAssignor | 'highAvailability' | 'sticky', 'highAvailability' | 'sticky'>(
+    { highAvailability: 'highAvailability', sticky: 'sticky' },
+    'highAvailability',
+    'Places the tasks (KIP-924). `sticky` moves them at once, without warm-up replicas.',
+  ),
+  'rack.aware.assignment.tags': list(
+    [],
+    'The names of the client tags in which the copies of a task should differ (KIP-708). Without them, `client.rack` is used.',
+  ),
+  'rack.aware.assignment.strategy': oneOf(
+    'none',
+    ['none', 'min_traffic', 'balance_subtopology'],
+    'Whether tasks are placed in the racks of their partitions (KIP-925). `balance_subtopology` also keeps each sub-topology spread evenly.',
+  ),
+  'rack.aware.assignment.traffic_cost': int(10, { min: 0 }, 'The cost of a partition that has no replica in the rack of its task.'),
+  'rack.aware.assignment.non_overlap_cost': int(1, { min: 0 }, 'The cost of moving a task for the sake of its rack.'),
+
+  'metrics.sample.window.ms': int(30_000, { min: 1 }, 'Rates cover between one and two of these periods.'),
+  'topology.description.push.enabled': boolean(true, 'Whether the application reports its topology and its rates to the cluster.'),
+  'topology.report.interval.ms': int(10_000, { min: 100 }, 'The time between two reports in the topic `_streams-reports`.', {
+    isOwn: true,
+  }),
+}

@@ -1,0 +1,79 @@
+import { StreamsError } from '../errors.ts'
+import type { Cancellable, ProcessorContext, PunctuationType } from '../processor/processor.ts'
+import type { RecordMetadata, StreamRecord } from '../processor/record.ts'
+import type { StoreBuilder } from '../state/store-builder.ts'
+import { TaskState } from '../state/task-state.ts'
+import { ThreadState } from '../state/thread-state.ts'
+import { ManualClock } from './manual-clock.ts'
+
+export interface CapturedPunctuator {
+  readonly intervalMs: number
+  readonly type: PunctuationType
+  readonly startMs: number | undefined
+  readonly punctuate: (timestamp: number) => unknown
+  isCancelled: boolean
+}
+
+/** A context for testing one processor. It records what the processor does; the test sets the times and the metadata, and calls the punctuators. */
+export class MockProcessorContext<K = unknown, V = unknown> implements ProcessorContext<K, V> {
+  applicationId = 'test'
+  taskId = '0_0'
+  appConfigs: Readonly<Record<string, unknown>> = {}
+  metadata: RecordMetadata | undefined
+  systemTimeMs = 0
+  streamTimeMs = -1
+  committed = false
+  readonly forwarded: { readonly record: StreamRecord<K, V>; readonly childName: string | undefined }[] = []
+  readonly punctuators: CapturedPunctuator[] = []
+  readonly #state: TaskState
+
+  /** The stores are kept in memory, without caches and changelogs. */
+  constructor(stores: readonly StoreBuilder[] = []) {
+    this.#state = new TaskState({
+      applicationId: this.applicationId,
+      taskId: this.taskId,
+      partition: 0,
+      stores: stores.map((builder) => ({
+        builder: { ...builder, caching: false },
+        changelogTopic: undefined,
+        isSourceChangelog: false,
+        reprocess: undefined,
+      })),
+      thread: new ThreadState({ clock: new ManualClock(0), cacheMaxBytes: 0 }),
+      exactlyOnce: false,
+    })
+  }
+
+  forward(record: StreamRecord<K, V>, childName?: string): void {
+    this.forwarded.push({ record, childName })
+  }
+
+  getStateStore<S>(store: StoreBuilder<S> | string): S {
+    const name = typeof store === 'string' ? store : store.name
+    const found = this.#state.store(name)
+    if (found === undefined) throw new StreamsError(`The store ${name} was not passed to the MockProcessorContext`)
+    return found as S
+  }
+
+  schedule(intervalMs: number, type: PunctuationType, punctuate: (timestamp: number) => unknown, startMs?: number): Cancellable {
+    const captured = { intervalMs, type, startMs, punctuate, isCancelled: false }
+    this.punctuators.push(captured)
+    return { cancel: () => void (captured.isCancelled = true) }
+  }
+
+  commit(): void {
+    this.committed = true
+  }
+
+  recordMetadata(): RecordMetadata | undefined {
+    return this.metadata
+  }
+
+  currentSystemTimeMs(): number {
+    return this.systemTimeMs
+  }
+
+  currentStreamTimeMs(): number {
+    return this.streamTimeMs
+  }
+}

@@ -1,0 +1,122 @@
+import type { Ring } from '@samsa/stdx'
+
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers, StreamRecord } from '../processor/record.ts'
+import { fromBytes } from '../serdes/serde.ts'
+import type { Serde } from '../serdes/serde.ts'
+import type { WithSerdes } from '../topology/options.ts'
+import { checkedAdvance } from './manual-clock.ts'
+
+export type BytesRecord = StreamRecord<Buffer | null, Buffer | null>
+
+export interface TestRecord<K, V> {
+  readonly key?: K | null
+  readonly value: V | null
+  /** By default the time of the input topic. */
+  readonly timestamp?: number | undefined
+  readonly headers?: Headers | undefined
+}
+
+export interface InputTopicOptions<K, V> extends WithSerdes<K, V> {
+  /** The timestamp of the first record that has none. By default the driver's wall clock. */
+  readonly startMs?: number
+  /** Added to the topic's time after each such record. */
+  readonly autoAdvanceMs?: number
+}
+
+/** Each method returns after the topology has processed the records, and throws what the topology throws. */
+export class TestInputTopic<K, V> {
+  readonly #pipe: (record: StreamRecord<K | null, V | null>) => void
+  readonly #autoAdvanceMs: number
+  #timeMs: number
+
+  constructor(pipe: (record: StreamRecord<K | null, V | null>) => void, startMs: number, autoAdvanceMs: number) {
+    this.#pipe = pipe
+    this.#timeMs = startMs
+    this.#autoAdvanceMs = checkedAdvance(autoAdvanceMs)
+  }
+
+  pipeInput(key: K | null, value: V | null, timestamp?: number, headers: Headers = NO_HEADERS): void {
+    this.#pipe({ key, value, timestamp: timestamp ?? this.#timeMs, headers })
+    if (timestamp === undefined) this.#timeMs += this.#autoAdvanceMs
+  }
+
+  pipeValueList(values: Iterable<V | null>): void {
+    for (const value of values) this.pipeInput(null, value)
+  }
+
+  pipeKeyValueList(pairs: Iterable<readonly [K | null, V | null]>): void {
+    for (const [key, value] of pairs) this.pipeInput(key, value)
+  }
+
+  pipeRecordList(records: Iterable<TestRecord<K, V>>): void {
+    for (const { key = null, value, timestamp, headers } of records) this.pipeInput(key, value, timestamp, headers)
+  }
+
+  /** Advances the timestamps of later records. Stream time follows only when one is piped. */
+  advanceTime(ms: number): void {
+    this.#timeMs += checkedAdvance(ms)
+  }
+}
+
+/** The records that the topology has written to a topic. Reading removes them. */
+export class TestOutputTopic<K, V> {
+  readonly #topic: string
+  readonly #records: Ring<BytesRecord>
+  readonly #key: Serde<K>
+  readonly #value: Serde<V>
+
+  constructor(topic: string, records: Ring<BytesRecord>, key: Serde<K>, value: Serde<V>) {
+    this.#topic = topic
+    this.#records = records
+    this.#key = key
+    this.#value = value
+  }
+
+  isEmpty(): boolean {
+    return this.#records.length === 0
+  }
+
+  getQueueSize(): number {
+    return this.#records.length
+  }
+
+  /** Throws a RangeError if there is no record. */
+  readRecord(): StreamRecord<K | null, V | null> {
+    const topic = this.#topic
+    const record = this.#records.shift()
+    if (record === undefined)
+      throw new RangeError(`Topic ${topic} has no unread record. After asynchronous steps, await driver.settle() first`)
+    const { timestamp, headers } = record
+    const key = fromBytes(this.#key, record.key, { topic, isKey: true, headers })
+    return { key, value: fromBytes(this.#value, record.value, { topic, isKey: false, headers }), timestamp, headers }
+  }
+
+  readValue(): V | null {
+    return this.readRecord().value
+  }
+
+  readKeyValue(): [K | null, V | null] {
+    const { key, value } = this.readRecord()
+    return [key, value]
+  }
+
+  readRecordsToList(): StreamRecord<K | null, V | null>[] {
+    return Array.from({ length: this.#records.length }, () => this.readRecord())
+  }
+
+  readValuesToList(): (V | null)[] {
+    return this.readRecordsToList().map(({ value }) => value)
+  }
+
+  readKeyValuesToList(): [K | null, V | null][] {
+    return this.readRecordsToList().map(({ key, value }) => [key, value])
+  }
+
+  /** The last value of each key; null for a deleted one. Keys are equal if their bytes are. */
+  readKeyValuesToMap(): Map<K | null, V | null> {
+    const latest = new Map<string | undefined, [K | null, V | null]>()
+    while (!this.isEmpty()) latest.set(this.#records.at(0)?.key?.toString('latin1'), this.readKeyValue())
+    return new Map(latest.values())
+  }
+}

@@ -1,0 +1,190 @@
+import type { Metric } from '@samsa/client'
+
+import { internalTopics } from '../assignment/internal-topics.ts'
+import { readStreamsConfig } from '../config/streams-config.ts'
+import type { StreamsConfig } from '../config/streams-config.ts'
+import { StreamsError } from '../errors.ts'
+import { taskMetrics } from '../metrics/task-metrics.ts'
+import { JOIN_EMIT_INTERVAL, WINDOW_EMIT_INTERVAL } from '../operators/time.ts'
+import type { StreamRecord } from '../processor/record.ts'
+import { toBytes } from '../serdes/serde.ts'
+import type { Serde } from '../serdes/serde.ts'
+import { Serdes } from '../serdes/serdes.ts'
+import type { StoreBuilder, StoreKind } from '../state/store-builder.ts'
+import type { StorePartition } from '../state/store-partition.ts'
+import type {
+  KeyValueStore,
+  SessionStore,
+  TimestampedKeyValueStore,
+  TimestampedWindowStore,
+  VersionedKeyValueStore,
+  WindowStore,
+} from '../state/store.ts'
+import type { WithSerdes } from '../topology/options.ts'
+import type { Topology } from '../topology/topology.ts'
+import { withBareValues } from './bare-values.ts'
+import { LocalApplication } from './local-application.ts'
+import type { Work } from './local-application.ts'
+import { checkedAdvance, ManualClock } from './manual-clock.ts'
+import { TestInputTopic, TestOutputTopic } from './test-topics.ts'
+import type { InputTopicOptions } from './test-topics.ts'
+
+/**
+ * Runs a topology without a broker, with the same task and stores as KafkaStreams. Each topic has one partition, and the driver commits after each
+ * record, so record caches hold nothing back. It is synchronous until a step returns a promise; later calls are then queued, and `settle` waits for them.
+ */
+export class TopologyTestDriver implements Disposable {
+  /** The changelogs and repartition topics that the application would create, with their configurations. */
+  readonly internalTopics: ReadonlyMap<string, Readonly<Record<string, string>>>
+  readonly #clock: ManualClock
+  readonly #application: LocalApplication
+  #pending: Promise<void> | undefined
+  #isClosed = false
+
+  /** The application's id is `test` unless it is configured. The wall clock moves only by `advanceWallClockTime`. */
+  constructor(topology: Topology, config: Partial<StreamsConfig> = {}, initialWallClockMs = 0) {
+    const id = 'application.id' in config ? {} : { applicationId: 'test' }
+    const values = readStreamsConfig({ ...id, [WINDOW_EMIT_INTERVAL]: 0, [JOIN_EMIT_INTERVAL]: 0, ...config })
+    const plan = topology.plan(values.applicationId, config, { asOneTask: true })
+    this.internalTopics = internalTopics(plan, values)
+    this.#clock = new ManualClock(initialWallClockMs)
+    this.#application = new LocalApplication(plan, values, this.#clock)
+    this.#run(this.#application.start())
+  }
+
+  createInputTopic<K = string, V = string>(topic: string, options: InputTopicOptions<K, V> = {}): TestInputTopic<K, V> {
+    const serdes = this.#prepared(topic, options)
+    return new TestInputTopic(
+      (record) => this.#run(this.#pipe(topic, record, serdes)),
+      options.startMs ?? this.#clock.ms,
+      options.autoAdvanceMs ?? 0,
+    )
+  }
+
+  createOutputTopic<K = string, V = string>(topic: string, options: WithSerdes<K, V> = {}): TestOutputTopic<K, V> {
+    return new TestOutputTopic(topic, this.#application.output(topic), ...this.#prepared(topic, options))
+  }
+
+  /** Moves the wall clock and calls the punctuators that are due. */
+  advanceWallClockTime(ms: number): void {
+    this.#run(this.#advance(checkedAdvance(ms)))
+  }
+
+  /** Resolves when all input has passed the asynchronous steps. Rejects with the first failure. */
+  async settle(): Promise<void> {
+    while (this.#pending !== undefined) await this.#pending
+  }
+
+  /** The topics that have received a record, the internal ones too. */
+  producedTopicNames(): ReadonlySet<string> {
+    return new Set(this.#application.producedTopics)
+  }
+
+  metrics(): Metric[] {
+    return [this.#application.main, this.#application.global].flatMap(({ task, sources }) =>
+      sources.length === 0 ? [] : taskMetrics(task, 'test'),
+    )
+  }
+
+  /** The definitions of all stores by name. `getStateStore` returns their contents. */
+  getAllStateStores(): Map<string, StoreBuilder> {
+    return new Map(this.#stores().map(({ name, store }) => [name, store.builder]))
+  }
+
+  /** A store as its processors see it. This and the following methods throw a RangeError if there is no such store. */
+  getStateStore<S>(store: StoreBuilder<S> | string): S {
+    return this.#find(typeof store === 'string' ? store : store.name).opened.store as S
+  }
+
+  /** Hides the timestamps that the stores of the DSL keep with each value. */
+  getKeyValueStore<K = string, V = unknown>(name: string): KeyValueStore<K, V> {
+    return this.#bare(name, 'key-value') as KeyValueStore<K, V>
+  }
+
+  getWindowStore<K = string, V = unknown>(name: string): WindowStore<K, V> {
+    return this.#bare(name, 'window') as WindowStore<K, V>
+  }
+
+  getSessionStore<K = string, V = unknown>(name: string): SessionStore<K, V> {
+    return this.#bare(name, 'session') as SessionStore<K, V>
+  }
+
+  getTimestampedKeyValueStore<K = string, V = unknown>(name: string): TimestampedKeyValueStore<K, V> {
+    return this.#timestamped(name, 'key-value') as TimestampedKeyValueStore<K, V>
+  }
+
+  getTimestampedWindowStore<K = string, V = unknown>(name: string): TimestampedWindowStore<K, V> {
+    return this.#timestamped(name, 'window') as TimestampedWindowStore<K, V>
+  }
+
+  getVersionedKeyValueStore<K = string, V = unknown>(name: string): VersionedKeyValueStore<K, V> {
+    return this.#timestamped(name, 'versioned') as VersionedKeyValueStore<K, V>
+  }
+
+  /** Closes the processors and the stores. Output topics can still be read. */
+  close(): void {
+    this.#isClosed = true
+    this.#application.close()
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  #stores(): StorePartition[] {
+    return [...this.#application.main.state.stores.values(), ...this.#application.global.state.stores.values()]
+  }
+
+  #find(name: string, kind?: StoreKind): StorePartition {
+    const found = this.#stores().find((store) => store.name === name)
+    if (found === undefined)
+      throw new RangeError(`There is no store ${name}. The topology has [${[...this.getAllStateStores().keys()].join(', ')}]`)
+    if (kind !== undefined && found.store.builder.kind !== kind)
+      throw new RangeError(`${name} is a ${found.store.builder.kind} store, not a ${kind} store`)
+    return found
+  }
+
+  #bare(name: string, kind: StoreKind): object {
+    const store = this.getStateStore<object>(name)
+    return this.#find(name, kind).store.builder.format === 'plain' ? store : withBareValues(store)
+  }
+
+  #timestamped(name: string, kind: StoreKind): object {
+    if (this.#find(name, kind).store.builder.format === 'plain') throw new RangeError(`The store ${name} has no timestamps`)
+    return this.getStateStore<object>(name)
+  }
+
+  #prepared<K, V>(topic: string, options: WithSerdes<K, V>): [key: Serde<K>, value: Serde<V>] {
+    const { key = Serdes.string as Serde<K>, value = Serdes.string as Serde<V> } = options
+    function* prepare(): Work {
+      if (key.prepareTopic !== undefined) yield key.prepareTopic(topic, true)
+      if (value.prepareTopic !== undefined) yield value.prepareTopic(topic, false)
+    }
+    if (!this.#isClosed) this.#run(prepare())
+    return [key, value]
+  }
+
+  *#pipe(topic: string, { key, value, timestamp, headers }: StreamRecord, serdes: [Serde<unknown>, Serde<unknown>]): Work {
+    const bytes = {
+      key: toBytes(serdes[0], key, { topic, isKey: true, headers }),
+      value: toBytes(serdes[1], value, { topic, isKey: false, headers }),
+    }
+    yield* this.#application.pipe(topic, { ...bytes, timestamp, headers })
+  }
+
+  *#advance(ms: number): Work {
+    this.#clock.ms += ms
+    yield* this.#application.punctuate()
+  }
+
+  #run(work: Work): void {
+    if (this.#isClosed) throw new StreamsError('The test driver is closed')
+    const first = this.#pending ?? work.next().value
+    if (first === undefined) return
+    const pending: Promise<void> = first.then(async () => {
+      for (const wait of work) await wait
+      if (this.#pending === pending) this.#pending = undefined
+    })
+    this.#pending = pending
+  }
+}

@@ -1,0 +1,122 @@
+import { aggregateStream } from '../../operators/aggregates.ts'
+import type { Aggregation } from '../../operators/aggregates.ts'
+import type { Operator } from '../../operators/operator.ts'
+import { storeView } from '../../operators/table-store.ts'
+import type { TableStore, TableView } from '../../operators/table-store.ts'
+import { aggregateSessions, sessionView } from '../../operators/windows/session-windows.ts'
+import { SlidingAggregation } from '../../operators/windows/sliding-windows.ts'
+import { aggregateTimeWindows, windowView } from '../../operators/windows/time-windows.ts'
+import type { WindowGrid } from '../../operators/windows/time-windows.ts'
+import type { Serde } from '../../serdes/serde.ts'
+import { Serdes } from '../../serdes/serdes.ts'
+import { Stores } from '../../state/stores.ts'
+import type { DeferredStore } from '../../topology/blueprint.ts'
+import type { EmitStrategy, SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows } from '../api/options.ts'
+import { wholeNumber, keyValueStore, storeOptions } from './materialization.ts'
+import type { AnyMaterialized } from './materialization.ts'
+
+export type Windows = TimeWindows | SlidingWindows | SessionWindows | UnlimitedWindows
+
+/** All that differs between aggregations without windows and with each kind of window. */
+export interface Windowing {
+  readonly kind: 'none' | 'time' | 'unlimited' | 'sliding' | 'session'
+  readonly emitsOnClose: boolean
+  /** How long after its end a window can change. */
+  readonly graceMs?: number
+  store(name: string, options: AnyMaterialized, emitsOnClose: boolean): DeferredStore & TableStore
+  operator(aggregation: Aggregation): Operator
+  view(store: TableStore): TableView
+  keySerde(inner: Serde<unknown> | undefined): Serde<unknown> | undefined
+}
+
+export const NO_WINDOWS: Windowing = {
+  kind: 'none',
+  emitsOnClose: false,
+  store: keyValueStore,
+  operator: aggregateStream,
+  view: storeView,
+  keySerde: (inner) => inner,
+}
+
+/** Throws a RangeError that names the invalid option. */
+export function windowingOf(windows: Windows): Windowing {
+  if ('startMs' in windows) {
+    const sizeMs = Number.MAX_SAFE_INTEGER - wholeNumber('startMs', windows.startMs)
+    return { ...onGrid({ originMs: windows.startMs, sizeMs, advanceMs: sizeMs, graceMs: 0 }), kind: 'unlimited' }
+  }
+  const graceMs = wholeNumber('graceMs', windows.graceMs ?? 0)
+  if ('inactivityGapMs' in windows) return sessions(wholeNumber('inactivityGapMs', windows.inactivityGapMs), graceMs)
+  if ('timeDifferenceMs' in windows) {
+    const sizeMs = wholeNumber('timeDifferenceMs', windows.timeDifferenceMs)
+    return {
+      ...ofOneSize(sizeMs, graceMs, 2 * sizeMs + graceMs, false),
+      kind: 'sliding',
+      operator: (aggregation) => (context) => new SlidingAggregation(context, aggregation, sizeMs, graceMs),
+    }
+  }
+  const sizeMs = wholeNumber('sizeMs', windows.sizeMs, 1)
+  const advanceMs = wholeNumber('advanceMs', windows.advanceMs ?? sizeMs, 1)
+  if (advanceMs > sizeMs) throw new RangeError(`advanceMs must be at most sizeMs (${sizeMs}), not ${advanceMs}`)
+  return onGrid({ originMs: 0, sizeMs, advanceMs, graceMs })
+}
+
+export function withEmitStrategy(windowing: Windowing, strategy: EmitStrategy): Windowing {
+  const emitsOnClose = strategy === 'on-window-close'
+  if (!emitsOnClose && strategy !== 'on-window-update')
+    throw new RangeError('The emit strategy must be on-window-update or on-window-close')
+  if (emitsOnClose && windowing.kind === 'unlimited') throw new RangeError('An unlimited window never closes')
+  return { ...windowing, emitsOnClose }
+}
+
+function onGrid(grid: WindowGrid): Windowing {
+  return {
+    ...ofOneSize(grid.sizeMs, grid.graceMs, grid.sizeMs + grid.graceMs, true),
+    kind: 'time',
+    operator: (aggregation) => aggregateTimeWindows(aggregation, grid),
+  }
+}
+
+function ofOneSize(
+  windowSizeMs: number,
+  graceMs: number,
+  minRetentionMs: number,
+  cachesFinalResults: boolean,
+): Omit<Windowing, 'kind' | 'operator'> {
+  return {
+    emitsOnClose: false,
+    graceMs,
+    store(name, options, timeOrdered) {
+      const retentionMs = wholeNumber('retentionMs', options.retentionMs ?? minRetentionMs, minRetentionMs)
+      const own = { windowSizeMs, retentionMs, timeOrdered, ...(timeOrdered && !cachesFinalResults && { caching: false }) }
+      return {
+        name,
+        resolve: (settings) =>
+          Stores[settings.keepsHeaders ? 'windowWithHeaders' : 'timestampedWindow'](name, { ...storeOptions(options, settings), ...own }),
+      }
+    },
+    view: ({ name }) => windowView(name),
+    keySerde: (inner = Serdes.string) => Serdes.timeWindowed(inner, windowSizeMs),
+  }
+}
+
+function sessions(gapMs: number, graceMs: number): Windowing {
+  return {
+    kind: 'session',
+    emitsOnClose: false,
+    graceMs: gapMs + graceMs,
+    store(name, options, timeOrdered) {
+      const retentionMs = wholeNumber('retentionMs', options.retentionMs ?? gapMs + graceMs, gapMs + graceMs)
+      const own = { retentionMs, timeOrdered, ...(timeOrdered && { caching: false }) }
+      return {
+        name,
+        resolve(settings) {
+          const all = { ...storeOptions(options, settings), ...own }
+          return settings.keepsHeaders ? Stores.sessionWithHeaders(name, all) : Stores.session(name, all)
+        },
+      }
+    },
+    operator: (aggregation) => aggregateSessions(aggregation, gapMs, graceMs),
+    view: ({ name }) => sessionView(name),
+    keySerde: (inner = Serdes.string) => Serdes.sessionWindowed(inner),
+  }
+}

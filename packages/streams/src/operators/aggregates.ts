@@ -1,0 +1,58 @@
+import type { Change } from '../serdes/change.ts'
+import type { Operator } from './operator.ts'
+import { openWriter, valueOf } from './table-store.ts'
+import type { Demand, Row, TableStore } from './table-store.ts'
+
+/** `count`, `reduce` and `aggregate` in one form. A null aggregate deletes the row. */
+export interface Fold {
+  readonly initial: () => unknown
+  readonly add: (key: unknown, value: unknown, aggregate: unknown) => unknown
+  /** Only for tables. */
+  readonly subtract?: (key: unknown, value: unknown, aggregate: unknown) => unknown
+  /** Only for sessions. */
+  readonly merge?: (key: unknown, earlier: unknown, later: unknown) => unknown
+}
+
+export interface Aggregation {
+  /** The name of the processor. */
+  readonly name: string
+  readonly fold: Fold
+  readonly store: TableStore
+  readonly demand: Demand
+  readonly emitsOnClose: boolean
+}
+
+/** A result has the highest timestamp of its inputs. */
+export function latest(timestamp: number, row: Row | null): number {
+  return row !== null && row.timestamp > timestamp ? row.timestamp : timestamp
+}
+
+export function aggregateStream({ fold, store, demand }: Aggregation): Operator {
+  return (context) => {
+    const table = openWriter(context, store, demand)
+    return {
+      process(record) {
+        if (record.key === null || record.value === null) return context.drop('its key or value is null')
+        const row = table.get(record.key)
+        const before = row === null ? fold.initial() : row.value
+        table.put(record, fold.add(record.key, record.value, before), before, latest(record.timestamp, row))
+      },
+    }
+  }
+}
+
+export function aggregateTable(fold: Fold, store: TableStore, demand: Demand): Operator<Change> {
+  return (context) => {
+    const table = openWriter(context, store, demand)
+    return {
+      process(record) {
+        const { newValue, oldValue } = record.value
+        const row = table.get(record.key)
+        let aggregate = valueOf(row)
+        if (oldValue !== null && row !== null) aggregate = fold.subtract?.(record.key, oldValue, aggregate)
+        if (newValue !== null) aggregate = fold.add(record.key, newValue, aggregate ?? fold.initial())
+        table.put(record, aggregate, valueOf(row), latest(record.timestamp, row))
+      },
+    }
+  }
+}

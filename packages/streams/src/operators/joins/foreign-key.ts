@@ -1,0 +1,158 @@
+// A foreign-key join (KIP-213). A left row subscribes to its foreign key through one topic. The task that has the right row answers through another,
+// at once and whenever that row changes. An answer carries the hash of the left value, so that one for an outdated value is recognised.
+import type { OperatorContext } from '../../processor/processor.ts'
+import { NO_HEADERS } from '../../processor/record.ts'
+import type { StreamRecord } from '../../processor/record.ts'
+import type { Change } from '../../serdes/change.ts'
+import type { Serde } from '../../serdes/serde.ts'
+import { Serdes } from '../../serdes/serdes.ts'
+import type { KeyValueStore, ValueTimestampHeaders } from '../../state/store.ts'
+import { latest } from '../aggregates.ts'
+import { derived } from '../operator.ts'
+import type { Callback, Operator } from '../operator.ts'
+import { valueOf } from '../table-store.ts'
+import type { TableView } from '../table-store.ts'
+import { Instruction, subscriptionKey, subscriptionSerde } from './foreign-key-messages.ts'
+import type { Answer, Subscription } from './foreign-key-messages.ts'
+import { murmur3 } from './murmur3.ts'
+
+export interface ForeignKeyJoin {
+  readonly isLeft: boolean
+  readonly foreignKeyOf: Callback
+  readonly joiner: Callback
+  /** Without the application's id. */
+  readonly subscriptionTopic: string
+  readonly store: string
+  readonly primaryKey: Serde<unknown>
+  readonly foreignKey: Serde<unknown>
+  readonly leftValue: Serde<unknown>
+}
+
+type Store = KeyValueStore<Buffer, ValueTimestampHeaders<Subscription>>
+
+/** The application's serdes get Java's made-up topic names, because a schema's subject is derived from the topic. */
+function openSerdes({ applicationId }: OperatorContext, join: ForeignKeyJoin) {
+  const place = (suffix: string, isKey: boolean) => ({
+    topic: `${applicationId}-${join.subscriptionTopic}-${suffix}`,
+    isKey,
+    headers: NO_HEADERS,
+  })
+  const [primary, foreign, hashed] = [place('pk', true), place('fk', true), place('vh', false)]
+  return {
+    primaryBytes: (key: unknown) => join.primaryKey.serialize(key, primary),
+    foreignBytes: (key: unknown) => join.foreignKey.serialize(key, foreign),
+    hashOf: (value: unknown) => (value === null ? null : murmur3(join.leftValue.serialize(value, hashed))),
+    answer: (cause: StreamRecord, { primaryKey, hash, partition }: Subscription, foreignValue: unknown, timestamp?: number) =>
+      derived<Answer>(cause, join.primaryKey.deserialize(primaryKey, primary), { hash, foreignValue, partition }, timestamp),
+  }
+}
+
+/** The serde of the subscription topic, which also prepares the serdes for the made-up topics. */
+export function subscriptionTopicSerde({ primaryKey, foreignKey, leftValue }: ForeignKeyJoin): Serde<Subscription> {
+  if (![primaryKey, foreignKey, leftValue].some((serde) => 'prepareTopic' in serde)) return subscriptionSerde
+  return {
+    ...subscriptionSerde,
+    async prepareTopic(topic) {
+      await primaryKey.prepareTopic?.(`${topic}-pk`, true)
+      await foreignKey.prepareTopic?.(`${topic}-fk`, true)
+      await leftValue.prepareTopic?.(`${topic}-vh`, false)
+    },
+  }
+}
+
+export function sendSubscriptions(join: ForeignKeyJoin, isVersioned: boolean): Operator<Change> {
+  return (context) => {
+    const { primaryBytes, foreignBytes, hashOf } = openSerdes(context, join)
+    return {
+      process(record) {
+        const { newValue, oldValue, isLatest } = record.value
+        if (isVersioned && !isLatest) return context.drop('its table has a newer version')
+        if (newValue === null && oldValue === null) return
+        const from = oldValue === null ? null : join.foreignKeyOf(oldValue, record.key)
+        const to = newValue === null ? null : join.foreignKeyOf(newValue, record.key)
+        const row = { hash: hashOf(newValue), primaryKey: primaryBytes(record.key), partition: context.recordMetadata()?.partition ?? -1 }
+        const send = (foreignKey: unknown, instruction: number): void =>
+          context.forward(derived(record, foreignKey, { instruction, ...row }))
+
+        const leaves = from !== null && (to === null || !foreignBytes(from).equals(foreignBytes(to)))
+        const subscribes = join.isLeft || to !== null
+        if (leaves) send(from, subscribes ? Instruction.unsubscribe : Instruction.unsubscribeAndAnswer)
+        if (subscribes) send(to, join.isLeft || leaves ? Instruction.subscribeAndAnswer : Instruction.subscribeAndAnswerIfFound)
+        else if (newValue !== null) context.drop('its foreign key is null')
+      },
+    }
+  }
+}
+
+export function storeSubscriptions(join: ForeignKeyJoin): Operator<Subscription> {
+  return (context) => {
+    const store = context.getStateStore<Store>(join.store)
+    const { foreignBytes } = openSerdes(context, join)
+    return {
+      process(record) {
+        if (record.key !== null) {
+          const key = subscriptionKey(foreignBytes(record.key), record.value.primaryKey)
+          if (record.value.instruction < Instruction.subscribeAndAnswer) store.delete(key)
+          else store.put(key, record)
+        }
+        context.forward(record)
+      },
+    }
+  }
+}
+
+export function answerSubscriptions(join: ForeignKeyJoin, right: TableView): Operator<Subscription> {
+  return (context) => {
+    const rows = right.open(context)
+    const { answer } = openSerdes(context, join)
+    return {
+      process(record) {
+        const { instruction } = record.value
+        if (instruction === Instruction.unsubscribe) return
+        const row = record.key === null ? null : rows.get(record.key)
+        if (row === null && instruction === Instruction.subscribeAndAnswerIfFound) return
+        context.forward(
+          answer(
+            record,
+            record.value,
+            instruction === Instruction.unsubscribeAndAnswer ? null : valueOf(row),
+            latest(record.timestamp, row),
+          ),
+        )
+      },
+      close: () => rows.close?.(),
+    }
+  }
+}
+
+export function notifySubscribers(join: ForeignKeyJoin, isVersioned: boolean): Operator<Change> {
+  return (context) => {
+    const store = context.getStateStore<Store>(join.store)
+    const { foreignBytes, answer } = openSerdes(context, join)
+    return {
+      process(record) {
+        if (isVersioned && !record.value.isLatest) return context.drop('its table has a newer version')
+        for (const { value: stored } of store.prefixScan(subscriptionKey(foreignBytes(record.key)), Serdes.bytes))
+          context.forward(answer(record, stored.value, record.value.newValue))
+      },
+    }
+  }
+}
+
+export function joinAnswers(join: ForeignKeyJoin, left: TableView): Operator<Answer> {
+  return (context) => {
+    const rows = left.open(context)
+    const { hashOf } = openSerdes(context, join)
+    return {
+      process(record) {
+        const { hash, foreignValue } = record.value
+        const value = valueOf(rows.get(record.key))
+        const isCurrent = hash === null ? value === null : hashOf(value)?.equals(hash) === true
+        if (!isCurrent) return context.drop('its left row has changed since')
+        const exists = value !== null && (join.isLeft || foreignValue !== null)
+        context.forward(derived(record, record.key, exists ? join.joiner(value, foreignValue, record.key) : null))
+      },
+      close: () => rows.close?.(),
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import type { RecordContext } from '../../processor/processor.ts'
+import type { StreamRecord } from '../../processor/record.ts'
+import type { JoinBuffer } from '../../state/buffers/join-buffer.ts'
+import { derived } from '../operator.ts'
+import type { Callback, Operator } from '../operator.ts'
+import { valueOf } from '../table-store.ts'
+import type { TableView } from '../table-store.ts'
+
+export interface LookupJoin {
+  readonly table: TableView
+  readonly joiner: Callback
+  readonly isLeft: boolean
+  /** Chooses the key in a global table. */
+  readonly selectKey?: Callback
+  /** The store that holds records back for the grace period (KIP-923). */
+  readonly bufferStore?: string | undefined
+}
+
+export function lookupJoin({ table, joiner, isLeft, selectKey, bufferStore }: LookupJoin): Operator {
+  return (context) => {
+    const rows = table.open(context)
+    const buffer = bufferStore === undefined ? undefined : context.getStateStore<JoinBuffer<unknown, unknown>>(bufferStore)
+    const joined = (record: StreamRecord, tableKey: unknown): StreamRecord | undefined => {
+      const other = tableKey === null ? null : valueOf(rows.get(tableKey, record.timestamp))
+      return isLeft || other !== null ? derived(record, record.key, joiner(record.value, other, record.key, tableKey)) : undefined
+    }
+    const release = (key: unknown, value: unknown, origin: RecordContext): void => {
+      const result = joined({ key, value, timestamp: origin.timestamp, headers: origin.headers }, key)
+      if (result !== undefined) context.forwardFrom(origin, result)
+    }
+    return {
+      process(record) {
+        if (record.value === null) return context.drop('its value is null')
+        const tableKey = selectKey === undefined ? record.key : selectKey(record.key, record.value)
+        if (tableKey === null && !isLeft) return context.drop('its join key is null')
+        // A null key matches no row however long it waits, so it passes the buffer. Java fails on it.
+        if (tableKey !== null && buffer?.put(tableKey, record.value, context.recordContext()) === true) return buffer.evict(release)
+        const result = joined(record, tableKey)
+        if (result !== undefined) context.forward(result)
+      },
+      close: () => rows.close?.(),
+    }
+  }
+}

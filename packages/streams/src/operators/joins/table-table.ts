@@ -1,0 +1,72 @@
+import type { Change } from '../../serdes/change.ts'
+import { latest } from '../aggregates.ts'
+import { derived } from '../operator.ts'
+import type { Callback, Operator } from '../operator.ts'
+import { change, openWriter, rowOf, valueOf } from '../table-store.ts'
+import type { Demand, TableStore, TableView } from '../table-store.ts'
+import type { JoinKind } from './stream-stream.ts'
+
+export interface TableJoin {
+  readonly kind: JoinKind
+  readonly joiner: Callback
+  readonly left: TableView
+  readonly right: TableView
+  readonly demand: Demand
+}
+
+function joinRows({ kind, joiner }: TableJoin, left: unknown, right: unknown, key: unknown): unknown {
+  const exists = left === null ? kind === 'outer' && right !== null : kind !== 'inner' || right !== null
+  return exists ? joiner(left, right, key) : null
+}
+
+/** Joins the changes of one table with the rows of the other. */
+export function tableJoinSide(join: TableJoin, isLeft: boolean, isVersioned: boolean): Operator<Change> {
+  const keepsUnmatched = join.kind === 'outer' || (join.kind === 'left' && isLeft)
+  const joined = (own: unknown, other: unknown, key: unknown): unknown =>
+    isLeft ? joinRows(join, own, other, key) : joinRows(join, other, own, key)
+  return (context) => {
+    const others = (isLeft ? join.right : join.left).open(context)
+    return {
+      process(record) {
+        const { key } = record
+        const { newValue, oldValue, isLatest } = record.value
+        if (isVersioned && !isLatest) return context.drop('its table has a newer version')
+        const other = others.get(key)
+        if (other === null && (!keepsUnmatched || (newValue === null && oldValue === null))) return
+        const result = change(
+          joined(newValue, valueOf(other), key),
+          join.demand.oldValues ? joined(oldValue, valueOf(other), key) : null,
+          isLatest,
+        )
+        context.forward(derived(record, key, result, latest(record.timestamp, other)))
+      },
+      close: () => others.close?.(),
+    }
+  }
+}
+
+export function storeJoined(store: TableStore, demand: Demand): Operator<Change> {
+  return (context) => {
+    const table = openWriter(context, store, demand)
+    return { process: (record) => table.put(record, record.value.newValue, record.value.oldValue, record.timestamp) }
+  }
+}
+
+export function joinedView(join: TableJoin): TableView {
+  return {
+    stores: [...new Set([...join.left.stores, ...join.right.stores])],
+    open(context) {
+      const [lefts, rights] = [join.left.open(context), join.right.open(context)]
+      return {
+        get(key) {
+          const [left, right] = [lefts.get(key), rights.get(key)]
+          return rowOf(joinRows(join, valueOf(left), valueOf(right), key), latest(left?.timestamp ?? -1, right))
+        },
+        close() {
+          lefts.close?.()
+          rights.close?.()
+        },
+      }
+    },
+  }
+}

@@ -1,0 +1,62 @@
+import { StreamsError } from '../errors.ts'
+import type { RecordContext } from '../processor/processor.ts'
+import type { Windowed } from '../processor/record.ts'
+import type { Change } from '../serdes/change.ts'
+import type { SuppressionBuffer } from '../state/buffers/suppression-buffer.ts'
+import type { Operator } from './operator.ts'
+import { change } from './table-store.ts'
+import type { TableView } from './table-store.ts'
+import { ObservedTime } from './time.ts'
+
+export interface Suppression {
+  readonly name: string
+  readonly store: string
+  /** The wait starts at the end of the key's window, not at the key's first update. Tombstones are left out, since no value has preceded them. */
+  readonly isFinal: boolean
+  readonly waitMs: number
+  readonly maxRecords: number
+  readonly maxBytes: number
+  readonly emitsEarly: boolean
+}
+
+export function suppress({ name, store, isFinal, waitMs, maxRecords, maxBytes, emitsEarly }: Suppression): Operator<Change> {
+  return (context) => {
+    const buffer = context.getStateStore<SuppressionBuffer<unknown, unknown>>(store)
+    const time = new ObservedTime(context, name)
+    const isFull = (): boolean => buffer.numRecords > maxRecords || buffer.sizeBytes > maxBytes
+    const mustEmit = (): boolean => buffer.minTimeMs + waitMs <= time.ms || (emitsEarly && isFull())
+    const emit = (key: unknown, value: unknown, oldValue: unknown, origin: RecordContext): void => {
+      if (isFinal && value === null) return
+      context.forwardFrom(origin, { key, value: change(value, oldValue), timestamp: origin.timestamp, headers: origin.headers })
+    }
+    return {
+      process({ key, value, timestamp }) {
+        time.advance(timestamp)
+        buffer.put(isFinal ? (key as Windowed<unknown>).end : timestamp, key, value.newValue, value.oldValue, context.recordContext())
+        buffer.evictWhile(mustEmit, emit)
+        if (isFull())
+          throw new StreamsError(
+            `The buffer of ${name} is full: ${buffer.numRecords} of ${maxRecords} records, ${buffer.sizeBytes} of ${maxBytes} bytes`,
+          )
+      },
+    }
+  }
+}
+
+/** While a key is held back, readers see the value that it had before. */
+export function suppressedView(store: string, parent: TableView): TableView {
+  return {
+    stores: [store, ...parent.stores],
+    open(context) {
+      const buffer = context.getStateStore<SuppressionBuffer<unknown, unknown>>(store)
+      const rows = parent.open(context)
+      return {
+        get(key) {
+          const prior = buffer.priorValue(key)
+          return prior === undefined ? rows.get(key) : prior
+        },
+        close: () => rows.close?.(),
+      }
+    },
+  }
+}

@@ -1,0 +1,97 @@
+import type { OperatorContext } from '../processor/processor.ts'
+import { NO_HEADERS } from '../processor/record.ts'
+import type { StreamRecord } from '../processor/record.ts'
+import type { Change } from '../serdes/change.ts'
+import type { Cached } from '../state/store-builder.ts'
+import { PUT_IS_EXPIRED, PUT_IS_LATEST } from '../state/store.ts'
+import type { KeyValueStore, ValueAndTimestamp, ValueTimestampHeaders, VersionedKeyValueStore } from '../state/store.ts'
+import { derived } from './operator.ts'
+
+export type Row = ValueAndTimestamp<unknown>
+
+/** Reads the row of a key. Only a versioned table uses `asOfMs`. */
+export interface Lookup {
+  get(key: unknown, asOfMs?: number): Row | null
+  close?(): void
+}
+
+/** How another operator reads a table: from the table's store, or computed from stores upstream. */
+export interface TableView {
+  readonly stores: readonly string[]
+  /** Undefined unless the table can be read at a time. */
+  readonly historyRetentionMs?: number | undefined
+  open(context: OperatorContext): Lookup
+}
+
+export interface TableStore {
+  readonly name: string
+  /** Set for a versioned store. */
+  readonly historyRetentionMs?: number | undefined
+}
+
+/** What the operators downstream need from a table. It is settled when the topology is built. */
+export interface Demand {
+  oldValues: boolean
+}
+
+export interface TableWriter extends Lookup {
+  /** Stores the value under the record's key and forwards the change: at once, or when it leaves the record cache. */
+  put(record: StreamRecord, value: unknown, oldValue: unknown, timestamp: number): void
+  /** Whether `put` uses its `oldValue`. A record cache finds the old value by itself. */
+  readonly needsOldValue: boolean
+}
+
+export function change(newValue: unknown, oldValue: unknown, isLatest = true): Change {
+  return { newValue, oldValue, isLatest }
+}
+
+export function rowOf(value: unknown, timestamp: number): ValueTimestampHeaders<unknown> | null {
+  return value === null ? null : { value, timestamp, headers: NO_HEADERS }
+}
+
+export function valueOf(row: Row | null): unknown {
+  return row === null ? null : row.value
+}
+
+export function storeView({ name, historyRetentionMs }: TableStore): TableView {
+  return { stores: [name], historyRetentionMs, open: (context) => context.getStateStore<Lookup>(name) }
+}
+
+/** Forwards what leaves the store's record cache. Returns false if the store has none. */
+export function forwardFlushed<K>(context: OperatorContext, store: Cached<K, Row>, demand: Demand): boolean {
+  return store.setFlushListener((key, row, oldRow, origin) => {
+    context.forwardFrom(origin, {
+      key,
+      value: change(valueOf(row), valueOf(oldRow)),
+      timestamp: (row ?? origin).timestamp,
+      headers: origin.headers,
+    })
+  }, demand.oldValues)
+}
+
+export function openWriter(context: OperatorContext, { name, historyRetentionMs }: TableStore, demand: Demand): TableWriter {
+  const forward = (record: StreamRecord, value: unknown, oldValue: unknown, timestamp: number, isLatest: boolean): void =>
+    context.forward(derived(record, record.key, change(value, demand.oldValues ? oldValue : null, isLatest), timestamp))
+
+  if (historyRetentionMs !== undefined) {
+    const versions = context.getStateStore<VersionedKeyValueStore<unknown, unknown>>(name)
+    return {
+      needsOldValue: demand.oldValues,
+      get: (key) => versions.get(key),
+      put(record, value, oldValue, timestamp) {
+        const validTo = versions.put(record.key, value, timestamp)
+        if (validTo !== PUT_IS_EXPIRED) forward(record, value, oldValue, timestamp, validTo === PUT_IS_LATEST)
+      },
+    }
+  }
+  const store = context.getStateStore<KeyValueStore<unknown, Row> & Cached<unknown, Row>>(name)
+  const isCached = forwardFlushed(context, store, demand)
+  return {
+    needsOldValue: demand.oldValues && !isCached,
+    get: (key) => store.get(key),
+    put(record, value, oldValue, timestamp) {
+      store.put(record.key, rowOf(value, timestamp))
+      if (!isCached) forward(record, value, oldValue, timestamp, true)
+    },
+  }
+}

@@ -1,0 +1,94 @@
+import { dslSettings } from '../../config/dsl-keys.ts'
+import type { OperatorContext } from '../../processor/processor.ts'
+import { NO_HEADERS } from '../../processor/record.ts'
+import type { Headers, Windowed } from '../../processor/record.ts'
+import type { Cached } from '../../state/store-builder.ts'
+import type { SessionStore, ValueAndHeaders } from '../../state/store.ts'
+import type { Aggregation } from '../aggregates.ts'
+import type { Operator } from '../operator.ts'
+import { change, rowOf } from '../table-store.ts'
+import type { TableView } from '../table-store.ts'
+import { ObservedTime } from '../time.ts'
+import { finalResults } from './final-results.ts'
+import type { ClosingWindows } from './final-results.ts'
+
+type Session = Windowed<unknown>
+type Store = SessionStore<unknown, unknown> & Cached<Session, unknown> & ClosingWindows
+
+/** A session store holds bare aggregates, unless it has the format with headers. */
+function openSessions(context: OperatorContext, name: string) {
+  const hasHeaders = dslSettings(context.appConfigs).keepsHeaders
+  return {
+    store: context.getStateStore<Store>(name),
+    hasHeaders,
+    wrap: (value: unknown): unknown => (hasHeaders && value !== null ? { value, headers: NO_HEADERS } : value),
+    unwrap: (stored: unknown): unknown => (hasHeaders && stored !== null ? (stored as ValueAndHeaders<unknown>).value : stored),
+  }
+}
+
+/** A record joins all sessions within the gap into one. The timestamp of a result is the end of its session. */
+export function aggregateSessions(aggregation: Aggregation, gapMs: number, graceMs: number): Operator {
+  const { fold, demand, emitsOnClose } = aggregation
+  return (context) => {
+    const { store, hasHeaders, wrap, unwrap } = openSessions(context, aggregation.store.name)
+    const time = new ObservedTime(context, aggregation.name)
+    const update = (session: Session, stored: unknown, oldStored: unknown, headers: Headers = NO_HEADERS) => ({
+      key: session,
+      value: change(unwrap(stored), demand.oldValues ? unwrap(oldStored) : null),
+      timestamp: session.end,
+      headers,
+    })
+    const forwardsAtOnce =
+      !emitsOnClose &&
+      !store.setFlushListener(
+        (session, stored, old, origin) =>
+          context.forwardFrom(origin, update(session, stored, old, hasHeaders ? NO_HEADERS : origin.headers)),
+        demand.oldValues,
+      )
+    const closing: ClosingWindows = {
+      name: store.name,
+      retainFrom: (endMs) => store.retainFrom(endMs),
+      fetchRetained: (fromMs, toMs) =>
+        store.fetchRetained(fromMs, toMs).map(({ key, value }) => ({ key, value: { value: unwrap(value), timestamp: key.end } })),
+    }
+    const emitClosed = emitsOnClose ? finalResults(context, closing, 1) : undefined
+
+    return {
+      process(record) {
+        const { key, timestamp } = record
+        if (key === null) return context.drop('its key is null')
+        const closeTimeMs = time.advance(timestamp) - graceMs - gapMs
+        const neighbours = store.findSessions(key, timestamp - gapMs, timestamp + gapMs).toArray()
+        const session = { key, start: timestamp, end: timestamp }
+        let aggregate = fold.initial()
+        for (const neighbour of neighbours) {
+          aggregate = fold.merge?.(key, aggregate, unwrap(neighbour.value))
+          session.start = Math.min(session.start, neighbour.key.start)
+          session.end = Math.max(session.end, neighbour.key.end)
+        }
+        if (session.end < closeTimeMs) context.drop('its session has closed')
+        else {
+          // The aggregator runs first, so that the old sessions are still there if it throws and the record is skipped.
+          const stored = wrap(fold.add(key, record.value, aggregate))
+          for (const replaced of session.start < session.end ? neighbours : []) {
+            store.remove(replaced.key)
+            if (forwardsAtOnce) context.forward(update(replaced.key, null, replaced.value))
+          }
+          store.put(session, stored)
+          if (forwardsAtOnce) context.forward(update(session, stored, null))
+        }
+        emitClosed?.(record, closeTimeMs)
+      },
+    }
+  }
+}
+
+export function sessionView(name: string): TableView {
+  return {
+    stores: [name],
+    open(context) {
+      const { store, unwrap } = openSessions(context, name)
+      return { get: ({ key, start, end }: Session) => rowOf(unwrap(store.fetchSession(key, start, end)), end) }
+    },
+  }
+}

@@ -1,0 +1,84 @@
+import type { OperatorContext } from '../../processor/processor.ts'
+import type { StreamRecord, Windowed } from '../../processor/record.ts'
+import type { Cached } from '../../state/store-builder.ts'
+import type { WindowStore } from '../../state/store.ts'
+import { latest } from '../aggregates.ts'
+import type { Aggregation } from '../aggregates.ts'
+import { derived } from '../operator.ts'
+import type { Operator } from '../operator.ts'
+import { change, forwardFlushed, rowOf } from '../table-store.ts'
+import type { Row, TableView } from '../table-store.ts'
+import { ObservedTime } from '../time.ts'
+import { finalResults } from './final-results.ts'
+import type { ClosingWindows } from './final-results.ts'
+
+type Store = WindowStore<unknown, Row> & Cached<Windowed<unknown>, Row> & ClosingWindows
+
+/** The store of an aggregation over windows of one size. */
+export class WindowTable {
+  readonly store: Store
+  readonly #context: OperatorContext
+  readonly #aggregation: Aggregation
+  readonly #sizeMs: number
+  readonly #forwardsAtOnce: boolean
+
+  constructor(context: OperatorContext, aggregation: Aggregation, sizeMs: number) {
+    this.store = context.getStateStore<Store>(aggregation.store.name)
+    this.#context = context
+    this.#aggregation = aggregation
+    this.#sizeMs = sizeMs
+    this.#forwardsAtOnce = !aggregation.emitsOnClose && !forwardFlushed(context, this.store, aggregation.demand)
+  }
+
+  /** Sets a window to the aggregate of `base` and the record. */
+  add(record: StreamRecord, start: number, base: Row | null): void {
+    const { fold } = this.#aggregation
+    const before = base === null ? fold.initial() : base.value
+    this.put(record, start, fold.add(record.key, record.value, before), before, latest(record.timestamp, base))
+  }
+
+  put(record: StreamRecord, start: number, value: unknown, oldValue: unknown, timestamp: number): void {
+    this.store.put(record.key, rowOf(value, timestamp), start)
+    if (!this.#forwardsAtOnce) return
+    const window = { key: record.key, start, end: start + this.#sizeMs }
+    this.#context.forward(derived(record, window, change(value, this.#aggregation.demand.oldValues ? oldValue : null), timestamp))
+  }
+}
+
+/** Windows start at `originMs` and then every `advanceMs`. */
+export interface WindowGrid {
+  readonly originMs: number
+  readonly sizeMs: number
+  readonly advanceMs: number
+  readonly graceMs: number
+}
+
+export function aggregateTimeWindows(aggregation: Aggregation, { originMs, sizeMs, advanceMs, graceMs }: WindowGrid): Operator {
+  return (context) => {
+    const table = new WindowTable(context, aggregation, sizeMs)
+    const time = new ObservedTime(context, aggregation.name)
+    const emitClosed = aggregation.emitsOnClose ? finalResults(context, table.store, sizeMs, advanceMs) : undefined
+    return {
+      process(record) {
+        if (record.key === null) return context.drop('its key is null')
+        const closeTimeMs = time.advance(record.timestamp) - graceMs
+        const ended = Math.max(0, Math.floor((record.timestamp - originMs - sizeMs) / advanceMs) + 1)
+        for (let start = originMs + ended * advanceMs; start <= record.timestamp; start += advanceMs) {
+          if (start + sizeMs > closeTimeMs) table.add(record, start, table.store.get(record.key, start))
+          else context.drop('its window has closed')
+        }
+        emitClosed?.(record, closeTimeMs)
+      },
+    }
+  }
+}
+
+export function windowView(name: string): TableView {
+  return {
+    stores: [name],
+    open(context) {
+      const store = context.getStateStore<Store>(name)
+      return { get: ({ key, start }: Windowed<unknown>) => store.get(key, start) }
+    },
+  }
+}

@@ -1,0 +1,166 @@
+import { toolkit } from '@samsa/client'
+import type { RecordSlice } from '@samsa/client'
+import type { RecordCursor } from '@samsa/protocol'
+import { Ring } from '@samsa/stdx'
+
+import { StreamsError } from '../errors.ts'
+import { Traffic } from '../metrics/meters.ts'
+import type { RecordContext } from '../processor/processor.ts'
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers, StreamRecord } from '../processor/record.ts'
+import { fromBytes } from '../serdes/serde.ts'
+import type { SourceNode, TimestampExtractor } from '../topology/plan.ts'
+import { deserializationFailed } from './failures.ts'
+import type { Step } from './processor-step.ts'
+import { SerdeContexts } from './serde-contexts.ts'
+import type { RawInput, TaskScope } from './task-scope.ts'
+import { TimestampExtractors } from './timestamp-extractors.ts'
+
+/** A record as it is in a topic. */
+export interface RawRecord extends RawInput {
+  readonly offset: number
+  readonly timestamp: number
+  readonly headers: Headers
+}
+
+/** The fetched records of one input partition. They stay in their batches; only the first one is deserialized. */
+export class RecordQueue {
+  readonly topic: string
+  readonly partition: number
+  readonly source: SourceNode
+  readonly children: readonly Step[]
+  readonly traffic = new Traffic()
+  /** The highest timestamp that was processed, or -1. */
+  partitionTimeMs = -1
+  /** The next record, once `peek` has deserialized it. */
+  head: StreamRecord | undefined
+  /** The number of records, including the head. */
+  size = 0
+  /** The offset after the last record that was processed or dropped; -1 before the first. */
+  nextOffset = -1
+  readonly #scope: TaskScope
+  readonly #contexts: SerdeContexts
+  readonly #extractor: TimestampExtractor
+  readonly #waiting = new Ring<RecordSlice | RawRecord>()
+  #slice: RecordSlice | undefined
+  #cursor: RecordCursor | undefined
+  /** The record that was read last. */
+  #raw: RawRecord | undefined
+  /** Whether a serde loads, or has loaded, what it needs for `#raw`. */
+  #preparation: 'none' | 'pending' | 'done' = 'none'
+
+  constructor(topic: string, partition: number, source: SourceNode, children: readonly Step[], scope: TaskScope) {
+    this.topic = topic
+    this.partition = partition
+    this.source = source
+    this.children = children
+    this.#scope = scope
+    this.#contexts = new SerdeContexts(topic)
+    const extractor = source.timestampExtractor ?? scope.config.defaultTimestampExtractor
+    this.#extractor = extractor === 'wallclock' ? () => scope.clock.nowMs() : extractor
+  }
+
+  readonly rawInput = ({ topic, offset }: RecordContext): RawInput | undefined =>
+    topic === this.topic && offset === this.#raw?.offset ? this.#raw : undefined
+
+  add(records: RecordSlice | RawRecord): void {
+    this.#waiting.push(records)
+    this.size += 'count' in records ? records.count : 1
+  }
+
+  /** The next record. Undefined if there is none, or if it waits for its schema. */
+  peek(): StreamRecord | undefined {
+    while (this.head === undefined && this.size > 0 && this.#preparation !== 'pending') {
+      const raw = this.#preparation === 'done' && this.#raw !== undefined ? this.#raw : (this.#raw = this.#read())
+      if (this.#mustPrepare(raw)) return undefined
+      this.head = this.#decode(raw)
+      if (this.head === undefined) this.#pass()
+    }
+    return this.head
+  }
+
+  /** Removes the head, which is `record`, and returns its context. */
+  take({ timestamp, headers }: StreamRecord): RecordContext {
+    this.head = undefined
+    this.#pass()
+    if (timestamp > this.partitionTimeMs) this.partitionTimeMs = timestamp
+    this.traffic.latencyMs.add(this.#scope.nowMs - timestamp)
+    return { topic: this.topic, partition: this.partition, offset: this.nextOffset - 1, timestamp, headers }
+  }
+
+  #pass(): void {
+    this.size--
+    this.nextOffset = (this.#raw?.offset ?? -1) + 1
+  }
+
+  #read(): RawRecord {
+    for (;;) {
+      const cursor = this.#cursor
+      const slice = this.#slice
+      if (slice !== undefined && cursor?.next() === true) {
+        return {
+          offset: slice.baseOffset + cursor.offsetDelta,
+          timestamp: slice.logAppendTime >= 0 ? slice.logAppendTime : slice.baseTimestamp + cursor.timestampDelta,
+          key: cursor.key(),
+          value: cursor.value(),
+          headers: cursor.headerCount === 0 ? NO_HEADERS : toolkit.headersOf(cursor),
+        }
+      }
+      const next = cursor?.error === undefined ? this.#waiting.shift() : undefined
+      if (next === undefined)
+        throw new StreamsError(`The batch at offset ${slice?.baseOffset} of ${this.topic}-${this.partition} is corrupt: ${cursor?.error}`)
+      if (!('count' in next)) return next
+      this.#slice = next
+      this.#cursor = next.cursor()
+    }
+  }
+
+  /** If a schema cannot be loaded, the task fails. The record is not at fault, so no exception handler may drop it. */
+  #mustPrepare({ key, value, headers }: RawRecord): boolean {
+    const pending =
+      (key === null ? undefined : this.source.key.prepareBytes?.(key, this.#contexts.key(headers))) ??
+      (value === null ? undefined : this.source.value.prepareBytes?.(value, this.#contexts.value(headers)))
+    this.#preparation = pending === undefined ? 'none' : 'pending'
+    if (pending !== undefined) this.#scope.defer(pending, this.#prepared)
+    return pending !== undefined
+  }
+
+  readonly #prepared = (): void => {
+    this.#preparation = 'done'
+  }
+
+  /** Returns undefined if the record is dropped. */
+  #decode(raw: RawRecord): StreamRecord | undefined {
+    const { timestamp, headers } = raw
+    this.traffic.bytes += (raw.key?.length ?? 0) + (raw.value?.length ?? 0)
+    let key: unknown
+    let value: unknown
+    try {
+      key = fromBytes(this.source.key, raw.key, this.#contexts.key(headers))
+      value = fromBytes(this.source.value, raw.value, this.#contexts.value(headers))
+    } catch (error) {
+      deserializationFailed(this.#scope, error, this.source.name, this.#contextOf(raw), raw)
+      return undefined
+    }
+    const isPlain = timestamp >= 0 && this.#extractor === TimestampExtractors.failOnInvalidTimestamp
+    const extracted = isPlain ? timestamp : this.#extract(raw, key, value)
+    if (extracted >= 0) return { key, value, timestamp: extracted, headers }
+    this.#scope.drop(`The timestamp extractor has returned ${extracted}`, this.#contextOf(raw))
+    return undefined
+  }
+
+  #extract({ offset, timestamp, headers }: RawRecord, key: unknown, value: unknown): number {
+    const { topic, partition } = this
+    try {
+      return Math.floor(this.#extractor({ key, value, timestamp, headers, topic, partition, offset }, this.partitionTimeMs))
+    } catch (cause) {
+      if (cause instanceof StreamsError) throw cause
+      const { message } = toolkit.asError(cause)
+      throw new StreamsError(`The timestamp extractor has failed at offset ${offset} of ${topic}-${partition}: ${message}`, { cause })
+    }
+  }
+
+  #contextOf({ offset, timestamp, headers }: RawRecord): RecordContext {
+    return { topic: this.topic, partition: this.partition, offset, timestamp, headers }
+  }
+}

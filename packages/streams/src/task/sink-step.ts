@@ -1,0 +1,94 @@
+import { StreamsError } from '../errors.ts'
+import { Traffic } from '../metrics/meters.ts'
+import type { RecordContext } from '../processor/processor.ts'
+import type { StreamRecord } from '../processor/record.ts'
+import { toBytes } from '../serdes/serde.ts'
+import type { SinkNode } from '../topology/plan.ts'
+import type { UnsentRecord } from './exception-handlers.ts'
+import { productionFailed } from './failures.ts'
+import type { Step } from './processor-step.ts'
+import { SerdeContexts } from './serde-contexts.ts'
+import type { TaskScope } from './task-scope.ts'
+
+interface Target {
+  readonly topic: string
+  readonly contexts: SerdeContexts
+  readonly traffic: Traffic
+  /** The records that wait for the topic's metadata or schemas; undefined once these are there. */
+  waiting: [StreamRecord, RecordContext][] | undefined
+}
+
+/** Serializes records and sends them to their topic. */
+export class SinkStep implements Step {
+  readonly name: string
+  readonly leadsToState = false
+  readonly targets = new Map<string, Target>()
+  received = 0
+  /** The number of topics whose records wait. */
+  unprepared = 0
+  readonly #node: SinkNode
+  readonly #scope: TaskScope
+  #last: Target | undefined
+
+  constructor(node: SinkNode, scope: TaskScope) {
+    this.name = node.name
+    this.#node = node
+    this.#scope = scope
+  }
+
+  receive(record: StreamRecord): void {
+    this.received++
+    const { topic } = this.#node
+    const name = typeof topic === 'string' ? topic : topic(record.key, record.value, this.#scope.record)
+    let target = this.#last
+    if (target === undefined || target.topic !== name) this.#last = target = this.targets.get(name) ?? this.#open(name)
+    if (target.waiting === undefined) this.#route(target, record)
+    else target.waiting.push([record, this.#scope.record])
+  }
+
+  #open(topic: string): Target {
+    if (typeof topic !== 'string') throw new StreamsError(`The sink ${this.name} needs the name of a topic, not ${String(topic)}`)
+    const scope = this.#scope
+    const { key, value } = this.#node
+    const target: Target = { topic, contexts: new SerdeContexts(topic), traffic: new Traffic(), waiting: undefined }
+    this.targets.set(topic, target)
+    const needs = [scope.output.prepare?.(topic), key.prepareTopic?.(topic, true), value.prepareTopic?.(topic, false)]
+    const pending = needs.filter((each) => each !== undefined)
+    if (pending.length === 0) return target
+    const waiting: Target['waiting'] = (target.waiting = [])
+    this.unprepared++
+    scope.defer(Promise.all(pending), () => {
+      target.waiting = undefined
+      this.unprepared--
+      for (const [record, context] of waiting) scope.within(context, () => this.#route(target, record))
+    })
+    return target
+  }
+
+  #route(target: Target, record: StreamRecord): void {
+    const chosen = this.#node.partitioner?.(target.topic, record.key, record.value, this.#scope.output.partitionCount(target.topic))
+    if (typeof chosen !== 'object') this.#send(target, chosen, record)
+    else if (chosen.length === 0) this.#scope.drop(`The partitioner has chosen no partition of ${target.topic}`)
+    else for (const partition of new Set(chosen)) this.#send(target, partition, record)
+  }
+
+  #send({ topic, contexts, traffic }: Target, partition: number | undefined, record: StreamRecord): void {
+    const scope = this.#scope
+    const { timestamp, headers } = record
+    let origin: UnsentRecord['origin'] = 'key'
+    let key: Buffer | null = null
+    let value: Buffer | null = null
+    try {
+      key = toBytes(this.#node.key, record.key, contexts.key(headers))
+      origin = 'value'
+      value = toBytes(this.#node.value, record.value, contexts.value(headers))
+      origin = 'send'
+      scope.output.send(topic, partition, key, value, timestamp, headers)
+    } catch (error) {
+      const unsent = { ...record, ...(origin === 'send' ? { key, value } : {}), topic, origin }
+      return productionFailed(scope, error, unsent, { node: this.name, input: scope.record, raw: scope.rawInput(scope.record) })
+    }
+    traffic.bytes += (key?.length ?? 0) + (value?.length ?? 0)
+    traffic.latencyMs.add(scope.nowMs - timestamp)
+  }
+}

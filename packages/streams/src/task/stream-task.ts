@@ -1,0 +1,191 @@
+import { present } from '@samsa/stdx'
+
+import { StreamsError } from '../errors.ts'
+import { Summary } from '../metrics/meters.ts'
+import type { PunctuationType } from '../processor/processor.ts'
+import type { StreamRecord } from '../processor/record.ts'
+import type { StoreHost } from '../state/store-builder.ts'
+import type { SourceNode, Subtopology } from '../topology/plan.ts'
+import { processingFailed } from './failures.ts'
+import { ProcessorStep } from './processor-step.ts'
+import type { Step } from './processor-step.ts'
+import { RecordQueue } from './record-queue.ts'
+import type { RawRecord } from './record-queue.ts'
+import { SinkStep } from './sink-step.ts'
+import { reads, sourcesOf } from './source-topics.ts'
+import type { TaskId } from './task-id.ts'
+import { TaskInput } from './task-input.ts'
+import type { LagOf } from './task-input.ts'
+import { TaskScope, withoutInput } from './task-scope.ts'
+import type { ScopeOptions } from './task-scope.ts'
+
+/** The stores of a task. */
+interface Stores {
+  attach(host: StoreHost): void
+  store(name: string): unknown
+  flushCaches(): void
+}
+
+export interface StreamTaskOptions extends ScopeOptions {
+  readonly subtopology: Pick<Subtopology, 'nodes'>
+  readonly state: Stores
+  /** Returns undefined if there is no global store with this name. */
+  readonly globalStore?: (name: string) => unknown
+  /** Without it the task never waits for an empty input. */
+  readonly lagOf?: LagOf
+}
+
+/** Runs the nodes of one sub-topology for one partition. It knows no client: a stream thread or the test driver gives it records and takes its output. */
+export class StreamTask {
+  readonly id: TaskId
+  readonly scope: TaskScope
+  readonly input: TaskInput
+  /** Parents before their children. */
+  readonly processors: ProcessorStep[] = []
+  readonly sinks: SinkStep[] = []
+  readonly meters = { punctuations: 0, latenessMs: new Summary() }
+  readonly #state: Stores
+  readonly #sources: readonly SourceNode[]
+  readonly #steps = new Map<string, Step>()
+  /** The source of the last record; undefined after a punctuator. */
+  #lastSource: SourceNode | undefined
+
+  constructor(options: StreamTaskOptions) {
+    const { subtopology, state, globalStore = () => undefined } = options
+    this.id = options.id
+    this.scope = new TaskScope(options)
+    this.input = new TaskInput(this.scope, options.lagOf)
+    this.#state = state
+    this.#sources = sourcesOf(subtopology)
+    const stores = { local: (name: string) => state.store(name), global: globalStore }
+    for (const node of subtopology.nodes.toReversed()) {
+      if (node.kind === 'source') continue
+      const step =
+        node.kind === 'sink' ? new SinkStep(node, this.scope) : new ProcessorStep(node, this.#named(node.children), this.scope, stores)
+      this.#steps.set(node.name, step)
+      if (step instanceof SinkStep) this.sinks.unshift(step)
+      else this.processors.unshift(step)
+    }
+  }
+
+  /** The number of asynchronous calls whose results have not been passed on. */
+  get inFlight(): number {
+    return this.scope.inFlight
+  }
+
+  /** Creates the processors. The stores must have been restored. */
+  initialize(): void {
+    this.#state.attach(this.scope)
+    this.#withoutInput(() => this.processors.forEach((step) => step.initialize()))
+  }
+
+  /** The queue of an input partition. Throws a StreamsError if no source reads the topic. */
+  queue(topic: string, partition = this.scope.partition): RecordQueue {
+    const known = this.input.queues.find((queue) => queue.topic === topic && queue.partition === partition)
+    if (known !== undefined) return known
+    const source = this.#sources.find((each) => reads(each, topic))
+    if (source === undefined)
+      throw new StreamsError(`Task ${this.id} has no source for topic ${topic}. All instances must run the same topology`)
+    const queue = new RecordQueue(topic, partition, source, this.#named(source.children), this.scope)
+    this.input.queues.push(queue)
+    return queue
+  }
+
+  /** Adds a record to its queue. */
+  add(record: RawRecord & { readonly topic: string; readonly partition?: number }): void {
+    this.queue(record.topic, record.partition).add(record)
+  }
+
+  /**
+   * Processes up to `limit` records, oldest first, and calls the punctuators of stream time between them. Returns their number. It stops early
+   * if the input is empty or asynchronous steps are busy. Throws a StreamsError if the task cannot continue.
+   */
+  process(limit: number): number {
+    const { scope, input } = this
+    if (scope.failure !== undefined) throw scope.failure
+    scope.nowMs = scope.clock.nowMs()
+    input.refresh()
+    const punctuations = scope.punctuations['stream-time']
+    for (let count = 0; ; count++) {
+      if (punctuations.dueMs <= scope.streamTimeMs && !this.#punctuate('stream-time', scope.streamTimeMs)) return count
+      const queue = count < limit ? input.next() : undefined
+      if (queue?.head === undefined || (scope.inFlight > 0 && !this.#admits(queue.source))) return count
+      this.#processHead(queue, queue.head)
+    }
+  }
+
+  /** Calls the punctuators of the wall clock that are due. Returns false if one of them still waits for asynchronous steps. */
+  punctuateWallClock(): boolean {
+    this.scope.nowMs = this.scope.clock.nowMs()
+    return this.#punctuate('wall-clock-time', this.scope.nowMs)
+  }
+
+  /** Empties the record caches. Their entries may start asynchronous steps. */
+  flush(): void {
+    this.#withoutInput(() => this.#state.flushCaches())
+  }
+
+  /** Resolves when nothing is in flight. Rejects if an asynchronous step has failed. */
+  async settle(): Promise<void> {
+    await this.scope.settle()
+  }
+
+  /** Closes all processors, then throws the first error. The results of calls that are still in flight are discarded. */
+  close(): void {
+    const errors: unknown[] = []
+    for (const step of this.processors) {
+      try {
+        this.#withoutInput(() => step.close())
+      } catch (error) {
+        errors.push(error)
+      }
+    }
+    this.scope.isClosed = true
+    if (errors.length > 0) throw errors[0]
+  }
+
+  #processHead(queue: RecordQueue, record: StreamRecord): void {
+    const { scope } = this
+    if (record.timestamp > scope.streamTimeMs) scope.streamTimeMs = record.timestamp
+    this.meters.latenessMs.add(scope.streamTimeMs - record.timestamp)
+    this.#lastSource = queue.source
+    scope.rawInput = queue.rawInput
+    scope.current = queue.take(record)
+    try {
+      for (const child of queue.children) child.receive(record)
+    } catch (error) {
+      processingFailed(scope, error, queue.source.name, record)
+    } finally {
+      scope.current = undefined
+    }
+  }
+
+  /** Whether a record may follow those in flight. One from another source would overtake them, which a join downstream would notice. */
+  #admits(source: SourceNode): boolean {
+    if (this.#lastSource === undefined || this.sinks.some((sink) => sink.unprepared > 0)) return false
+    for (const { calls, leadsToState } of this.processors) {
+      if (calls?.busySinceMs !== undefined && (calls.isFull || (leadsToState && source !== this.#lastSource))) return false
+    }
+    return true
+  }
+
+  /** A punctuator runs alone: after the records before it, and before those after it. */
+  #punctuate(type: PunctuationType, nowMs: number): boolean {
+    const punctuations = this.scope.punctuations[type]
+    while (punctuations.dueMs <= nowMs) {
+      this.#lastSource = undefined
+      if (this.scope.inFlight > 0) return false
+      if (punctuations.fireNext(nowMs)) this.meters.punctuations++
+    }
+    return true
+  }
+
+  #withoutInput(work: () => void): void {
+    this.scope.nowMs = this.scope.clock.nowMs()
+    this.scope.within(withoutInput(this.scope.nowMs), work)
+  }
+
+  #named(names: readonly string[]): Step[] {
+    return names.map((name) => present(this.#steps.get(name), `the node ${name}`))
+  }
+}

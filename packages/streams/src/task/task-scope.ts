@@ -1,0 +1,158 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+
+import { toolkit } from '@samsa/client'
+import type { Clock, Logger } from '@samsa/ports'
+
+import type { StreamsValues } from '../config/streams-config.ts'
+import { StreamsError } from '../errors.ts'
+import type { RecordContext } from '../processor/processor.ts'
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers } from '../processor/record.ts'
+import type { StoreHost } from '../state/store-builder.ts'
+import { Punctuations } from './punctuations.ts'
+import { TaskFailure } from './task-errors.ts'
+import { parseTaskId } from './task-id.ts'
+import type { TaskId } from './task-id.ts'
+import type { TaskOutput } from './task-output.ts'
+
+export interface ScopeOptions {
+  readonly id: TaskId
+  readonly config: StreamsValues
+  readonly clock: Pick<Clock, 'nowMs'>
+  readonly output: TaskOutput
+  readonly logger?: Logger | undefined
+  /** Called when asynchronous work has ended, so that the task may be able to continue. */
+  readonly wake?: () => void
+}
+
+/** The bytes of an input, for dead letters. */
+export interface RawInput {
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+}
+
+/** Code that continues after an `await` finds its input here. Synchronous steps never use it. */
+export const continuations = new AsyncLocalStorage<{ context: RecordContext }>()
+
+const DROP_WARNING_INTERVAL_MS = 10_000
+
+/** The context of work that no input has caused. */
+export function withoutInput(timestamp: number): RecordContext {
+  return { topic: null, partition: -1, offset: -1, timestamp, headers: NO_HEADERS }
+}
+
+/** What the nodes and the stores of one task share: the current input, the time, the output, and the count of asynchronous work. */
+export class TaskScope implements StoreHost {
+  readonly id: TaskId
+  readonly partition: number
+  readonly config: StreamsValues
+  readonly clock: Pick<Clock, 'nowMs'>
+  readonly output: TaskOutput
+  readonly logger: Logger | undefined
+  readonly punctuations = { 'stream-time': new Punctuations(), 'wall-clock-time': new Punctuations() }
+  readonly processorMetadata = new Map<string, number>()
+  readonly shared = new Map<string, unknown>()
+  /** Set while the task calls its nodes; undefined after an `await`. */
+  current: RecordContext | undefined
+  /** Stands in for `continuations` in the first asynchronous call of a node, which began before the node was known to be asynchronous. */
+  untracked = { context: withoutInput(0) }
+  /** Returns the bytes of an input if they are still there. */
+  rawInput: (context: RecordContext) => RawInput | undefined = () => undefined
+  /** The wall clock, read once for many records. */
+  nowMs: number
+  streamTimeMs = -1
+  isCommitRequested = false
+  isClosed = false
+  dropped = 0
+  inFlight = 0
+  /** The first error of asynchronous work. The task throws it at its next step. */
+  failure: Error | undefined
+  readonly #wake: (() => void) | undefined
+  #settled: PromiseWithResolvers<void> | undefined
+  #nextDropWarningMs = -Infinity
+
+  constructor(options: ScopeOptions) {
+    this.id = options.id
+    this.partition = parseTaskId(options.id).partition
+    this.config = options.config
+    this.clock = options.clock
+    this.output = options.output
+    this.logger = options.logger
+    this.#wake = options.wake
+    this.nowMs = options.clock.nowMs()
+  }
+
+  get record(): RecordContext {
+    return this.current ?? (continuations.getStore() ?? this.untracked).context
+  }
+
+  set record(context: RecordContext) {
+    if (this.current === undefined) (continuations.getStore() ?? this.untracked).context = context
+    else this.current = context
+  }
+
+  /** Runs `work` with `context` as the current input. */
+  within<T>(context: RecordContext, work: () => T): T {
+    const outer = this.current
+    this.current = context
+    try {
+      return work()
+    } finally {
+      this.current = outer
+    }
+  }
+
+  logChange(topic: string, key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void {
+    if (this.isClosed) throw new StreamsError(`Task ${this.id} is closed`)
+    try {
+      this.output.send(topic, this.partition, key, value, timestamp, headers)
+    } catch (cause) {
+      // No handler may skip this record, even if a processor catches the error: the store would differ from its changelog.
+      const message = `Task ${this.id} cannot write to the changelog ${topic}: ${toolkit.asError(cause).message}`
+      throw this.fail(cause instanceof TaskFailure ? cause : new TaskFailure(message, { cause }))
+    }
+  }
+
+  /** Every record is counted. The log gets at most one line in ten seconds. */
+  drop(reason: string, { topic, partition, offset }: RecordContext = this.record): void {
+    this.dropped++
+    if (this.nowMs < this.#nextDropWarningMs) return
+    this.#nextDropWarningMs = this.nowMs + DROP_WARNING_INTERVAL_MS
+    this.logger?.warn('Dropped a record', { reason, task: this.id, topic, partition, offset, droppedTotal: this.dropped })
+  }
+
+  /** Calls `next` when `pending` has resolved. Commits wait for it. */
+  defer(pending: Promise<unknown>, next: () => void): void {
+    this.inFlight++
+    void pending
+      .then(() => (this.isClosed ? undefined : next()))
+      .catch((error: unknown) => this.fail(error))
+      .finally(() => this.ended(1))
+  }
+
+  ended(count: number): void {
+    this.inFlight -= count
+    if (this.inFlight === 0) this.#settled?.resolve()
+    this.wake()
+  }
+
+  wake(): void {
+    this.#wake?.()
+  }
+
+  fail(error: unknown): Error {
+    this.failure ??= toolkit.asError(error)
+    this.#settled?.resolve()
+    this.wake()
+    return this.failure
+  }
+
+  /** Resolves when nothing is in flight. Rejects with the task's failure. */
+  async settle(): Promise<void> {
+    while (this.inFlight > 0 && this.failure === undefined) {
+      await (this.#settled ??= Promise.withResolvers()).promise
+      this.#settled = undefined
+    }
+    if (this.failure !== undefined) throw this.failure
+  }
+}

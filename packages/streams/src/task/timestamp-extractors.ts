@@ -1,0 +1,19 @@
+import { StreamsError } from '../errors.ts'
+import type { RecordMetadata, StreamRecord } from '../processor/record.ts'
+import type { TimestampExtractor } from '../topology/plan.ts'
+
+/** Kafka's extractors. They use the timestamp of the record, and differ in what they do if it has none. */
+export const TimestampExtractors = {
+  failOnInvalidTimestamp: (record) => (record.timestamp >= 0 ? record.timestamp : invalid(record)),
+  logAndSkipOnInvalidTimestamp: (record) => record.timestamp,
+  usePartitionTimeOnInvalidTimestamp: (record, partitionTimeMs) => {
+    if (record.timestamp >= 0) return record.timestamp
+    return partitionTimeMs >= 0 ? partitionTimeMs : invalid(record)
+  },
+} as const satisfies Record<string, TimestampExtractor>
+
+function invalid({ topic, partition, offset, timestamp }: StreamRecord & RecordMetadata): never {
+  throw new StreamsError(
+    `The record at offset ${offset} of ${topic}-${partition} has the invalid timestamp ${timestamp}. Use another timestamp extractor to process or skip such records`,
+  )
+}

@@ -19,6 +19,7 @@ const reasons: Readonly<Record<string, string>> = {
     DynamicBrokerReconfigurationTest.testReconfigureRemovedListener
   `,
   'it loads Java classes into a running broker': `
+    StreamsGroupHeartbeatRequestTest.testAlterStreamsAssignorNameGroupConfigWithCustomAssignor
     DynamicBrokerReconfigurationTest.testMetricsReporterUpdate DynamicBrokerReconfigurationTest.testUpdatesUsingConfigProvider
   `,
   'it expects the broker to have the Log4j loggers and levels of the test': `

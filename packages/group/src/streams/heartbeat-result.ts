@@ -31,7 +31,8 @@ export function heartbeatResult(
   const hasNewTasks = !sameTasks(before.assigned, after.assigned)
   if (!sameData(before.metadata.userEndpoint, userEndpoint) || (hasNewTasks && userEndpoint !== null)) unlogged.endpointEpoch++
   // The member may have missed a response. Apache Kafka does not repeat the tasks then.
-  const isBehind = request.memberEpoch !== before.memberEpoch || (owned !== undefined && !sameTasks(owned, after.assigned))
+  const reportsOthers = owned !== undefined && !sameTasks(owned, after.assigned)
+  const isBehind = request.memberEpoch !== before.memberEpoch || (reportsOthers && change.statuses.length === 0)
   const needsTasks = hasNewTasks || request.memberEpoch === 0 || isBehind
   const isNewGroup = scope.groups.get(group.groupId) !== group
   return {

@@ -108,7 +108,8 @@ function deal(threads: readonly Thread[], tasks: readonly AssignableTask[], role
 }
 
 function compareLoad(a: Thread, b: Thread): number {
-  return a.tasks.size - b.tasks.size || a.processTasks.size / a.processSize - b.processTasks.size / b.processSize
+  const byProcess = a.processTasks.size / a.processSize - b.processTasks.size / b.processSize
+  return a.tasks.size - b.tasks.size || byProcess || (a.member.memberId < b.member.memberId ? -1 : 1)
 }
 
 function first(process: readonly Thread[]): Thread {

@@ -118,6 +118,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #unsentMs = 0
   #dirty = false
   #paused = false
+  #isParked = false
   /** The peer does not read its responses. No request is served until it does. */
   #congested = false
   /** Set while the connection is muted. */
@@ -255,6 +256,12 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#goOn()
   }
 
+  /** Stops or resumes reading before the login. */
+  park(isParked: boolean): void {
+    this.#isParked = isParked
+    this.#updateReading()
+  }
+
   /** Closes the connection immediately. A reason is logged. */
   close(reason?: string): void {
     if (this.#closed) return
@@ -382,8 +389,13 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       this.#awaitsTurn = true
       this.#environment.turns.add(this, hadShare)
     }
-    const pauses = this.#awaitsTurn || this.#unmuted !== undefined || this.#awaitsRoom || this.#unserved.byteLength > MAX_UNSERVED_BYTES
-    if (pauses === this.#paused) return
+    this.#updateReading()
+  }
+
+  #updateReading(): void {
+    const isWaiting = this.#awaitsTurn || this.#awaitsRoom || this.#isParked
+    const pauses = isWaiting || this.#unmuted !== undefined || this.#unserved.byteLength > MAX_UNSERVED_BYTES
+    if (pauses === this.#paused || this.#closed) return
     this.#paused = pauses
     if (pauses) this.connection.pause()
     else this.connection.resume()

@@ -4,7 +4,7 @@ import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
-import { LoginMemory, LoginQueue, saslClient, saslLogin } from '@samsa/wire'
+import { LoginMemory, LoginQueue, LoginRotation, saslClient, saslLogin } from '@samsa/wire'
 import type { BuiltInClient, SaslListener } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeLink } from '../network/node-connections.ts'
@@ -107,6 +107,7 @@ export class NodeSasl {
       clock: world.clock,
       memory: new LoginMemory(),
       queue: new LoginQueue(world.clock),
+      rotation: new LoginRotation(world.clock),
       observer: new LoginMeters(name, registry, world.clock, this.#log, audit),
       maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
       failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),

@@ -19,6 +19,7 @@ import type { Authenticator, ServerConnection, ServerRequest } from '../server-c
 import type { Session } from '../session.ts'
 import type { LoginMemory } from './login-memory.ts'
 import type { LoginQueue } from './login-queue.ts'
+import type { LoginRotation } from './login-rotation.ts'
 
 /** A mechanism that a listener offers. */
 export interface ServerMechanism {
@@ -49,6 +50,7 @@ export interface SaslListener {
   readonly clock: Clock
   readonly memory: LoginMemory
   readonly queue: LoginQueue
+  readonly rotation: LoginRotation
   readonly observer: LoginObserver
   /** `sasl.server.max.receive.size` */
   readonly maxMessageBytes: number
@@ -82,6 +84,7 @@ export class ServerAuthenticator implements Authenticator {
   constructor(connection: ServerConnection, listener: SaslListener) {
     this.#connection = connection
     this.#listener = listener
+    listener.rotation.expect(connection)
     this.#begin()
   }
 
@@ -145,6 +148,7 @@ export class ServerAuthenticator implements Authenticator {
 
   #handle(request: ServerRequest): void {
     const state = this.#state
+    if (state.is !== 'ended' && this.#connection.session.login === undefined) this.#listener.rotation.expect(this.#connection)
     try {
       if (state.is === 'messages') this.#message(state, request)
       else if (state.is !== 'ended' && request.apiKey === apiKeys.SaslHandshake) this.#handshake(request)
@@ -269,6 +273,7 @@ export class ServerAuthenticator implements Authenticator {
   #release(): void {
     this.#timer?.cancel()
     this.#listener.memory.release(this)
+    this.#listener.rotation.remove(this.#connection)
   }
 }
 

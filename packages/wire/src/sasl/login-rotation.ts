@@ -1,0 +1,59 @@
+import type { Clock } from '@samsa/ports'
+
+/** A connection that has not logged in. */
+export interface Stranger {
+  /** A parked connection is not read. Its bytes wait in the kernel. */
+  park(isParked: boolean): void
+}
+
+const MIN_READING = 16
+const TICK_MS = 1
+const MIN_PER_TICK = 2
+/** Each connection is read at least this often, however many wait and however busy the node is. */
+const ROUND_MS = 1000
+
+/**
+ * Reads only a few strangers at a time, in rotation. The event loop reads all ready sockets before it returns to one, so thousands that send
+ * or close at once would hold up the other clients.
+ */
+export class LoginRotation {
+  readonly #clock: Clock
+  readonly #reading = new Set<Stranger>()
+  readonly #parked = new Set<Stranger>()
+  #limit = MIN_READING
+  #isScheduled = false
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Reads a connection that is new or has got a response, in place of the one that has been silent longest. */
+  expect(stranger: Stranger): void {
+    this.remove(stranger)
+    this.#reading.add(stranger)
+    for (const oldest of this.#reading) {
+      if (this.#reading.size <= this.#limit) break
+      this.#reading.delete(oldest)
+      this.#parked.add(oldest)
+      oldest.park(true)
+    }
+    this.#schedule()
+  }
+
+  remove(stranger: Stranger): void {
+    this.#reading.delete(stranger)
+    if (this.#parked.delete(stranger)) stranger.park(false)
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#parked.size === 0) return
+    this.#isScheduled = true
+    const sinceMs = this.#clock.monotonicMs()
+    this.#clock.after(TICK_MS, () => {
+      this.#isScheduled = false
+      const count = Math.max(MIN_PER_TICK, Math.ceil((this.#parked.size * (this.#clock.monotonicMs() - sinceMs)) / ROUND_MS))
+      this.#limit = MIN_READING + count
+      for (const next of this.#parked.values().take(count).toArray()) this.expect(next)
+    })
+  }
+}

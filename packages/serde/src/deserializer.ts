@@ -26,12 +26,14 @@ export interface SchemaDeserializer<T> {
 /**
  * Creates a deserializer for Confluent's wire format, with the id in a header or before the payload. With `source` all values have that schema (the
  * reader's); without it each has the schema and format that it was written with. The deserializer throws an InvalidValueError or an
- * UnknownSchemaError, which a consumer wraps in a RecordDeserializationError.
+ * UnknownSchemaError, which a consumer wraps in a RecordDeserializationError. `compile` runs once for each schema; Connect
+ * replaces it to get its own kind of values.
  */
 export function schemaDeserializer<T = unknown>(
   registry: SchemaRegistryClient,
   source?: SchemaSource<T, unknown>,
   options: DeserializerOptions = {},
+  compile = compileDecoder,
 ): SchemaDeserializer<T> {
   checkOptions(options)
   const definition = source === undefined ? undefined : definitionOf(source)
@@ -45,7 +47,7 @@ export function schemaDeserializer<T = unknown>(
     const latest = new Cached(registry.clock, async () => await parseStored(registry, await registry.version(subject)))
     return new DecoderCache(registry.clock, async (id): Promise<Decoder> => {
       const reader = own ?? (options.useLatestVersion === true ? await latest.get() : undefined)
-      return compileDecoder(await writerSchema(registry, id, subject, registryContext), { ...options, validate, reader, message })
+      return compile(await writerSchema(registry, id, subject, registryContext), { ...options, validate, reader, message })
     })
   })
 

@@ -16,3 +16,8 @@ export class RetriableError extends ConnectError {
   override readonly name: string = 'RetriableError'
   override readonly javaClass: string = 'org.apache.kafka.connect.errors.RetriableException'
 }
+
+/** A service that a converter or transform needs is unavailable. That is no fault of the record, so it is never skipped. */
+export class OutageError extends RetriableError {
+  override readonly name: string = 'OutageError'
+}

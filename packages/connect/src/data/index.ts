@@ -1,5 +1,5 @@
 export { Decimal } from './decimal.ts'
-export { ConnectError, DataError, RetriableError } from './errors.ts'
+export { ConnectError, DataError, OutageError, RetriableError } from './errors.ts'
 export type * from './record.ts'
 export * from './schema.ts'
 export * from './value.ts'

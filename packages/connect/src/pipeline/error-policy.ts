@@ -2,7 +2,7 @@ import type { LogFields } from '@samsa/ports'
 import type { Awaitable } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
 import type { ConfigOf } from '../api/settings.ts'
-import { ConnectError, RetriableError } from '../data/errors.ts'
+import { ConnectError, OutageError, RetriableError } from '../data/errors.ts'
 import { errorSettings } from './error-settings.ts'
 import type { PipelineSetup } from './setup.ts'
 
@@ -110,6 +110,7 @@ export class ErrorPolicy<Original> {
     } catch (error) {
       // A stop that cuts the retries short says nothing about the record, so it must not be skipped.
       if (error instanceof RetriableError) this.#setup.signal.throwIfAborted()
+      if (error instanceof OutageError) throw error
       this.fail(original, step, error)
       return undefined
     }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ProducerRecord } from '@samsa/client'
 import { surroundings } from '../../test/context.ts'
-import { converters, DataError, defineTransform, predicates, RetriableError, Schema, toPlain, transforms } from '../index.ts'
+import { converters, DataError, defineTransform, OutageError, predicates, RetriableError, Schema, toPlain, transforms } from '../index.ts'
 import type { Properties, Transform } from '../index.ts'
 import type { ConsumedRecord } from './dead-letters.ts'
 import type { PipelineSetup } from './setup.ts'
@@ -172,4 +172,11 @@ test('the error log shows content only on request', async () => {
     assert.match(JSON.stringify(setup.logged), /KAFKA_PRODUCE.*too large/)
     assert.equal(JSON.stringify(setup.logged).includes('private'), shown)
   }
+})
+
+test('an outage is retried, and then fails even a tolerant task', async () => {
+  const setup = setupOf({ ...own, ...tolerant, ...queue, 'errors.retry.timeout': '300' }, () => Promise.reject(new OutageError('down')))
+  const { sink, letters } = await sinkOf(setup)
+  await assert.rejects(async () => sink.convert(consumed('1')), { name: 'OutageError' })
+  assert.deepEqual([setup.pauses, letters], [[300], []])
 })

@@ -89,6 +89,7 @@ export class Linker {
       type,
       cardinality: cardinalityOf(field, file, isMessage || oneof !== undefined),
       label,
+      options,
       mapKey: mapKey !== undefined && isScalar(mapKey) ? mapKey : undefined,
       oneof,
       packed: packable && isPacked(options, file),

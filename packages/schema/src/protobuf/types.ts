@@ -1,5 +1,5 @@
 // Protobuf's types with names and features resolved. A recursive message is a cycle of objects.
-import type { Label } from './syntax-tree.ts'
+import type { Label, Option } from './syntax-tree.ts'
 
 const PROTO_SCALARS = [
   'double',
@@ -54,6 +54,8 @@ export interface ProtoField {
   readonly cardinality: 'implicit' | 'optional' | 'required' | 'repeated' | 'map'
   /** The label as written. */
   readonly label: Label | undefined
+  /** The options as written. */
+  readonly options?: readonly Option[]
   readonly mapKey: ProtoScalar | undefined
   readonly oneof: string | undefined
   readonly packed: boolean

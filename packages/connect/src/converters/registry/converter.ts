@@ -1,0 +1,145 @@
+import { compileDecoder } from '@samsa/schema'
+import type { Decoder, Schema as RegistrySchema, SchemaType } from '@samsa/schema'
+import { RegistryError, RegistryUnavailableError, schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '@samsa/serde'
+import type { SchemaSerializer, SerializerOptions } from '@samsa/serde'
+import type { Converter, StepContext } from '../../api/converter.ts'
+import { withPrefix } from '../../api/settings.ts'
+import type { ConfigOf } from '../../api/settings.ts'
+import { ConnectError, DataError, OutageError } from '../../data/errors.ts'
+import { mixedSchema, perSchema } from '../../data/schema.ts'
+import type { Schema } from '../../data/schema.ts'
+import type { SchemaAndValue } from '../../data/value.ts'
+import { NOTHING } from '../plugin.ts'
+import { avroReader } from './from-avro.ts'
+import { jsonSchemaReader } from './from-json-schema.ts'
+import { protobufReader } from './from-protobuf.ts'
+import type { Outgoing } from './mapping.ts'
+import { subjectStrategies } from './settings.ts'
+import type { registrySettings } from './settings.ts'
+import { avroMapping } from './to-avro.ts'
+import type { AvroOptions } from './to-avro.ts'
+import { jsonSchemaMapping } from './to-json-schema.ts'
+import type { JsonSchemaOptions } from './to-json-schema.ts'
+import { protobufMapping } from './to-protobuf.ts'
+import type { ProtobufOptions } from './to-protobuf.ts'
+
+const MAX_SERIALIZERS = 1000
+
+type Config = ConfigOf<typeof registrySettings>
+
+interface Format {
+  readonly type: SchemaType
+  readonly validate?: boolean
+  readonly mapping: (schema: Schema | null, useDefaults: boolean) => Outgoing
+  /** Its results are of type SchemaAndValue. */
+  readonly reader: (writer: RegistrySchema) => Decoder
+}
+
+function otherFormat({ type }: RegistrySchema): never {
+  throw new DataError(`it has the format ${type}, which needs another converter`)
+}
+
+export const avro = (options: AvroOptions): Format => ({
+  type: 'AVRO',
+  mapping: (schema, useDefaults) => avroMapping(schema, { ...options, useDefaults }),
+  reader: (writer) => (writer.type === 'AVRO' ? avroReader(writer) : otherFormat(writer)),
+})
+
+export const protobuf = (options: ProtobufOptions): Format => ({
+  type: 'PROTOBUF',
+  mapping: (schema, useDefaults) => protobufMapping(schema, options, useDefaults),
+  reader: (writer) => (writer.type === 'PROTOBUF' ? protobufReader(writer, options.nullables) : otherFormat(writer)),
+})
+
+export const jsonSchema = (options: JsonSchemaOptions, validate: boolean): Format => ({
+  type: 'JSON',
+  validate,
+  mapping: (schema, useDefaults) => jsonSchemaMapping(schema, options, useDefaults),
+  reader(writer) {
+    const read = writer.type === 'JSON' ? jsonSchemaReader(writer) : otherFormat(writer)
+    const check = validate ? compileDecoder(writer) : undefined
+    return (bytes, start) => {
+      check?.(bytes, start)
+      return read(bytes.toString('utf8', start))
+    }
+  },
+})
+
+/** A converter for Confluent's wire format. It returns a promise only while it asks the registry. */
+export async function registryConverter(format: Format, config: Config, context: StepContext): Promise<Converter> {
+  const registry = await clientOf(config, context)
+  const isKey = context.properties['converter.type'] === 'key'
+  const options = { ...serializerOptions(config, isKey), validate: format.validate }
+  const deserialize = schemaDeserializer<SchemaAndValue>(registry, undefined, {}, format.reader)
+  // By text, so that a connector that builds its schema for each record causes no request for each.
+  const serializers = new Map<string, SchemaSerializer<unknown>>()
+  const writerOf = perSchema((schema) => {
+    const { text, toPlain } = format.mapping(schema === mixedSchema ? null : schema, !config['ignore.default.for.nullables'])
+    const serialize = serializers.get(text) ?? schemaSerializer(registry, { type: format.type, schema: text }, options)
+    if (serializers.size >= MAX_SERIALIZERS) serializers.clear()
+    serializers.set(text, serialize)
+    return { toPlain, serialize }
+  })
+  return {
+    write(schema, value, topic) {
+      if (value === null) return null
+      try {
+        const { toPlain, serialize } = writerOf(schema ?? mixedSchema)
+        const bytes = serialize(toPlain(value), { topic, isKey, headers: [] })
+        return bytes instanceof Promise ? bytes.catch(rethrow) : bytes
+      } catch (error) {
+        return rethrow(error)
+      }
+    },
+    read(bytes, topic, { headers }) {
+      const record = { topic, isKey, headers }
+      const read = (): SchemaAndValue => {
+        try {
+          return deserialize(bytes, record) ?? NOTHING
+        } catch (error) {
+          return rethrow(error)
+        }
+      }
+      return deserialize.prepare(bytes, record)?.then(read, rethrow) ?? read()
+    },
+  }
+}
+
+/** A refused login or a wrong URL, which gives the plain code 404, is an outage too. */
+function rethrow(cause: unknown): never {
+  if (cause instanceof ConnectError || !(cause instanceof Error)) throw cause
+  const isRefusal = cause instanceof RegistryError && (cause.errorCode === 404 || ![404, 409, 422].includes(cause.status))
+  throw isRefusal || cause instanceof RegistryUnavailableError
+    ? new OutageError(cause.message, { cause })
+    : new DataError(cause.message, { cause })
+}
+
+function serializerOptions(config: Config, isKey: boolean): SerializerOptions {
+  const { 'auto.register.schemas': autoRegisterSchemas, 'use.schema.id': id } = config
+  const strategy = config[isKey ? 'key.subject.name.strategy' : 'value.subject.name.strategy']
+  return {
+    logicalTypes: false,
+    bigints: true,
+    autoRegisterSchemas,
+    normalizeSchemas: config['normalize.schemas'],
+    subjectNameStrategy: subjectStrategies[strategy as keyof typeof subjectStrategies],
+    latestCompatibilityStrict: config['latest.compatibility.strict'],
+    ...(!autoRegisterSchemas && (id >= 0 ? { useSchemaId: id } : { useLatestVersion: config['use.latest.version'] })),
+  }
+}
+
+async function clientOf(config: Config, { properties, world }: StepContext): Promise<SchemaRegistryClient> {
+  const prefixed = withPrefix(properties, 'schema.registry.')
+  const [username, ...password] = (config['basic.auth.user.info'] ?? prefixed['basic.auth.user.info'])?.split(':') ?? []
+  const ssl = new Map(Object.entries(prefixed).filter(([key]) => key.startsWith('ssl.')))
+  const tls =
+    ssl.size === 0 ? undefined : (await import('@samsa/auth')).tlsSettingsOf((await import('@samsa/client')).sslConfigOf(ssl), world.disk)
+  return new SchemaRegistryClient({
+    url: config['schema.registry.url'],
+    basicAuth: username ? { username, password: password.join(':') } : undefined,
+    bearerToken: config['bearer.auth.token'] || undefined,
+    maxRetries: config['max.retries'],
+    tls,
+    world,
+  })
+}

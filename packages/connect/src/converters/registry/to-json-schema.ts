@@ -1,0 +1,73 @@
+// Connect schemas as JSON Schema, with the keywords of Confluent's JsonSchemaConverter.
+import { Decimal } from '../../data/decimal.ts'
+import { logicalNames } from '../../data/schema.ts'
+import type { Schema } from '../../data/schema.ts'
+import { asBuffer } from '../../data/value.ts'
+import { floatText } from '../../text/float-text.ts'
+import { toJsonText } from '../json/writer.ts'
+import { documentText, exactNumber, hasTextKeys, plainWriter } from './mapping.ts'
+import type { Outgoing, Plain, ToPlain } from './mapping.ts'
+
+export interface JsonSchemaOptions {
+  readonly numericDecimals: boolean
+  /** Whether objects allow properties that they do not list. */
+  readonly open: boolean
+}
+
+export function jsonSchemaMapping(root: Schema | null, { numericDecimals, open }: JsonSchemaOptions, useDefaults: boolean): Outgoing {
+  if (root === null) return { text: '{}', toPlain: (value) => parseExactly(toJsonText(null, value), exactNumber) }
+  const isNumeric = (schema: Schema): boolean => numericDecimals && schema.name === logicalNames.decimal
+  const adapt = (schema: Schema, usual: ToPlain): ToPlain => {
+    if (isNumeric(schema)) return (value) => exactNumber(value as Decimal)
+    if (schema.type === 'float32') return (value) => Number(floatText('float32', value as number))
+    return schema.type === 'bytes' ? (value) => asBuffer(usual(value) as Uint8Array).toString('base64') : usual
+  }
+  const writerOf = (schema: Schema): ToPlain => plainWriter(schema, { useDefaults, adapt })
+
+  function shapeOf(schema: Schema): Plain {
+    switch (schema.type) {
+      case 'struct': {
+        const properties = Object.fromEntries(schema.fields.map((field) => [field.name, documentOf(field.schema, field.index)]))
+        return { type: 'object', properties, additionalProperties: open ? undefined : false }
+      }
+      case 'array':
+        return { type: 'array', items: documentOf(schema.items) }
+      case 'map':
+        if (hasTextKeys(schema)) return { type: 'object', 'connect.type': 'map', additionalProperties: documentOf(schema.values) }
+        return {
+          type: 'array',
+          'connect.type': 'map',
+          items: { type: 'object', properties: { key: documentOf(schema.keys, 0), value: documentOf(schema.values, 1) } },
+        }
+      case 'string':
+      case 'boolean':
+        return { type: schema.type }
+      case 'bytes':
+        return { type: isNumeric(schema) ? 'number' : 'string', 'connect.type': 'bytes' }
+      default:
+        return { type: schema.type.startsWith('int') ? 'integer' : 'number', 'connect.type': schema.type }
+    }
+  }
+
+  function documentOf(schema: Schema, index?: number): Plain {
+    const { name, doc, version, parameters, defaultValue = null } = schema
+    const document = {
+      ...shapeOf(schema),
+      title: name,
+      description: doc,
+      default: defaultValue === null ? undefined : writerOf(schema)(defaultValue),
+      'connect.version': version,
+      'connect.parameters': parameters,
+    }
+    return { ...(schema.optional ? { oneOf: [{ type: 'null' }, document] } : document), 'connect.index': index }
+  }
+
+  return { text: documentText(documentOf(root)), toPlain: writerOf(root) }
+}
+
+/** `JSON.parse`, except that a number whose text a double would change is passed to `keep`. */
+export function parseExactly(text: string, keep = (number: Decimal): unknown => number): unknown {
+  return JSON.parse(text, (_key, value: unknown, { source = '' }: { source?: string } = {}) =>
+    typeof value === 'number' && String(value) !== source ? keep(Decimal.parse(source)) : value,
+  )
+}

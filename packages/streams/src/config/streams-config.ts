@@ -58,8 +58,8 @@ const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
   ['defaultDeserializationExceptionHandler', 'deserializationExceptionHandler'],
   ['defaultProductionExceptionHandler', 'productionExceptionHandler'],
 ])
-/** Read by the StreamsBuilder, by operators, or by KafkaStreams itself. */
-const READ_ELSEWHERE = /^(?:__|dsl[A-Z]|(?:world|logger|topologyOptimization|defaultDslStore|ensureExplicitInternalResourceNaming)$)/
+/** Read by operators or by KafkaStreams itself. */
+const READ_ELSEWHERE = /^(?:__|world$|logger$)/
 const EXACTLY_ONCE_COMMIT_INTERVAL_MS = 100
 
 /** Throws a ConfigError that names the key and the allowed values. */

@@ -44,7 +44,7 @@ export const streamsKeys = {
     'host:port',
     'The address at which other instances send interactive queries to this one.',
   ),
-  'client.id': string('', 'The prefix of the ids of all clients. By default the id of the application and the id of the process.'),
+  'client.id': string('', 'The prefix of the ids of all clients. By default the id of the application and a random id.'),
   'processing.guarantee': oneOf(
     'at_least_once',
     ['at_least_once', 'exactly_once_v2'],
@@ -112,12 +112,15 @@ export const streamsKeys = {
     'The topic for the inputs that reach an exception handler (KIP-1034). The application does not create it.',
   ),
 
-  ...dslKeys,
-
   'state.dir': string('', 'The directory for stores. Each instance on a machine needs its own.', {
     initialText: '`samsa-streams` in the temporary directory',
   }),
   'state.cleanup.delay.ms': int(600_000, { min: 0 }, 'How long the stores of a task are kept after it has moved away.'),
+  'state.cleanup.dir.max.age.ms': int(
+    -1,
+    { min: -1 },
+    'At the start, local state that is older than this is deleted (KIP-1259); -1 for no limit.',
+  ),
   'statestore.cache.max.bytes': int(
     10_485_760,
     { min: 0 },
@@ -155,6 +158,8 @@ export const streamsKeys = {
   ),
   'rack.aware.assignment.traffic_cost': int(10, { min: 0 }, 'The cost of a partition that has no replica in the rack of its task.'),
   'rack.aware.assignment.non_overlap_cost': int(1, { min: 0 }, 'The cost of moving a task for the sake of its rack.'),
+
+  ...dslKeys,
 
   'metrics.sample.window.ms': int(30_000, { min: 1 }, 'Rates cover between one and two of these periods.'),
   'topology.description.push.enabled': boolean(true, 'Whether the application reports its topology and its rates to the cluster.'),

@@ -5,7 +5,7 @@ import type { Traffic } from './meters.ts'
 
 type Tags = Readonly<Record<string, string>>
 
-function metricsOf(group: string, tags: Tags, values: Readonly<Record<string, number>>): Metric[] {
+export function metricsOf(group: string, tags: Tags, values: Readonly<Record<string, number>>): Metric[] {
   return Object.entries(values).map(([name, value]) => ({ name, group, tags, value }))
 }
 

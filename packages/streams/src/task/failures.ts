@@ -1,10 +1,12 @@
 import { toolkit } from '@samsa/client'
+import { DiskError } from '@samsa/ports'
 
 import type { RecordContext } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
+import { CorruptStateError } from '../state/state-errors.ts'
 import { deadLetterRecord } from './exception-handlers.ts'
 import type { DeadLetterRecord, ErrorHandlerContext, HandlerResponse, UnsentRecord } from './exception-handlers.ts'
-import { TaskFailure } from './task-errors.ts'
+import { TaskCorruptedError, TaskFailure } from './task-errors.ts'
 import type { RawInput, TaskScope } from './task-scope.ts'
 
 // Each function asks an exception handler and sends the dead letters. It returns if the record is dropped, and otherwise throws a TaskFailure.
@@ -49,6 +51,11 @@ export function productionFailed(
 function handle(scope: TaskScope, thrown: unknown, failure: Failure, handler: Handler, retry?: () => TaskFailure): void {
   if (thrown instanceof TaskFailure) throw thrown
   const error = toolkit.asError(thrown)
+  // The record is not at fault if the disk fails, so it must not be dropped.
+  for (const cause of [error, error.cause]) {
+    if (cause instanceof CorruptStateError) throw new TaskCorruptedError(cause.message, { cause })
+    if (cause instanceof DiskError) throw new TaskFailure(`Task ${scope.id} cannot use its stores: ${cause.message}`, { cause })
+  }
   const { kind, action, node, input, raw } = failure
   const { topic, partition, offset, timestamp, headers } = input
   const source = { sourceRawKey: raw?.key ?? null, sourceRawValue: raw?.value ?? null }

@@ -1,0 +1,205 @@
+import { KafkaClientError, toolkit } from '@samsa/client'
+import type { GroupCoordinator } from '@samsa/client'
+import * as protocol from '@samsa/protocol'
+
+import { ShutdownRequestedError, TaskAssignmentError } from '../assignment/assignment-errors.ts'
+import { hostOf } from '../assignment/user-data.ts'
+import type { HostPartitions } from '../assignment/user-data.ts'
+import { StreamsError } from '../errors.ts'
+import type { Application } from '../runtime/application.ts'
+import { isTransient } from '../runtime/thread-clients.ts'
+import type { ThreadClients } from '../runtime/thread-clients.ts'
+import { parseTaskId } from '../task/task-id.ts'
+import type { TaskId } from '../task/task-id.ts'
+import { groupDescription, groupTopology, keyValues } from './streams-group-topology.ts'
+
+type Response = protocol.StreamsGroupHeartbeatResponse
+export type TaskSets = Readonly<Record<'activeTasks' | 'standbyTasks' | 'warmupTasks', NonNullable<Response['activeTasks']>>>
+
+const NO_TASKS: TaskSets = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
+const HEARTBEAT = { request: protocol.StreamsGroupHeartbeatRequest, response: protocol.StreamsGroupHeartbeatResponse }
+const DESCRIPTION = {
+  request: protocol.StreamsGroupTopologyDescriptionUpdateRequest,
+  response: protocol.StreamsGroupTopologyDescriptionUpdateResponse,
+}
+const Status = {
+  missingSourceTopics: 1,
+  incorrectlyPartitionedTopics: 2,
+  missingInternalTopics: 3,
+  shutdownApplication: 4,
+  assignmentDelayed: 5,
+}
+const Epoch = { join: 0, leave: -1, leaveStatic: -2 }
+/** The interval while the group is not ready to assign tasks. */
+const IMPATIENT_MS = 500
+const LEAVE_TIMEOUT_MS = 5000
+const MAX_POLL_INTERVAL_MS = 300_000
+
+/** Sends the heartbeats of a member of a streams group in the background, and keeps what the coordinator has answered (KIP-1071). */
+export class StreamsHeartbeats {
+  readonly memberId: string
+  epoch = Epoch.join
+  /** The tasks that the coordinator wants here. Undefined while the group is not ready. */
+  target: TaskSets | undefined
+  hosts: readonly HostPartitions[] = []
+  /** The member has lost its tasks. It sends nothing until `rejoin`. */
+  isFenced = false
+  /** A response was lost. Apache Kafka sends an assignment only once, so the member must join again to learn it. */
+  hasMissedResponse = false
+  isSourceMissing = false
+  failure: Error | undefined
+  readonly #app: Application
+  readonly #clients: ThreadClients
+  readonly #coordinator: GroupCoordinator
+  readonly #offsetSums: () => Map<TaskId, number>
+  readonly #wakeup: toolkit.Wakeup
+  #owned = NO_TASKS
+  #assigned = NO_TASKS
+  #endpointEpoch = 0
+  #offsetsDueMs = 0
+  #waitingSinceMs: number | undefined
+  #isStopped = false
+
+  constructor(app: Application, clients: ThreadClients, coordinator: GroupCoordinator, offsetSums: () => Map<TaskId, number>) {
+    this.memberId = Buffer.from(app.world.random.bytes(16)).toString('base64url')
+    this.#app = app
+    this.#clients = clients
+    this.#coordinator = coordinator
+    this.#offsetSums = offsetSums
+    this.#wakeup = new toolkit.Wakeup(app.world.clock)
+  }
+
+  async run(): Promise<void> {
+    for (let failures = 0; !this.#isStopped && this.failure === undefined;) {
+      this.#wakeup.hasRung = false
+      let pauseMs = IMPATIENT_MS
+      try {
+        if (!this.isFenced && !this.hasMissedResponse) pauseMs = this.#accept(await this.#send({}))
+        failures = 0
+      } catch (error) {
+        if (KafkaClientError.is(error, 'FENCED_MEMBER_EPOCH') || KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID')) this.isFenced = true
+        else if (!isTransient(error)) this.failure = toolkit.asError(error)
+        pauseMs = toolkit.backoffMs(failures++, this.#app.world.random)
+      }
+      if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)
+    }
+  }
+
+  /** The thread has exactly these tasks now. */
+  acknowledge(owned: TaskSets): void {
+    this.#owned = owned
+    this.#offsetsDueMs = 0
+    this.#wakeup.ring()
+  }
+
+  rejoin(): void {
+    this.isFenced = this.hasMissedResponse = false
+    this.epoch = Epoch.join
+    this.target = undefined
+    this.acknowledge((this.#assigned = NO_TASKS))
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#wakeup.ring()
+  }
+
+  /** A static member that leaves temporarily keeps its tasks until its session ends. */
+  async leave(isTemporary: boolean, shutdownApplication: boolean): Promise<void> {
+    if (this.epoch === Epoch.join || this.isFenced) return
+    await this.#send({ memberEpoch: isTemporary ? Epoch.leaveStatic : Epoch.leave, shutdownApplication }, { timeoutMs: LEAVE_TIMEOUT_MS })
+  }
+
+  async #send(fields: protocol.Input<typeof HEARTBEAT.request>, options: { timeoutMs?: number } = {}): Promise<Response> {
+    const connection = await this.#coordinator.connection()
+    if (connection.versionFor(HEARTBEAT.request) === undefined)
+      throw new StreamsError('The broker does not support streams groups: set group.protocol to classic')
+    const response = await this.#coordinator
+      .callOn(connection, HEARTBEAT, { ...this.#request(), ...fields }, options)
+      .catch((error: unknown) => {
+        this.hasMissedResponse = this.epoch !== Epoch.join
+        throw error
+      })
+    if (response.errorCode === 0) return response
+    const error = new KafkaClientError(response.errorCode, response.errorMessage)
+    if (error.retriable) this.#coordinator.forget()
+    throw error
+  }
+
+  #request(): protocol.Input<typeof HEARTBEAT.request> {
+    const { config, instanceId, world } = this.#app
+    const sums = world.clock.monotonicMs() < this.#offsetsDueMs ? undefined : [...this.#offsetSums()].filter(([, sum]) => sum >= 0)
+    const request = {
+      groupId: config.applicationId,
+      memberId: this.memberId,
+      memberEpoch: this.epoch,
+      instanceId: this.#clients.groupInstanceId ?? null,
+      endpointInformationEpoch: this.#endpointEpoch,
+      taskOffsets:
+        sums?.map(([id, offset]) => ({
+          subtopologyId: String(parseTaskId(id).subtopology),
+          partition: parseTaskId(id).partition,
+          offset,
+        })) ?? null,
+      ...this.#owned,
+    }
+    if (this.epoch !== Epoch.join) return request
+    return {
+      ...request,
+      topology: groupTopology(this.#app),
+      processId: instanceId,
+      rackId: this.#clients.mainSetting('clientRack') ?? null,
+      rebalanceTimeoutMs: Number(this.#clients.mainSetting('maxPollIntervalMs') ?? MAX_POLL_INTERVAL_MS),
+      userEndpoint: hostOf(config.applicationServer) ?? null,
+      clientTags: keyValues(config.clientTags),
+    }
+  }
+
+  /** Returns the time until the next heartbeat. */
+  #accept(response: Response): number {
+    const { activeTasks, standbyTasks, warmupTasks, partitionsByUserEndpoint, heartbeatIntervalMs } = response
+    const nowMs = this.#app.world.clock.monotonicMs()
+    this.epoch = response.memberEpoch
+    this.#endpointEpoch = response.endpointInformationEpoch
+    if (this.#offsetsDueMs <= nowMs) this.#offsetsDueMs = nowMs + response.taskOffsetIntervalMs
+    const flat = (topics: readonly { topic: string; partitions: readonly number[] }[]) =>
+      topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
+    this.hosts =
+      partitionsByUserEndpoint?.map((each) => ({
+        ...each.userEndpoint,
+        active: flat(each.activePartitions),
+        standby: flat(each.standbyPartitions),
+      })) ?? this.hosts
+    if (activeTasks !== null) this.#assigned = { activeTasks, standbyTasks: standbyTasks ?? [], warmupTasks: warmupTasks ?? [] }
+    if (response.topologyDescriptionRequired && this.#app.config.topologyDescriptionPushEnabled) this.#describe()
+    const isReady = this.#checkStatus(response.status ?? [], nowMs)
+    if (isReady || this.target !== undefined) this.target = this.#assigned
+    return isReady ? heartbeatIntervalMs : Math.min(IMPATIENT_MS, heartbeatIntervalMs)
+  }
+
+  /** Returns whether the group assigns tasks. */
+  #checkStatus(statuses: NonNullable<Response['status']>, nowMs: number): boolean {
+    const detailOf = (code: number): string | undefined => statuses.find((each) => each.statusCode === code)?.statusDetail
+    if (detailOf(Status.shutdownApplication) !== undefined) throw new ShutdownRequestedError()
+    const mismatch = detailOf(Status.incorrectlyPartitionedTopics)
+    if (mismatch !== undefined) throw new TaskAssignmentError(mismatch)
+    this.isSourceMissing = detailOf(Status.missingSourceTopics) !== undefined
+    const reason = detailOf(Status.missingSourceTopics) ?? detailOf(Status.missingInternalTopics) ?? detailOf(Status.assignmentDelayed)
+    this.#waitingSinceMs = reason === undefined ? undefined : (this.#waitingSinceMs ?? nowMs)
+    if (nowMs - (this.#waitingSinceMs ?? nowMs) > this.#app.config.taskTimeoutMs)
+      throw new TaskAssignmentError(`The group has not become ready within task.timeout.ms: ${reason}`)
+    return reason === undefined
+  }
+
+  #describe(): void {
+    const { config, plan } = this.#app
+    const request = {
+      groupId: config.applicationId,
+      memberId: this.memberId,
+      topologyEpoch: 0,
+      topologyDescription: groupDescription(plan),
+    }
+    // If this fails, the coordinator asks again.
+    this.#coordinator.call(DESCRIPTION, request).catch(() => undefined)
+  }
+}

@@ -1,0 +1,250 @@
+import { workerData } from 'node:worker_threads'
+
+import { toolkit } from '@samsa/client'
+import type { Metric } from '@samsa/client'
+
+import { ShutdownRequestedError } from '../assignment/assignment-errors.ts'
+import type { StreamsConfig } from '../config/streams-config.ts'
+import { StreamsError, TopologyError } from '../errors.ts'
+import { metricsOf } from '../metrics/task-metrics.ts'
+import { applicationOf, deleteLocalState } from '../runtime/application.ts'
+import type { Application } from '../runtime/application.ts'
+import type { LeaveOperation, RestoreEvent, ThreadMetadata, UncaughtExceptionResponse } from '../runtime/events.ts'
+import type { Topology } from '../topology/topology.ts'
+import { Monitor } from './monitor.ts'
+import { storeLags, streamsMetadata } from './streams-metadata.ts'
+import type { StoreLag, StreamsMetadata } from './streams-metadata.ts'
+import { STREAMS_STATES } from './streams-state.ts'
+import type { StreamsState } from './streams-state.ts'
+import { ThreadPool } from './thread-pool.ts'
+
+export interface StreamsCloseOptions {
+  /** After this time the work that is not committed yet is abandoned; the default is 60000. */
+  readonly timeoutMs?: number
+  /** By default static members remain in the group, and others leave it, so that their tasks move at once. */
+  readonly groupMembershipOperation?: LeaveOperation
+}
+
+export type UncaughtExceptionHandler = (error: Error) => UncaughtExceptionResponse | Promise<UncaughtExceptionResponse>
+
+const CLOSE_TIMEOUT_MS = 60_000
+
+/** One instance of an application. Instances with the same `application.id` share the tasks of the topology. */
+export class KafkaStreams implements AsyncDisposable {
+  readonly #app: Application
+  readonly #monitor: Monitor
+  readonly #running = Promise.withResolvers<void>()
+  readonly #stopped = Promise.withResolvers<void>()
+  #pool: ThreadPool | undefined
+  #state: StreamsState = 'CREATED'
+  #failure: Error | undefined
+  #isPaused = false
+  #stateListener: ((state: StreamsState, previous: StreamsState) => void) | undefined
+  #restoreListener: ((event: RestoreEvent) => void) | undefined
+  #standbyListener: ((event: RestoreEvent) => void) | undefined
+  #uncaughtExceptionHandler: UncaughtExceptionHandler = () => 'shutdown-client'
+
+  /** Does not connect. Throws a ConfigError or a TopologyError. */
+  constructor(topology: Topology, config: StreamsConfig) {
+    if (workerData?.samsaStreamThread !== undefined)
+      throw new StreamsError(
+        'The topology.module must not create a KafkaStreams, because every worker imports it: move the topology to a module of its own',
+      )
+    this.#app = applicationOf(topology, config)
+    const { plan, logger } = this.#app
+    if (plan.subtopologies.length + plan.globalStores.length === 0) throw new TopologyError('It has no source and no global store')
+    for (const warning of this.#app.config.warnings) logger.warn(warning)
+    this.#monitor = new Monitor(this.#app, {
+      state: () => this.#state,
+      threads: () => this.metadataForLocalThreads(),
+      metrics: () => this.#totals(),
+    })
+  }
+
+  state(): StreamsState {
+    return this.#state
+  }
+
+  /** Joins the group. Resolves when the first tasks have been restored, or when the instance was closed before. Rejects if it fails before. */
+  async start(): Promise<void> {
+    if (this.#state !== 'CREATED') throw new StreamsError(`An instance can be started only once, and this one is ${this.#state}`)
+    const listener = {
+      stateChanged: () => this.#threadsChanged(),
+      restored: (event: RestoreEvent) =>
+        this.#notify(() => (event.role === 'standby' ? this.#standbyListener : this.#restoreListener)?.(event)),
+      failed: async (error: Error) => await this.#threadFailed(error),
+    }
+    const fatal = (error: unknown): void => (this.#isActive ? this.#fail(toolkit.asError(error)) : undefined)
+    this.#pool = new ThreadPool(this.#app, listener, fatal)
+    this.#pool.setPaused(this.#isPaused)
+    this.#monitor.start()
+    this.#pool.start().catch(fatal)
+    this.#enter('REBALANCING')
+    await Promise.race([this.#running.promise, this.stopped()])
+  }
+
+  /** Resolves when the instance has been closed. Rejects with the error that has ended it. Await it last, so that a failure ends the process. */
+  async stopped(): Promise<void> {
+    await this.#stopped.promise
+    if (this.#failure !== undefined) throw this.#failure
+  }
+
+  /** Waits for asynchronous steps, commits, checkpoints the stores and leaves the group. Resolves to false if the timeout has passed before. */
+  async close({ timeoutMs = CLOSE_TIMEOUT_MS, groupMembershipOperation = 'default' }: StreamsCloseOptions = {}): Promise<boolean> {
+    if (this.#state === 'CREATED' || this.#isActive) void this.#shutDown(groupMembershipOperation)
+    const late = Promise.withResolvers<boolean>()
+    const timer = this.#app.world.clock.after(timeoutMs, () => late.resolve(false))
+    const isInTime = await Promise.race([this.#stopped.promise.then(() => true), late.promise])
+    timer.cancel()
+    if (!isInTime) for (const thread of this.#pool?.threads ?? []) thread.abandon()
+    return isInTime
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  /** Deletes the local state, which the next start restores from the changelogs. Throws a StreamsError while the instance runs. */
+  cleanUp(): void {
+    if (!['CREATED', 'NOT_RUNNING', 'ERROR'].includes(this.#state))
+      throw new StreamsError(`cleanUp() cannot be called in the state ${this.#state}`)
+    deleteLocalState(this.#app)
+  }
+
+  /** Stops processing and punctuating (KIP-834). The instance keeps its tasks, restores them and answers queries. */
+  pause(): void {
+    this.#pool?.setPaused(true)
+    this.#isPaused = true
+  }
+
+  resume(): void {
+    this.#pool?.setPaused(false)
+    this.#isPaused = false
+  }
+
+  isPaused(): boolean {
+    return this.#isPaused
+  }
+
+  /** Returns the name of the new thread; undefined if the instance is not running (KIP-663). */
+  addStreamThread(): string | undefined {
+    const name = this.#pool?.add()
+    this.#threadsChanged()
+    return name
+  }
+
+  /** Resolves to the name of a thread that has committed and left the group; undefined if there is none. */
+  async removeStreamThread(): Promise<string | undefined> {
+    return await this.#pool?.remove()
+  }
+
+  setStateListener(listener: (state: StreamsState, previous: StreamsState) => void): void {
+    this.#stateListener = listener
+  }
+
+  /** Without a handler, the instance shuts down when a stream thread fails. */
+  setUncaughtExceptionHandler(handler: UncaughtExceptionHandler): void {
+    this.#uncaughtExceptionHandler = handler
+  }
+
+  /** Receives the progress of all stores of active tasks, and of global stores. */
+  setGlobalStateRestoreListener(listener: (event: RestoreEvent) => void): void {
+    this.#restoreListener = listener
+  }
+
+  setStandbyUpdateListener(listener: (event: RestoreEvent) => void): void {
+    this.#standbyListener = listener
+  }
+
+  /** The metrics of the instance, its threads, tasks, nodes, stores and clients, with Kafka's names. */
+  metrics(): Metric[] {
+    return this.#monitor.metrics()
+  }
+
+  metadataForLocalThreads(): ThreadMetadata[] {
+    return this.#pool?.threads.map((thread) => thread.metadata()) ?? []
+  }
+
+  /** The instances that have an `application.server`, as of the last rebalance. */
+  metadataForAllStreamsClients(): StreamsMetadata[] {
+    return streamsMetadata(this.#app.plan, this.#pool?.threads.find((thread) => thread.hosts.length > 0)?.hosts ?? [])
+  }
+
+  streamsMetadataForStore(store: string): StreamsMetadata[] {
+    return this.metadataForAllStreamsClients().filter((each) => each.stores.includes(store) || each.standbyStores.includes(store))
+  }
+
+  allLocalStorePartitionLags(): StoreLag[] {
+    return storeLags(this.metadataForLocalThreads())
+  }
+
+  get #isActive(): boolean {
+    return this.#state === 'REBALANCING' || this.#state === 'RUNNING'
+  }
+
+  #totals(): Metric[] {
+    const threads = this.#pool?.threads ?? []
+    const values = {
+      'client-state': STREAMS_STATES.indexOf(this.#state),
+      'alive-stream-threads': threads.filter((thread) => thread.state !== 'DEAD').length,
+      'failed-stream-threads': this.#pool?.failedThreads ?? 0,
+    }
+    const own = metricsOf(
+      'stream-metrics',
+      { 'application-id': this.#app.config.applicationId, 'process-id': this.#app.instanceId },
+      values,
+    )
+    return [...own, ...threads.flatMap((thread) => thread.metrics()), ...(this.#pool?.globals?.metrics() ?? [])]
+  }
+
+  #threadsChanged(): void {
+    if (!this.#isActive || this.#pool?.isStarted !== true) return
+    this.#enter(this.#pool.threads.every((thread) => thread.state === 'RUNNING') ? 'RUNNING' : 'REBALANCING')
+  }
+
+  async #threadFailed(error: Error): Promise<UncaughtExceptionResponse> {
+    let response: UncaughtExceptionResponse = 'shutdown-client'
+    try {
+      // An error from a worker has lost its class.
+      if (this.#isActive && error.name !== new ShutdownRequestedError().name) response = await this.#uncaughtExceptionHandler(error)
+    } catch (thrown) {
+      this.#app.logger.error('The uncaught exception handler has failed', { error: toolkit.asError(thrown).message })
+    }
+    if (response === 'replace-thread') this.#app.logger.error('A stream thread has failed and is replaced', { error })
+    else this.#fail(error)
+    return response
+  }
+
+  #fail(error: Error): void {
+    this.#app.logger.error('The instance has failed and shuts down', { error })
+    this.#failure ??= error
+    void this.close()
+  }
+
+  async #shutDown(operation: LeaveOperation): Promise<void> {
+    const hasFailed = this.#failure !== undefined
+    this.#enter(hasFailed ? 'PENDING_ERROR' : 'PENDING_SHUTDOWN')
+    for (const outcome of await Promise.allSettled([this.#pool?.stop(operation), this.#monitor.close()])) {
+      if (outcome.status === 'rejected') this.#app.logger.warn('A step of the shutdown has failed', { error: outcome.reason })
+    }
+    this.#enter(hasFailed ? 'ERROR' : 'NOT_RUNNING')
+    this.#stopped.resolve()
+  }
+
+  #enter(state: StreamsState): void {
+    const previous = this.#state
+    if (state === previous) return
+    this.#state = state
+    if (state === 'RUNNING') this.#running.resolve()
+    this.#app.logger.info('The state has changed', { from: previous, to: state })
+    this.#notify(() => this.#stateListener?.(state, previous))
+  }
+
+  #notify(call: () => void): void {
+    try {
+      call()
+    } catch (error) {
+      this.#app.logger.error('A listener has failed', { error })
+    }
+  }
+}

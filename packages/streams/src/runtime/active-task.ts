@@ -1,0 +1,148 @@
+import type { TopicPartitionOffset } from '@samsa/client'
+
+import { StreamsError } from '../errors.ts'
+import type { TaskState } from '../state/task-state.ts'
+import { StreamTask } from '../task/stream-task.ts'
+import type { TaskId } from '../task/task-id.ts'
+import type { Subtopology } from '../topology/plan.ts'
+import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
+import { RecordCollector } from './record-collector.ts'
+import type { StartOffset } from './start-offsets.ts'
+import type { ThreadContext } from './thread-context.ts'
+
+/** The number of records in one step adapts so that a step takes about this long. */
+const STEP_MS = 1
+const MOST_RECORDS_PER_STEP = 512
+
+/** Connects a task to the consumer and the producer of its thread. */
+export class ActiveTask {
+  readonly task: StreamTask
+  /** By input topic. */
+  readonly committed = new Map<string, TopicPartitionOffset>()
+  readonly #thread: ThreadContext
+  readonly #state: TaskState
+  readonly #subtopology: Subtopology
+  readonly #collector: RecordCollector
+  readonly #fetching = new Set<string>()
+  #recordsPerStep = 1
+
+  constructor(thread: ThreadContext, id: TaskId, subtopology: Subtopology, state: TaskState, starts: readonly StartOffset[]) {
+    const { app, consumer, globalStore, wake } = thread
+    const { config, logger, world } = app
+    const output = new RecordCollector(thread.producer)
+    const lagOf = consumer.currentLag.bind(consumer)
+    this.task = output.task = new StreamTask({
+      id,
+      subtopology,
+      state,
+      config,
+      logger,
+      clock: world.clock,
+      output,
+      globalStore,
+      wake,
+      lagOf,
+    })
+    this.#thread = thread
+    this.#state = state
+    this.#subtopology = subtopology
+    this.#collector = output
+    for (const start of starts) this.#continueAt(start)
+  }
+
+  /** Loads the metadata of the topics that the task writes, and the schemas of its repartition topics and stores. */
+  async prepare(): Promise<void> {
+    const { nodes, stores } = this.#subtopology
+    const topics = [
+      ...nodes.map((node) => (node.kind === 'sink' ? node.topic : undefined)),
+      ...stores.map((store) => (store.isSourceChangelog ? undefined : store.changelogTopic)),
+      this.#thread.app.config.errorsDeadLetterQueueTopicName,
+    ]
+    for (const topic of topics) if (typeof topic === 'string') await this.#collector.prepare(topic)
+    for (const { topic, source } of this.task.input.queues) {
+      if (!this.#thread.app.plan.repartitionTopics.has(topic)) continue
+      await source.key.prepareTopic?.(topic, true)
+      await source.value.prepareTopic?.(topic, false)
+    }
+    await this.#state.prepare()
+  }
+
+  start(): void {
+    for (const queue of this.task.input.queues) this.#thread.consumer.seek(queue, queue.nextOffset)
+    this.task.initialize()
+  }
+
+  /** Pauses the partitions whose queues are full, and resumes the others. */
+  throttle(): void {
+    const { consumer, app } = this.#thread
+    for (const queue of this.task.input.queues) {
+      if (queue.size > app.config.bufferedRecordsPerPartition) {
+        if (this.#fetching.delete(queue.topic)) consumer.pause([queue])
+      } else if (!this.#fetching.has(queue.topic)) {
+        this.#fetching.add(queue.topic)
+        consumer.resume([queue])
+      }
+    }
+  }
+
+  /** Processes records for a short time and returns their number. */
+  step(): number {
+    const { clock } = this.#thread.app.world
+    const startedAtMs = clock.monotonicMs()
+    const count = this.task.process(this.#recordsPerStep)
+    if (clock.monotonicMs() - startedAtMs > STEP_MS) this.#recordsPerStep = Math.ceil(this.#recordsPerStep / 2)
+    else if (count === this.#recordsPerStep) this.#recordsPerStep = Math.min(2 * count, MOST_RECORDS_PER_STEP)
+    return count
+  }
+
+  /** Fails the task if an asynchronous call has taken longer than `task.timeout.ms`. */
+  checkCalls(): void {
+    const { scope, processors, id } = this.task
+    const { taskTimeoutMs } = scope.config
+    const stuck = processors.find(({ calls }) => scope.clock.nowMs() - (calls?.busySinceMs ?? Infinity) > taskTimeoutMs)
+    if (stuck !== undefined && taskTimeoutMs > 0)
+      scope.fail(new StreamsError(`A promise of ${stuck.name} in task ${id} has not settled within task.timeout.ms (${taskTimeoutMs} ms)`))
+  }
+
+  /**
+   * The offsets to commit. Nothing may be in flight. `skipsMarkers` moves them beyond the markers of transactions, which would count as lag. That alone
+   * is not worth a commit during a rebalance, which may fail.
+   */
+  offsets(skipsMarkers: boolean): TopicPartitionOffset[] {
+    return this.task.input.queues.map((queue) => {
+      const { topic, partition, partitionTimeMs } = queue
+      if (skipsMarkers && queue.size === 0) queue.nextOffset = this.#thread.consumer.currentPosition(queue) ?? queue.nextOffset
+      const metadata = encodeOffsetMetadata({ partitionTimeMs, processors: this.task.scope.processorMetadata })
+      return { topic, partition, offset: queue.nextOffset, metadata }
+    })
+  }
+
+  isCommitted({ topic, offset, metadata }: TopicPartitionOffset): boolean {
+    const last = this.committed.get(topic)
+    return last?.offset === offset && last.metadata === metadata
+  }
+
+  /** The offsets were committed, so the stores may be checkpointed. */
+  afterCommit(offsets: readonly TopicPartitionOffset[]): void {
+    this.task.scope.isCommitRequested = false
+    for (const each of offsets) this.committed.set(each.topic, each)
+    for (const changelog of this.#state.changelogs) {
+      const { store, topic } = changelog
+      changelog.offset =
+        (store.isSourceChangelog ? this.committed.get(topic)?.offset : this.#collector.nextOffsets.get(topic)) ?? changelog.offset
+    }
+    this.#state.checkpoint()
+  }
+
+  #continueAt({ topic, partition, offset, metadata }: StartOffset): void {
+    const { scope } = this.task
+    const queue = this.task.queue(topic, partition)
+    queue.nextOffset = offset
+    if (metadata === undefined) return
+    this.committed.set(topic, { topic, partition, offset, metadata })
+    const { partitionTimeMs, processors } = decodeOffsetMetadata(metadata)
+    queue.partitionTimeMs = partitionTimeMs
+    scope.streamTimeMs = Math.max(scope.streamTimeMs, partitionTimeMs)
+    for (const [name, value] of processors) scope.processorMetadata.set(name, Math.max(value, scope.processorMetadata.get(name) ?? value))
+  }
+}

@@ -1,0 +1,69 @@
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import type { Logger, World } from '@samsa/ports'
+
+import { readStreamsConfig } from '../config/streams-config.ts'
+import type { StreamsConfig, StreamsValues } from '../config/streams-config.ts'
+import { StateDirectory } from '../state/state-directory.ts'
+import type { TopologyPlan } from '../topology/plan.ts'
+import type { Topology } from '../topology/topology.ts'
+
+/** What all parts of a running instance share. */
+export interface Application {
+  readonly plan: TopologyPlan
+  readonly config: StreamsValues
+  readonly world: World
+  readonly logger: Logger
+  /** Identifies the instance with all of its threads until it stops. */
+  readonly instanceId: string
+}
+
+export function applicationOf(topology: Topology, given: StreamsConfig, instanceId?: string): Application {
+  const config = readStreamsConfig(given)
+  const world = given.world ?? createNodeWorld()
+  const logger = given.logger ?? createLogging({ level: 'WARN' }).logger('streams')
+  return { plan: topology.plan(config.applicationId, given), config, world, logger, instanceId: instanceId ?? randomUuid(world) }
+}
+
+function randomUuid({ random }: World): string {
+  return Buffer.from(random.bytes(16))
+    .toString('hex')
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+}
+
+/** Opens and locks the directory of the stream thread with this number. Threads share no state, so each has its own directory and process id. */
+export function openDirectory({ plan, config, world }: Application, index: number): StateDirectory {
+  const stores = [...plan.subtopologies.flatMap((each) => each.stores), ...plan.globalStores]
+  const directory = new StateDirectory({
+    disk: world.disk,
+    clock: world.clock,
+    random: world.random,
+    stateDir: index === 1 ? config.stateDir : `${config.stateDir}/thread-${index}`,
+    applicationId: config.applicationId,
+    persistent: stores.some((store) => store.builder.persistent),
+  })
+  if (config.stateCleanupDirMaxAgeMs >= 0) directory.removeOlderThan(config.stateCleanupDirMaxAgeMs)
+  return directory
+}
+
+/** Also deletes the state of threads that an earlier run had. */
+export function deleteLocalState(app: Application): void {
+  const {
+    world: { disk },
+    config,
+  } = app
+  const names = disk.stat(config.stateDir) === undefined ? [] : disk.list(config.stateDir)
+  for (const index of [1, ...names.flatMap((name) => /^thread-(\d+)$/.exec(name)?.[1] ?? []).map(Number)]) {
+    const directory = openDirectory(app, index)
+    try {
+      directory.clean()
+    } finally {
+      directory.close()
+    }
+  }
+}
+
+/** `index` is the number of a stream thread; other users of clients give their name. */
+export function threadName({ config, instanceId }: Application, index: number | string): string {
+  const prefix = config.clientId === '' ? `${config.applicationId}-${instanceId}` : config.clientId
+  return `${prefix}-${typeof index === 'number' ? `StreamThread-${index}` : index}`
+}

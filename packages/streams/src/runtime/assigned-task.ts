@@ -1,0 +1,143 @@
+import { setMaxListeners } from 'node:events'
+
+import { toolkit } from '@samsa/client'
+import type { TopicPartition } from '@samsa/client'
+
+import { TaskAssignmentError } from '../assignment/assignment-errors.ts'
+import { StreamsError } from '../errors.ts'
+import { CorruptStateError } from '../state/state-errors.ts'
+import { TaskState } from '../state/task-state.ts'
+import { parseTaskId } from '../task/task-id.ts'
+import type { TaskId } from '../task/task-id.ts'
+import type { Subtopology } from '../topology/plan.ts'
+import { ActiveTask } from './active-task.ts'
+import { isOutOfRange } from './changelog-reader.ts'
+import type { TaskMetadata } from './events.ts'
+import { startOffsets } from './start-offsets.ts'
+import { TaskRestore } from './task-restore.ts'
+import type { ThreadContext } from './thread-context.ts'
+
+/** A task of a stream thread. Its stores stay open when it changes between active and standby. */
+export class AssignedTask {
+  readonly id: TaskId
+  readonly partition: number
+  state: TaskState
+  role: 'active' | 'standby' | 'suspended' = 'suspended'
+  inputs: readonly TopicPartition[] = []
+  restore: TaskRestore | undefined
+  /** Set while the task is active and has been restored. */
+  running: ActiveTask | undefined
+  readonly #thread: ThreadContext
+  readonly #subtopology: Subtopology
+  #abort = new AbortController()
+  /** The outcome of the work in the background, until the thread takes it in `advance`. */
+  #outcome: ActiveTask | Error | undefined
+
+  constructor(thread: ThreadContext, id: TaskId) {
+    const { subtopology, partition } = parseTaskId(id)
+    const found = thread.app.plan.subtopologies.find((each) => each.id === subtopology)
+    if (found === undefined) throw new TaskAssignmentError(`The topology has no task ${id}. All instances must run the same topology`)
+    this.id = id
+    this.partition = partition
+    this.#thread = thread
+    this.#subtopology = found
+    this.state = this.#open()
+  }
+
+  /** Begins to restore the stores in the background. The task must be suspended, and its partitions paused. */
+  begin(role: 'active' | 'standby', inputs: readonly TopicPartition[]): void {
+    const { signal } = (this.#abort = new AbortController())
+    setMaxListeners(0, signal)
+    this.role = role
+    this.inputs = inputs
+    this.restore = new TaskRestore(this.#thread, this.id, this.state, inputs, signal)
+    const work = role === 'active' ? this.#activate(this.restore, signal) : this.restore.run(role).then(() => undefined)
+    void work.catch(toolkit.asError).then((outcome) => {
+      if (signal.aborted) return
+      this.#outcome = outcome
+      this.#thread.wake()
+    })
+  }
+
+  /** Starts the task if it has been restored. Throws if restoring has failed. */
+  advance(): void {
+    const outcome = this.#outcome
+    const { role } = this
+    this.#outcome = undefined
+    if (outcome instanceof ActiveTask) {
+      this.state.checkpoint(undefined, true)
+      this.running = outcome
+      outcome.start()
+    } else if ((isOutOfRange(outcome) || outcome instanceof CorruptStateError) && role !== 'suspended') {
+      this.#thread.app.logger.warn('The local state is damaged or does not fit its changelog, and is restored from the beginning', {
+        task: this.id,
+        error: outcome.message,
+      })
+      this.suspend()
+      this.state.wipe()
+      this.state = this.#open()
+      this.begin(role, this.inputs)
+    } else if (outcome !== undefined) throw new StreamsError(`Cannot start task ${this.id}: ${outcome.message}`, { cause: outcome })
+  }
+
+  /** Stops restoring or running. A running task must have been closed and committed. */
+  suspend(): void {
+    this.#abort.abort()
+    if (this.running !== undefined) this.state.detach()
+    this.#outcome = undefined
+    this.running = undefined
+    this.role = 'suspended'
+  }
+
+  /** If the task is still running, its stores return to their last checkpoint. */
+  close(): void {
+    const { running } = this
+    this.#abort.abort()
+    try {
+      if (running === undefined) this.state.checkpoint(undefined, true)
+      else running.task.close()
+    } catch (error) {
+      this.#thread.app.logger.warn('A task has failed while it was closed', { task: this.id, error: toolkit.asError(error).message })
+    }
+    this.state.close()
+  }
+
+  metadata(): TaskMetadata {
+    const { running } = this
+    const { consumer } = this.#thread
+    const partitions = this.inputs.map(({ topic, partition }) => {
+      const [position, lag] =
+        running === undefined ? [] : [consumer.currentPosition({ topic, partition }), consumer.currentLag({ topic, partition })]
+      const endOffset = position === undefined || lag === undefined ? undefined : position + lag
+      return { topic, partition, committedOffset: running?.committed.get(topic)?.offset, endOffset }
+    })
+    const stores = this.state.changelogs.flatMap(({ store: { builder }, offset = 0 }) => {
+      const progress = running === undefined ? this.restore?.progress.get(builder.name) : { offset, endOffset: offset }
+      return progress === undefined ? [] : [{ store: builder.name, offset: progress.offset, endOffset: progress.endOffset }]
+    })
+    return { taskId: this.id, state: this.role === 'active' && running === undefined ? 'RESTORING' : 'RUNNING', partitions, stores }
+  }
+
+  /** The committed offsets come first: once they are stable, the changelogs contain everything that the previous owner has committed. */
+  async #activate(restore: TaskRestore, signal: AbortSignal): Promise<ActiveTask> {
+    const { clients } = this.#thread
+    const starts = await clients.persist('look up committed offsets', async () => await startOffsets(this.#thread, this.inputs), signal)
+    await restore.run('active')
+    const active = new ActiveTask(this.#thread, this.id, this.#subtopology, this.state, starts)
+    await clients.persist('look up output topics', async () => await active.prepare(), signal)
+    return active
+  }
+
+  #open(): TaskState {
+    const { app, directory, stores } = this.#thread
+    return new TaskState({
+      applicationId: app.config.applicationId,
+      taskId: this.id,
+      partition: this.partition,
+      stores: this.#subtopology.stores,
+      thread: stores,
+      directory: directory.taskPath(this.id),
+      exactlyOnce: app.config.isExactlyOnce,
+    })
+  }
+}

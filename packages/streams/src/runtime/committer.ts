@@ -1,0 +1,78 @@
+import { RebalanceInProgressError, toolkit } from '@samsa/client'
+
+import { StreamsError } from '../errors.ts'
+import type { Summary } from '../metrics/meters.ts'
+import type { AssignedTask } from './assigned-task.ts'
+import type { ThreadContext } from './thread-context.ts'
+import { isRecoverable } from './thread-producer.ts'
+import type { ThreadTasks } from './thread-tasks.ts'
+
+/** Decides when a stream thread commits, and whether it returns to its last commit after an error or gives up. */
+export class Committer {
+  /** Whether records were processed since the last commit. */
+  hasWork = false
+  readonly #thread: ThreadContext
+  readonly #tasks: ThreadTasks
+  readonly #latencyMs: Summary
+  #lastMs: number
+  /** The times of the first and the last error since a commit has succeeded. */
+  #failing: { readonly sinceMs: number; lastMs: number } | undefined
+
+  constructor(thread: ThreadContext, tasks: ThreadTasks, latencyMs: Summary) {
+    this.#thread = thread
+    this.#tasks = tasks
+    this.#latencyMs = latencyMs
+    this.#lastMs = this.#nowMs
+  }
+
+  /** The time until the next commit; 0 or less if it is due. */
+  get dueInMs(): number {
+    if (this.#tasks.running.some(({ task }) => task.scope.isCommitRequested)) return 0
+    return this.#lastMs + this.#thread.app.config.commitIntervalMs - this.#nowMs
+  }
+
+  /** Commits, or rolls back if that fails. Either way the tasks that are `leaving` no longer run afterwards. */
+  async commit(leaving: readonly AssignedTask[] = []): Promise<void> {
+    const startedAtMs = this.#nowMs
+    try {
+      if (await this.#tasks.commit(leaving)) {
+        this.#latencyMs.add(this.#nowMs - startedAtMs)
+        // A task that is still restoring may be the one that fails.
+        if (this.#tasks.withRole('active').every((task) => task.running !== undefined)) this.#failing = undefined
+      }
+      this.hasWork = false
+    } catch (error) {
+      // Without a transaction the same offsets can be committed after the rebalance.
+      if (!(error instanceof RebalanceInProgressError) || leaving.length > 0) await this.recover(error, leaving)
+    }
+    this.#lastMs = this.#nowMs
+  }
+
+  /** Stops active tasks after a commit. */
+  async release(leaving: readonly AssignedTask[]): Promise<void> {
+    if (leaving.length > 0) await this.commit(leaving)
+  }
+
+  /** Returns to the last commit. Throws if that cannot help, or has not helped for `task.timeout.ms`. */
+  async recover(error: unknown, leaving: readonly AssignedTask[] = []): Promise<void> {
+    const { app, clients } = this.#thread
+    const { taskTimeoutMs } = app.config
+    if (clients.signal.aborted || !(isRecoverable(error) || error instanceof RebalanceInProgressError)) throw error
+    const [nowMs, { message }] = [this.#nowMs, toolkit.asError(error)]
+    if (this.#failing === undefined || nowMs - this.#failing.lastMs > taskTimeoutMs) this.#failing = { sinceMs: nowMs, lastMs: nowMs }
+    this.#failing.lastMs = nowMs
+    if (nowMs - this.#failing.sinceMs > taskTimeoutMs)
+      throw new StreamsError(`No commit has succeeded within task.timeout.ms (${taskTimeoutMs} ms): ${message}`, { cause: error })
+    app.logger.warn('The tasks return to their last commit', { thread: clients.name, error: message })
+    await this.rollBack(leaving)
+  }
+
+  async rollBack(leaving: readonly AssignedTask[]): Promise<void> {
+    this.hasWork = false
+    await this.#tasks.rollBack(leaving)
+  }
+
+  get #nowMs(): number {
+    return this.#thread.app.world.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,54 @@
+import { partitionKey, toolkit } from '@samsa/client'
+import type { Clock } from '@samsa/ports'
+
+import type { ThreadContext } from './thread-context.ts'
+import type { ThreadTasks } from './thread-tasks.ts'
+
+const SHORTEST_INTERVAL_MS = 100
+const CHECK_INTERVAL_MS = 1000
+
+/** Calls `work` with pauses of `intervalMs` until `signal` is aborted. */
+export async function repeat(
+  clock: Clock,
+  intervalMs: number,
+  signal: AbortSignal,
+  work: () => unknown,
+  failed: (error: Error) => void,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      await toolkit.pause(clock, Math.max(intervalMs, SHORTEST_INTERVAL_MS), signal)
+      await work()
+    } catch (error) {
+      if (!signal.aborted) failed(toolkit.asError(error))
+    }
+  }
+}
+
+/** Starts the periodic work of a stream thread. It ends with the thread's clients. */
+export function startHousekeeping({ app, clients, directory }: ThreadContext, tasks: ThreadTasks): void {
+  const { config, plan, logger, world } = app
+  const every = (intervalMs: number, problem: string, work: () => unknown): void =>
+    void repeat(world.clock, intervalMs, clients.signal, work, (error) =>
+      logger.warn(problem, { thread: clients.name, error: error.message }),
+    )
+
+  every(CHECK_INTERVAL_MS, 'Cannot check the asynchronous steps', () => tasks.running.forEach((task) => task.checkCalls()))
+
+  every(config.stateCleanupDelayMs, 'Cannot delete the state of former tasks', () =>
+    directory.removeObsolete((id) => tasks.all.has(id), config.stateCleanupDelayMs),
+  )
+
+  const purged = new Map<string, number>()
+  every(config.repartitionPurgeIntervalMs, 'Cannot delete processed records from repartition topics', async () => {
+    const due = tasks.running
+      .flatMap((task) => [...task.committed.values()])
+      .filter(
+        ({ topic, partition, offset }) => plan.repartitionTopics.has(topic) && offset > (purged.get(partitionKey(topic, partition)) ?? 0),
+      )
+      .map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }))
+    if (due.length === 0) return
+    for (const [key, { lowWatermark }] of (await clients.admin.deleteRecords(due, { signal: clients.signal })).all())
+      purged.set(key, lowWatermark)
+  })
+}

@@ -1,0 +1,275 @@
+import { toolkit } from '@samsa/client'
+import type { Metric, TopicPartition } from '@samsa/client'
+import { present } from '@samsa/stdx'
+
+import type { HostPartitions } from '../assignment/user-data.ts'
+import { StreamsError } from '../errors.ts'
+import { ClassicMembership } from '../group/classic-membership.ts'
+import type { Membership, TaskOwner } from '../group/membership.ts'
+import { StreamsMembership } from '../group/streams-membership.ts'
+import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
+import { ThreadState } from '../state/thread-state.ts'
+import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
+import { Committer } from './committer.ts'
+import type { LeaveOperation, StreamThreadState, ThreadHandle, ThreadMetadata } from './events.ts'
+import { startHousekeeping } from './housekeeping.ts'
+import { resetOffset } from './start-offsets.ts'
+import { ThreadClients } from './thread-clients.ts'
+import type { ThreadContext } from './thread-context.ts'
+import { ThreadProducer } from './thread-producer.ts'
+import { ThreadTasks } from './thread-tasks.ts'
+
+/** After processing for this long, a thread lets sockets, timers and the rest of the application run. */
+const TURN_MS = 5
+const WOKEN = Symbol('woken')
+
+/** One member of the application's group. Its loop polls, processes, punctuates and commits; only this loop changes which tasks run. */
+export class StreamThread implements ThreadHandle {
+  readonly name: string
+  readonly tasks: ThreadTasks
+  state: StreamThreadState = 'STARTING'
+  readonly #context: ThreadContext
+  readonly #membership: Membership
+  readonly #committer: Committer
+  readonly #meters: ThreadMeters
+  #isPaused = false
+  /** A new size of the caches that has not been applied yet. */
+  #cacheMaxBytes: number | undefined
+  #isInitialized = false
+  #stopping: LeaveOperation | undefined
+  /** An error of the membership or of its callbacks. The loop throws it. */
+  #failure: Error | undefined
+  #hasWork = false
+  #waiting: AbortController | undefined
+
+  /** Throws a ConfigError if the settings of a client are invalid. */
+  constructor(index: number, options: Pick<ThreadContext, 'app' | 'directory' | 'listener' | 'globalStore'>) {
+    const { app, directory } = options
+    const { config, world } = app
+    const clients = new ThreadClients(app, directory.processId, index)
+    this.name = clients.name
+    this.#membership = new (config.groupProtocol === 'streams' ? StreamsMembership : ClassicMembership)(app, clients, this.#owner())
+    this.#context = {
+      ...options,
+      clients,
+      consumer: this.#membership.consumer,
+      producer: new ThreadProducer(clients, config.isExactlyOnce),
+      reader: new ChangelogReader(clients.restoreConsumer()),
+      stores: new ThreadState({ clock: world.clock, disk: world.disk, logger: app.logger, cacheMaxBytes: config.statestoreCacheMaxBytes }),
+      wake: () => this.#wake(),
+    }
+    this.tasks = new ThreadTasks(this.#context, this.#membership)
+    this.#meters = new ThreadMeters(world.clock)
+    this.#committer = new Committer(this.#context, this.tasks, this.#meters.commit)
+  }
+
+  get hosts(): readonly HostPartitions[] {
+    return this.#membership.hosts
+  }
+
+  async run(): Promise<void> {
+    const { clients, producer, listener } = this.#context
+    try {
+      await producer.initialize()
+      this.#isInitialized = true
+      startHousekeeping(this.#context, this.tasks)
+      this.#membership.join()
+      // Work that was done during a rebalance can only be committed after it.
+      while (this.#stopping === undefined || (this.#membership.isRebalancing && this.#committer.hasWork)) {
+        await this.#round().catch(async (error: unknown) => await this.#committer.recover(error))
+        if (this.#failure !== undefined) throw this.#failure
+      }
+      await this.#committer.release(this.tasks.withRole('active'))
+      await this.#release()
+    } catch (error) {
+      await this.#release()
+      const response = clients.signal.aborted ? undefined : await listener.failed(toolkit.asError(error))
+      if (response === 'shutdown-application') await this.#quietly(async () => await this.#membership.requestShutdown())
+    }
+    await this.#quietly(async () => await this.#membership.leave(this.#stopping ?? 'default'))
+    await this.#quietly(async () => await clients.close())
+    this.#enter('DEAD')
+  }
+
+  configure({ isPaused, cacheMaxBytes }: { readonly isPaused: boolean; readonly cacheMaxBytes: number }): void {
+    this.#isPaused = isPaused
+    this.#cacheMaxBytes = cacheMaxBytes
+    this.#wake()
+  }
+
+  stop(operation: LeaveOperation): void {
+    this.#stopping ??= operation
+    if (!this.#isInitialized) this.abandon()
+    this.#wake()
+  }
+
+  /** Ends the thread without a commit, as if it had thrown the error. */
+  fail(error: Error): void {
+    this.#failure ??= error
+    this.#wake()
+  }
+
+  abandon(): void {
+    this.#failure ??= new StreamsError('The stream thread has not stopped in time')
+    this.#context.clients.abort(this.#failure)
+    for (const { task } of this.tasks.running) task.scope.fail(this.#failure)
+    void this.#quietly(async () => await this.#context.producer.close())
+  }
+
+  metadata(): ThreadMetadata {
+    const [activeTasks = [], standbyTasks = []] = (['active', 'standby'] as const).map((role) =>
+      this.tasks.withRole(role).map((task) => task.metadata()),
+    )
+    return { name: this.name, state: this.state, activeTasks, standbyTasks }
+  }
+
+  metrics(): Metric[] {
+    return threadMetrics(this.#context, this.tasks, this.#meters, this.state)
+  }
+
+  /** A transaction cannot be committed during a rebalance and might time out, so none is begun. */
+  get #mayProcess(): boolean {
+    return !(this.#context.app.config.isExactlyOnce && this.#membership.isRebalancing)
+  }
+
+  async #round(): Promise<void> {
+    await this.#poll()
+    await this.#membership.attend().catch((error: unknown) => (this.#failure ??= toolkit.asError(error)))
+    if (this.#failure !== undefined) return
+    if (this.#mayProcess) {
+      // Both may write records: a smaller cache evicts entries, and new processors may fill their stores.
+      if (this.#cacheMaxBytes !== undefined) this.#context.stores.cache.resize(this.#cacheMaxBytes)
+      this.#cacheMaxBytes = undefined
+      for (const task of this.tasks.all.values()) task.advance()
+    }
+    const { isRebalancing } = this.#membership
+    if (!isRebalancing)
+      this.#enter(this.tasks.withRole('active').every((task) => task.running !== undefined) ? 'RUNNING' : 'PARTITIONS_ASSIGNED')
+    if (this.#isProcessing) this.#process()
+    await this.#context.producer.client.room()
+    if (!isRebalancing && this.#committer.dueInMs <= 0) await this.#committer.commit()
+  }
+
+  get #isProcessing(): boolean {
+    return this.#mayProcess && !this.#isPaused && this.#stopping === undefined
+  }
+
+  async #poll(): Promise<void> {
+    const { clock } = this.#context.app.world
+    for (const task of this.tasks.running) task.throttle()
+    const startedAtMs = clock.monotonicMs()
+    const timeoutMs = this.#hasWork ? 0 : this.#idleMs()
+    this.#waiting = timeoutMs === 0 ? undefined : new AbortController()
+    try {
+      const partitions = await this.#membership.poll(
+        this.#waiting === undefined ? { timeoutMs } : { timeoutMs, signal: this.#waiting.signal },
+      )
+      if (this.#failure !== undefined) return
+      for (const records of partitions) {
+        const { task } = present(this.tasks.readerOf(records)?.running, 'only the partitions of running tasks are fetched')
+        const queue = task.queue(records.topic)
+        for (const slice of records.slices) queue.add(slice)
+      }
+      this.#meters.polled.add(partitions.reduce((sum, { count }) => sum + count, 0))
+    } catch (error) {
+      if (isOutOfRange(error)) await this.#resetPosition(error, 'divergentOffset' in error ? error.divergentOffset : undefined)
+      else if (error !== WOKEN) this.#failure ??= toolkit.asError(error)
+    } finally {
+      this.#waiting = undefined
+      this.#hasWork = false
+      this.#meters.poll.add(clock.monotonicMs() - startedAtMs)
+    }
+  }
+
+  #idleMs(): number {
+    const { config, world } = this.#context.app
+    const tasks = this.#isProcessing ? this.tasks.running.filter(({ task }) => task.inFlight === 0) : []
+    const punctuationMs = Math.min(...tasks.map(({ task }) => task.scope.punctuations['wall-clock-time'].dueMs)) - world.clock.nowMs()
+    const commitMs = this.#membership.isRebalancing || config.commitIntervalMs === 0 ? Infinity : this.#committer.dueInMs
+    return Math.max(1, Math.min(config.pollMs, punctuationMs, commitMs))
+  }
+
+  async #resetPosition({ topic, partition }: TopicPartition, divergentOffset: number | undefined): Promise<void> {
+    const offset = divergentOffset ?? (await resetOffset(this.#context, { topic, partition }))
+    this.#context.app.logger.warn('The position is no longer in the log and is reset', { topic, partition, offset })
+    this.#context.consumer.seek({ topic, partition }, offset)
+  }
+
+  #process(): void {
+    const { clock } = this.#context.app.world
+    const { running } = this.tasks
+    const punctuations = (): number => running.reduce((sum, { task }) => sum + task.meters.punctuations, 0)
+    const [before, punctuatedAtMs] = [punctuations(), clock.monotonicMs()]
+    for (const { task } of running) task.punctuateWallClock()
+    const startedAtMs = clock.monotonicMs()
+    let total = 0
+    for (let count = -1; count !== 0 && (count < 0 || clock.monotonicMs() - startedAtMs < TURN_MS); total += count) {
+      count = 0
+      for (const task of running) count += task.step()
+    }
+    this.#meters.worked(total, clock.monotonicMs() - startedAtMs, punctuations() - before, startedAtMs - punctuatedAtMs)
+    if (total > 0) this.#hasWork = this.#committer.hasWork = true
+  }
+
+  #owner(): TaskOwner {
+    const guarded = async (state: StreamThreadState, work: () => Promise<void>): Promise<void> => {
+      if (this.#failure !== undefined || this.state === 'PENDING_SHUTDOWN') return
+      this.#enter(state)
+      await work().catch((error: unknown) => (this.#failure ??= toolkit.asError(error)))
+      this.#wake()
+    }
+    return {
+      beforeRebalance: async () =>
+        await guarded(this.state === 'STARTING' ? 'STARTING' : 'PARTITIONS_REVOKED', async () => {
+          if (!this.#membership.isRebalancing) await this.#committer.commit()
+        }),
+      revoke: async (partitions) =>
+        await guarded('PARTITIONS_REVOKED', async () => {
+          await this.#committer.release([...new Set(partitions.flatMap((each) => this.tasks.readerOf(each) ?? []))])
+        }),
+      lose: async () =>
+        await guarded('PARTITIONS_REVOKED', async () => {
+          this.#context.app.logger.warn('The thread is no longer a member of its group and has lost its tasks', { thread: this.name })
+          await this.#committer.rollBack(this.tasks.withRole('active'))
+        }),
+      assign: async (assignment) =>
+        await guarded('PARTITIONS_ASSIGNED', async () => {
+          await this.#committer.release(this.tasks.changedBy(assignment))
+          this.tasks.apply(assignment)
+          this.#context.app.logger.info('Tasks assigned', {
+            thread: this.name,
+            active: [...assignment.active.keys()],
+            standby: [...assignment.standby.keys()],
+          })
+        }),
+      offsetSums: () => this.tasks.offsetSums(),
+      takeCaughtUp: () => this.tasks.takeCaughtUp(),
+    }
+  }
+
+  /** Closes the tasks and aborts what they have not committed. */
+  async #release(): Promise<void> {
+    this.#enter('PENDING_SHUTDOWN')
+    await this.#quietly(() => this.tasks.closeAll())
+    await this.#quietly(async () => await this.#context.producer.close())
+  }
+
+  async #quietly(work: () => unknown): Promise<void> {
+    try {
+      await work()
+    } catch (error) {
+      this.#context.app.logger.warn('A step of the shutdown has failed', { thread: this.name, error: toolkit.asError(error).message })
+    }
+  }
+
+  #wake(): void {
+    this.#hasWork = true
+    this.#waiting?.abort(WOKEN)
+  }
+
+  #enter(state: StreamThreadState): void {
+    if (state === this.state) return
+    this.state = state
+    this.#context.listener.stateChanged()
+  }
+}

@@ -1,0 +1,116 @@
+import { OffsetOutOfRangeError, partitionKey, toolkit } from '@samsa/client'
+import type { RecordSlice, TopicPartition } from '@samsa/client'
+
+import type { TaskState } from '../state/task-state.ts'
+import { parseTaskId } from '../task/task-id.ts'
+import type { TaskId } from '../task/task-id.ts'
+import type { RestoreEvent } from './events.ts'
+import { fill, fillingTask } from './reprocessing.ts'
+import type { ThreadContext } from './thread-context.ts'
+
+type Changelog = TaskState['changelogs'][number]
+
+/** How often a standby looks up how far it may read an input topic that is its changelog. */
+const LIMIT_INTERVAL_MS = 2000
+
+/** Brings the stores of one task up to date: once for an active task, continuously for a standby. */
+export class TaskRestore {
+  /** The last event of each store. */
+  readonly progress = new Map<string, RestoreEvent>()
+  readonly #thread: ThreadContext
+  readonly #id: TaskId
+  readonly #state: TaskState
+  readonly #changelogs: readonly Changelog[]
+  readonly #signal: AbortSignal
+
+  constructor(thread: ThreadContext, id: TaskId, state: TaskState, inputs: readonly TopicPartition[], signal: AbortSignal) {
+    this.#thread = thread
+    this.#id = id
+    this.#state = state
+    this.#changelogs = state.changelogs.filter(
+      ({ store, topic }) => !store.isSourceChangelog || inputs.some((each) => each.topic === topic),
+    )
+    this.#signal = signal
+  }
+
+  /** The number of offsets that are left; Infinity until it is known. */
+  get lag(): number {
+    if (this.progress.size < this.#changelogs.length) return Infinity
+    return this.progress.values().reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0)
+  }
+
+  /** Rejects with an OffsetOutOfRangeError if the local state does not fit its changelog. */
+  async run(role: 'active' | 'standby'): Promise<void> {
+    await Promise.all(this.#changelogs.map(async (changelog) => await this.#restore(changelog, role)))
+  }
+
+  async #restore(changelog: Changelog, role: 'active' | 'standby'): Promise<void> {
+    const { app, reader, listener } = this.#thread
+    const place = { topic: changelog.topic, partition: parseTaskId(this.#id).partition }
+    const { builder, isSourceChangelog } = changelog.store
+    const { startOffset, endOffset } = await this.#range(changelog, place)
+    let event: RestoreEvent = {
+      ...place,
+      type: 'start',
+      role,
+      store: builder.name,
+      taskId: this.#id,
+      startOffset,
+      offset: startOffset,
+      endOffset,
+      restored: 0,
+    }
+    const report = (change: Partial<RestoreEvent>): void => {
+      this.progress.set(builder.name, (event = { ...event, ...change }))
+      listener.restored(event)
+    }
+    const readTo = async (toOffset: number): Promise<void> => {
+      const progress = (offset: number, count: number, lag: number): void => {
+        changelog.offset = offset
+        this.#state.checkpoint()
+        const restored = event.restored + Math.min(count, offset - event.offset)
+        report({ type: 'batch', offset, endOffset: toOffset === Infinity ? offset + lag : toOffset, restored })
+      }
+      const apply = (slices: readonly RecordSlice[]): void | Promise<void> => this.#apply(changelog, place, slices, toOffset)
+      await reader.read({ ...place, fromOffset: event.offset, toOffset, apply, progress }, this.#signal)
+    }
+    report({})
+    try {
+      await readTo(role === 'standby' && !isSourceChangelog ? Infinity : endOffset)
+      if (role === 'active') return report({ type: 'end' })
+      for (;;) {
+        await toolkit.pause(app.world.clock, LIMIT_INTERVAL_MS, this.#signal)
+        await readTo((await this.#range(changelog, place)).endOffset)
+      }
+    } catch (error) {
+      report({ type: 'suspended' })
+      throw error
+    }
+  }
+
+  /** An input topic is restored up to the committed offset; the task processes the rest. */
+  async #range({ store, offset }: Changelog, place: TopicPartition): Promise<{ startOffset: number; endOffset: number }> {
+    const { clients } = this.#thread
+    const key = partitionKey(place.topic, place.partition)
+    const lookUp = async (): Promise<(number | undefined)[]> => [
+      offset ?? (await clients.offsets([place], 'earliest')).get(key),
+      store.isSourceChangelog
+        ? (await clients.committed([place], true)).get(key)?.offset
+        : (await clients.offsets([place], 'latest')).get(key),
+    ]
+    const [startOffset = 0, endOffset = 0] = await clients.persist(`look up the offsets of ${key}`, lookUp, this.#signal)
+    if (offset !== undefined && offset > endOffset) throw new OffsetOutOfRangeError(place, offset)
+    return { startOffset, endOffset: Math.max(startOffset, endOffset) }
+  }
+
+  #apply(changelog: Changelog, place: TopicPartition, slices: readonly RecordSlice[], toOffset: number): void | Promise<void> {
+    const { reprocess } = changelog.store
+    if (reprocess === undefined) return slices.forEach((slice) => changelog.restoreSlice(slice, toOffset))
+    const task = fillingTask(this.#thread.app, this.#id, this.#state, [reprocess])
+    return fill(
+      task,
+      place,
+      slices.map((slice) => slice.before(toOffset)),
+    ).finally(() => task.close())
+  }
+}

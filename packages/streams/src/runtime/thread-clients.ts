@@ -1,0 +1,159 @@
+import { setMaxListeners } from 'node:events'
+
+import { Cluster, ConfigError, Kafka, KafkaTimeoutError, toolkit } from '@samsa/client'
+import type { Admin, CommittedOffset, Consumer, ConsumerConfig, OffsetSpec, Producer, TopicPartition } from '@samsa/client'
+
+import type { OffsetReset } from '../topology/plan.ts'
+import { threadName } from './application.ts'
+import type { Application } from './application.ts'
+
+/** Tasks keep fetched batches as they are, so a poll returns everything. They also choose their start offsets themselves. */
+const FIXED = {
+  enableAutoCommit: false,
+  allowAutoCreateTopics: false,
+  autoOffsetReset: 'none',
+  maxPollRecords: 2 ** 31 - 1,
+  groupProtocol: 'classic',
+} as const
+const TRANSACTION_TIMEOUT_MS = 10_000
+
+export function isTransient(error: unknown): boolean {
+  return error instanceof KafkaTimeoutError || toolkit.isRetriable(error)
+}
+
+/** Creates the clients of one thread with the settings that Streams needs, and looks up offsets. */
+export class ThreadClients {
+  readonly name: string
+  readonly processId: string
+  readonly admin: Admin
+  readonly #app: Application
+  readonly #index: number
+  readonly #kafka: Kafka
+  readonly #abort = new AbortController()
+  /** Aborted when the thread must no longer wait for the cluster. */
+  readonly signal = this.#abort.signal
+
+  /** `index` is the number of a stream thread; other users of clients give their name. Throws a ConfigError. */
+  constructor(app: Application, processId: string, index: number | string) {
+    const { config, world, logger } = app
+    this.name = threadName(app, index)
+    this.processId = processId
+    this.#app = app
+    setMaxListeners(0, this.signal)
+    this.#index = Number(index)
+    // A Kafka only loads native codecs if it creates its own world.
+    this.#kafka = new Kafka({ ...config.clients, logger, ...('world' in config.given ? { world } : {}) })
+    this.admin = this.#kafka.admin({ ...config.admin, clientId: `${this.name}-admin` })
+  }
+
+  /** A setting of the main consumer, by its name in camelCase. */
+  mainSetting(name: string): string | undefined {
+    const { mainConsumer, consumer, clients } = this.#app.config
+    const value = mainConsumer[name] ?? consumer[name] ?? clients[name]
+    return value === undefined ? undefined : String(value)
+  }
+
+  get groupInstanceId(): string | undefined {
+    const id = this.mainSetting('groupInstanceId')
+    return id === undefined ? undefined : `${id}-${this.#index}`
+  }
+
+  /** `auto.offset.reset`, whose default in Streams is `earliest`. */
+  get offsetReset(): OffsetReset {
+    const text = this.mainSetting('autoOffsetReset') ?? 'earliest'
+    const strategy = toolkit.parseResetStrategy(text)
+    if (strategy !== undefined) return strategy.to === 'duration' ? { byDurationMs: strategy.beforeMs } : strategy.to
+    throw new ConfigError(
+      'auto.offset.reset',
+      `Invalid value '${text}' for configuration auto.offset.reset: expected earliest, latest, none or by_duration:DURATION`,
+    )
+  }
+
+  mainConsumer(group?: Pick<ConsumerConfig, 'groupId' | 'partitionAssignmentStrategy'>): Consumer {
+    return this.#consumer(
+      'consumer',
+      this.#app.config.mainConsumer,
+      group === undefined ? {} : { ...group, groupInstanceId: this.groupInstanceId },
+    )
+  }
+
+  restoreConsumer(): Consumer {
+    return this.#consumer('restore-consumer', { fetchMaxWaitMs: this.#app.config.pollMs, ...this.#app.config.restoreConsumer })
+  }
+
+  globalConsumer(): Consumer {
+    return this.#consumer('global-consumer', this.#app.config.globalConsumer)
+  }
+
+  producer(isTransactional: boolean): Producer {
+    const { producer, clients, applicationId, commitIntervalMs } = this.#app.config
+    const settings = { ...producer, clientId: `${this.name}-producer`, transactionalId: undefined }
+    if (!isTransactional) return this.#kafka.producer(settings)
+    const transactionTimeoutMs = Number(producer['transactionTimeoutMs'] ?? clients['transactionTimeoutMs'] ?? TRANSACTION_TIMEOUT_MS)
+    if (transactionTimeoutMs <= commitIntervalMs)
+      throw new ConfigError(
+        'commit.interval.ms',
+        `commit.interval.ms (${commitIntervalMs}) must be less than transaction.timeout.ms (${transactionTimeoutMs})`,
+      )
+    const transactionalId = `${applicationId}-${this.processId}-${this.#index}`
+    return this.#kafka.producer({ ...settings, enableIdempotence: true, transactionTimeoutMs, transactionalId })
+  }
+
+  /** Connections with the settings of the main consumer. The caller closes them. */
+  cluster(): Cluster {
+    const { config, world } = this.#app
+    const settings = { ...config.clients, ...config.consumer, ...config.mainConsumer, clientId: `${this.name}-consumer` }
+    return new Cluster(toolkit.clusterOptions(world, toolkit.readConfig(toolkit.clientKeys, settings).values))
+  }
+
+  /** By `topic-partition`. `latest` is the high watermark, so it includes open transactions. */
+  async offsets(partitions: readonly TopicPartition[], offset: OffsetSpec): Promise<Map<string, number>> {
+    if (partitions.length === 0) return new Map()
+    const found = await this.admin.listOffsets(
+      partitions.map(({ topic, partition }) => ({ topic, partition, offset })),
+      { signal: this.signal },
+    )
+    return new Map([...found.all()].map(([key, info]) => [key, info.offset]))
+  }
+
+  /** By `topic-partition`. With `requireStable` it waits for transactions that are committing these offsets (KIP-447). */
+  async committed(partitions: readonly TopicPartition[], requireStable: boolean): Promise<Map<string, CommittedOffset>> {
+    if (partitions.length === 0) return new Map()
+    const { applicationId } = this.#app.config
+    const groups = await this.admin.listConsumerGroupOffsets({ [applicationId]: partitions }, { requireStable, signal: this.signal })
+    return new Map([...groups.one(applicationId).all()].flatMap(([key, offset]) => (offset === null ? [] : [[key, offset]])))
+  }
+
+  /** Repeats `work` after transient errors, for up to `task.timeout.ms`. */
+  async persist<T>(action: string, work: () => Promise<T>, signal = this.signal): Promise<T> {
+    const { config, logger, world } = this.#app
+    const untilMs = world.clock.monotonicMs() + config.taskTimeoutMs
+    for (let failures = 0; ; failures++) {
+      try {
+        const result = await work()
+        signal.throwIfAborted()
+        return result
+      } catch (error) {
+        if (signal.aborted || !isTransient(error) || world.clock.monotonicMs() >= untilMs) throw error
+        if (error instanceof KafkaTimeoutError) logger.warn('Retrying after a timeout', { thread: this.name, action, error: error.message })
+        await toolkit.pause(world.clock, toolkit.backoffMs(failures, world.random), signal)
+      }
+    }
+  }
+
+  abort(reason?: Error): void {
+    this.#abort.abort(reason)
+  }
+
+  async close(): Promise<void> {
+    this.abort()
+    await this.#kafka.close()
+  }
+
+  #consumer(suffix: string, settings: object, group: object = {}): Consumer {
+    const { consumer, isExactlyOnce } = this.#app.config
+    const isolation = isExactlyOnce ? ({ isolationLevel: 'read_committed' } as const) : {}
+    const identity = { clientId: `${this.name}-${suffix}`, groupId: undefined, groupInstanceId: undefined, ...group }
+    return this.#kafka.consumer<Buffer | null>({ ...consumer, ...settings, ...FIXED, ...isolation, ...identity })
+  }
+}

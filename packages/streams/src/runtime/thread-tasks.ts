@@ -1,0 +1,139 @@
+import { partitionKey } from '@samsa/client'
+import type { TopicPartition } from '@samsa/client'
+
+import { RUNNING_OFFSET_SUM } from '../assignment/user-data.ts'
+import type { Membership, ThreadAssignment } from '../group/membership.ts'
+import type { TaskId } from '../task/task-id.ts'
+import type { ActiveTask } from './active-task.ts'
+import { AssignedTask } from './assigned-task.ts'
+import type { ThreadContext } from './thread-context.ts'
+
+/** Kafka's TaskManager: the tasks of one stream thread. They share a producer, so they commit together and fail together. */
+export class ThreadTasks {
+  readonly all = new Map<TaskId, AssignedTask>()
+  created = 0
+  readonly #thread: ThreadContext
+  readonly #membership: Membership
+  readonly #caughtUp = new WeakSet<AssignedTask>()
+
+  constructor(thread: ThreadContext, membership: Membership) {
+    this.#thread = thread
+    this.#membership = membership
+  }
+
+  get running(): ActiveTask[] {
+    return [...this.all.values()].flatMap((task) => task.running ?? [])
+  }
+
+  withRole(role: AssignedTask['role']): AssignedTask[] {
+    return [...this.all.values()].filter((task) => task.role === role)
+  }
+
+  /** The active task that reads a partition. */
+  readerOf({ topic, partition }: TopicPartition): AssignedTask | undefined {
+    return this.all
+      .values()
+      .find((task) => task.partition === partition && task.role === 'active' && task.inputs.some((each) => each.topic === topic))
+  }
+
+  /** The active tasks that an assignment takes away or gives other partitions. */
+  changedBy({ active }: ThreadAssignment): AssignedTask[] {
+    const text = (inputs: readonly TopicPartition[] = []): string =>
+      inputs
+        .map((each) => partitionKey(each.topic, each.partition))
+        .sort()
+        .join()
+    return this.withRole('active').filter((task) => !active.has(task.id) || text(task.inputs) !== text(active.get(task.id)))
+  }
+
+  /** Opens, closes, promotes and demotes tasks. Those in `changedBy` must have been released. */
+  apply(assignment: ThreadAssignment): void {
+    for (const task of this.all.values()) if (!assignment.active.has(task.id) && !assignment.standby.has(task.id)) this.#close(task)
+    for (const role of ['active', 'standby'] as const) for (const [id, inputs] of assignment[role]) this.#begin(id, role, inputs)
+  }
+
+  /** Commits the work of all tasks, and suspends those that are `leaving`. Returns whether there was anything to commit. */
+  async commit(leaving: readonly AssignedTask[] = []): Promise<boolean> {
+    const { producer, consumer } = this.#thread
+    const { running } = this
+    await this.#drain(running)
+    await this.#acknowledged(running)
+    for (const task of leaving) task.running?.task.close()
+    if (leaving.length > 0) await this.#acknowledged(running)
+    const batches = running.map((task) => ({ task, offsets: task.offsets(leaving.length === 0) }))
+    // A transaction always carries offsets: with them the coordinator checks that this member still owns the tasks.
+    const isNeeded = producer.hasWritten || batches.some(({ task, offsets }) => !offsets.every((each) => task.isCommitted(each)))
+    if (isNeeded)
+      await producer.commit(
+        batches.flatMap(({ offsets }) => offsets),
+        this.#membership,
+      )
+    for (const { task, offsets } of batches) task.afterCommit(offsets)
+    for (const task of leaving) {
+      consumer.pause(task.inputs)
+      task.suspend()
+    }
+    return isNeeded
+  }
+
+  /** Discards the work since the last commit. The active tasks start again from there, except for those that are `leaving`. */
+  async rollBack(leaving: readonly AssignedTask[]): Promise<void> {
+    const active = this.withRole('active')
+    this.#thread.consumer.pause(active.flatMap((task) => task.inputs))
+    for (const task of active) this.#close(task)
+    await this.#thread.producer.reset()
+    for (const task of active) if (!leaving.includes(task)) this.#begin(task.id, 'active', task.inputs)
+  }
+
+  closeAll(): void {
+    for (const task of this.all.values()) this.#close(task)
+  }
+
+  offsetSums(): Map<TaskId, number> {
+    const sums = this.#thread.directory.taskOffsetSums()
+    for (const { id, state, running } of this.all.values()) {
+      if (state.changelogs.length === 0) continue
+      sums.set(id, running === undefined ? state.changelogs.reduce((sum, { offset = 0 }) => sum + offset, 0) : RUNNING_OFFSET_SUM)
+    }
+    return sums
+  }
+
+  takeCaughtUp(): boolean {
+    const standbys = this.withRole('standby').filter((task) => !this.#caughtUp.has(task))
+    if (standbys.some((task) => (task.restore?.lag ?? Infinity) > this.#thread.app.config.acceptableRecoveryLag)) return false
+    for (const task of standbys) this.#caughtUp.add(task)
+    return standbys.length > 0
+  }
+
+  /** Asynchronous steps fill caches, and caches feed asynchronous steps. So both are emptied in turn until neither has work. */
+  async #drain(running: readonly ActiveTask[]): Promise<void> {
+    do {
+      await Promise.all(running.map(async ({ task }) => await task.settle()))
+      for (const { task } of running) task.flush()
+    } while (running.some(({ task }) => task.inFlight > 0))
+  }
+
+  /** Waits for the outcomes of all records, then for those of the dead letters that rejected records have caused. */
+  async #acknowledged(running: readonly ActiveTask[]): Promise<void> {
+    for (let round = 0; round < 2; round++) {
+      await this.#thread.producer.client.flush()
+      for (const { task } of running) await task.settle()
+    }
+  }
+
+  #begin(id: TaskId, role: 'active' | 'standby', inputs: readonly TopicPartition[]): void {
+    let task = this.all.get(id)
+    if (task === undefined) {
+      this.all.set(id, (task = new AssignedTask(this.#thread, id)))
+      this.created++
+    }
+    if (task.role === role) return
+    task.suspend()
+    task.begin(role, inputs)
+  }
+
+  #close(task: AssignedTask): void {
+    this.all.delete(task.id)
+    task.close()
+  }
+}

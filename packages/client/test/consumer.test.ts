@@ -221,3 +221,29 @@ test('conflicting settings throw an error that explains the conflict', () => {
   })
   return cluster.simulation.until(machine, 1000).then((isDone) => assert.ok(isDone))
 })
+
+test('an empty list ends an assignment, and the consumer can subscribe afterwards', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.client(async (make) => {
+    await using consumer = make().consumer({ groupId: 'g' })
+    consumer.assign([{ topic: 't', partition: 0 }])
+    consumer.assign([])
+    assert.deepEqual(consumer.assignment(), [])
+    consumer.subscribe('t')
+  })
+})
+
+test('an idle partition does not delay the fetches of a busy one', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await withTopic(kafka, 'busy', 1, numbers(20))
+    await withTopic(kafka, 'idle', 1, [])
+    await using consumer = kafka.consumer({ maxPartitionFetchBytes: 1 })
+    consumer.assign(['busy', 'idle'].map((topic) => ({ topic, partition: 0, offset: 0 })))
+    const startedAtMs = world.clock.monotonicMs()
+    for (let count = 0; count < 20;) count += (await consumer.poll()).count
+    assert.ok(world.clock.monotonicMs() - startedAtMs < 2000)
+  })
+})

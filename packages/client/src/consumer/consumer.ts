@@ -129,12 +129,13 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     this.#engine.wakeup.ring()
   }
 
-  /** Assigns partitions without a consumer group. Partitions that were already assigned keep their positions. `offset` sets the position. */
+  /** Assigns partitions without a consumer group. Partitions that were already assigned keep their positions. `offset` sets the position. An empty list ends the assignment. */
   assign(partitions: readonly (TopicPartition & { readonly offset?: number })[]): void {
     const { subscription, commits, nowMs } = this.#engine
     this.#mustBeOpen()
-    subscription.change(partitions.length === 0 ? { by: 'nothing' } : { by: 'assignment' })
+    subscription.change({ by: 'assignment' })
     subscription.assign(partitions, nowMs)
+    if (partitions.length === 0) subscription.clear()
     for (const { topic, partition, offset } of partitions) if (offset !== undefined) this.seek({ topic, partition }, offset)
     commits?.start()
     this.#engine.wakeup.ring()

@@ -154,6 +154,7 @@ export class ThreadClients {
     const { consumer, isExactlyOnce } = this.#app.config
     const isolation = isExactlyOnce ? ({ isolationLevel: 'read_committed' } as const) : {}
     const identity = { clientId: `${this.name}-${suffix}`, groupId: undefined, groupInstanceId: undefined, ...group }
-    return this.#kafka.consumer<Buffer | null>({ ...consumer, ...settings, ...FIXED, ...isolation, ...identity })
+    const config: ConsumerConfig = { ...consumer, ...settings, ...FIXED, ...isolation, ...identity }
+    return this.#kafka.consumer(config)
   }
 }

@@ -82,7 +82,8 @@ story('strangers have little memory and time, and take none from other clients',
   await pause(world, 50)
   assert.ok(oversized.isClosed)
   const strangers = Array.from({ length: 100 }, () => partOfFrame(world, 512 * 1024))
-  await pause(world, 50)
+  // They are read in rotation.
+  await pause(world, 200)
   assert.equal(strangers.filter(({ isClosed }) => !isClosed).length, 32)
   const rpc = await logIn(connect(), world, password('PLAIN', 'alice'))
   await rpc.request(AUTHENTICATE, 2, { authBytes: new Uint8Array(600_000) }, 1000)

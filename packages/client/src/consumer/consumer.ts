@@ -43,6 +43,8 @@ export interface ConsumerExtras {
 export interface PollOptions {
   /** How long to wait for records; the default is 1000. */
   readonly timeoutMs?: number
+  /** Replaces `max.poll.records` for this call. */
+  readonly maxRecords?: number | undefined
   /** Aborts the wait: `poll` rejects with the reason of the signal and can be called again. */
   readonly signal?: AbortSignal
 }
@@ -155,11 +157,11 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   async poll(options: PollOptions = {}): Promise<ConsumerRecords<K, V>> {
     const { subscription, settings } = this.#engine
     this.#mustBeOpen()
-    checkOptions('poll()', options, ['timeoutMs', 'signal'])
+    checkOptions('poll()', options, ['timeoutMs', 'signal', 'maxRecords'])
     if (subscription.subscription.by === 'nothing')
       throw new ConsumerStateError('Consumer is not subscribed to any topics or assigned any partitions')
     const collect = {
-      limit: settings.maxPollRecords,
+      limit: Math.max(1, options.maxRecords ?? settings.maxPollRecords),
       maxPartitions: Infinity,
       advance: true,
       timeoutMs: options.timeoutMs ?? POLL_TIMEOUT_MS,

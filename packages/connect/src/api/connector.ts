@@ -60,6 +60,6 @@ export interface RunningConnector {
 export interface ConnectorDescription<S extends Settings> extends PluginDescription<S> {
   /** Checks what single keys cannot show, and returns messages by key. It only runs if all keys are valid. */
   validate?(config: ConfigOf<S>, context: PluginContext): Awaitable<Readonly<Record<string, string | undefined>>>
-  /** Runs once after the connector was deleted and its tasks were told to stop. Removes what it has created in the other system. */
+  /** Runs once after the connector was deleted and its tasks have stopped. Removes what it has created in the other system. */
   deleted?(config: ConfigOf<S>, context: PluginContext): Awaitable<void>
 }

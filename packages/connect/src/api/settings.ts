@@ -11,7 +11,7 @@ export interface SettingOptions {
   readonly doc: string
   /** MEDIUM by default. */
   readonly importance?: 'HIGH' | 'MEDIUM' | 'LOW'
-  /** One of `valid`, or your own. It does not check a value of null. */
+  /** One of `valid`, or your own. It does not check a default of null. */
   readonly valid?: Validator
   /** The section of a form. */
   readonly group?: string

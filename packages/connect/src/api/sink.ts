@@ -50,7 +50,7 @@ export interface SinkConnector<S extends Settings = Settings> extends ConnectorD
   start?(config: ConfigOf<S>, context: ConnectorContext): Awaitable<RunningConnector>
   /**
    * Starts a task. Import drivers here, with `await import`, so that a worker only loads those that it uses. When the task stops,
-   * `context.signal` aborts before the last `flush`.
+   * it has half of `task.shutdown.graceful.timeout.ms` for its last `put` and `flush` before `context.signal` aborts.
    */
   task(config: ConfigOf<S>, context: SinkTaskContext): Awaitable<SinkTask>
   /** Runs before a user's change of offsets is stored (KIP-875); null removes an offset. Throw to refuse it. */

@@ -24,6 +24,8 @@ export interface TransactionContext {
 export interface SourceTaskContext extends TaskContext, OffsetReader {
   /** Whether the worker writes records and offsets in one transaction. */
   readonly exactlyOnce: boolean
+  /** Commits when the records of this poll are acknowledged, without waiting for the interval. */
+  readonly requestCommit: () => void
   /** Only present when the connector defines the boundaries of transactions. */
   readonly transaction: TransactionContext | undefined
 }

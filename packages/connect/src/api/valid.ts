@@ -14,7 +14,7 @@ export const valid = {
     return {
       text,
       check(name, parsed) {
-        const problem = problemOf(parsed.text ?? '')
+        const problem = parsed.text === null ? undefined : problemOf(parsed.text)
         if (problem !== undefined) throw invalidValue(name, parsed.text, problem)
       },
     }

@@ -28,6 +28,8 @@ export interface SourceRecord extends ConnectRecord {
   readonly sourcePartition?: SourcePosition | undefined
   /** Where to continue after this record. */
   readonly sourceOffset?: SourcePosition | null | undefined
+  /** Stores the offset and writes nothing, for a source that has moved on without a record to show for it. */
+  readonly offsetOnly?: true
 }
 
 export interface SinkRecord extends ConnectRecord {

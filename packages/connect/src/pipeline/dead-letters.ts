@@ -1,6 +1,7 @@
 import type { OutgoingHeader, PlainRecord, ProducerRecord } from '@samsa/client'
 import { parseSettings } from '../api/settings.ts'
 import { ConnectError } from '../data/errors.ts'
+import { traceOf } from '../task/failure.ts'
 import type { ErrorCounters, Place } from './error-policy.ts'
 import { deadLetterSettings } from './error-settings.ts'
 import type { PipelineSetup } from './setup.ts'
@@ -77,9 +78,4 @@ function contextHeaders(setup: PipelineSetup, record: ConsumedRecord, place: Pla
     key: `__connect.errors.${name}`,
     value: String(value).slice(0, MAX_HEADER_CHARACTERS),
   }))
-}
-
-/** Leaves out the other properties of an error, which can hold a driver's credentials. */
-function traceOf({ stack, message, cause }: Error, depth = 0): string {
-  return `${stack ?? message}${cause instanceof Error && depth < 5 ? `\nCaused by: ${traceOf(cause, depth + 1)}` : ''}`
 }

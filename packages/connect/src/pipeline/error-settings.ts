@@ -1,4 +1,5 @@
 import { setting } from '../api/settings.ts'
+import { valid } from '../api/valid.ts'
 
 const shown = (order: number, displayName: string, width: 'SHORT' | 'MEDIUM' = 'MEDIUM') => ({
   group: 'Error Handling',
@@ -22,6 +23,7 @@ export const errorSettings = {
   'errors.tolerance': setting.choice(['none', 'all'], {
     default: 'none',
     recommended: [],
+    valid: valid.oneOf('none', 'all'),
     doc: 'With `none` a bad record fails the task. With `all` it is skipped.',
     ...shown(3, 'Error Tolerance', 'SHORT'),
   }),

@@ -1,0 +1,113 @@
+import { ConfigException } from '@samsa/config-value'
+import type { ParsedValue } from '@samsa/config-value'
+import { ownValue } from '@samsa/stdx'
+import { checkSetting, parseSetting } from '../api/settings.ts'
+import type { Properties, Setting, Settings } from '../api/settings.ts'
+import type { RawConfig } from './worker-config.ts'
+
+const HIDDEN = '[hidden]'
+const NO_VALUE: ParsedValue = { value: null, text: null }
+
+interface Entry {
+  readonly described: Setting | undefined
+  value: string | null
+  readonly errors: string[]
+}
+
+/** A key as the REST API describes it. Forms are built from this. */
+export function describeKey(name: string, described: Setting) {
+  const required = described.default === undefined
+  const initial = required ? null : parseSetting(name, described, undefined).text
+  return {
+    name,
+    type: described.type,
+    required,
+    default_value: described.type === 'PASSWORD' && initial !== null ? HIDDEN : initial,
+    importance: described.importance ?? 'MEDIUM',
+    documentation: described.doc,
+    group: described.group ?? null,
+    order_in_group: described.order ?? -1,
+    width: described.width ?? 'NONE',
+    display_name: described.displayName ?? name,
+    dependents: described.dependents ?? [],
+  }
+}
+
+/** Collects the value and the errors of each key of a configuration. */
+export class ValidationReport {
+  readonly raw: RawConfig
+  readonly properties: Properties
+  readonly #entries = new Map<string, Entry>()
+
+  constructor(raw: RawConfig, properties: Properties) {
+    this.raw = raw
+    this.properties = properties
+  }
+
+  get errors(): string[] {
+    return this.toJSON().configs.flatMap(({ value }) => value.errors)
+  }
+
+  isValid(...keys: string[]): boolean {
+    return keys.every((key) => (this.#entries.get(key)?.errors.length ?? 0) === 0)
+  }
+
+  value(key: string): string | undefined {
+    return this.#entries.get(key)?.value ?? undefined
+  }
+
+  /** Checks the keys below `prefix`, and replaces earlier results for them. Messages name a key without the prefix. */
+  check(settings: Settings, prefix = ''): void {
+    for (const [name, described] of Object.entries(settings)) {
+      const key = prefix + name
+      const entry: Entry = { described, value: null, errors: [] }
+      this.#entries.set(key, entry)
+      const parsed = this.attempt(key, () => parseSetting(name, described, ownValue(this.properties, key)))
+      // Kafka also runs the validator of a key that is missing or cannot be parsed, so such a key can have two errors.
+      if (parsed === undefined) this.attempt(key, () => described.valid?.check(name, NO_VALUE))
+      else this.attempt(key, () => checkSetting(name, described, parsed))
+      entry.value = parsed?.text ?? null
+    }
+  }
+
+  /** Runs a check. A ConfigException becomes an error of the key. */
+  attempt<T>(key: string, check: () => T): T | undefined {
+    try {
+      return check()
+    } catch (error) {
+      if (!(error instanceof ConfigException)) throw error
+      this.fail(key, error.message)
+      return undefined
+    }
+  }
+
+  fail(key: string, message: string): void {
+    const entry = this.#entries.get(key) ?? { described: undefined, value: null, errors: [] }
+    this.#entries.set(key, entry)
+    entry.errors.push(message)
+  }
+
+  /** The response of `PUT /connector-plugins/NAME/config/validate`. */
+  toJSON() {
+    const configs = Array.from(this.#entries, ([name, entry]) => ({
+      definition: entry.described === undefined ? null : describeKey(name, entry.described),
+      value: { name, ...this.#withoutSecrets(name, entry), recommended_values: entry.described?.recommended ?? [], visible: true },
+    }))
+    return {
+      name: this.raw['connector.class'],
+      error_count: configs.reduce((count, { value }) => count + value.errors.length, 0),
+      groups: [...new Set(configs.flatMap(({ definition }) => definition?.group ?? []))],
+      configs,
+    }
+  }
+
+  #withoutSecrets(name: string, { described, value, errors }: Entry): Pick<Entry, 'value' | 'errors'> {
+    const given = ownValue(this.raw, name) ?? undefined
+    if (given !== undefined && given !== this.properties[name]) {
+      const message = `Invalid value for configuration '${name}': the value resolved from the config provider reference failed validation`
+      return { value: given, errors: errors.length > 0 ? [message] : [] }
+    }
+    if (described?.type !== 'PASSWORD' || value === null) return { value, errors }
+    return { value: HIDDEN, errors: errors.map((message) => message.replace(`Invalid value ${value} `, `Invalid value ${HIDDEN} `)) }
+  }
+}

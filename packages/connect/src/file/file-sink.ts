@@ -1,0 +1,32 @@
+import { appendFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { setting } from '../api/settings.ts'
+import { sinkConnector } from '../api/sink.ts'
+import type { SinkRecord } from '../data/record.ts'
+import { displayText } from '../text/display.ts'
+
+/** Appends the value of each record to a file, as one line. */
+export const fileSink = sinkConnector({
+  className: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
+  settings: { file: setting.string({ default: null, importance: 'HIGH', doc: 'The file to append to. Standard output by default.' }) },
+  // The offsets are only in Kafka, so every change is valid.
+  alterOffsets() {},
+
+  async task({ file }) {
+    if (!file) return { put: (records) => new Promise((resolve) => process.stdout.write(linesOf(records), () => resolve())) }
+    const handle = await open(file, 'a')
+    const canSync = (await handle.stat()).isFile()
+    return {
+      // One write for each batch, so that the lines of several tasks do not mix.
+      put: (records) => appendFileSync(handle.fd, linesOf(records)),
+      flush: () => (canSync ? handle.datasync() : undefined),
+      stop: () => handle.close(),
+    }
+  },
+})
+
+function linesOf(records: readonly SinkRecord[]): string {
+  let text = ''
+  for (const { value } of records) text += `${displayText(value)}\n`
+  return text
+}

@@ -1,0 +1,101 @@
+import { closeSync, createReadStream, existsSync, fstatSync, openSync, readSync } from 'node:fs'
+import { setting } from '../api/settings.ts'
+import { sourceConnector } from '../api/source.ts'
+import type { SourceOffset, SourceTaskContext } from '../api/source.ts'
+import { valid } from '../api/valid.ts'
+import { ConnectError } from '../data/errors.ts'
+import type { SourceRecord } from '../data/record.ts'
+import { Schema } from '../data/schema.ts'
+import { LineBuffer } from './line-buffer.ts'
+
+const CHUNK_BYTES = 64 * 1024
+const IDLE_MS = 250
+
+interface Input {
+  /** Returns the bytes from `position` on, or undefined if there are none at the moment. */
+  read(position: number): Buffer | undefined
+  close(): void
+}
+
+/** Sends each line of a growing file as a record. Its offset is the position after the line, in bytes. */
+export const fileSource = sourceConnector({
+  className: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
+  settings: {
+    file: setting.string({ default: null, importance: 'HIGH', doc: 'The file to read. Standard input by default.' }),
+    topic: setting.string({ importance: 'HIGH', valid: valid.nonEmpty, doc: 'The topic for the lines.' }),
+    'batch.size': setting.int({ default: 2000, importance: 'LOW', doc: 'The largest number of lines in one poll.' }),
+  },
+  exactlyOnce: ({ file }) => Boolean(file),
+
+  alterOffsets({ file }, offsets) {
+    if (!file) throw new ConnectError("Offsets cannot be modified if the 'file' configuration is unspecified.")
+    for (const each of offsets) positionOf(each)
+  },
+
+  async task({ file, topic, 'batch.size': batchSize }, context) {
+    const sourcePartition = { filename: file }
+    const offset = file ? await context.offset(sourcePartition) : undefined
+    const lines = new LineBuffer(positionOf({ partition: sourcePartition, offset: offset ?? null }))
+    const input = file ? fileInput(file, context) : await standardInput(context)
+    const valueSchema = Schema.string()
+    return {
+      async poll() {
+        const records: SourceRecord[] = []
+        while (records.length < Math.max(batchSize, 1)) {
+          const value = lines.next()
+          if (value === undefined) {
+            const chunk = input.read(lines.end)
+            if (chunk === undefined) break
+            lines.push(chunk)
+          } else records.push({ topic, valueSchema, value, sourcePartition, sourceOffset: { position: file ? lines.position : null } })
+        }
+        if (records.length === 0) await context.sleep(IDLE_MS)
+        return records
+      },
+      stop: () => input.close(),
+    }
+  },
+})
+
+function positionOf({ partition, offset }: SourceOffset): number {
+  if (offset === null) return 0
+  const { position } = offset
+  if (position === undefined) throw new ConnectError("Offset objects should either be null or contain the key 'position'")
+  if (typeof position !== 'number' || !Number.isInteger(position))
+    throw new ConnectError("The value for the 'position' key in the offset is expected to be a Long value")
+  if (position < 0) throw new ConnectError("The value for the 'position' key in the offset should be a non-negative value")
+  if (partition?.['filename'] === undefined) throw new ConnectError("Partition objects should contain the key 'filename'")
+  return position
+}
+
+function fileInput(path: string, { warning }: SourceTaskContext): Input {
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
+  let descriptor: number | undefined
+  return {
+    read(position) {
+      if (descriptor === undefined && !existsSync(path)) return void warning('file', `The task waits for the file ${path} to be created`)
+      descriptor ??= openSync(path, 'r')
+      const length = readSync(descriptor, chunk, { position })
+      const isTruncated = length === 0 && fstatSync(descriptor).size < position
+      warning(
+        'file',
+        isTruncated ? `The file ${path} is shorter than the offset ${position}. Reset the offsets to read it again` : undefined,
+      )
+      return length === 0 ? undefined : chunk.subarray(0, length)
+    },
+    close: () => (descriptor === undefined ? undefined : closeSync(descriptor)),
+  }
+}
+
+/** A thread has no `process.stdin`, and a blocking read could not be ended. */
+async function standardInput({ raiseError }: SourceTaskContext): Promise<Input> {
+  const [{ isatty, ReadStream }, { Socket }] = await Promise.all([import('node:tty'), import('node:net')])
+  const isPipe = fstatSync(0).isFIFO() || fstatSync(0).isSocket()
+  const stream = isatty(0)
+    ? new ReadStream(0)
+    : isPipe
+      ? new Socket({ fd: 0, writable: false })
+      : createReadStream('', { fd: 0, autoClose: false })
+  stream.on('error', raiseError)
+  return { read: () => stream.read() ?? undefined, close: () => (stream instanceof Socket ? void stream.destroy() : undefined) }
+}

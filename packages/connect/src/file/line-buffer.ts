@@ -1,0 +1,48 @@
+import { isAscii } from 'node:buffer'
+
+const LINE_FEED = 10
+
+/** Splits bytes into lines of UTF-8 that end with LF, CR or CR LF. */
+export class LineBuffer {
+  /** The number of bytes before the next line. */
+  position: number
+  /** One character for each byte, because searching and slicing a string is much faster than decoding each line. */
+  #text = ''
+  #at = 0
+  #isAscii = true
+  #nextReturn = -1
+
+  constructor(position: number) {
+    this.position = position
+  }
+
+  /** The number of bytes before the next chunk. */
+  get end(): number {
+    return this.position + this.#text.length - this.#at
+  }
+
+  push(chunk: Buffer): void {
+    const bytes = Buffer.concat([Buffer.from(this.#text.slice(this.#at), 'latin1'), chunk])
+    this.#text = bytes.toString('latin1')
+    this.#at = 0
+    this.#isAscii = isAscii(bytes)
+    this.#nextReturn = this.#text.indexOf('\r')
+  }
+
+  /** Undefined if no line is complete. A final CR is not, since an LF may follow. */
+  next(): string | undefined {
+    const [text, start, carriageReturn] = [this.#text, this.#at, this.#nextReturn]
+    let end = text.indexOf('\n', start)
+    let after = end + 1
+    if (carriageReturn >= 0 && (end < 0 || carriageReturn < end)) {
+      if (carriageReturn === text.length - 1) return undefined
+      end = carriageReturn
+      after = end + (text.charCodeAt(end + 1) === LINE_FEED ? 2 : 1)
+      this.#nextReturn = text.indexOf('\r', after)
+    }
+    if (end < 0) return undefined
+    this.#at = after
+    this.position += after - start
+    return this.#isAscii ? text.slice(start, end) : Buffer.from(text.slice(start, end), 'latin1').toString()
+  }
+}

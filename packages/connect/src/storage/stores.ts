@@ -1,0 +1,138 @@
+import type { Kafka, Producer } from '@samsa/client'
+import type { Clock, Logger } from '@samsa/ports'
+import { parseSettings, withPrefix } from '../api/settings.ts'
+import type { Properties } from '../api/settings.ts'
+import { matching } from '../config/worker-config.ts'
+import type { ClientKind, DistributedConfig, WorkerConfig } from '../config/worker-config.ts'
+import { standaloneSettings } from '../config/worker-settings.ts'
+import { ConnectError } from '../data/errors.ts'
+import { ConfigState } from './config-state.ts'
+import { ConnectorOffsets, OffsetState } from './offset-state.ts'
+import { openLocalLog } from './state-log.ts'
+import type { Apply, Entry, StateLog } from './state-log.ts'
+import { StatusState } from './status-state.ts'
+import { recordsOf, TopicLog } from './topic-log.ts'
+import type { TopicLogOptions } from './topic-log.ts'
+
+type Subject = 'config' | 'offset' | 'status'
+
+interface Parts {
+  readonly config: WorkerConfig
+  readonly kafka: Kafka
+  readonly clock: Clock
+  readonly log: Logger
+}
+
+/** The three kinds of state of a worker, each with its log. */
+export class Stores {
+  readonly configs = new ConfigState()
+  readonly statuses = new StatusState()
+  readonly #offsets = new OffsetState()
+  readonly #parts: Parts
+  readonly #logs = new Map<Subject, StateLog>()
+  /** The leader's transactional producer for the config topic. */
+  #leaderProducer: Producer | undefined
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  /** Resolves when all stored state is in memory. */
+  async open(): Promise<void> {
+    await this.#open('offset', this.#offsets.apply)
+    await this.#open('status', this.statuses.apply)
+    await this.#open('config', this.configs.apply)
+  }
+
+  log(subject: Subject): StateLog {
+    const log = this.#logs.get(subject)
+    if (log === undefined) throw new ConnectError('The worker is still starting up')
+    return log
+  }
+
+  /** With exactly-once support, fences the previous leader, so that it can no longer write configurations (KIP-618). */
+  async claimLeadership(): Promise<void> {
+    const { kafka, config } = this.#parts
+    const { distributed } = config
+    if (distributed === undefined || distributed['exactly.once.source.support'] === 'disabled' || this.#leaderProducer !== undefined) return
+    this.#leaderProducer = kafka.producer({ ...config.connection, transactionalId: `connect-cluster-${distributed['group.id']}` })
+    await this.#orResign(this.#leaderProducer.initTransactions())
+  }
+
+  async resign(): Promise<void> {
+    const producer = this.#leaderProducer
+    this.#leaderProducer = undefined
+    await producer?.close({ timeoutMs: 0 }).catch(() => undefined)
+  }
+
+  /** Appends to the config topic, after `claimLeadership`. Calls must not overlap. */
+  async appendAsLeader(entries: readonly Entry[]): Promise<void> {
+    const log = this.log('config')
+    const producer = this.#leaderProducer
+    if (producer === undefined || !(log instanceof TopicLog)) return await log.append(entries)
+    await this.#orResign(producer.transaction(() => producer.sendBatch(log.topic, recordsOf(entries))))
+    await log.catchUp()
+  }
+
+  /** The caller disposes the result. */
+  async offsetsOf(connector: string, properties: Properties): Promise<ConnectorOffsets> {
+    const { config } = this.#parts
+    const { distributed } = config
+    const shared = { state: this.#offsets, log: this.log('offset'), topic: distributed?.['offset.storage.topic'] ?? '' }
+    const clientProperties = (kind: ClientKind): Properties =>
+      matching(
+        config.clientProperties(kind, properties, { 'client.id': `connector-offsets-${connector}` }),
+        (key) => key !== 'transactional.id',
+      )
+    // A transaction can only include offsets on the cluster that receives the records.
+    const name = properties['offsets.storage.topic']?.trim() ?? (config.isExactlyOnce ? shared.topic : undefined)
+    const isSameCluster = clientProperties('producer')['bootstrap.servers'] === config.connection['bootstrap.servers']
+    if (distributed === undefined || name === undefined || (name === shared.topic && isSameCluster))
+      return new ConnectorOffsets(connector, shared)
+    const state = new OffsetState()
+    const options = this.#topicOptions('offset', distributed)
+    const log = await TopicLog.open({ ...options, topic: { ...options.topic, name }, clientProperties }, state.apply)
+    return new ConnectorOffsets(connector, shared, { state, log, topic: name })
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.resign(), ...Array.from(this.#logs.values(), (log) => log.close())])
+  }
+
+  async #open(subject: Subject, apply: Apply): Promise<void> {
+    const { distributed, properties } = this.#parts.config
+    if (distributed === undefined) {
+      const path = subject === 'offset' ? parseSettings(standaloneSettings, properties)['offset.storage.file.filename'] : ''
+      this.#logs.set(subject, await openLocalLog(apply, path))
+      return
+    }
+    const log = await TopicLog.open(this.#topicOptions(subject, distributed), apply)
+    this.#logs.set(subject, log)
+    if (subject === 'config' && log.partitionCount !== 1)
+      throw new ConnectError(`The topic ${log.topic} has ${log.partitionCount} partitions, but config.storage.topic needs exactly one`)
+  }
+
+  #topicOptions(subject: Subject, distributed: DistributedConfig): TopicLogOptions {
+    const { properties, connection } = this.#parts.config
+    const topic = {
+      name: distributed[`${subject}.storage.topic`],
+      partitions: subject === 'config' ? 1 : distributed[`${subject}.storage.partitions`],
+      replicationFactor: distributed[`${subject}.storage.replication.factor`],
+      configs: matching(
+        withPrefix(properties, `${subject}.storage.`),
+        (key) => !['topic', 'partitions', 'replication.factor', 'file.filename'].includes(key),
+      ),
+    }
+    const clientProperties = (): Properties => ({ ...connection, 'client.id': `${distributed['group.id']}-${subject}` })
+    return { ...this.#parts, topic, clientProperties, mayCreate: distributed['internal.topics.automatic.creation.enable'] }
+  }
+
+  async #orResign(write: Promise<unknown>): Promise<void> {
+    try {
+      await write
+    } catch (cause) {
+      await this.resign()
+      throw new ConnectError(`Failed to write to the config topic; the request can be repeated. ${String(cause)}`, { cause })
+    }
+  }
+}

@@ -1,0 +1,17 @@
+// The entry of a task's thread or process. Every task pays for what this imports, so it must not reach the Kafka client.
+import { parentPort } from 'node:worker_threads'
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { LinkToDriver } from './calls.ts'
+import { Link } from './link.ts'
+import { TaskHost } from './task-host.ts'
+
+const link: LinkToDriver = new Link((message) => (parentPort === null ? process.send?.(message) : parentPort.postMessage(message)))
+const host = new TaskHost(link, createNodeWorld())
+link.serve(host)
+process.on('uncaughtException', host.fail)
+
+if (parentPort === null) {
+  process.on('message', link.receive).on('disconnect', () => process.exit(1))
+  // A signal to the whole process group is for the worker, which stops its tasks in order.
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => {})
+} else parentPort.on('message', link.receive)

@@ -1,0 +1,31 @@
+const MAX_CAUSES = 5
+/** A status record has to fit into its topic, also if the error quotes a large value. */
+const MAX_TRACE_CHARACTERS = 32_768
+
+/** An error as it crosses threads. Its other properties are left out, since they can hold a driver's credentials. */
+export interface Failure {
+  readonly message: string
+  readonly stack: string
+}
+
+export function messageOf(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '') return error.errors.map(messageOf).join('; ')
+  return error instanceof Error ? error.message : String(error)
+}
+
+/** The stack of an error, followed by those of its causes. */
+export function traceOf(error: unknown, depth = 0): string {
+  const { stack = messageOf(error), cause } = error instanceof Error ? error : {}
+  return (cause === undefined || depth === MAX_CAUSES ? stack : `${stack}\nCaused by: ${traceOf(cause, depth + 1)}`).slice(
+    0,
+    MAX_TRACE_CHARACTERS,
+  )
+}
+
+export function failureOf(error: unknown): Failure {
+  return { message: messageOf(error), stack: traceOf(error) }
+}
+
+export function errorOf(failure: Failure): Error {
+  return Object.assign(new Error(failure.message), failure)
+}

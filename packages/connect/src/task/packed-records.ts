@@ -1,0 +1,136 @@
+import type { OutgoingHeader, RecordHeader } from '@samsa/client'
+
+/** Records as they cross threads. Copying two arrays is many times faster than cloning objects. */
+export interface PackedRecords {
+  readonly count: number
+  readonly topics: readonly string[]
+  /**
+   * For each record: the index of its topic, partition, offset, timestamp, the lengths of key and value, the number of headers, and two
+   * lengths for each header. NaN is a missing number, and a length of -1 is null.
+   */
+  readonly numbers: Float64Array
+  /** Keys, values and headers, one after another. */
+  readonly bytes: Uint8Array
+}
+
+type Data = Uint8Array | string | null
+
+interface Packable {
+  readonly topic: string
+  readonly partition: number | undefined
+  readonly key: Data
+  readonly value: Data
+  readonly headers: readonly OutgoingHeader[] | undefined
+}
+
+export interface UnpackedRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestamp: number
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+  readonly headers: readonly RecordHeader[]
+}
+
+const NO_HEADERS: readonly never[] = []
+const NUMBERS_PER_RECORD = 7
+const MAX_BYTES_PER_CHARACTER = 3
+
+/** Packs one batch after another, in memory that it reuses. */
+export class RecordPacker {
+  count = 0
+  sizeBytes = 0
+  #topics: string[] = []
+  #numbers = new Float64Array(0)
+  #numberCount = 0
+  #bytes = Buffer.alloc(0)
+
+  add({ topic, partition, key, value, headers = NO_HEADERS }: Packable, timestamp: number | undefined, offset = NaN): void {
+    let at = this.#numberCount
+    const end = at + NUMBERS_PER_RECORD + 2 * headers.length
+    if (end > this.#numbers.length)
+      this.#numbers = new Float64Array(this.#numbers.buffer.transfer(2 * end * Float64Array.BYTES_PER_ELEMENT))
+    if (this.count === 0 || topic !== this.#topics.at(-1)) this.#topics.push(topic)
+    const numbers = this.#numbers
+    numbers[at++] = this.#topics.length - 1
+    numbers[at++] = partition ?? NaN
+    numbers[at++] = offset
+    numbers[at++] = timestamp ?? NaN
+    numbers[at++] = this.#write(key)
+    numbers[at++] = this.#write(value)
+    numbers[at++] = headers.length
+    for (const header of headers) {
+      numbers[at++] = this.#write(header.key)
+      numbers[at++] = this.#write(header.value)
+    }
+    this.#numberCount = end
+    this.count++
+  }
+
+  /** Returns the added records, and starts the next batch. */
+  take(): PackedRecords {
+    const bytes = new Uint8Array(this.#bytes.subarray(0, this.sizeBytes))
+    const packed = { count: this.count, topics: this.#topics, numbers: this.#numbers.slice(0, this.#numberCount), bytes }
+    this.count = this.sizeBytes = this.#numberCount = 0
+    this.#topics = []
+    return packed
+  }
+
+  /** Returns the length. */
+  #write(data: Data): number {
+    if (data === null) return -1
+    const isText = typeof data === 'string'
+    const start = this.sizeBytes
+    const limit = start + data.length * (isText ? MAX_BYTES_PER_CHARACTER : 1)
+    if (limit > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], 2 * limit)
+    if (isText) this.sizeBytes += this.#bytes.write(data, start)
+    else {
+      this.#bytes.set(data, start)
+      this.sizeBytes = limit
+    }
+    return this.sizeBytes - start
+  }
+}
+
+/** Reads packed records in order. Their keys and values are views of the packed bytes. */
+export class RecordUnpacker {
+  readonly #packed: PackedRecords
+  readonly #buffer: ArrayBufferLike
+  #numberAt = 0
+  #byteAt: number
+
+  constructor(packed: PackedRecords) {
+    this.#packed = packed
+    this.#buffer = packed.bytes.buffer
+    this.#byteAt = packed.bytes.byteOffset
+  }
+
+  next(): UnpackedRecord {
+    return {
+      topic: this.#packed.topics[this.#number()] ?? '',
+      partition: this.#number(),
+      offset: this.#number(),
+      timestamp: this.#number(),
+      key: this.#data(),
+      value: this.#data(),
+      headers: this.#headers(),
+    }
+  }
+
+  #number(): number {
+    return this.#packed.numbers[this.#numberAt++] ?? NaN
+  }
+
+  #data(): Buffer | null {
+    const length = this.#number() | 0
+    if (length < 0) return null
+    this.#byteAt += length
+    return Buffer.from(this.#buffer, this.#byteAt - length, length)
+  }
+
+  #headers(): readonly RecordHeader[] {
+    const length = this.#number()
+    return length === 0 ? NO_HEADERS : Array.from({ length }, () => ({ key: String(this.#data()), value: this.#data() }))
+  }
+}

@@ -1,0 +1,139 @@
+import type { TopicPartition } from '@samsa/client'
+import type { Awaitable } from '../api/connector.ts'
+import { parseSettings } from '../api/settings.ts'
+import type { SinkConnector, SinkOffset, SinkTask } from '../api/sink.ts'
+import { RetriableError } from '../data/errors.ts'
+import type { SinkRecord } from '../data/record.ts'
+import { sinkPipeline } from '../pipeline/sink-pipeline.ts'
+import type { SinkPipeline } from '../pipeline/sink-pipeline.ts'
+import { samplesOf } from './calls.ts'
+import type { Sample, SinkCalls } from './calls.ts'
+import { RecordUnpacker } from './packed-records.ts'
+import type { PackedRecords } from './packed-records.ts'
+import type { Runner, RunnerParts } from './runner.ts'
+
+export async function startSink(connector: SinkConnector, parts: RunnerParts): Promise<Runner> {
+  const { spec, context, link } = parts
+  const assignment = new Map<string, TopicPartition>()
+  const pipeline = await sinkPipeline(parts.setup, async (topic, replicationFactor) => {
+    await link.call('openDeadLetters', topic, replicationFactor)
+    return ({ key, value, headers = [], ...place }) =>
+      link.call('deadLetter', {
+        ...place,
+        key: copyOf(key),
+        value: copyOf(value),
+        headers: headers.map((each) => ({ key: each.key, value: copyOf(each.value) })),
+      })
+  })
+  const task = await connector.task(parseSettings(connector.settings, spec.properties), {
+    ...context,
+    assignment: () => [...assignment.values()],
+    seek(offsets) {
+      const invalid = offsets.find(({ offset }) => !Number.isSafeInteger(offset) || offset < 0)
+      if (invalid !== undefined) throw new RangeError(`Cannot seek to offset ${invalid.offset} of ${keyOf(invalid)}`)
+      link.notify('seek', offsets)
+    },
+    pause: (partitions) => link.notify('pause', partitions, true),
+    resume: (partitions) => link.notify('pause', partitions, false),
+    requestCommit: () => link.notify('requestCommit'),
+    timeout: (ms) => link.notify('timeout', ms),
+    reportError: pipeline.reportError,
+  })
+  const runner = new SinkRunner(task, pipeline, assignment, parts)
+  link.serve(runner)
+  return runner
+}
+
+/** Converts the records of the driver for a sink task. */
+class SinkRunner implements Runner, SinkCalls {
+  readonly #task: SinkTask
+  readonly #pipeline: SinkPipeline
+  readonly #assignment: Map<string, TopicPartition>
+  readonly #parts: RunnerParts
+  readonly #counters = { 'sink-record-read-total': 0, 'sink-record-send-total': 0 }
+  /** The records of a `put` that has to be repeated. */
+  #held: SinkRecord[] | undefined
+
+  constructor(task: SinkTask, pipeline: SinkPipeline, assignment: Map<string, TopicPartition>, parts: RunnerParts) {
+    this.#task = task
+    this.#pipeline = pipeline
+    this.#assignment = assignment
+    this.#parts = parts
+  }
+
+  async open(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const each of partitions) this.#assignment.set(keyOf(each), each)
+    await this.#orFail(() => this.#task.open?.(partitions))
+  }
+
+  async put(packed: PackedRecords): Promise<boolean> {
+    const { warning, raiseError } = this.#parts.context
+    const records = this.#held ?? []
+    const unpacker = new RecordUnpacker(packed)
+    for (let left = packed.count; left > 0; left--) {
+      const converting = this.#pipeline.convert(unpacker.next())
+      const record = converting instanceof Promise ? await converting : converting
+      if (record !== undefined) records.push(record)
+    }
+    this.#counters['sink-record-read-total'] += packed.count
+    try {
+      await this.#task.put(records)
+    } catch (error) {
+      if (error instanceof RetriableError) warning('put', `The task tries again to write: ${error.message}`)
+      else raiseError(error)
+      this.#held = records
+      return false
+    }
+    if (this.#held !== undefined) warning('put', undefined)
+    this.#held = undefined
+    this.#counters['sink-record-send-total'] += records.length
+    // This also keeps dead letters from piling up.
+    await this.#pipeline.flush()
+    return true
+  }
+
+  async preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[]> {
+    const task = this.#task
+    // A sink that has failed may have lost what it had buffered.
+    if (this.#parts.state.hasFailed && (task.flush !== undefined || task.preCommit !== undefined)) return []
+    if (task.preCommit === undefined) await this.#orFail(() => task.flush?.())
+    const safe = await this.#orFail(() => task.preCommit?.(offsets) ?? offsets)
+    await this.#pipeline.flush()
+    return safe
+  }
+
+  async close(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const each of partitions) this.#assignment.delete(keyOf(each))
+    this.#held = this.#held?.filter((record) =>
+      this.#assignment.has(keyOf({ topic: record.originalTopic, partition: record.originalPartition })),
+    )
+    await this.#orFail(() => this.#task.close?.(partitions))
+  }
+
+  metrics(): Sample[] {
+    const values = { ...this.#counters, 'partition-count': this.#assignment.size }
+    return [...samplesOf('sink-task-metrics', values), ...samplesOf('task-error-metrics', this.#pipeline.counters)]
+  }
+
+  async finish(): Promise<void> {
+    await this.#task.stop?.()
+  }
+
+  async #orFail<T>(call: () => Awaitable<T>): Promise<T> {
+    try {
+      return await call()
+    } catch (error) {
+      this.#parts.context.raiseError(error)
+      throw error
+    }
+  }
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
+}
+
+/** A view would take its whole batch along to the other thread. */
+function copyOf(data: Uint8Array | string | null = null): Uint8Array | string | null {
+  return data instanceof Uint8Array ? new Uint8Array(data) : data
+}

@@ -1,0 +1,75 @@
+import type { SourceOffset, SourceTask, WrittenRecord } from '../api/source.ts'
+import type { SourceRecord } from '../data/record.ts'
+import { checkPosition, partitionIdentity } from '../storage/source-position.ts'
+import { messageOf } from './failure.ts'
+import type { RunnerParts } from './runner.ts'
+import { Sequence } from './waiting.ts'
+
+/** The offsets of acknowledged source records, until they are committed. */
+export class SourceProgress {
+  readonly #task: SourceTask
+  readonly #parts: RunnerParts
+  readonly #commits = new Sequence()
+  /** By the identity of the partition. */
+  #offsets = new Map<string, SourceOffset>()
+  /** The records of the open transaction, if the task wants to hear of them. */
+  #uncommitted: [SourceRecord, WrittenRecord | undefined][] = []
+
+  constructor(task: SourceTask, parts: RunnerParts) {
+    this.#task = task
+    this.#parts = parts
+  }
+
+  /** These offsets and all before them are acknowledged. */
+  advance(offsets: readonly SourceOffset[]): void {
+    for (const each of offsets) this.#offsets.set(partitionIdentity(each.partition), each)
+  }
+
+  acknowledged(record: SourceRecord, written: WrittenRecord | undefined): void {
+    if (this.#parts.spec.boundary === undefined) this.#task.commitRecord?.(record, written)
+    else this.#uncommitted.push([record, written])
+  }
+
+  /** Drops the records of the transaction. As in Kafka their offsets are committed, so that the task does not read them again. */
+  async abort(): Promise<void> {
+    await this.#parts.link.call('abortTransaction')
+    for (const each of this.#uncommitted) each[1] = undefined
+    await this.commit()
+  }
+
+  commit(): Promise<void> {
+    const { link, spec, context } = this.#parts
+    return this.#commits.run(async () => {
+      const taken = this.#offsets
+      const offsets = [...taken.values()]
+      this.#offsets = new Map()
+      try {
+        await link.call('commit', offsets)
+      } catch (error) {
+        if (spec.boundary !== undefined) throw error
+        this.#offsets = new Map([...taken, ...this.#offsets])
+        return context.log.warn('The offsets were not stored; the next commit tries again', { reason: messageOf(error) })
+      }
+      for (const [record, written] of this.#uncommitted.splice(0)) this.#task.commitRecord?.(record, written)
+      try {
+        await this.#task.commit?.(offsets)
+      } catch (error) {
+        context.log.error('The commit of the task has failed after its offsets were stored', { reason: messageOf(error) })
+      }
+    })
+  }
+}
+
+/** The last offset of each source partition in these records. Throws a DataError if one cannot be stored. */
+export function lastOffsets(records: readonly SourceRecord[]): SourceOffset[] {
+  const found = new Map<SourceOffset['partition'], SourceOffset>()
+  let previous: SourceOffset['partition'] | undefined
+  for (const { sourcePartition: partition = null, sourceOffset: offset } of records.toReversed()) {
+    if (partition === previous || offset === undefined || found.has(partition)) continue
+    checkPosition(partition)
+    checkPosition(offset)
+    found.set(partition, { partition, offset: offset && { ...offset } })
+    previous = partition
+  }
+  return [...found.values()].reverse()
+}

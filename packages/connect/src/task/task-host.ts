@@ -1,0 +1,121 @@
+import { setMaxListeners } from 'node:events'
+import { Conditions } from '@samsa/ports'
+import type { LogLevel, World } from '@samsa/ports'
+import type { TaskContext } from '../api/connector.ts'
+import { ConnectError } from '../data/errors.ts'
+import type { PipelineSetup } from '../pipeline/setup.ts'
+import { BUILT_IN, exportedPlugins } from '../plugins/plugin.ts'
+import type { Plugin } from '../plugins/plugin.ts'
+import { resolvePluginImports } from '../plugins/resolution.ts'
+import { samplesOf } from './calls.ts'
+import type { LinkToDriver, PluginReference, Sample, TaskCalls, TaskSpec } from './calls.ts'
+import { failureOf } from './failure.ts'
+import type { Runner, RunnerParts } from './runner.ts'
+import { LOG_LEVELS, loggerOver } from './task-logger.ts'
+import { sleep } from './waiting.ts'
+
+/** The half of a task that runs its plugins. */
+export class TaskHost implements TaskCalls {
+  readonly #link: LinkToDriver
+  readonly #world: World
+  readonly #stopping = new AbortController()
+  readonly #resumed: Conditions
+  readonly #gauges = new Map<string, () => Sample[]>()
+  readonly #state = { isPaused: false, hasFailed: false }
+  #logRank = 0
+  #starting: Promise<Runner> | undefined
+  #runner: Runner | undefined
+
+  constructor(link: LinkToDriver, world: World) {
+    this.#link = link
+    this.#world = world
+    this.#resumed = new Conditions(world.clock)
+    setMaxListeners(0, this.#stopping.signal)
+  }
+
+  async start(spec: TaskSpec): Promise<void> {
+    this.#starting = this.#start(spec)
+    this.#runner = await this.#starting
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#state.isPaused = isPaused
+    this.#resumed.changed()
+  }
+
+  setLogLevel(level: LogLevel): void {
+    this.#logRank = LOG_LEVELS.indexOf(level)
+  }
+
+  metrics(): Sample[] {
+    const { heapUsed, external, rss } = process.memoryUsage()
+    const memory = samplesOf('connector-task-metrics', {
+      'heap-used-bytes': heapUsed,
+      'buffer-bytes': external,
+      'process-resident-bytes': rss,
+    })
+    return [...memory, ...(this.#runner?.metrics() ?? []), ...this.#gauges.values().flatMap((read) => read())]
+  }
+
+  abort(): void {
+    this.#stopping.abort()
+    this.#resumed.close()
+  }
+
+  async stop(): Promise<void> {
+    this.abort()
+    await (await this.#starting?.catch(() => undefined))?.finish()
+  }
+
+  /** Reports the failure. The driver then stops the task. */
+  readonly fail = (error: unknown): void => {
+    this.#state.hasFailed = true
+    this.#link.notify('failed', failureOf(error))
+    this.abort()
+  }
+
+  async #start(spec: TaskSpec): Promise<Runner> {
+    const plugins = await Promise.all(spec.plugins.map(load))
+    const context = this.#contextOf(spec)
+    const find: PipelineSetup['find'] = (kind, name) => plugins[spec.plugins.findIndex((each) => each.kind === kind && each.name === name)]
+    const parts: RunnerParts = {
+      spec,
+      context,
+      link: this.#link,
+      state: this.#state,
+      setup: { ...context, workerProperties: spec.workerProperties, find },
+      resumed: () => this.#resumed.until(() => !this.#state.isPaused, Infinity),
+    }
+    const [connector] = plugins
+    if (connector?.kind === 'source') return await (await import('./source-runner.ts')).startSource(connector, parts)
+    if (connector?.kind === 'sink') return await (await import('./sink-runner.ts')).startSink(connector, parts)
+    throw new ConnectError('The task has no connector')
+  }
+
+  #contextOf({ connectorName, taskId, properties, kafkaProperties }: TaskSpec): TaskContext {
+    const { signal } = this.#stopping
+    const enabled = (level: LogLevel): boolean => LOG_LEVELS.indexOf(level) >= this.#logRank
+    return {
+      connectorName,
+      taskId,
+      properties,
+      kafkaProperties,
+      signal,
+      world: this.#world,
+      log: loggerOver(connectorName, enabled, (...line) => this.#link.notify('log', ...line)),
+      sleep: (ms) => sleep(this.#world.clock, ms, signal),
+      raiseError: this.fail,
+      gauge: (name, read, labels) =>
+        void this.#gauges.set(JSON.stringify([name, labels]), () => samplesOf('plugins', { [name]: read() }, labels)),
+      warning: (subject, message) => this.#link.notify('warning', subject, message),
+    }
+  }
+}
+
+async function load({ kind, source }: PluginReference): Promise<Plugin> {
+  if ('kind' in source) return source
+  if (!Object.hasOwn(BUILT_IN, source.module)) resolvePluginImports()
+  const found = (await exportedPlugins(source.module)).find((each) => each.kind === kind && each.className === source.className)
+  if (found === undefined) throw new ConnectError(`${source.module} no longer exports ${source.className}`)
+  return found
+}

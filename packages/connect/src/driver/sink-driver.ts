@@ -1,0 +1,227 @@
+import { partitionKey } from '@samsa/client'
+import type { Consumer, ConsumerRecords, Producer, ProducerRecord, TopicPartition } from '@samsa/client'
+import { present } from '@samsa/stdx'
+import type { SinkOffset } from '../api/sink.ts'
+import { aliasesAt } from '../config/plugin-validation.ts'
+import { createIfMissing } from '../storage/topics.ts'
+import { samplesOf } from '../task/calls.ts'
+import type { Sample, SinkDriverCalls } from '../task/calls.ts'
+import { messageOf } from '../task/failure.ts'
+import { RecordPacker } from '../task/packed-records.ts'
+import { wholeMatch } from '../text/regex.ts'
+import { PATIENT_PRODUCER } from './driver.ts'
+import type { Driver, DriverParts } from './driver.ts'
+
+const IDLE_MS = 1000
+const CLOSE_MS = 2000
+/** Unless `max.poll.records` is set, batches grow between these sizes while a `put` takes less than `QUICK_PUT_MS`. */
+const SMALLEST_BATCH = 500
+const LARGEST_BATCH = 4000
+const QUICK_PUT_MS = 250
+
+/** The offsets of an assigned partition. Each is that of the next record. */
+interface Progress extends TopicPartition {
+  /** After the records that the task is given or has to put again. */
+  offered?: number | undefined
+  /** After the records that the task has accepted. */
+  delivered?: number
+  committed?: number
+  isPausedByTask?: boolean
+}
+
+const keyOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
+
+/** Consumes for a sink task and commits its offsets. Heartbeats continue while the task blocks its own thread. */
+export class SinkDriver implements Driver, SinkDriverCalls {
+  readonly #parts: DriverParts
+  readonly #consumer: Consumer
+  readonly #packer = new RecordPacker()
+  readonly #assigned = new Map<string, Progress>()
+  /** Seeks for partitions that are not assigned yet. */
+  readonly #earlySeeks = new Map<string, SinkOffset>()
+  #deadLetters: Producer | undefined
+  #batchSize: number | undefined
+  #commitAtMs = 0
+  #commits = 0
+  #waitMs = IDLE_MS
+  #isPaused = false
+  #isRetrying = false
+
+  constructor(parts: DriverParts) {
+    const { services, connector, task, properties } = parts
+    const defaults = {
+      'group.id': `connect-${connector}`,
+      'client.id': `connector-consumer-${connector}-${task}`,
+      'auto.offset.reset': 'earliest',
+    }
+    const given = services.config.clientProperties('consumer', properties, defaults)
+    this.#parts = parts
+    this.#batchSize = 'max.poll.records' in given ? undefined : SMALLEST_BATCH
+    this.#consumer = services.kafka.consumer({ ...given, 'enable.auto.commit': false })
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { properties } = this.#parts
+    const topics = aliasesAt(properties, 'topics')
+    this.#consumer.subscribe(topics.length > 0 ? topics : wholeMatch(properties['topics.regex']?.trim() ?? ''), {
+      assigned: (partitions) => this.#open(partitions),
+      revoked: (partitions) => this.#commit(partitions).finally(() => this.#close(partitions)),
+      lost: (partitions) => this.#close(partitions),
+    })
+    this.#scheduleCommit()
+    try {
+      while (!signal.aborted) await this.#step(signal)
+    } catch (error) {
+      if (error !== signal.reason) throw error
+    } finally {
+      // Closing revokes the partitions, which commits them.
+      const timeoutMs = this.#parts.services.config.values['task.shutdown.graceful.timeout.ms']
+      await this.#consumer.close({ timeoutMs }).catch((error: unknown) => this.#warn(error))
+    }
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused
+    this.#applyPauses()
+  }
+
+  seek(offsets: readonly SinkOffset[]): void {
+    for (const each of offsets) {
+      const progress = this.#assigned.get(keyOf(each))
+      if (progress === undefined) this.#earlySeeks.set(keyOf(each), each)
+      else {
+        this.#consumer.seek(each, each.offset)
+        progress.delivered = each.offset
+        progress.offered = undefined
+      }
+    }
+  }
+
+  pause(partitions: readonly TopicPartition[], isPaused: boolean): void {
+    for (const progress of this.#progressOf(partitions)) progress.isPausedByTask = isPaused
+    this.#applyPauses()
+  }
+
+  requestCommit(): void {
+    this.#commitAtMs = 0
+  }
+
+  timeout(ms: number): void {
+    this.#waitMs = ms
+  }
+
+  async openDeadLetters(name: string, replicationFactor: number): Promise<void> {
+    const { services, connector, task, properties } = this.#parts
+    const defaults = { ...PATIENT_PRODUCER, 'client.id': `connector-dlq-producer-${connector}-${task}` }
+    this.#deadLetters = services.kafka.producer(services.config.clientProperties('producer', properties, defaults))
+    await using admin = services.adminOf(properties)
+    await createIfMissing(admin, { name, partitions: 1, replicationFactor })
+  }
+
+  async deadLetter(record: ProducerRecord): Promise<void> {
+    await present(this.#deadLetters, 'the queue is open').send(record)
+  }
+
+  metrics(): Sample[] {
+    const lags = this.#consumer.assignment().map((each) => this.#consumer.currentLag(each) ?? 0)
+    return samplesOf('sink-task-metrics', { 'sink-record-lag-max': Math.max(0, ...lags), 'offset-commit-completion-total': this.#commits })
+  }
+
+  async release(): Promise<void> {
+    await Promise.allSettled([this.#consumer.close({ timeoutMs: CLOSE_MS }), this.#deadLetters?.close({ timeoutMs: CLOSE_MS })])
+  }
+
+  async #step(signal: AbortSignal): Promise<void> {
+    if (this.#nowMs() >= this.#commitAtMs) {
+      this.#scheduleCommit()
+      await this.#commit([...this.#assigned.values()])
+    }
+    const timeoutMs = this.#isRetrying ? this.#waitMs : Math.min(this.#waitMs, this.#commitAtMs - this.#nowMs())
+    this.#waitMs = IDLE_MS
+    const records = await this.#consumer.poll({ timeoutMs: Math.max(timeoutMs, 1), signal, maxRecords: this.#batchSize })
+    if (!this.#isPaused || !records.isEmpty) await this.#deliver(records)
+  }
+
+  async #deliver(records: ConsumerRecords): Promise<void> {
+    for (const batch of records.partitions) {
+      batch.forEach((record) => this.#packer.add(record, record.timestamp, record.offset))
+      present(this.#assigned.get(keyOf(batch)), 'the partition is open').offered = batch.nextOffset
+    }
+    const startMs = this.#nowMs()
+    const isAccepted = await this.#parts.link.call('put', this.#packer.take())
+    if (this.#batchSize !== undefined && this.#nowMs() - startMs > QUICK_PUT_MS)
+      this.#batchSize = Math.max(this.#batchSize / 2, SMALLEST_BATCH)
+    else if (records.count === this.#batchSize) this.#batchSize = Math.min(2 * records.count, LARGEST_BATCH)
+    if (this.#isRetrying === isAccepted) {
+      this.#isRetrying = !isAccepted
+      this.#applyPauses()
+    }
+    if (!isAccepted) return
+    for (const progress of this.#assigned.values()) {
+      if (progress.offered === undefined) continue
+      progress.delivered = progress.offered
+      progress.offered = undefined
+      this.#parts.moved([progress.topic])
+    }
+  }
+
+  async #commit(partitions: readonly TopicPartition[]): Promise<void> {
+    const { link, services, log } = this.#parts
+    const current = this.#progressOf(partitions).flatMap(({ topic, partition, delivered }) =>
+      delivered === undefined ? [] : { topic, partition, offset: delivered },
+    )
+    if (current.length === 0) return
+    const changed = (await link.call('preCommit', current)).filter((each) => {
+      const { delivered = -1, committed } = this.#assigned.get(keyOf(each)) ?? {}
+      if (each.offset > delivered)
+        log.warn('An offset from preCommit is ignored, because the task has not received its records', { ...each })
+      return each.offset <= delivered && each.offset !== committed
+    })
+    if (changed.length === 0) return
+    try {
+      await this.#consumer.commitSync(changed, { timeoutMs: services.config.values['offset.flush.timeout.ms'] })
+      for (const each of changed) for (const progress of this.#progressOf([each])) progress.committed = each.offset
+      this.#commits++
+    } catch (error) {
+      this.#warn(error)
+    }
+  }
+
+  async #open(partitions: readonly TopicPartition[]): Promise<void> {
+    if (partitions.length === 0) return
+    for (const { topic, partition } of partitions) this.#assigned.set(partitionKey(topic, partition), { topic, partition })
+    this.#applyPauses()
+    const seeks = partitions.flatMap((each) => this.#earlySeeks.get(keyOf(each)) ?? [])
+    this.#earlySeeks.clear()
+    this.seek(seeks)
+    await this.#parts.link.call('open', partitions)
+  }
+
+  async #close(partitions: readonly TopicPartition[]): Promise<void> {
+    const open = partitions.filter((each) => this.#assigned.delete(keyOf(each)))
+    if (open.length > 0) await this.#parts.link.call('close', open)
+  }
+
+  #applyPauses(): void {
+    for (const progress of this.#progressOf(this.#consumer.assignment())) {
+      if (this.#isPaused || this.#isRetrying || progress.isPausedByTask === true) this.#consumer.pause([progress])
+      else this.#consumer.resume([progress])
+    }
+  }
+
+  #progressOf(partitions: readonly TopicPartition[]): Progress[] {
+    return partitions.flatMap((each) => this.#assigned.get(keyOf(each)) ?? [])
+  }
+
+  #scheduleCommit(): void {
+    this.#commitAtMs = this.#nowMs() + this.#parts.services.config.values['offset.flush.interval.ms']
+  }
+
+  #warn(error: unknown): void {
+    this.#parts.log.warn('Offsets were not committed, so their records may be delivered again', { reason: messageOf(error) })
+  }
+
+  #nowMs(): number {
+    return this.#parts.services.world.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,175 @@
+import type { DeliveryCallback, Producer, ProducerRecord } from '@samsa/client'
+import { present } from '@samsa/stdx'
+import type { SourceOffset } from '../api/source.ts'
+import { matching } from '../config/worker-config.ts'
+import type { SourcePosition } from '../data/record.ts'
+import type { ConnectorOffsets } from '../storage/offset-state.ts'
+import { recordsOf } from '../storage/topic-log.ts'
+import { createIfMissing } from '../storage/topics.ts'
+import { samplesOf } from '../task/calls.ts'
+import type { Produced, Sample, SourceDriverCalls } from '../task/calls.ts'
+import { failureOf } from '../task/failure.ts'
+import type { Failure } from '../task/failure.ts'
+import { RecordUnpacker } from '../task/packed-records.ts'
+import type { PackedRecords, UnpackedRecord } from '../task/packed-records.ts'
+import { Sequence } from '../task/waiting.ts'
+import { PATIENT_PRODUCER } from './driver.ts'
+import type { Driver, DriverParts } from './driver.ts'
+import { topicCreationOf } from './topic-creation.ts'
+
+/** Enough to abort an open transaction. */
+const CLOSE_MS = 1000
+/** A topic that does not appear fails the task, which then says so. */
+const TOPIC_WAIT_MS = 60_000
+
+/** Produces the records of a source task and stores its offsets. */
+export class SourceDriver implements Driver, SourceDriverCalls {
+  readonly #parts: DriverParts
+  readonly #producer: Producer
+  readonly #newTopic: ReturnType<typeof topicCreationOf>
+  readonly #isTolerant: boolean
+  readonly #partitionCounts = new Map<string, number>()
+  readonly #enqueuing = new Sequence()
+  #stored: Promise<ConnectorOffsets> | undefined
+  #isInTransaction = false
+  #commits = 0
+  /** The first failure of a task that tolerates none. No later record is sent, since it would be sent again after the restart. */
+  #failure: Error | undefined
+
+  constructor(parts: DriverParts) {
+    const { services, connector, task, properties } = parts
+    const { config, kafka } = services
+    const given = config.clientProperties('producer', properties, {
+      ...PATIENT_PRODUCER,
+      'client.id': `connector-producer-${connector}-${task}`,
+    })
+    const transactional = { 'transactional.id': config.transactionalId(connector, task), 'enable.idempotence': 'true' }
+    this.#parts = parts
+    this.#newTopic = config.values['topic.creation.enable'] ? topicCreationOf(properties) : undefined
+    this.#isTolerant = properties['errors.tolerance']?.trim() === 'all' && !config.isExactlyOnce
+    this.#producer = kafka.producer(
+      config.isExactlyOnce ? { ...given, ...transactional } : matching(given, (key) => key !== 'transactional.id'),
+    )
+  }
+
+  /** The previous producer is fenced before offsets are read, so that its open transaction has ended. */
+  async prepare(): Promise<void> {
+    const { services, connector, properties } = this.#parts
+    if (services.config.isExactlyOnce) await this.#producer.initTransactions()
+    await (this.#stored = services.stores.offsetsOf(connector, properties))
+  }
+
+  async offset(partition: SourcePosition | null): Promise<SourcePosition | undefined> {
+    return await (await this.#offsetStore()).get(partition)
+  }
+
+  async offsets(): Promise<readonly SourceOffset[]> {
+    return await (await this.#offsetStore()).all()
+  }
+
+  async produce(packed: PackedRecords, wantsPlaces: boolean): Promise<Produced> {
+    const failures = new Map<number, Failure>()
+    const places = new Float64Array(wantsPlaces ? 2 * packed.count : 0)
+    if (packed.count === 0) return { failures, places }
+    const settled = Promise.withResolvers<void>()
+    let open = packed.count
+    const callbackOf =
+      (index: number): DeliveryCallback =>
+      (error, written) => {
+        if (error !== undefined) {
+          failures.set(index, failureOf(error))
+          if (!this.#isTolerant) this.#failure ??= error
+        } else if (wantsPlaces && written !== undefined) {
+          places[2 * index] = written.partition
+          places[2 * index + 1] = written.offset
+        }
+        if (--open === 0) settled.resolve()
+      }
+    await this.#enqueuing.run(() => this.#enqueue(packed, callbackOf))
+    await settled.promise
+    if (failures.size < packed.count) this.#parts.moved(packed.topics)
+    return { failures, places }
+  }
+
+  async commit(offsets: readonly SourceOffset[]): Promise<void> {
+    if (offsets.length === 0 && !this.#isInTransaction) return
+    const store = await this.#offsetStore()
+    if (!this.#parts.services.config.isExactlyOnce) await store.write(offsets)
+    else {
+      await store.write(offsets, async (topic, entries) => {
+        this.#begin()
+        await this.#producer.sendBatch(topic, recordsOf(entries))
+        await this.#producer.commitTransaction()
+        this.#isInTransaction = false
+      })
+    }
+    this.#commits++
+  }
+
+  async abortTransaction(): Promise<void> {
+    if (this.#isInTransaction) await this.#producer.abortTransaction()
+    this.#isInTransaction = false
+  }
+
+  metrics(): Sample[] {
+    return samplesOf('source-task-metrics', { 'offset-commit-completion-total': this.#commits })
+  }
+
+  async release(): Promise<void> {
+    await this.#producer.close({ timeoutMs: CLOSE_MS }).catch(() => undefined)
+    this.#stored?.then((store) => store[Symbol.asyncDispose]()).catch(() => undefined)
+  }
+
+  async #enqueue(packed: PackedRecords, callbackOf: (index: number) => DeliveryCallback): Promise<void> {
+    for (const topic of new Set(packed.topics)) if (!this.#partitionCounts.has(topic)) await this.#prepareTopic(topic)
+    this.#begin()
+    const unpacker = new RecordUnpacker(packed)
+    const nowMs = this.#parts.services.world.clock.nowMs()
+    for (let index = 0; index < packed.count; index++) {
+      const record = producerRecordOf(unpacker.next(), nowMs)
+      const callback = callbackOf(index)
+      try {
+        if (this.#failure !== undefined) throw this.#failure
+        if (record.partition !== undefined && record.partition >= (this.#partitionCounts.get(record.topic) ?? 0)) {
+          // Unlike `enqueue`, `send` looks for new partitions.
+          callback(undefined, await this.#producer.send(record))
+          this.#partitionCounts.set(record.topic, record.partition + 1)
+        } else if (!this.#producer.enqueue(record, callback)) await this.#producer.room()
+      } catch (error) {
+        callback(error instanceof Error ? error : new Error(String(error)), undefined)
+      }
+    }
+  }
+
+  /** An invalid name is the fault of its records, which then fail one by one. Other errors fail the task. */
+  async #prepareTopic(topic: string): Promise<void> {
+    const { services, properties } = this.#parts
+    if (!/^[\w.-]{1,249}$/.test(topic) || this.#failure !== undefined) return
+    try {
+      if (this.#newTopic !== undefined) {
+        await using admin = services.adminOf(properties)
+        await createIfMissing(admin, this.#newTopic(topic))
+      }
+      await this.#producer.prepare(topic, { timeoutMs: TOPIC_WAIT_MS })
+      this.#partitionCounts.set(topic, (await this.#producer.partitionsFor(topic)).length)
+    } catch (error) {
+      if (error instanceof Error) this.#failure = error
+      throw error
+    }
+  }
+
+  #begin(): void {
+    if (this.#isInTransaction || !this.#parts.services.config.isExactlyOnce) return
+    this.#producer.beginTransaction()
+    this.#isInTransaction = true
+  }
+
+  #offsetStore(): Promise<ConnectorOffsets> {
+    return present(this.#stored, 'the driver is prepared')
+  }
+}
+
+function producerRecordOf({ topic, partition, timestamp, key, value, headers }: UnpackedRecord, nowMs: number): ProducerRecord {
+  const timestampMs = Number.isNaN(timestamp) ? nowMs : timestamp
+  return Number.isNaN(partition) ? { topic, timestampMs, key, value, headers } : { topic, timestampMs, key, value, headers, partition }
+}

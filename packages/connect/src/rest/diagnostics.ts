@@ -1,0 +1,92 @@
+// Samsa's additions to the REST API: metrics, warnings and logs.
+import type { Reply } from '@samsa/http'
+import { CONNECTOR, parseWorkId } from '../group/work.ts'
+import type { WorkId } from '../group/work.ts'
+import { samplesOf } from '../task/calls.ts'
+import type { Sample } from '../task/calls.ts'
+import { messageOf } from '../task/failure.ts'
+import type { Supervised } from '../worker/supervised.ts'
+import type { ConnectorLogLine } from '../worker/worker-logs.ts'
+import { credentialsIn } from './peers.ts'
+import { flag, json } from './route.ts'
+import type { Call } from './route.ts'
+
+const PEER_MS = 5000
+
+/** What one worker knows of a connector. `GET /connectors/NAME/diagnostics` returns one for each worker that is involved. */
+export interface Diagnostics {
+  readonly worker_id: string
+  /** Why the worker has not answered. */
+  readonly error?: string
+  readonly warnings: readonly { readonly task: number; readonly message: string }[]
+  readonly metrics: readonly Sample[]
+  readonly logs: readonly ConnectorLogLine[]
+}
+
+export async function diagnostics(call: Call): Promise<Reply> {
+  const { services, supervisor, reporter, membership, name, query } = call
+  const isOfConnector = ([id]: readonly [WorkId, unknown]): boolean => parseWorkId(id).connector === name
+  const units = [...supervisor.units].filter(isOfConnector)
+  const own: Diagnostics = {
+    worker_id: reporter.workerId,
+    warnings: units.flatMap(([id, { run }]) =>
+      Array.from(run?.warnings?.values() ?? [], (message) => ({ task: parseWorkId(id).task, message })),
+    ),
+    metrics: (await Promise.all(units.map(samplesOfUnit))).flat(),
+    logs: services.logs.recentLines(name),
+  }
+  const others = new Set([...services.stores.statuses.statuses].filter(isOfConnector).map(([, { workerId }]) => workerId))
+  if (membership.leaderUrl !== undefined && !membership.isLeader) others.add(new URL(membership.leaderUrl).host)
+  others.delete(reporter.workerId)
+  const remote = flag(query, 'forward', true) ? await Promise.all(Array.from(others, (workerId) => askWorker(call, workerId))) : []
+  return json([own, ...remote.flat()])
+}
+
+async function askWorker({ peers, url, name, headers }: Call, workerId: string): Promise<Diagnostics[]> {
+  const path = `/connectors/${encodeURIComponent(name)}/diagnostics?forward=false&encoded=true`
+  try {
+    const reply = await peers.send(`${new URL(url).protocol}//${workerId}`, {
+      method: 'GET',
+      path,
+      body: '',
+      headers: credentialsIn(headers),
+      timeoutMs: PEER_MS,
+    })
+    if (reply.status !== 200) throw new Error(`status ${reply.status}`)
+    return JSON.parse(reply.body)
+  } catch (error) {
+    return [{ worker_id: workerId, error: messageOf(error), warnings: [], metrics: [], logs: [] }]
+  }
+}
+
+/** The metrics of this worker in Prometheus's text format, named `kafka_connect_GROUP_NAME` after Kafka's. */
+export async function metrics({ supervisor: { units }, membership }: Call): Promise<Reply> {
+  const connectors = [...units.keys()].filter((id) => parseWorkId(id).task === CONNECTOR).length
+  const samples = [
+    ...samplesOf('worker-metrics', { 'connector-count': connectors, 'task-count': units.size - connectors }),
+    ...samplesOf('worker-rebalance-metrics', {
+      epoch: membership.generation,
+      rebalancing: Number(!membership.isSettled),
+      leader: Number(membership.isLeader),
+    }),
+    ...(await Promise.all(Array.from(units, samplesOfUnit))).flat(),
+  ]
+  return { status: 200, body: samples.map(lineOf).sort().join(''), headers: ['Content-Type', 'text/plain; version=0.0.4; charset=utf-8'] }
+}
+
+async function samplesOfUnit([id, { state, failureCount, run }]: readonly [WorkId, Supervised]): Promise<Sample[]> {
+  const { connector, task } = parseWorkId(id)
+  const group = task === CONNECTOR ? 'connector-metrics' : 'connector-task-metrics'
+  const samples = [
+    ...samplesOf(group, { status: 1 }, { status: state.toLowerCase() }),
+    ...samplesOf(group, { 'failure-total': failureCount, warnings: run?.warnings?.size ?? 0 }),
+    ...((await run?.metrics?.()) ?? []),
+  ]
+  return samples.map((each) => ({ ...each, labels: { connector, ...(task !== CONNECTOR && { task: String(task) }), ...each.labels } }))
+}
+
+function lineOf({ group, name, labels, value }: Sample): string {
+  const identifier = (text: string): string => text.replace(/\W/g, '_')
+  const pairs = Object.entries(labels).map(([key, text]) => `${identifier(key)}=${JSON.stringify(text)}`)
+  return `${identifier(`kafka_connect_${group}_${name}`)}${pairs.length > 0 ? `{${pairs.join(',')}}` : ''} ${value}\n`
+}

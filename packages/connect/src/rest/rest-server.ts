@@ -1,0 +1,147 @@
+import type { IncomingMessage } from 'node:http'
+import type { Access } from '@samsa/auth'
+import { ConfigException } from '@samsa/config-value'
+import { HttpServer, Logins, readBody } from '@samsa/http'
+import type { Authenticate, Reply } from '@samsa/http'
+import type { Connection, Listener } from '@samsa/ports'
+import { messageOf } from '../task/failure.ts'
+import { within } from '../task/waiting.ts'
+import type { Services } from '../worker/services.ts'
+import type { WorkerParts } from '../worker/worker-parts.ts'
+import { connectorRoutes, internalRoutes } from './connector-routes.ts'
+import { checkMediaType, headerWriter, refuseAmbiguous } from './http-rules.ts'
+import { parseListener, tlsNetwork } from './listeners.ts'
+import type { Endpoint } from './listeners.ts'
+import { credentialsIn, REQUEST_TIMEOUT_MS } from './peers.ts'
+import { RestError, WrongWorker } from './rest-error.ts'
+import { flag, json, matchPath } from './route.ts'
+import type { Call, Need, Routes } from './route.ts'
+import { adminRoutes, workerRoutes } from './worker-routes.ts'
+
+const MAX_BODY_BYTES = 16 * 1024 * 1024
+
+export interface RestOptions {
+  /** Checks the logins of REST clients. Without it every client may do everything. */
+  readonly authenticate?: Authenticate<Pick<Access, 'allows'>> | undefined
+  /** Whether `authenticate` needs the certificates of clients. */
+  readonly needsCertificates?: boolean
+  /** Serves only the signed calls between workers, as a dedicated MirrorMaker does. */
+  readonly internalOnly?: boolean
+}
+
+/** The REST API of a worker. */
+export class RestServer {
+  /** Set when the worker has started. Earlier requests wait for it. */
+  worker: WorkerParts | undefined
+  readonly #services: Services
+  readonly #options: RestOptions
+  readonly #logins: Logins<Pick<Access, 'allows'>> | undefined
+  readonly #withHeaders: ReturnType<typeof headerWriter>
+  readonly #open: { readonly server: HttpServer; readonly listener: Listener }[] = []
+
+  constructor(services: Services, options: RestOptions) {
+    const { 'authentication.method': method, 'rest.extension.classes': extensions } = services.config.values
+    if (options.authenticate === undefined && options.internalOnly !== true && ((method ?? 'NONE') !== 'NONE' || extensions.length > 0))
+      throw new ConfigException('The configuration asks for logins, but the worker was started without the option authenticate')
+    this.#services = services
+    this.#options = options
+    this.#logins = options.authenticate && new Logins(services.world.clock, options.authenticate)
+    this.#withHeaders = headerWriter(services.config)
+  }
+
+  /** Returns the addresses of `listeners`, with the ports that they have got. */
+  async listen(): Promise<Endpoint[]> {
+    const { listeners, 'admin.listeners': adminListeners } = this.#services.config.values
+    if (this.#options.internalOnly === true)
+      return await Promise.all(listeners.map((text) => this.#listen('listeners', text, internalRoutes)))
+    const routes = { ...workerRoutes, ...connectorRoutes, ...internalRoutes, ...(adminListeners === null && adminRoutes) }
+    for (const text of adminListeners ?? []) await this.#listen('admin.listeners', text, adminRoutes)
+    return await Promise.all(listeners.map((text) => this.#listen('listeners', text, routes)))
+  }
+
+  async close(): Promise<void> {
+    for (const { server, listener } of this.#open.splice(0)) {
+      server.close()
+      await new Promise<void>((resolve) => listener.close(resolve))
+    }
+  }
+
+  get #isGuarded(): boolean {
+    return this.#logins !== undefined || this.#options.internalOnly === true
+  }
+
+  async #listen(key: string, text: string, routes: Routes): Promise<Endpoint> {
+    const { world, config } = this.#services
+    const { needsCertificates = false } = this.#options
+    const { scheme, host, port } = parseListener(key, text, this.#isGuarded || config.values['authentication.method'] === 'NONE')
+    const network = scheme === 'https' ? tlsNetwork(this.#services, `${key}.https.`, { needsCertificates }) : world.network
+    const server = new HttpServer(world.clock, async (request, connection) => {
+      const origin = `${scheme}://${request.headers.host}`
+      const served = within(world.clock, REQUEST_TIMEOUT_MS, this.#serve(routes, request, connection, origin), 'Request timed out')
+      const finish = (reply: Reply): Reply => this.#withHeaders(request, origin, reply)
+      return await served.then(finish).catch((error: unknown) => finish(this.#refusal(request, error)))
+    })
+    const bound = Promise.withResolvers<number>()
+    const failed = ({ message }: Error): void => bound.reject(new ConfigException(`Cannot listen on ${text} (${key}): ${message}`))
+    const listener = network.listen(
+      { host, port, backlog: 511 },
+      { listening: bound.resolve, failed, accepted: (connection) => server.accept(connection) },
+    )
+    this.#open.push({ server, listener })
+    return { scheme, host, port: await bound.promise }
+  }
+
+  async #serve(routes: Routes, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
+    const { method = '', url = '', headers } = request
+    const [path = ''] = url.split('?')
+    const query = new URLSearchParams(url.slice(path.length))
+    const refused = refuseAmbiguous(method, origin, path, query)
+    if (refused !== undefined) return refused
+    const { methods, name, task } = matchPath(routes, path)
+    if (method === 'OPTIONS') return { status: 200, body: '', headers: ['Allow', [...methods.keys(), method].join(',')] }
+    const route = methods.get(method === 'HEAD' ? 'GET' : method)
+    if (route === undefined) throw new RestError(405, 'HTTP 405 Method Not Allowed')
+    const [need, handle] = route
+    await this.#authorize(need === 'Describe' && query.has('expand', 'info') ? 'DescribeConfigs' : need, request, connection)
+    const body = await readBody(request, MAX_BODY_BYTES).catch((error: unknown) => Promise.reject(new RestError(413, messageOf(error))))
+    checkMediaType(request, body)
+
+    if (need !== 'nothing') await this.#services.changes.until(() => this.worker !== undefined, REQUEST_TIMEOUT_MS)
+    if (this.worker === undefined) return json({ status: 'starting', message: 'Worker is still starting up.' }, 503)
+    const call: Call = { ...this.worker, name, task, query, headers, body }
+    if (need === 'signature' && (call.membership.isSessioned || this.#isGuarded)) call.peers.verify(headers, body)
+    try {
+      return await handle(call)
+    } catch (error) {
+      if (!(error instanceof WrongWorker) || error.url === undefined) throw error
+      return await forward(call, error.url, method, path)
+    }
+  }
+
+  async #authorize(need: Need, { headers }: IncomingMessage, connection: Connection): Promise<void> {
+    if (this.#logins === undefined || need === 'nothing' || need === 'signature') return
+    const access = await this.#logins.permissionsOf(connection, headers.authorization)
+    if (access === undefined) throw new RestError(401, 'The request has no valid login')
+    if (!access.allows(need, 'Cluster', 'kafka-cluster'))
+      throw new RestError(403, `The request needs the permission ${need} on the cluster`)
+  }
+
+  #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
+    const isInvalid = error instanceof ConfigException || error instanceof URIError
+    const status = error instanceof RestError ? error.status : error instanceof WrongWorker ? 409 : isInvalid ? 400 : 500
+    if (status === 500 && !(error instanceof RestError))
+      this.#services.log.warn('A request has failed', { method, url, reason: messageOf(error) })
+    return json({ error_code: status, message: messageOf(error) }, status)
+  }
+}
+
+/** A request takes at most two hops: to the leader, and from there to the worker that runs a task. */
+async function forward({ services, peers, query, headers, body }: Call, url: string, method: string, path: string): Promise<Reply> {
+  if (!flag(query, 'forward', true))
+    throw new RestError(409, 'Cannot complete request because of a conflicting operation (e.g. worker rebalance)')
+  query.set('forward', String(!query.has('forward')))
+  const reply = await peers.send(url, { method, path: `${path}?${query.toString()}`, body, headers: credentialsIn(headers) })
+  // The client's next request to this worker sees the change.
+  if (reply.status < 300) await services.stores.log('config').catchUp()
+  return reply
+}

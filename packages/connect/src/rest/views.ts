@@ -1,0 +1,50 @@
+// The JSON of the REST API.
+import type { RawConfig } from '../config/worker-config.ts'
+import { CONNECTOR, workId } from '../group/work.ts'
+import type { RestartRequest, StoredConnector } from '../storage/config-state.ts'
+import type { State, Status } from '../storage/status-state.ts'
+import type { Services } from '../worker/services.ts'
+import { isRestarted } from '../worker/supervisor.ts'
+
+export interface StateInfo {
+  readonly state: State
+  readonly worker_id: string
+  /** Why it has failed. The last line says what happens next. */
+  readonly trace?: string
+  readonly version: string | null
+}
+
+/** The response of `GET /connectors/NAME/status`. */
+export interface ConnectorStatus {
+  readonly name: string
+  readonly connector: StateInfo
+  readonly tasks: readonly (StateInfo & { readonly id: number })[]
+  readonly type: string
+}
+
+export function connectorInfo(services: Services, name: string, { config, tasks }: Pick<StoredConnector, 'config' | 'tasks'>) {
+  return { name, config, tasks: tasks.map((_, task) => ({ connector: name, task })), type: typeOf(services, config) }
+}
+
+export function stateInfo({ state, workerId, trace, version }: Status): StateInfo {
+  return { state, worker_id: workerId, ...(trace && { trace }), version }
+}
+
+/** With `restart`, shows the parts that it covers as RESTARTING. Undefined if the connector has no status yet. */
+export function connectorStatus(services: Services, name: string, restart?: RestartRequest): ConnectorStatus | undefined {
+  const { statuses, configs } = services.stores
+  const own = statuses.statuses.get(workId(name))
+  if (own === undefined) return undefined
+  const shown = (status: Status, task: number): StateInfo =>
+    stateInfo(restart && isRestarted(restart, task, status.state) ? { ...status, state: 'RESTARTING' } : status)
+  return {
+    name,
+    connector: shown(own, CONNECTOR),
+    tasks: statuses.tasksOf(name).map((status) => ({ id: status.task, ...shown(status, status.task) })),
+    type: typeOf(services, configs.connectors.get(name)?.config),
+  }
+}
+
+function typeOf(services: Services, config: RawConfig | undefined): string {
+  return services.connectorOf(config)?.plugin.kind ?? 'unknown'
+}

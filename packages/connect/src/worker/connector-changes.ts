@@ -1,0 +1,86 @@
+// Creates, changes and deletes connectors. Requests for one connector run one after another.
+import { parseSettings } from '../api/settings.ts'
+import { validateConnector } from '../config/validation.ts'
+import type { RawConfig } from '../config/worker-config.ts'
+import { workId } from '../group/work.ts'
+import { RestError } from '../rest/rest-error.ts'
+import { configEntries } from '../storage/config-state.ts'
+import type { StoredConnector, TargetState } from '../storage/config-state.ts'
+import { messageOf } from '../task/failure.ts'
+import type { Services } from './services.ts'
+import type { WorkerParts } from './worker-parts.ts'
+
+export interface PutOptions {
+  readonly mustBeNew?: boolean
+  readonly initialState?: TargetState | undefined
+}
+
+/** Validates and stores the configuration that `configOf` returns. Resolves to it, and to what was stored before. */
+export async function putConnector(
+  { services, leader }: WorkerParts,
+  name: string,
+  configOf: () => RawConfig,
+  { mustBeNew = false, initialState }: PutOptions = {},
+): Promise<{ config: RawConfig; before: StoredConnector | undefined }> {
+  await leader.mustLead()
+  return await services.exclusively(`change ${name}`, async () => {
+    const config = configOf()
+    const { errors } = await validateConnector(services, config)
+    if (errors.length > 0) {
+      const lines = [
+        `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
+        ...errors,
+        'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
+      ]
+      throw new RestError(400, lines.join('\n'))
+    }
+    let before: StoredConnector | undefined
+    await leader.write(() => {
+      before = services.stores.configs.connectors.get(name)
+      if (before !== undefined && mustBeNew) throw new RestError(409, `Connector ${name} already exists`)
+      // The state comes first, so that no worker starts a connector that is meant to be stopped.
+      return [...(initialState === undefined ? [] : configEntries.target(name, initialState)), ...configEntries.connector(name, config)]
+    })
+    return { config, before }
+  })
+}
+
+export async function setTargetState({ services, leader }: WorkerParts, name: string, state: TargetState): Promise<void> {
+  await services.exclusively(`change ${name}`, () =>
+    leader.write(() => {
+      if (!services.stores.configs.connectors.has(name)) throw new RestError(404, `Unknown connector ${name}`)
+      return [...(state === 'STOPPED' ? configEntries.tasks(name, []) : []), ...configEntries.target(name, state)]
+    }),
+  )
+}
+
+/** Resolves when the connector and its tasks have stopped, and it has cleaned up. */
+export async function deleteConnector({ services, leader }: WorkerParts, name: string): Promise<void> {
+  await services.exclusively(`change ${name}`, async () => {
+    let raw: RawConfig = {}
+    await leader.write(() => {
+      raw = leader.stored(name).config
+      return configEntries.removal(name)
+    })
+    await untilStopped(services, name)
+    const plugin = services.connectorOf(raw)?.plugin
+    if (plugin?.deleted === undefined) return
+    const properties = services.config.resolve(raw)
+    await services
+      .callPlugin(properties, async (context) => await plugin.deleted?.(parseSettings(plugin.settings, properties), context))
+      .catch((error: unknown) =>
+        services.logs.loggerOf(name).error('The deleted connector has not cleaned up', { reason: messageOf(error) }),
+      )
+  })
+}
+
+/** A worker removes the status of deleted work after its last commit. False if a status is still there after the time for that. */
+export function untilStopped({ stores, changes, config }: Services, name: string): Promise<boolean> {
+  const { statuses, configs } = stores
+  const isStopped = (): boolean =>
+    statuses.tasksOf(name).length === 0 && (configs.connectors.has(name) || !statuses.statuses.has(workId(name)))
+  return changes.until(
+    isStopped,
+    2 * config.values['task.shutdown.graceful.timeout.ms'] + (config.distributed?.['session.timeout.ms'] ?? 0),
+  )
+}

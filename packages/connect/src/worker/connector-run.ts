@@ -1,0 +1,91 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { RunningConnector } from '../api/connector.ts'
+import { parseSettings } from '../api/settings.ts'
+import type { Properties } from '../api/settings.ts'
+import type { SourceConnectorContext } from '../api/source.ts'
+import { connectorSettings } from '../config/connector-settings.ts'
+import type { RawConfig } from '../config/worker-config.ts'
+import { ConnectError } from '../data/errors.ts'
+import type { Connector } from '../plugins/plugin.ts'
+import { isTextMap } from '../storage/json.ts'
+import type { ConnectorOffsets } from '../storage/offset-state.ts'
+import { messageOf } from '../task/failure.ts'
+import { Sequence, within } from '../task/waiting.ts'
+import type { Leader } from './leader.ts'
+import { inPluginScope } from './plugin-scope.ts'
+import type { Services } from './services.ts'
+import type { Run, RunEvents } from './supervised.ts'
+
+/** A started connector. It divides its work into tasks, and has the leader store them. */
+export class ConnectorRun implements Run {
+  readonly #services: Services
+  readonly #leader: Leader
+  readonly #events: RunEvents
+  readonly #raw: RawConfig
+  readonly #plugin: Connector
+  readonly #context: SourceConnectorContext
+  readonly #stopping = new AbortController()
+  readonly #reconfigurations = new Sequence()
+  #running: Promise<RunningConnector> | undefined
+  #offsets: Promise<ConnectorOffsets> | undefined
+
+  constructor(services: Services, leader: Leader, name: string, events: RunEvents) {
+    this.#services = services
+    this.#leader = leader
+    this.#events = events
+    this.#raw = services.stores.configs.connectors.get(name)?.config ?? {}
+    const properties = services.config.resolve({ ...this.#raw, name })
+    const offsets = (): Promise<ConnectorOffsets> => (this.#offsets ??= services.stores.offsetsOf(name, properties))
+    this.#plugin = services.plugins.connectorOf(properties).plugin
+    this.#context = {
+      ...services.contextOf(properties, this.#stopping.signal),
+      raiseError: events.failed,
+      requestTaskReconfiguration: () => void this.#reconfigurations.run(() => this.#reconfigure()).catch(events.failed),
+      offset: async (partition) => await (await offsets()).get(partition),
+      offsets: async () => await (await offsets()).all(),
+    }
+  }
+
+  /** As in Kafka, a paused or stopped connector runs no code. */
+  async start(): Promise<void> {
+    const [plugin, context] = [this.#plugin, this.#context]
+    if (this.#services.stores.configs.targetOf(context.connectorName) !== 'STARTED') return
+    const config = parseSettings(plugin.settings, context.properties)
+    const taskConfigs = (maxTasks: number): Properties[] => Array.from({ length: plugin.kind === 'sink' ? maxTasks : 1 }, () => ({}))
+    this.#running = inPluginScope(context.raiseError, async () => (await plugin.start?.(config, context)) ?? { taskConfigs })
+    await this.#running
+    context.requestTaskReconfiguration()
+  }
+
+  refresh(): void {}
+
+  async stop(): Promise<void> {
+    const { world, config } = this.#services
+    const stop = async (): Promise<void> => await (await this.#running?.catch(() => undefined))?.stop?.()
+    this.#stopping.abort()
+    await within(world.clock, config.values['task.shutdown.graceful.timeout.ms'], inPluginScope(this.#events.failed, stop)).catch(
+      (error: unknown) => this.#context.log.warn('The connector has not stopped cleanly', { reason: messageOf(error) }),
+    )
+    this.#offsets?.then((offsets) => offsets[Symbol.asyncDispose]()).catch(() => undefined)
+  }
+
+  async #reconfigure(): Promise<void> {
+    const { connectorName, properties, signal, raiseError } = this.#context
+    const running = await this.#running
+    if (running === undefined || signal.aborted) return
+    const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = parseSettings(connectorSettings, properties)
+    const entries = await inPluginScope(raiseError, () => running.taskConfigs(maxTasks))
+    if (!entries.every(isTextMap)) throw new ConnectError('The values that taskConfigs() returns must be strings')
+    if (isEnforced && entries.length > maxTasks)
+      throw new ConnectError(
+        `The connector ${connectorName} has generated ${entries.length} tasks, which is greater than ${maxTasks} (tasks.max)`,
+      )
+    // The values of variables must not reach the config topic.
+    const variables = Object.fromEntries(Object.entries(this.#raw).filter(([key, value]) => value !== null && value !== properties[key]))
+    const taskClass = this.#plugin.className.replace(/(Connector)?$/, 'Task')
+    const tasks = entries.map((entry) => ({ ...this.#raw, 'task.class': taskClass, ...entry, ...variables }))
+    if (!isDeepStrictEqual(tasks, this.#services.stores.configs.connectors.get(connectorName)?.tasks))
+      await this.#leader.requestTasks(connectorName, tasks, signal)
+    this.#events.progressed()
+  }
+}

@@ -1,0 +1,27 @@
+// Every task loads the index of this package, so the worker's code is only imported when it is called.
+import type { TestConnect } from './test-kit.ts'
+import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
+
+/** Starts a worker in this process, and resolves when it has joined its group. Rejects if its configuration is invalid or the cluster cannot be reached. */
+export async function startWorker(options: WorkerOptions): Promise<ConnectWorker> {
+  return await (await import('./worker.ts')).runWorker(options)
+}
+
+/**
+ * Starts a worker for a test, with JSON without schemas as its converters. Tasks run in the test's thread.
+ *
+ *     await using kafka = await startKafka()
+ *     await using connect = await testConnect(kafka, { plugins: [weatherSource] })
+ *     await connect.run('weather', { 'connector.class': 'WeatherSource', topic: 'weather' })
+ */
+export async function testConnect(
+  kafka: { readonly bootstrapServers: string },
+  options: Partial<WorkerOptions> = {},
+): Promise<TestConnect> {
+  return await (await import('./test-kit.ts')).TestConnect.start(kafka.bootstrapServers, options)
+}
+
+/** What command line tools need besides the worker. */
+export function loadWorkerTools(): Promise<typeof import('./worker-tools.ts')> {
+  return import('./worker-tools.ts')
+}

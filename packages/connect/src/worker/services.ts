@@ -1,0 +1,95 @@
+import { Kafka } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { Conditions } from '@samsa/ports'
+import type { Logger, LoggerLevels, World } from '@samsa/ports'
+import type { PluginContext } from '../api/connector.ts'
+import type { Properties } from '../api/settings.ts'
+import { matching } from '../config/worker-config.ts'
+import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
+import { PluginCatalog } from '../plugins/catalog.ts'
+import type { Installed } from '../plugins/catalog.ts'
+import type { Connector } from '../plugins/plugin.ts'
+import { Stores } from '../storage/stores.ts'
+import { sleep, within } from '../task/waiting.ts'
+import { inPluginScope } from './plugin-scope.ts'
+import { WorkerLogs } from './worker-logs.ts'
+
+const PLUGIN_CALL_MS = 60_000
+
+/** What all parts of a worker use. */
+export class Services {
+  readonly config: WorkerConfig
+  readonly world: World
+  readonly log: Logger
+  readonly logs: WorkerLogs
+  /** Creates all clients, and closes those that remain at the end. */
+  readonly kafka: Kafka
+  readonly stores: Stores
+  readonly plugins = new PluginCatalog()
+  /** Signals each change of configurations, statuses and membership. */
+  readonly changes: Conditions
+  readonly #busy = new Map<string, Promise<unknown>>()
+
+  constructor(config: WorkerConfig, logging: LoggerLevels, world: World | undefined) {
+    this.config = config
+    this.world = world ?? createNodeWorld()
+    const { clock } = this.world
+    this.log = logging.logger('samsa.connect')
+    this.logs = new WorkerLogs(logging, clock)
+    this.kafka = new Kafka({ ...(world && { world }), logger: logging.logger('samsa.connect.client') })
+    this.stores = new Stores({ config, clock, kafka: this.kafka, log: this.log })
+    this.changes = new Conditions(clock)
+  }
+
+  /** Runs `work` after all earlier work with the same key. */
+  async exclusively<T>(key: string, work: () => Promise<T>): Promise<T> {
+    const result = (this.#busy.get(key) ?? Promise.resolve()).then(work, work)
+    this.#busy.set(key, result)
+    return await result.finally(() => this.#busy.get(key) === result && this.#busy.delete(key))
+  }
+
+  /** Undefined if this worker does not have the plugin. */
+  connectorOf(raw: RawConfig = {}): Installed<Connector> | undefined {
+    try {
+      return this.plugins.connectorOf(matching(raw, (key) => key.startsWith('connector.')))
+    } catch {
+      return undefined
+    }
+  }
+
+  /** An admin with the settings of a connector. The caller closes it. */
+  adminOf(properties: Properties): Admin {
+    return this.kafka.admin(
+      this.config.clientProperties('admin', properties, { 'client.id': `connector-adminclient-${properties['name']}` }),
+    )
+  }
+
+  contextOf(properties: Properties, signal: AbortSignal): PluginContext {
+    const { world, config, logs } = this
+    const connectorName = properties['name'] ?? ''
+    const log = logs.loggerOf(connectorName)
+    return {
+      connectorName,
+      properties,
+      world,
+      signal,
+      log,
+      kafkaProperties: config.connection,
+      sleep: (ms) => sleep(world.clock, ms, signal),
+    }
+  }
+
+  /** Runs one function of a connector, such as `validate`, with a time limit. */
+  async callPlugin<T>(properties: Properties, call: (context: PluginContext) => Promise<T>): Promise<T> {
+    const ended = new AbortController()
+    const result = new Promise<T>((resolve, reject) =>
+      inPluginScope(reject, () => void call(this.contextOf(properties, ended.signal)).then(resolve, reject)),
+    )
+    try {
+      return await within(this.world.clock, PLUGIN_CALL_MS, result, `The connector has not responded within ${PLUGIN_CALL_MS} ms`)
+    } finally {
+      ended.abort()
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import type { Clock, Logger, Timer } from '@samsa/ports'
+import type { Supervision } from '../config/worker-config.ts'
+import type { TargetState } from '../storage/config-state.ts'
+import type { State } from '../storage/status-state.ts'
+import type { Sample } from '../task/calls.ts'
+import { messageOf, traceOf } from '../task/failure.ts'
+import { Sequence } from '../task/waiting.ts'
+
+/** After an automatic restart the state stays FAILED until records move, or for this long, so that it does not flap. */
+const PROBATION_MS = 10_000
+
+/** One start of a connector or a task. */
+export interface Run {
+  readonly warnings?: ReadonlyMap<string, string>
+  /** Rejects if it cannot start. */
+  start(): Promise<void>
+  /** Follows a change of the target state or of log levels. */
+  refresh(): void
+  metrics?(): Promise<Sample[]>
+  /** Ends within a time limit, also during `start`. Never rejects. */
+  stop(): Promise<void>
+}
+
+export interface RunEvents {
+  readonly failed: (error: unknown) => void
+  /** It has done real work. */
+  readonly progressed: () => void
+}
+
+export interface Wanted {
+  /** A change of it restarts the run. */
+  readonly revision: string
+  readonly target: TargetState
+}
+
+export interface SupervisedParts {
+  readonly subject: 'task' | 'connector'
+  readonly clock: Clock
+  readonly log: Logger
+  readonly policy: () => Supervision
+  /** May throw. */
+  readonly launch: (events: RunEvents) => Run
+  readonly report: (state: State, trace?: string) => void
+}
+
+/** Keeps one connector or task as it is wanted: starts it, stops it, and restarts it after failures. At most one run exists at a time. */
+export class Supervised {
+  state: State = 'UNASSIGNED'
+  trace: string | undefined
+  run: Run | undefined
+  wanted: Wanted | undefined
+  /** All failures since this worker has the work. */
+  failureCount = 0
+  readonly #parts: SupervisedParts
+  readonly #steps = new Sequence()
+  /** Identifies the current run. The events of earlier runs are ignored. */
+  #epoch = 0
+  #failuresInRow = 0
+  #startedAtMs: number | undefined
+  #timer: Timer | undefined
+
+  constructor(parts: SupervisedParts) {
+    this.#parts = parts
+  }
+
+  /** Undefined stops the work. Resolves when the previous run has stopped, if it has to. */
+  update(wanted: Wanted | undefined): Promise<void> {
+    const isSame = wanted?.revision === this.wanted?.revision
+    this.wanted = wanted
+    // The failure of the old configuration says nothing about the new one.
+    if (!isSame) return this.state === 'FAILED' ? this.restart() : this.#replace()
+    this.run?.refresh()
+    if (this.#startedAtMs !== undefined && this.state !== 'FAILED') this.#reportHealthy()
+    return this.#steps.idle()
+  }
+
+  restart(): Promise<void> {
+    if (this.wanted !== undefined) this.#report('RESTARTING')
+    return this.#replace()
+  }
+
+  #replace(): Promise<void> {
+    const epoch = this.#end()
+    this.#failuresInRow = 0
+    return this.#steps.run(async () => this.#begin(epoch))
+  }
+
+  #end(): number {
+    const { run } = this
+    this.#timer?.cancel()
+    this.run = this.#startedAtMs = undefined
+    void this.#steps.run(async () => await run?.stop())
+    return ++this.#epoch
+  }
+
+  #begin(epoch: number): void {
+    if (epoch !== this.#epoch) return
+    if (this.wanted === undefined) return this.#report('UNASSIGNED')
+    const { clock, launch } = this.#parts
+    const failed = (error: unknown): void => (epoch === this.#epoch ? this.#fail(error) : undefined)
+    const progressed = (): void => (epoch === this.#epoch ? this.#reportHealthy() : undefined)
+    const start = async (): Promise<void> => {
+      this.run = launch({ failed, progressed })
+      await this.run.start()
+      if (epoch !== this.#epoch) return
+      this.#startedAtMs = clock.monotonicMs()
+      if (this.#failuresInRow === 0) progressed()
+      else this.#timer = clock.after(PROBATION_MS, progressed)
+    }
+    start().catch(failed)
+  }
+
+  #fail(error: unknown): void {
+    const { clock, log, subject, policy } = this.#parts
+    const { 'task.restart.backoff.ms': firstMs, 'task.restart.backoff.max.ms': longestMs, 'task.restart.max.attempts': limit } = policy()
+    if (clock.monotonicMs() - (this.#startedAtMs ?? Infinity) >= longestMs) this.#failuresInRow = 0
+    const epoch = this.#end()
+    const attempt = ++this.#failuresInRow
+    let next = `The ${subject} stays failed (task.restart.max.attempts=${limit}). Remove the cause, then run samsa connect restart.`
+    if (limit < 0 || attempt <= limit) {
+      const delayMs = Math.min(firstMs * 2 ** (attempt - 1), longestMs)
+      next = `The worker restarts the ${subject} at ${new Date(clock.nowMs() + delayMs).toISOString()} (attempt ${attempt}).`
+      this.#timer = clock.after(delayMs, () => void this.#steps.run(async () => this.#begin(epoch)))
+    }
+    this.failureCount++
+    log.error(`The ${subject} has failed`, { reason: messageOf(error), next })
+    this.#report('FAILED', `${traceOf(error)}\n${next}`)
+  }
+
+  #reportHealthy(): void {
+    const { target = 'STARTED' } = this.wanted ?? {}
+    const state = target === 'STARTED' ? 'RUNNING' : target
+    if (state !== this.state) this.#report(state)
+  }
+
+  #report(state: State, trace?: string): void {
+    const { log, subject, report } = this.#parts
+    this.state = state
+    this.trace = trace
+    if (state !== 'FAILED') log.info(`The ${subject} is ${state.toLowerCase()}`)
+    report(state, trace)
+  }
+}

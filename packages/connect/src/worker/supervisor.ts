@@ -1,0 +1,130 @@
+import type { Supervision } from '../config/worker-config.ts'
+import type { Membership } from '../group/membership.ts'
+import { CONNECTOR, parseWorkId } from '../group/work.ts'
+import type { WorkId } from '../group/work.ts'
+import type { Installed } from '../plugins/catalog.ts'
+import type { RestartRequest } from '../storage/config-state.ts'
+import type { State } from '../storage/status-state.ts'
+import { ConnectorRun } from './connector-run.ts'
+import type { Leader } from './leader.ts'
+import type { Services } from './services.ts'
+import type { StatusReporter } from './status-reporter.ts'
+import { Supervised } from './supervised.ts'
+import type { Wanted } from './supervised.ts'
+import { TaskRun } from './task-run.ts'
+import { taskSpecOf } from './task-spec.ts'
+
+/** Whether a restart request covers a connector or task in this state (KIP-745). */
+export function isRestarted({ includeTasks, onlyFailed }: RestartRequest, task: number, state: State): boolean {
+  return (task === CONNECTOR || includeTasks) && (!onlyFailed || state === 'FAILED')
+}
+
+/** Makes what runs on this worker equal to its share of the configurations. */
+export class Supervisor {
+  readonly units = new Map<WorkId, Supervised>()
+  readonly #services: Services
+  readonly #membership: Membership
+  readonly #leader: Leader
+  readonly #reporter: StatusReporter
+  #isClosed = false
+
+  constructor(services: Services, membership: Membership, leader: Leader, reporter: StatusReporter) {
+    this.#services = services
+    this.#membership = membership
+    this.#leader = leader
+    this.#reporter = reporter
+  }
+
+  /** Resolves when the work that this worker should no longer run has stopped. */
+  async reconcile(): Promise<void> {
+    const work = this.#isClosed ? new Set<WorkId>() : this.#membership.work
+    const follow = async (id: WorkId): Promise<void> => {
+      const wanted = work.has(id) ? this.#wanted(id) : undefined
+      const unit = this.units.get(id) ?? (wanted && this.#add(id))
+      const stopped = unit?.update(wanted)
+      if (unit === undefined || wanted !== undefined) return
+      await stopped
+      if (unit.wanted === undefined && this.units.get(id) === unit) this.units.delete(id)
+      // The next owner writes its status after ours.
+      await this.#reporter.flush()
+    }
+    await Promise.all(Array.from(new Set([...this.units.keys(), ...work]), follow))
+  }
+
+  restart(request: RestartRequest): void {
+    for (const [id, unit] of this.units) {
+      const { connector, task } = parseWorkId(id)
+      if (connector === request.connector && isRestarted(request, task, unit.state)) void unit.restart()
+    }
+  }
+
+  /** Restarts the work whose configuration names one of these plugins. */
+  reload(changed: readonly Installed[]): void {
+    const { plugins, stores, config } = this.#services
+    plugins.add(changed)
+    for (const [connector, stored] of stores.configs.connectors) {
+      const names = Object.entries({ ...config.properties, ...stored.config }).filter(([key]) => /\.(class|type|converter)$/.test(key))
+      if (names.some(([, name]) => plugins.named(name ?? '').some((each) => changed.includes(each))))
+        this.restart({ connector, includeTasks: true, onlyFailed: false })
+    }
+  }
+
+  /** Writes the status of running work again if another worker has overwritten it. */
+  defendStatus(id: WorkId): void {
+    const unit = this.units.get(id)
+    if (unit?.wanted !== undefined && unit.state !== 'UNASSIGNED' && this.#reporter.isOverwritten(id))
+      this.#reporter.report(id, unit.state, unit.trace)
+  }
+
+  /** The leader removes the statuses of deleted work whose worker is gone. */
+  removeOrphanedStatuses(): void {
+    const { configs, statuses } = this.#services.stores
+    if (!this.#membership.isLeader) return
+    for (const id of new Set(statuses.statuses.keys()).difference(configs.work()))
+      if (this.#membership.ownerUrl(id) === undefined) this.#reporter.remove(id)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.reconcile()
+  }
+
+  #wanted(id: WorkId): Wanted | undefined {
+    const { configs } = this.#services.stores
+    const { connector, task } = parseWorkId(id)
+    const stored = configs.connectors.get(connector)
+    const target = configs.targetOf(connector)
+    if (stored === undefined || task >= stored.tasks.length) return undefined
+    if (task === CONNECTOR) return { target, revision: `${stored.revision} ${target}` }
+    return { target: target === 'STOPPED' ? 'PAUSED' : target, revision: String(stored.tasksRevision) }
+  }
+
+  #add(id: WorkId): Supervised {
+    const services = this.#services
+    const { connector, task } = parseWorkId(id)
+    const usedTopic = (topic: string): void => this.#reporter.usedTopic(connector, task, topic)
+    const unit = new Supervised({
+      subject: task === CONNECTOR ? 'connector' : 'task',
+      clock: services.world.clock,
+      log: services.logs.loggerOf(connector, task),
+      policy: () => this.#policyOf(connector),
+      report: (state, trace) => this.#reporter.report(id, state, trace),
+      launch: (events) =>
+        task === CONNECTOR
+          ? new ConnectorRun(services, this.#leader, connector, events)
+          : new TaskRun(services, this.#leader, taskSpecOf(services, connector, task), { ...events, usedTopic }),
+    })
+    this.units.set(id, unit)
+    return unit
+  }
+
+  #policyOf(connector: string): Supervision {
+    const { config, stores } = this.#services
+    try {
+      return config.supervisionOf(config.resolve(stores.configs.connectors.get(connector)?.config ?? {}))
+    } catch {
+      // Apache's workers do not validate these keys.
+      return config.supervisionOf({})
+    }
+  }
+}

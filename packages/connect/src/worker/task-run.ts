@@ -1,0 +1,119 @@
+import type { Driver } from '../driver/driver.ts'
+import { startIsolate } from '../driver/isolation.ts'
+import type { Isolate } from '../driver/isolation.ts'
+import { SinkDriver } from '../driver/sink-driver.ts'
+import { SourceDriver } from '../driver/source-driver.ts'
+import type { DriverCalls, Sample, TaskSpec } from '../task/calls.ts'
+import { errorOf, messageOf } from '../task/failure.ts'
+import { LOG_LEVELS } from '../task/task-logger.ts'
+import { within } from '../task/waiting.ts'
+import type { Leader } from './leader.ts'
+import type { Services } from './services.ts'
+import type { Run, RunEvents } from './supervised.ts'
+import type { WorkerLogs } from './worker-logs.ts'
+
+/** A task that blocks its thread must not hold up the metrics of the others. */
+const METRICS_MS = 1000
+
+interface TaskEvents extends RunEvents {
+  readonly usedTopic: (topic: string) => void
+}
+
+/** A started task: its thread or process, and its driver. */
+export class TaskRun implements Run {
+  readonly warnings = new Map<string, string>()
+  readonly #services: Services
+  readonly #leader: Leader
+  readonly #spec: TaskSpec
+  readonly #events: TaskEvents
+  readonly #log: ReturnType<WorkerLogs['loggerOf']>
+  readonly #isolate: Isolate
+  readonly #stopping = new AbortController()
+  #driver: Driver | undefined
+  #driving: Promise<void> | undefined
+  #hasDied = false
+
+  constructor(services: Services, leader: Leader, spec: TaskSpec, events: TaskEvents) {
+    this.#services = services
+    this.#leader = leader
+    this.#spec = spec
+    this.#events = events
+    this.#log = services.logs.loggerOf(spec.connectorName, spec.taskId)
+    const limits = services.config.supervisionOf(spec.properties)
+    const hasObjects = spec.plugins.some(({ source }) => 'kind' in source)
+    this.#isolate = startIsolate(hasObjects ? { ...limits, 'task.isolation': 'none' } : limits, services.world, (reason) => {
+      this.#hasDied = true
+      this.#isolate.link.close(reason)
+      events.failed(reason)
+    })
+    this.#isolate.link.serve({
+      log: this.#log.write,
+      warning: (subject, message) => this.#warn(subject, message),
+      failed: (failure) => events.failed(errorOf(failure)),
+    } satisfies DriverCalls)
+  }
+
+  async start(): Promise<void> {
+    const { connectorName: connector, taskId: task, properties, plugins, boundary } = this.#spec
+    const { link } = this.#isolate
+    const { signal } = this.#stopping
+    const moved = (topics: readonly string[]): void => {
+      for (const topic of topics) this.#events.usedTopic(topic)
+      this.#events.progressed()
+    }
+    const parts = { services: this.#services, log: this.#log, connector, task, properties, link, moved }
+    const driver: Driver = (this.#driver = plugins[0]?.kind === 'sink' ? new SinkDriver(parts) : new SourceDriver(parts))
+    link.serve(driver)
+    this.refresh()
+    if (boundary !== undefined) await this.#leader.requestFencing(connector, signal)
+    signal.throwIfAborted()
+    await driver.prepare?.()
+    // If there are newer tasks, their fencing may have missed this producer (KIP-618). Reading them stops this run.
+    if (boundary !== undefined) await this.#services.stores.log('config').catchUp()
+    signal.throwIfAborted()
+    await link.call('start', this.#spec)
+    signal.throwIfAborted()
+    this.#driving = driver.run?.(signal).catch(this.#events.failed)
+  }
+
+  refresh(): void {
+    const { link } = this.#isolate
+    const isPaused = this.#services.stores.configs.targetOf(this.#spec.connectorName) !== 'STARTED'
+    link.notify('setLogLevel', LOG_LEVELS.find((level) => this.#log.enabled(level)) ?? 'OFF')
+    link.notify('setPaused', isPaused)
+    this.#driver?.setPaused?.(isPaused)
+  }
+
+  async metrics(): Promise<Sample[]> {
+    const ofThread = await within(this.#services.world.clock, METRICS_MS, this.#isolate.link.call('metrics')).catch(() => [])
+    return [...ofThread, ...(this.#driver?.metrics() ?? [])]
+  }
+
+  async stop(): Promise<void> {
+    const { clock } = this.#services.world
+    const { link } = this.#isolate
+    const graceMs = this.#services.config.values['task.shutdown.graceful.timeout.ms']
+    const finish = async (): Promise<void> => {
+      await this.#driving
+      await link.call('stop')
+    }
+    this.#stopping.abort()
+    // A sink has half of the time for its last put and flush, before its signal aborts.
+    const timer = clock.after(graceMs / 2, () => link.notify('abort'))
+    await within(clock, graceMs, finish(), `It was terminated after ${graceMs} ms (task.shutdown.graceful.timeout.ms)`).catch(
+      (error: unknown) => {
+        if (!this.#hasDied) this.#log.warn('The task has not stopped cleanly', { reason: messageOf(error) })
+      },
+    )
+    timer.cancel()
+    link.close(new Error('The task has ended'))
+    this.#isolate.kill()
+    await this.#driver?.release()
+  }
+
+  #warn(subject: string, message: string | undefined): void {
+    if (message === undefined) return void this.warnings.delete(subject)
+    if (this.warnings.get(subject) !== message) this.#log.warn(message)
+    this.warnings.set(subject, message)
+  }
+}

@@ -1,0 +1,50 @@
+import { parseSettings } from '../api/settings.ts'
+import type { Properties } from '../api/settings.ts'
+import { sourceSettings } from '../config/connector-settings.ts'
+import { aliasesAt, CHAINS, CONVERTERS } from '../config/plugin-validation.ts'
+import { matching } from '../config/worker-config.ts'
+import type { Installed } from '../plugins/catalog.ts'
+import type { PluginKind } from '../plugins/plugin.ts'
+import type { PluginReference, TaskSpec } from '../task/calls.ts'
+import type { Services } from './services.ts'
+
+/** All that the thread of a task needs, from the stored configurations. Throws a ConfigException. */
+export function taskSpecOf(services: Services, connectorName: string, taskId: number): TaskSpec {
+  const { config, stores } = services
+  const stored = stores.configs.connectors.get(connectorName)
+  const properties = config.resolve({ ...stored?.config, ...stored?.tasks[taskId], name: connectorName })
+  const converterKeys = matching(config.properties, (key) => CONVERTERS.some((each) => key.startsWith(each.key)))
+  const workerProperties = { 'header.converter': config.values['header.converter'], ...converterKeys }
+  const plugins = pluginsOf(services, properties, workerProperties)
+  const source = config.isExactlyOnce && plugins[0]?.kind === 'source' ? parseSettings(sourceSettings, properties) : undefined
+  return {
+    connectorName,
+    taskId,
+    properties,
+    workerProperties,
+    plugins,
+    kafkaProperties: config.connection,
+    commitIntervalMs: source?.['transaction.boundary.interval.ms'] ?? config.values['offset.flush.interval.ms'],
+    boundary: source?.['transaction.boundary'].toLowerCase(),
+  }
+}
+
+/** A missing plugin is left out. The pipeline reports it. */
+function pluginsOf({ plugins }: Services, properties: Properties, workerProperties: Properties): PluginReference[] {
+  const find = (kind: PluginKind, from: Properties, key: string, versionKey: string): PluginReference[] => {
+    const name = from[key]?.trim() ?? ''
+    const found = plugins.find([kind], name, from[versionKey])
+    return found === undefined ? [] : [referenceTo(found, name)]
+  }
+  return [
+    referenceTo(plugins.connectorOf(properties), ''),
+    ...CONVERTERS.flatMap(({ key, kind }) => find(kind, key in properties ? properties : workerProperties, key, `${key}.plugin.version`)),
+    ...CHAINS.flatMap(({ key, kind }) =>
+      aliasesAt(properties, key).flatMap((alias) => find(kind, properties, `${key}.${alias}.type`, `${key}.${alias}.plugin.version`)),
+    ),
+  ]
+}
+
+function referenceTo({ plugin, module }: Installed, name: string): PluginReference {
+  return { kind: plugin.kind, name, source: module === undefined ? plugin : { module, className: plugin.className } }
+}

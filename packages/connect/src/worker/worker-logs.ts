@@ -1,0 +1,81 @@
+import type { Clock, LogFields, Logger, LoggerLevels, LogLevel } from '@samsa/ports'
+import { CONNECTOR } from '../group/work.ts'
+import { LOG_LEVELS, loggerOver } from '../task/task-logger.ts'
+import type { WriteLine } from '../task/task-logger.ts'
+
+const KEPT_LINES = 500
+const KEPT_CONNECTORS = 1000
+const METHODS = { TRACE: 'trace', DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error', FATAL: 'error', OFF: 'error' } as const
+
+export interface ConnectorLogLine {
+  /** Counts the lines of one worker. */
+  readonly sequence: number
+  readonly atMs: number
+  readonly level: LogLevel
+  readonly message: string
+  readonly fields: LogFields
+}
+
+/** Log4j's name of a level, in any case. */
+export function logLevelNamed(name: string): LogLevel | undefined {
+  return LOG_LEVELS.find((level) => level === name.toUpperCase().replace(/^ALL$/, 'TRACE'))
+}
+
+/** The levels of the worker's loggers (KIP-495), and the recent lines of each connector. */
+export class WorkerLogs {
+  readonly #logging: LoggerLevels
+  readonly #clock: Clock
+  readonly #modifiedAtMs = new Map<string, number>()
+  readonly #recent = new Map<string, ConnectorLogLine[]>()
+  #sequence = 0
+
+  constructor(logging: LoggerLevels, clock: Clock) {
+    this.#logging = logging
+    this.#clock = clock
+  }
+
+  /** The logger `samsa.connector.NAME`, or `samsa.connector.NAME.task-N`. */
+  loggerOf(connector: string, task = CONNECTOR): Logger & { readonly write: WriteLine } {
+    const target = this.#logging.logger(`samsa.connector.${connector}${task === CONNECTOR ? '' : `.task-${task}`}`)
+    const write: WriteLine = (level, message, fields) => {
+      target[METHODS[level]](message, fields)
+      this.#keep(connector, {
+        sequence: this.#sequence++,
+        atMs: this.#clock.nowMs(),
+        level,
+        message,
+        fields: task === CONNECTOR ? fields : { task, ...fields },
+      })
+    }
+    return { ...loggerOver(target.name, (level) => target.enabled(level), write), write }
+  }
+
+  /** They outlast the connector, since its deletion may have something to report. */
+  recentLines(connector: string): readonly ConnectorLogLine[] {
+    return this.#recent.get(connector) ?? []
+  }
+
+  levels(): Map<string, { level: LogLevel; last_modified: number | null }> {
+    const sorted = [...this.#logging.levels()].sort(([a], [b]) => (a < b ? -1 : 1))
+    return new Map(sorted.map(([name, level]) => [name, { level, last_modified: this.#modifiedAtMs.get(name) ?? null }]))
+  }
+
+  /** Sets a logger and all below it. Returns the names of those that have changed. */
+  setLevel(namespace: string, level: LogLevel): string[] {
+    const isRoot = namespace.toLowerCase() === 'root'
+    if (!isRoot) this.#logging.logger(namespace)
+    const below = [...this.levels()].filter(([name]) => isRoot || `${name}.`.startsWith(`${namespace}.`))
+    const changed = below.filter(([, before]) => before.level !== level).map(([name]) => name)
+    for (const [name] of below) this.#logging.setLevel(name, level)
+    for (const name of changed) this.#modifiedAtMs.set(name, this.#clock.nowMs())
+    return changed
+  }
+
+  #keep(connector: string, line: ConnectorLogLine): void {
+    const lines = this.#recent.get(connector) ?? []
+    if (lines.push(line) > KEPT_LINES) lines.shift()
+    this.#recent.delete(connector)
+    this.#recent.set(connector, lines)
+    if (this.#recent.size > KEPT_CONNECTORS) this.#recent.delete(this.#recent.keys().next().value ?? '')
+  }
+}

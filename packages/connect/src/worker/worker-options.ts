@@ -1,0 +1,37 @@
+import type { LoggerLevels, World } from '@samsa/ports'
+import type { Properties } from '../api/settings.ts'
+import type { RawConfig } from '../config/worker-config.ts'
+import type { Plugin } from '../plugins/plugin.ts'
+import type { RestOptions } from '../rest/rest-server.ts'
+import type { ConnectorStatus } from '../rest/views.ts'
+import type { TargetState } from '../storage/config-state.ts'
+
+export interface WorkerOptions extends RestOptions {
+  readonly mode: 'standalone' | 'distributed'
+  /** The keys of Kafka's worker.properties (docs/reference/connect.md). */
+  readonly properties: Properties
+  /**
+   * Plugins besides the built-in ones and those on `plugin.path`; by default Samsa's installed connector packages. Each is the URL of a
+   * module, or an object. A task that uses an object runs in this thread.
+   */
+  readonly plugins?: readonly (Plugin | string | URL)[]
+  /** Standard error by default. */
+  readonly logging?: LoggerLevels
+  /** For a simulation, together with `task.isolation=none`. */
+  readonly world?: World
+}
+
+export interface ConnectWorker extends AsyncDisposable {
+  /** The advertised address of the REST API, without a final slash. */
+  readonly url: string
+  /** Always true in standalone mode. */
+  readonly isLeader: boolean
+  /** Resolves to the reason if the worker cannot continue. */
+  readonly failed: Promise<unknown>
+  /** Creates or changes a connector. Rejects if the configuration is invalid or this worker is not the leader. */
+  putConnector(name: string, config: RawConfig, initialState?: TargetState): Promise<void>
+  config(name: string): RawConfig | undefined
+  status(name: string): ConnectorStatus | undefined
+  /** Stops all tasks, which commit their offsets, and leaves the group. */
+  stop(): Promise<void>
+}

@@ -1,0 +1,155 @@
+import { flushCompileCache } from 'node:module'
+import { Cluster, clusterOptionsOf } from '@samsa/client'
+import { invalidValue } from '@samsa/config-value'
+import { createLogging } from '@samsa/node-runtime'
+import { CONVERTERS } from '../config/plugin-validation.ts'
+import { WorkerConfig } from '../config/worker-config.ts'
+import { GroupMembership } from '../group/group-membership.ts'
+import { soleMembership } from '../group/membership.ts'
+import type { Membership } from '../group/membership.ts'
+import { loadBuiltIn, loadLocation, locationsAt, ownLocations } from '../plugins/discovery.ts'
+import type { PluginLocation } from '../plugins/discovery.ts'
+import { watchLocation } from '../plugins/reloading.ts'
+import { advertisedUrl } from '../rest/listeners.ts'
+import { Peers } from '../rest/peers.ts'
+import { RestServer } from '../rest/rest-server.ts'
+import { connectorStatus } from '../rest/views.ts'
+import { messageOf } from '../task/failure.ts'
+import { putConnector } from './connector-changes.ts'
+import { Leader } from './leader.ts'
+import { Services } from './services.ts'
+import { StatusReporter } from './status-reporter.ts'
+import { Supervisor } from './supervisor.ts'
+import { logLevelNamed } from './worker-logs.ts'
+import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
+import type { WorkerParts } from './worker-parts.ts'
+
+export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> {
+  const services = new Services(new WorkerConfig(options.mode, options.properties), options.logging ?? createLogging(), options.world)
+  const { config, stores, changes, kafka, world, log } = services
+  await using starting = new AsyncDisposableStack()
+  starting.defer(async () => {
+    changes.close()
+    await stores.close()
+    await kafka.close()
+  })
+  const locations = await loadPlugins(services, options)
+  const rest = starting.adopt(new RestServer(services, options), (server) => server.close())
+  const url = advertisedUrl(config, await rest.listen())
+  const clusterId = await clusterIdOf(services)
+  await stores.open()
+
+  const worker = assemble(services, url, clusterId)
+  const { membership, supervisor, leader } = worker
+  starting.defer(() => membership.close())
+  starting.defer(() => supervisor.close())
+  if (config.values['plugin.reload'])
+    for (const each of locations) starting.use(watchLocation(each, world.clock, log, (plugins) => supervisor.reload(plugins)))
+  const running = follow(worker)
+  const joined = changes.until(() => membership.isSettled, Infinity)
+  await Promise.race([joined, running.then(() => joined)])
+  void leader.renewSessionKeys()
+  rest.worker = worker
+  changes.changed()
+
+  const started = starting.move()
+  let stopped: Promise<void> | undefined
+  const stop = (): Promise<void> => (stopped ??= started.disposeAsync())
+  return {
+    url,
+    stop,
+    [Symbol.asyncDispose]: stop,
+    failed: new Promise((resolve) => void running.catch(resolve)),
+    get isLeader() {
+      return membership.isLeader
+    },
+    config: (name) => stores.configs.connectors.get(name)?.config,
+    status: (name) => connectorStatus(services, name),
+    putConnector: async (name, given, initialState) =>
+      void (await putConnector(worker, name, () => ({ ...given, name }), { initialState })),
+  }
+}
+
+/** A plugin that cannot be loaded is logged and left out. Returns the locations on `plugin.path`. */
+async function loadPlugins({ config, plugins, log }: Services, options: WorkerOptions): Promise<PluginLocation[]> {
+  const skip = (path: string, error: unknown): never[] => {
+    log.error('Plugins cannot be loaded', { path, reason: messageOf(error) })
+    return []
+  }
+  const onPath = config.values['plugin.path'].flatMap((path) => {
+    try {
+      return locationsAt(path)
+    } catch (error) {
+      return skip(path, error)
+    }
+  })
+  plugins.add(await loadBuiltIn())
+  for (const location of [...(options.plugins === undefined ? ownLocations() : []), ...onPath])
+    plugins.add(await loadLocation(location).catch((error: unknown) => skip(location.path, error)))
+  for (const given of options.plugins ?? []) {
+    const isModule = typeof given === 'string' || given instanceof URL
+    plugins.add(
+      isModule ? await loadLocation({ module: String(given), version: '0.0.0' }) : [{ plugin: given, version: given.version ?? '0.0.0' }],
+    )
+  }
+  for (const { key, kind } of CONVERTERS) {
+    const name = config.values[key]
+    if (plugins.find([kind], name) === undefined) throw invalidValue(key, name, `Class ${name} could not be found.`)
+  }
+  // The threads of tasks start from this cache, which Node otherwise only writes at the end of the process.
+  flushCompileCache()
+  return onPath
+}
+
+async function clusterIdOf({ kafka, config }: Services): Promise<string> {
+  await using admin = kafka.admin(config.connection)
+  return (await admin.describeCluster()).clusterId ?? ''
+}
+
+function assemble(services: Services, url: string, clusterId: string): WorkerParts {
+  const membership = membershipOf(services, `${url}/`)
+  const peers = new Peers(services)
+  const leader = new Leader(services, membership, peers)
+  const reporter = new StatusReporter(services, membership, url.replace(/^\w+:\/\//, ''))
+  return {
+    url,
+    clusterId,
+    services,
+    membership,
+    peers,
+    leader,
+    reporter,
+    supervisor: new Supervisor(services, membership, leader, reporter),
+  }
+}
+
+function membershipOf({ config, stores, world, log, changes }: Services, url: string): Membership {
+  if (config.distributed === undefined) return soleMembership(stores.configs, url)
+  const clientId = config.properties['client.id'] ?? `connect-${new URL(url).host}`
+  const cluster = new Cluster({ ...clusterOptionsOf(world, new Map(Object.entries(config.connection))), clientId })
+  return new GroupMembership({ cluster, config: config.distributed, stores, url, log, changes })
+}
+
+/** Makes the supervisor follow the internal topics and the group. Rejects if the group refuses the worker. */
+function follow({ services: { stores, changes, logs }, membership, supervisor, leader }: WorkerParts): Promise<void> {
+  stores.configs.listener = {
+    changed() {
+      void supervisor.reconcile()
+      changes.changed()
+    },
+    restart: (request) => supervisor.restart(request),
+    logLevel(logger, name) {
+      const level = logLevelNamed(name)
+      if (level !== undefined) logs.setLevel(logger, level)
+    },
+  }
+  stores.statuses.changed = (id) => {
+    supervisor.defendStatus(id)
+    changes.changed()
+  }
+  return membership.run(async () => {
+    leader.followLeadership()
+    supervisor.removeOrphanedStatuses()
+    await supervisor.reconcile()
+  })
+}

@@ -42,6 +42,7 @@ const KNOWN_ERRORS = new Set([
   'ConfigError',
   'ConfigException',
   'ConfigProblems',
+  'ConnectError',
   'DiskError',
   'NetworkError',
   'TlsSettingsError',

@@ -3,6 +3,7 @@ import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
+import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
 import { schemas } from './schemas/command-line.ts'
 import { doctor, secure } from './security/command-line.ts'
@@ -36,6 +37,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   access(root, terminal)
   registry(root, terminal)
   schemas(root, terminal, exit)
+  connect(root, terminal, exit)
   tool(root, terminal)
   completion(root, terminal)
   return root

@@ -14,6 +14,7 @@ import { REGISTRY_PORT, takenPort } from '../start/ports.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { ClusterGuard } from './cluster-guard.ts'
+import { authenticationMethod } from './login-method.ts'
 import { RegistryFile } from './registry-file.ts'
 
 export interface StandaloneOptions extends ConnectionOptions {
@@ -46,9 +47,11 @@ export async function startStandalone(world: World, log: Logger, options: Standa
     port: options.port ?? port,
   }
 
-  const method = authenticationMethod(file, client, host, isHttps)
+  const method = authenticationMethod(file, client, isHttps)
+  if (method === undefined && !isLoopback(host))
+    throw new CommandError('Without logins the registry listens only on loopback. To open it to everyone, set authentication.method=NONE')
   if (method === 'BASIC' && !isHttps && !isLoopback(host)) warn('Passwords reach the registry unencrypted: use https in listeners')
-  const guard = method === 'NONE' ? undefined : new ClusterGuard({ cluster, log, usesCertificates: method === 'SSL' }, file)
+  const guard = (method ?? 'NONE') === 'NONE' ? undefined : new ClusterGuard({ cluster, log, usesCertificates: method === 'SSL' }, file)
   const { network } = isHttps ? worldWithTls(world, listenerTls(file, method === 'SSL'), warn) : world
   const settings = file.settings()
   for (const key of file.unread) log.warn('A configuration has no effect', { key })
@@ -65,25 +68,6 @@ async function clientOf(file: RegistryFile, options: ConnectionOptions): Promise
   const inFile = file.clientProperties()
   const bootstrapServer = options.bootstrapServer ?? inFile['bootstrap.servers']?.replaceAll(/\w+:\/\//g, '')
   return new Map(Object.entries({ 'client.id': 'samsa-registry', ...inFile, ...(await clientProperties({ ...options, bootstrapServer })) }))
-}
-
-/** By default clients log in as the registry does, so that it does not lend its own permissions to everyone. */
-function authenticationMethod(
-  file: RegistryFile,
-  client: ReadonlyMap<string, string>,
-  host: string,
-  isHttps: boolean,
-): 'NONE' | 'BASIC' | 'SSL' {
-  const usesSasl = /^\s*SASL/i.test(client.get('security.protocol') ?? '')
-  const hasCertificate = client.has('ssl.keystore.location') || client.has('ssl.keystore.key')
-  const method = file.oneOf('authentication.method', ['NONE', 'BASIC', 'SSL']) ?? (usesSasl ? 'BASIC' : hasCertificate ? 'SSL' : undefined)
-  if (method === undefined && !isLoopback(host))
-    throw new CommandError('Without logins the registry listens only on loopback. To open it to everyone, set authentication.method=NONE')
-  if (method === 'BASIC' && !usesSasl)
-    throw new CommandError('authentication.method=BASIC checks passwords at the cluster, so it needs a connection with SASL')
-  if (method === 'SSL' && !isHttps)
-    throw new CommandError('Logins with certificates need https in listeners. For no logins, set authentication.method=NONE')
-  return method ?? 'NONE'
 }
 
 function listenerTls(file: RegistryFile, usesCertificates: boolean): Parameters<typeof worldWithTls>[1] {

@@ -1,8 +1,9 @@
-import { SaslSettings, tlsSettingsOf } from '@samsa/auth'
+import { tlsSettingsOf } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { RegistryError, SchemaRegistryClient } from '@samsa/serde'
 import { clientProperties } from '../connection.ts'
+import { inheritedLogin, usesTls } from '../http-login.ts'
 import { REGISTRY_PORT } from '../start/ports.ts'
 import { CommandError } from '../terminal.ts'
 import { messageOf } from '../words.ts'
@@ -17,20 +18,13 @@ export interface SchemasOptions {
 export async function registryClient(options: SchemasOptions): Promise<SchemaRegistryClient> {
   const file = new Map(Object.entries(await clientProperties(options)))
   const world = createNodeWorld()
-  const usesTls = /SSL\s*$/i.test(file.get('security.protocol') ?? '')
-  const url = options.registry ?? file.get('schema.registry.url') ?? `${usesTls ? 'https' : 'http'}://127.0.0.1:${REGISTRY_PORT}`
+  const url = options.registry ?? file.get('schema.registry.url') ?? `${usesTls(file) ? 'https' : 'http'}://127.0.0.1:${REGISTRY_PORT}`
   try {
-    const mechanism = file.get('sasl.mechanism') ?? ''
-    const sasl = new SaslSettings({ mechanism, textOf: (key) => file.get(key), sections: ['KafkaClient'], disk: world.disk })
-    const [username, password] = [sasl.text('sasl.username', 'username'), sasl.text('sasl.password', 'password')]
-    // A password that the cluster gets only through TLS is never sent without it.
-    const inherits = username !== undefined && password !== undefined && !url.includes('@') && !(usesTls && /http:/i.test(url))
-    const basicAuth = inherits ? { username, password } : undefined
     const tls = tlsSettingsOf(sslConfigOf(file), world.disk)
     return new SchemaRegistryClient({
       url,
       world,
-      basicAuth,
+      basicAuth: inheritedLogin(file, url, world),
       bearerToken: file.get('bearer.auth.token'),
       tls: /https:/i.test(url) ? tls : undefined,
     })

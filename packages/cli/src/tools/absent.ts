@@ -1,5 +1,4 @@
 const SHARE_CONSUMER = 'it needs a share consumer, which the client does not have yet. kafka-share-groups is available'
-const CONNECT = 'Connect does not exist yet'
 
 /** Kafka's scripts that are missing here, each with the reason. */
 export const absent: { readonly [name: string]: string } = {
@@ -8,9 +7,6 @@ export const absent: { readonly [name: string]: string } = {
   'kafka-verifiable-share-consumer': SHARE_CONSUMER,
   'kafka-jmx': "it needs a Java virtual machine. A node's metrics are at http://…/metrics (docs/reference/metrics.md)",
   'kafka-run-class': 'it runs Java classes. kafka-server-start runs a node',
-  'connect-standalone': CONNECT,
-  'connect-distributed': CONNECT,
-  'connect-plugin-path': CONNECT,
   'connect-mirror-maker': 'MirrorMaker does not exist yet',
   trogdor: "Kafka's test framework needs Java's clients. kafka-verifiable-producer and kafka-verifiable-consumer are available",
 }

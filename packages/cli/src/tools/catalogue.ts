@@ -8,9 +8,21 @@ interface CatalogueEntry {
 
 /** Kafka's tools by the names of their scripts. The code of a tool is loaded when it runs. */
 export const catalogue: { readonly [name: string]: CatalogueEntry } = {
+  'connect-distributed': {
+    summary: 'run a worker of a Connect cluster',
+    load: async () => (await import('./connect/worker-tools.ts')).distributed,
+  },
   'connect-internal-topics': {
     summary: 'create the internal topics of a Connect cluster',
     load: async () => (await import('./connect/internal-topics.ts')).internalTopics,
+  },
+  'connect-plugin-path': {
+    summary: 'list the plugins of Connect',
+    load: async () => (await import('./connect/plugin-path.ts')).pluginPath,
+  },
+  'connect-standalone': {
+    summary: 'run connectors in one Connect worker',
+    load: async () => (await import('./connect/worker-tools.ts')).standalone,
   },
   'kafka-acls': {
     summary: 'list, add and remove access control lists',

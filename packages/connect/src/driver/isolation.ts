@@ -9,7 +9,7 @@ import { Link } from '../task/link.ts'
 import { TaskHost } from '../task/task-host.ts'
 import { sleep } from '../task/waiting.ts'
 
-const ENTRY = new URL(import.meta.url.endsWith('.ts') ? '../task/connect-task.ts' : './connect-task.js', import.meta.url)
+const ENTRY = new URL(import.meta.resolve('../task/connect-task.ts'))
 const NODE_FLAGS = ['--disable-warning=ExperimentalWarning']
 const YOUNG_GENERATION_MB = 24
 const MEMORY_CHECK_MS = 100

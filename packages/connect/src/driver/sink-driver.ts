@@ -65,7 +65,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     const topics = aliasesAt(properties, 'topics')
     this.#consumer.subscribe(topics.length > 0 ? topics : wholeMatch(properties['topics.regex']?.trim() ?? ''), {
       assigned: (partitions) => this.#open(partitions),
-      revoked: (partitions) => this.#commit(partitions).finally(() => this.#close(partitions)),
+      revoked: (partitions) => this.#revoke(partitions),
       lost: (partitions) => this.#close(partitions),
     })
     this.#scheduleCommit()
@@ -195,6 +195,14 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     this.#earlySeeks.clear()
     this.seek(seeks)
     await this.#parts.link.call('open', partitions)
+  }
+
+  async #revoke(partitions: readonly TopicPartition[]): Promise<void> {
+    try {
+      await this.#commit(partitions)
+    } finally {
+      await this.#close(partitions)
+    }
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {

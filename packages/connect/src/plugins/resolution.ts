@@ -1,6 +1,6 @@
 import { registerHooks } from 'node:module'
 
-const API_URL = new URL(import.meta.url.endsWith('.ts') ? '../index.ts' : './connect.js', import.meta.url).href
+const API_URL = import.meta.resolve('@samsa/connect')
 const RELOAD = /\?reload=\d+$/
 
 let isRegistered = false

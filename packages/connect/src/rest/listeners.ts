@@ -31,7 +31,7 @@ export function parseListener(key: string, text: string, mayBeOpen: boolean): En
   return { scheme: scheme.toLowerCase(), host: host === '' && !mayBeOpen ? '127.0.0.1' : host, port: Number(port) }
 }
 
-export function urlOf({ scheme, host, port }: Endpoint): string {
+function urlOf({ scheme, host, port }: Endpoint): string {
   const name = WILDCARDS.includes(host) ? hostname() : host
   return `${scheme}://${name.includes(':') ? `[${name}]` : name}:${port}`
 }

@@ -1,11 +1,9 @@
-import { spawn } from 'node:child_process'
-import { mkdirSync, openSync } from 'node:fs'
-import { join } from 'node:path'
 import { processTerminal } from '../../process-terminal.ts'
 import { CommandError } from '../../terminal.ts'
 import { KAFKA_VERSION, parseJopt, usageAndExit } from '../options/jopt.ts'
 import type { JoptSpec } from '../options/jopt-option.ts'
-import type { Tool, ToolIo } from '../tool-io.ts'
+import type { Tool } from '../tool-io.ts'
+import { startDaemon } from './daemon.ts'
 
 const OPTIONS: readonly JoptSpec[] = [
   {
@@ -22,7 +20,7 @@ export const serverStart: Tool = async (io, args) => {
     io.out('USAGE: kafka-server-start [-daemon] server.properties [--override property=value]*\n')
     return 1
   }
-  if (args[0] === '-daemon') return startDaemon(io, args.slice(1))
+  if (args[0] === '-daemon') return startDaemon(io, 'kafka-server-start', 'kafkaServer.out', args.slice(1))
   if (args.includes('--help')) usageAndExit(io, OPTIONS, 'USAGE: java [options] kafka.Kafka server.properties [--override property=value]*')
   if (args.includes('--version')) {
     io.out(`${KAFKA_VERSION}\n`)
@@ -39,18 +37,4 @@ export const serverStart: Tool = async (io, args) => {
     io.err(`${error.message}\n`)
     return 1
   }
-}
-
-/** Starts the node in a separate process with its output in `$LOG_DIR/kafkaServer.out`. */
-function startDaemon(io: ToolIo, args: readonly string[]): number {
-  const directory = process.env['LOG_DIR'] ?? 'logs'
-  mkdirSync(directory, { recursive: true })
-  const output = openSync(join(directory, 'kafkaServer.out'), 'a')
-  const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? '', 'tool', 'kafka-server-start', ...args], {
-    detached: true,
-    stdio: ['ignore', output, output],
-  })
-  child.on('error', (error) => io.err(`${error.message}\n`))
-  child.unref()
-  return 0
 }

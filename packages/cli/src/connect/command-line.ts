@@ -1,0 +1,77 @@
+import { Option } from 'commander'
+import type { Command } from 'commander'
+import { bootstrap, collect, integer, integerFrom, outputOption } from '../options.ts'
+import type { Terminal } from '../terminal.ts'
+
+/** `samsa connect`. All commands but `start` and `logs` also work with Apache Connect. */
+export function connect(root: Command, terminal: Terminal, exit: (code: number) => void): void {
+  const command = root.command('connect').description('run a Connect worker; deploy, watch and repair connectors')
+  const deployment = () => import('./deployment.ts')
+  const reports = () => import('./reports.ts')
+  const operations = () => import('./operations.ts')
+  bootstrap(command.command('start'))
+    .description('run a worker for any Kafka cluster, by default on 127.0.0.1:8083; workers of one group share the work')
+    .option('-g, --group <id>', 'the group of the workers, and the start of the names of their topics', 'connect')
+    .option('-p, --port <port>', 'the port on loopback; 0 selects a free one', integerFrom(0, 65_535))
+    .option('-c, --config <file>', "a worker's properties (docs/reference/connect.md)")
+    .option('--override <key=value...>', 'set a configuration key; this overrides the file', collect, [])
+    .option('--plugins <path>', 'a file or package with plugins, or a folder of them; can be repeated', collect)
+    .option('--watch', 'restart connectors when the code of their plugins changes')
+    .action(async (options) => await (await import('./run-worker.ts')).startCommand(terminal, options))
+  withFiles(verb(command, 'plan', 'validate connector files and show what apply would change')).action(async (paths, options) =>
+    exit(await (await deployment()).plan(terminal, paths, options)),
+  )
+  withFiles(verb(command, 'apply', 'create and change connectors if all files are valid, and wait until they run'))
+    .option('--wait <seconds>', 'how long to wait; 0 does not wait', integer, 30)
+    .action(async (paths, options) => exit(await (await deployment()).apply(terminal, paths, options)))
+  verb(command, 'status', 'show connectors and tasks with their failures and warnings; the exit code is 1 if one has failed')
+    .argument('[name...]')
+    .addOption(outputOption())
+    .action(async (names, options) => exit(await (await reports()).status(terminal, names, options)))
+  verb(command, 'logs', 'print the recent log lines of a connector and its tasks, from all workers')
+    .argument('<name>')
+    .option('-t, --task <id>', 'only this task', integer)
+    .option('-f, --follow', 'keep printing new lines')
+    .action(async (name, options) => await (await reports()).logs(terminal, name, options))
+  verb(command, 'plugins', 'list the plugins of the worker, or describe the keys of one')
+    .argument('[class]')
+    .addOption(outputOption())
+    .action(async (name, options) => await (await reports()).plugins(terminal, name, options))
+  verb(command, 'restart', 'restart a connector and its tasks')
+    .argument('<name>')
+    .addOption(new Option('-t, --task <id>', 'only this task').argParser(integer).conflicts('failed'))
+    .option('--failed', 'only what has failed')
+    .action(async (name, options) => await (await operations()).restart(terminal, name, options))
+  verb(command, 'offsets', 'print the offsets of a connector as JSON, or change them; a change stops the connector for a moment')
+    .argument('<name>')
+    .addOption(new Option('--set <file>', 'store the offsets of this file, which has the printed form').conflicts('reset'))
+    .option('--reset', 'remove all offsets, so that the connector starts from the beginning')
+    .action(async (name, options) => await (await operations()).offsets(terminal, name, options))
+  const changes = [
+    ['pause', 'hold the records of a connector; its tasks stay assigned'],
+    ['stop', 'end the tasks of a connector and keep its configuration'],
+    ['resume', 'continue a paused or stopped connector'],
+    ['delete', 'delete a connector; its offsets remain'],
+  ] as const
+  for (const [change, description] of changes) {
+    verb(command, change, description)
+      .argument('<name>')
+      .action(async (name, options) => await (await operations()).change(terminal, change, name, options))
+  }
+}
+
+function verb(parent: Command, name: string, description: string): Command {
+  return parent
+    .command(name)
+    .description(description)
+    .addOption(
+      new Option('-u, --url <url>', 'any worker; by default connect.url in the client file, or http://127.0.0.1:8083').env('CONNECT_URL'),
+    )
+    .addOption(new Option('--command-config <file>', 'a client file with the certificates and the password').env('SAMSA_COMMAND_CONFIG'))
+}
+
+function withFiles(command: Command): Command {
+  return command
+    .argument('<path...>', '.properties and .json files with one connector each, or their folders')
+    .option('--prune', 'delete the connectors that have no file')
+}

@@ -1,0 +1,124 @@
+import type { Diagnostics, StateInfo } from '@samsa/connect'
+import { textLine } from '@samsa/node-runtime'
+import { printRows } from '../commands/output.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { ConnectClient, connectorPath } from './connect-client.ts'
+import type { ConnectOptions } from './connect-client.ts'
+
+type Printing = ConnectOptions & { readonly output: string }
+
+/** A connector, or with `task` one of its tasks. */
+interface Row {
+  readonly connector: string
+  readonly task: number | null
+  readonly state: string
+  readonly worker: string | null
+  /** Since the task has started. */
+  readonly records: number | null
+  readonly lag: number | null
+  readonly trace: string | null
+  readonly warnings: readonly string[]
+}
+
+/** `samsa connect status`. The exit code is 1 if something has failed. */
+export async function status(terminal: Terminal, names: readonly string[], options: Printing): Promise<number> {
+  const client = await ConnectClient.open(options)
+  const all = await client.get<string[]>('/connectors')
+  const unknown = names.find((name) => !all.includes(name))
+  if (unknown !== undefined) throw new CommandError(`There is no connector ${unknown}`)
+  const rows = (await Promise.all((names.length > 0 ? names : all.sort()).map((name) => rowsOf(client, name)))).flat()
+  if (options.output === 'json') await terminal.out(`${JSON.stringify(rows)}\n`)
+  else if (rows.length === 0) terminal.err('There are no connectors. samsa connect apply FILE creates one.\n')
+  else {
+    const columns = ['connector', 'task', 'state', 'worker', 'records', 'lag'] as const
+    await printRows(
+      terminal,
+      options.output,
+      columns,
+      rows.map((row) => columns.map((column) => row[column])),
+    )
+    await terminal.out(rows.map(remarksOf).join(''))
+  }
+  return Number(rows.some(({ state }) => state === 'FAILED'))
+}
+
+async function rowsOf(client: ConnectClient, connector: string): Promise<Row[]> {
+  const [found, workers] = await Promise.all([client.status(connector), client.diagnostics(connector)])
+  const rowOf = (task: number | null, info: StateInfo | undefined): Row => {
+    const { metrics = [], warnings = [], error } = workers.find((each) => each.worker_id === info?.worker_id) ?? {}
+    const metric = (...names: string[]): number | null =>
+      metrics.find(({ name, labels }) => names.includes(name) && labels['task'] === String(task))?.value ?? null
+    return {
+      connector,
+      task,
+      state: info?.state ?? 'UNASSIGNED',
+      worker: info?.worker_id ?? null,
+      records: metric('source-record-write-total', 'sink-record-send-total'),
+      lag: metric('sink-record-lag-max'),
+      trace: info?.trace ?? null,
+      warnings:
+        error === undefined
+          ? warnings.filter((each) => each.task === task).map(({ message }) => message)
+          : [`Its worker does not answer: ${error}`],
+    }
+  }
+  return [rowOf(null, found?.connector), ...(found?.tasks ?? []).map((task) => rowOf(task.id, task))]
+}
+
+/** The trace without its stack frames, and the warnings. */
+function remarksOf({ connector, task, trace, warnings }: Row): string {
+  const lines = [
+    ...(trace?.split('\n').filter((line) => !/^\s+(at |\.\.\. )|^$/.test(line)) ?? []),
+    ...warnings.map((text) => `Warning: ${text}`),
+  ]
+  return lines.length === 0 ? '' : `\n${connector}${task === null ? '' : `, task ${task}`}:\n${lines.map((line) => `  ${line}\n`).join('')}`
+}
+
+/** `samsa connect logs`. */
+export async function logs(
+  terminal: Terminal,
+  name: string,
+  options: ConnectOptions & { readonly task?: number; readonly follow?: boolean },
+): Promise<void> {
+  const client = await ConnectClient.open(options)
+  /** The last printed line of each worker. Sequence numbers start again when a worker does. */
+  const printed = new Map<string, Diagnostics['logs'][number] | undefined>()
+  for (;;) {
+    const workers = await client.get<Diagnostics[]>(connectorPath(name, '/diagnostics'))
+    const lines = workers.flatMap(({ worker_id: worker, logs: recent, error }) => {
+      const last = printed.get(worker)
+      if (error !== undefined && !printed.has(worker)) terminal.err(`The worker ${worker} does not answer: ${error}\n`)
+      printed.set(worker, recent.at(-1) ?? last)
+      return recent
+        .filter(({ sequence, atMs }) => last === undefined || sequence > last.sequence || atMs > last.atMs)
+        .map((line) => ({ ...line, logger: worker }))
+    })
+    const wanted = lines.filter(({ fields }) => options.task === undefined || fields['task'] === options.task)
+    await terminal.out(
+      wanted
+        .sort((a, b) => a.atMs - b.atMs)
+        .map(textLine)
+        .join(''),
+    )
+    if (options.follow === true) await client.pause()
+    else if (lines.length > 0) return
+    else throw new CommandError(`No worker has log lines of a connector ${name}`)
+  }
+}
+
+/** `samsa connect plugins`. */
+export async function plugins(terminal: Terminal, name: string | undefined, options: Printing): Promise<void> {
+  const client = await ConnectClient.open(options)
+  const path = name === undefined ? '?connectorsOnly=false' : `/${encodeURIComponent(name)}/config`
+  const found = await client.get<Record<string, string | null>[]>(`/connector-plugins${path}`)
+  const columns = name === undefined ? ['type', 'version', 'class'] : ['name', 'type', 'default', 'documentation']
+  const cell = (each: (typeof found)[number], column: string): string | null =>
+    (column === 'default' ? (each['required'] ? '(required)' : each['default_value']) : each[column]) ?? null
+  await printRows(
+    terminal,
+    options.output,
+    columns,
+    found.map((each) => columns.map((column) => cell(each, column))),
+  )
+}

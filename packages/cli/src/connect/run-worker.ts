@@ -1,0 +1,96 @@
+import { loadWorkerTools, startWorker } from '@samsa/connect'
+import type { ConnectWorker, Properties, WorkerOptions } from '@samsa/connect'
+import { createLogging } from '@samsa/node-runtime'
+import { clientProperties } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { Interrupted, stopInOwnTime, unlessInterrupted } from '../interruption.ts'
+import { readProperties } from '../properties-file.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { messageOf } from '../words.ts'
+import { readConnectorFiles } from './connector-files.ts'
+import { restLogins } from './rest-logins.ts'
+
+type Io = Pick<Terminal, 'err' | 'interrupted'>
+
+export interface StartOptions extends ConnectionOptions {
+  readonly group: string
+  readonly port?: number
+  readonly config?: string
+  readonly override: readonly string[]
+  readonly plugins?: readonly string[]
+  readonly watch?: boolean
+}
+
+/** `connect-standalone` and `connect-distributed`. Returns the exit code. */
+export async function workerOfFile(io: Io, mode: WorkerOptions['mode'], path: string, connectorFiles: readonly string[]): Promise<number> {
+  let failureCode = 2
+  try {
+    await serve(io, { mode, properties: Object.fromEntries(readProperties(path)) }, async (worker) => {
+      failureCode = 3
+      for (const { name, config, initialState } of await readConnectorFiles(connectorFiles))
+        await worker.putConnector(name, config, initialState === 'RUNNING' ? 'STARTED' : initialState)
+      failureCode = 2
+    })
+    return 0
+  } catch (error) {
+    if (error instanceof Interrupted) throw error
+    io.err(`${messageOf(error)}\n`)
+    return failureCode
+  }
+}
+
+/** `samsa connect start`: a distributed worker that needs no file. */
+export async function startCommand(terminal: Terminal, options: StartOptions): Promise<void> {
+  const { port, plugins, watch, config } = options
+  const inFile = Object.fromEntries(config === undefined ? [] : readProperties(config))
+  const given: Properties = {
+    ...inFile,
+    ...(await clientProperties({ ...options, bootstrapServer: options.bootstrapServer ?? inFile['bootstrap.servers'] })),
+    ...(port !== undefined && { listeners: `http://127.0.0.1:${port}` }),
+    ...(plugins !== undefined && { 'plugin.path': plugins.join(',') }),
+    ...(watch === true && { 'plugin.reload': 'true' }),
+    ...Object.fromEntries(options.override.map(keyAndValue)),
+  }
+  await serve(terminal, { mode: 'distributed', properties: { ...defaultsOf(given['group.id'] ?? options.group), ...given } })
+}
+
+function defaultsOf(group: string): Properties {
+  return {
+    'group.id': group,
+    'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
+    'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+    'offset.flush.interval.ms': '5000',
+    'config.storage.topic': `${group}-configs`,
+    'config.storage.replication.factor': '-1',
+    'offset.storage.topic': `${group}-offsets`,
+    'offset.storage.replication.factor': '-1',
+    'status.storage.topic': `${group}-status`,
+    'status.storage.replication.factor': '-1',
+  }
+}
+
+function keyAndValue(override: string): [string, string] {
+  const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(override) ?? []
+  if (key === undefined) throw new CommandError(`--override takes key=value, not ${override}`)
+  return [key, value]
+}
+
+async function serve({ interrupted }: Io, options: WorkerOptions, started?: (worker: ConnectWorker) => Promise<void>): Promise<void> {
+  const logging = createLogging()
+  const log = logging.logger('samsa.connect')
+  const { blameConnector } = await loadWorkerTools()
+  const uncaught = (error: unknown): void => {
+    if (blameConnector(error)) return
+    log.error('The worker ends because of an unexpected error', { error })
+    process.exit(1)
+  }
+  process.on('uncaughtException', uncaught).on('unhandledRejection', uncaught)
+  stopInOwnTime()
+  const starting = restLogins(options, log).then((logins) => startWorker({ ...options, ...logins, logging }))
+  await using worker = await unlessInterrupted(interrupted, starting)
+  await started?.(worker)
+  log.info('Kafka Connect started', { url: worker.url, mode: options.mode })
+  const failure = await unlessInterrupted(interrupted, worker.failed).catch(() => undefined)
+  if (failure !== undefined) throw failure
+}

@@ -1,0 +1,18 @@
+import { spawn } from 'node:child_process'
+import { mkdirSync, openSync } from 'node:fs'
+import { join } from 'node:path'
+import type { ToolIo } from '../tool-io.ts'
+
+/** Starts a tool in a separate process with its output in a file of `$LOG_DIR`. */
+export function startDaemon(io: ToolIo, tool: string, outputFile: string, args: readonly string[]): number {
+  const directory = process.env['LOG_DIR'] ?? 'logs'
+  mkdirSync(directory, { recursive: true })
+  const output = openSync(join(directory, outputFile), 'a')
+  const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? '', 'tool', tool, ...args], {
+    detached: true,
+    stdio: ['ignore', output, output],
+  })
+  child.on('error', (error) => io.err(`${error.message}\n`))
+  child.unref()
+  return 0
+}

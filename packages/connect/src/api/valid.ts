@@ -9,6 +9,15 @@ export const valid = {
   oneOfIgnoringCase,
   listOf,
   nonEmpty: nonEmptyString,
+  /** An absolute HTTP or HTTPS address, or a list of them. */
+  httpUrl: {
+    text: 'an http:// or https:// URL',
+    check(name, { value, text }) {
+      const urls: readonly unknown[] = Array.isArray(value) ? value : [text]
+      if (urls.length === 0 || !urls.every((url) => /^https?:$/.test(URL.parse(String(url))?.protocol ?? '')))
+        throw invalidValue(name, text, 'Expected a URL that starts with http:// or https://')
+    },
+  } satisfies Validator,
   /** Your own rule. `text` describes the allowed values; `problemOf` returns what is wrong with a value, or undefined. */
   that(text: string, problemOf: (value: string) => string | undefined): Validator {
     return {

@@ -9,5 +9,8 @@ import type { SinkTaskContext } from './sink.ts'
 export function refuseRecord({ reportError }: Pick<SinkTaskContext, 'reportError'>, record: SinkRecord, error: unknown): void {
   if (!(error instanceof DataError)) throw error
   if (reportError !== undefined) return reportError(record, error)
-  throw new DataError(`Cannot write the record of ${record.originalTopic}-${record.originalPartition} at offset ${record.offset}: ${error.message}`, { cause: error })
+  throw new DataError(
+    `Cannot write the record of ${record.originalTopic}-${record.originalPartition} at offset ${record.offset}: ${error.message}`,
+    { cause: error },
+  )
 }

@@ -1,0 +1,64 @@
+import { ConnectError, RetriableError } from '@samsa/connect'
+import type { Bucket } from './bucket.ts'
+
+/** The offsets of a Kafka partition that are uploaded together. `end` is exclusive. */
+export interface Range {
+  readonly start: number
+  readonly end: number
+  /** The wall clock when the first record arrived. */
+  readonly openedMs: number
+}
+
+/** A task does not learn whether a commit succeeded, so it keeps some ranges before the offset that it last offered. */
+const KEPT_RANGES = 200
+
+/**
+ * The latest ranges of one Kafka partition, as an object in the bucket. A range is stored before its records are uploaded. A task that receives
+ * the records again divides them in the same way, and so replaces each object with an equal one.
+ */
+export class Journal {
+  readonly #bucket: Bucket
+  readonly #key: string
+  #ranges: readonly Range[] = []
+  #etag: string | null = null
+
+  constructor(bucket: Bucket, key: string) {
+    this.#bucket = bucket
+    this.#key = key
+  }
+
+  async load(): Promise<void> {
+    const stored = await this.#bucket.get(this.#key)
+    if (stored === undefined) return
+    this.#etag = stored.etag
+    this.#ranges = stored.text.split('\n').map((line) => {
+      const [, start, end, openedMs] = /^(\d+) (\d+) (\d+)$/.exec(line) ?? []
+      if (start === undefined)
+        throw new ConnectError(`The journal ${this.#key} is damaged. Delete it to continue; records can then repeat.`)
+      return { start: Number(start), end: Number(end), openedMs: Number(openedMs) }
+    })
+  }
+
+  /** The range that contains `offset`, or else the next one. */
+  from(offset: number): Range | undefined {
+    return this.#ranges.find(({ end }) => end > offset)
+  }
+
+  /** Stores the ranges that are new. Throws if another task has written the journal since `load`. */
+  async add(ranges: readonly Range[], offeredOffset: number): Promise<void> {
+    const added = ranges.filter(({ start }) => (this.from(start)?.start ?? Infinity) > start)
+    if (added.length === 0) return
+    const all = [...this.#ranges, ...added].toSorted((a, b) => a.start - b.start)
+    const kept = all.slice(Math.max(0, all.findIndex(({ end }) => end > offeredOffset) - KEPT_RANGES))
+    const text = kept.map(({ start, end, openedMs }) => `${start} ${end} ${openedMs}`).join('\n')
+    try {
+      this.#etag = await this.#bucket.put(this.#key, Buffer.from(text), this.#etag)
+    } catch (error) {
+      // An earlier attempt may have succeeded without a response.
+      const stored = error instanceof RetriableError ? undefined : await this.#bucket.get(this.#key)
+      if (stored?.text !== text) throw error
+      this.#etag = stored.etag
+    }
+    this.#ranges = kept
+  }
+}

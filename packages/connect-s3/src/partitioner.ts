@@ -1,0 +1,60 @@
+import { asMap, DataError, Struct, unsized } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
+import { shortName } from './settings.ts'
+import type { S3Config } from './settings.ts'
+import { timePath } from './time-path.ts'
+
+const DAY = "'year'=YYYY/'month'=MM/'day'=dd"
+
+/** Chooses the folder of a record. Its methods throw DataError for a record that lacks a field. */
+export class Partitioner {
+  readonly #config: S3Config
+  readonly #fields: readonly string[] = []
+  /** Only present if folders depend on time. */
+  readonly folderAt: ((timeMs: number) => string) | undefined
+
+  constructor(config: S3Config) {
+    this.#config = config
+    const name = shortName(config['partitioner.class'])
+    if (name === 'field') this.#fields = config['partition.field.name']
+    if (name === 'daily') this.folderAt = timePath(DAY, 86_400_000, config.timezone)
+    if (name === 'hourly') this.folderAt = timePath(`${DAY}/'hour'=HH`, 3_600_000, config.timezone)
+    if (name === 'timebased') this.folderAt = timePath(config['path.format'], config['partition.duration.ms'], config.timezone)
+  }
+
+  timeOf(record: SinkRecord, wallClockMs: number): number {
+    const { 'timestamp.extractor': extractor, 'timestamp.field': field } = this.#config
+    if (extractor === 'Wallclock') return wallClockMs
+    const timeMs = extractor === 'Record' ? record.timestamp : milliseconds(valueAt(record.value, field))
+    if (timeMs !== undefined && Math.abs(timeMs) < 8e15) return timeMs
+    throw new DataError(extractor === 'Record' ? 'The record has no valid timestamp' : `The field ${field} does not hold a time`)
+  }
+
+  folderOf(record: SinkRecord, wallClockMs: number): string {
+    if (this.folderAt !== undefined) return this.folderAt(this.timeOf(record, wallClockMs))
+    if (this.#fields.length === 0) return `partition=${record.partition}`
+    return this.#fields.map((field) => `${field}=${folderText(field, valueAt(record.value, field))}`).join('/')
+  }
+}
+
+function valueAt(root: Value, path: string): Value {
+  return unsized(
+    path.split('.').reduce((value, name) => (value instanceof Struct ? value.get(name) : (asMap(value)?.get(name) ?? null)), root),
+  )
+}
+
+function milliseconds(value: Value): number | undefined {
+  // Without a zone, Date.parse would use that of the machine.
+  if (typeof value === 'string')
+    return /^\d{4}-\d\d-\d\d/.test(value) ? Date.parse(/[T ][\d:.]+$/.test(value) ? `${value}Z` : value) : undefined
+  return value instanceof Date || typeof value === 'number' || typeof value === 'bigint' ? Number(value) : undefined
+}
+
+/** Escapes as Hive does, so that a value cannot add a folder. */
+function folderText(field: string, value: Value): string {
+  if (typeof value === 'object' && value !== null)
+    throw new DataError(`The field ${field} must be text, a number or a boolean to name a folder`)
+  return String(value)
+    .toWellFormed()
+    .replaceAll(/[\p{Cc}"#%/:=?\\]/gu, encodeURIComponent)
+}

@@ -1,0 +1,189 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { ConnectError, parseSettings, RetriableError, Schema, Struct } from '@samsa/connect'
+import type { Properties, SinkRecord, Value } from '@samsa/connect'
+import { present, Prng } from '@samsa/stdx'
+import type { Bucket } from './bucket.ts'
+import { problemsOf, settings } from './settings.ts'
+import { S3SinkTask } from './task.ts'
+
+const partition = { topic: 't', partition: 0 }
+const configOf = (properties: Properties) => parseSettings(settings, { 's3.bucket.name': 'b', ...properties })
+
+function record(offset: number, value: Value, timestamp = 0): SinkRecord {
+  const valueSchema = value instanceof Struct ? value.schema : null
+  return {
+    ...partition,
+    originalTopic: 't',
+    originalPartition: 0,
+    offset,
+    timestamp,
+    key: `k${offset}`,
+    keySchema: null,
+    value,
+    valueSchema,
+    headers: [],
+  }
+}
+
+/** A bucket that can fail before and after a write. The suite `connect-s3` uses a real server. */
+class Store implements Bucket {
+  readonly objects = new Map<string, string>()
+  nowMs = 0
+  fault = (): void => {}
+
+  async get(key: string) {
+    this.fault()
+    const text = this.objects.get(key)
+    return text === undefined ? undefined : { text, etag: text }
+  }
+
+  async put(key: string, body: Uint8Array, replaces?: string | null) {
+    this.fault()
+    const [text, old = null] = [Buffer.from(body).toString(), this.objects.get(key)]
+    if (replaces === undefined) assert.equal(text, old ?? text, `${key} has changed`)
+    else if (replaces !== old) throw new ConnectError('fenced')
+    this.objects.set(key, text)
+    this.fault()
+    return text
+  }
+
+  close(): void {}
+
+  data(): Record<string, string> {
+    return Object.fromEntries(this.objects.entries().filter(([key]) => !key.includes('_journal')))
+  }
+
+  task(properties: Properties, reportError?: (record: SinkRecord) => void): S3SinkTask {
+    const context = {
+      connectorName: 'c',
+      requestCommit() {},
+      timeout() {},
+      warning() {},
+      reportError,
+      world: { clock: { nowMs: () => this.nowMs } },
+    }
+    const task = new S3SinkTask(configOf(properties), context, this)
+    task.open([partition])
+    return task
+  }
+}
+
+for (const partitioner of ['default', 'field', 'hourly'])
+  test(`each record is stored once through crashes, outages and a second task: ${partitioner}`, async () => {
+    const properties = {
+      'partitioner.class': partitioner,
+      'partition.field.name': 'kind',
+      'flush.size': '9',
+      'rotate.schedule.interval.ms': '2000000',
+      's3.buffer.max.bytes': '120',
+    }
+    const records = Array.from({ length: 60 }, (_, id) => record(id * 2, { id, kind: id % 3 }))
+    for (let seed = 0; seed < 15; seed++) {
+      const [random, store] = [new Prng(seed), new Store()]
+      store.fault = () => {
+        if (random.chance(0.08)) throw random.chance(0.5) ? new RetriableError('outage') : new ConnectError('crash')
+      }
+      let committed = 0
+      const start = () => ({ task: store.task(properties), next: committed })
+      const runners = [start(), start()]
+      for (let step = 0; committed < records.length; step++) {
+        assert.ok(step < 2000, `seed ${seed} makes no progress`)
+        store.nowMs += random.below(1_000_000)
+        const runner = present(random.pick(runners), 'a task')
+        const delivered = records.slice(runner.next, runner.next + random.below(12))
+        try {
+          await runner.task.put(delivered)
+          runner.next += delivered.length
+        } catch (error) {
+          if (!(error instanceof ConnectError)) throw error
+          if (!(error instanceof RetriableError)) Object.assign(runner, start())
+        }
+        const [safe] = runner.task.preCommit([{ ...partition, offset: runner.next * 2 }])
+        if (safe !== undefined && random.chance(0.3)) committed = safe.offset / 2
+      }
+      const ids = Object.values(store.data()).flatMap((text) =>
+        text
+          .trim()
+          .split('\n')
+          .map((line) => JSON.parse(line).id),
+      )
+      assert.deepEqual(
+        ids.toSorted((a, b) => a - b),
+        [...records.keys()],
+        `seed ${seed}`,
+      )
+    }
+  })
+
+test('partitioners name folders', async () => {
+  const timeMs = Date.parse('2024-12-30T20:10:00Z')
+  const cases: [Properties, string][] = [
+    [{}, 'partition=0'],
+    [
+      { 'partitioner.class': 'io.confluent.connect.storage.partitioner.FieldPartitioner', 'partition.field.name': 'path,a.b' },
+      'path=x%2Fy/a.b=true',
+    ],
+    [{ 'partitioner.class': 'daily' }, 'year=1970/month=01/day=01'],
+    [{ 'partitioner.class': 'hourly', 'timestamp.extractor': 'Record', timezone: 'Asia/Kolkata' }, 'year=2024/month=12/day=31/hour=01'],
+    [
+      {
+        'partitioner.class': 'timebased',
+        'timestamp.extractor': 'RecordField',
+        'path.format': "'at'=yyMMdd/H-mm",
+        'partition.duration.ms': '900000',
+        timezone: 'America/New_York',
+      },
+      'at=240701/8-15',
+    ],
+  ]
+  for (const [properties, folder] of cases) {
+    const store = new Store()
+    await store
+      .task({ ...properties, 'flush.size': '1' })
+      .put([record(7, { path: 'x/y', a: { b: true }, timestamp: '2024-07-01T12:29:00' }, timeMs)])
+    assert.deepEqual(Object.keys(store.data()), [`topics/t/${folder}/t+0+0000000007.json`])
+  }
+})
+
+test('rotates by the time of records, and stores keys and tombstones', async () => {
+  const store = new Store()
+  const task = store.task({
+    'topics.dir': '',
+    'rotate.interval.ms': '10',
+    'timestamp.extractor': 'Record',
+    'store.kafka.keys': 'true',
+    'keys.format.class': 'json',
+    'behavior.on.null.values': 'write',
+  })
+  await task.put([record(0, 'a', 100), record(1, null, 109), record(2, 'c', 110)])
+  assert.deepEqual(store.data(), {
+    't/partition=0/t+0+0000000000.json': '"a"\nnull\n',
+    't/partition=0/t+0+0000000000.keys.json': '"k0"\n"k1"\n',
+  })
+  assert.deepEqual(task.preCommit([{ ...partition, offset: 3 }]), [{ ...partition, offset: 2 }])
+})
+
+for (const format of ['avro', 'parquet'])
+  test(`${format}: a new schema starts an object, and unfit records are reported`, async () => {
+    const row = (schema: Schema, value: Value) => new Struct(Schema.struct({ id: schema }), [value])
+    const values = [row(Schema.int32(), 1), row(Schema.int32(), 'x'), null, 'no schema', row(Schema.int32(), 2), row(Schema.string(), 'y')]
+    const store = new Store()
+    const reported: number[] = []
+    await store
+      .task({ 'format.class': format, 'flush.size': '3' }, ({ offset }) => reported.push(offset))
+      .put(values.map((value, offset) => record(offset, value)))
+    assert.deepEqual(reported, [1, 2, 3])
+    assert.deepEqual(
+      Object.keys(store.data()).map((key) => /(\d)\./.exec(key)?.[1]),
+      ['0', '5'],
+    )
+  })
+
+test('errors name what is wrong', async () => {
+  await assert.rejects(new Store().task({}).put([record(4, null)]), /t-0 at offset 4.*behavior.on.null.values/)
+  assert.throws(() => configOf({ 'format.class': 'csv' }), /one of: json, avro/)
+  assert.throws(() => configOf({ 'path.format': 'year=YYYY' }), /e is not supported/)
+  assert.throws(() => configOf({ timezone: 'Mars' }), /time zone/)
+  assert.deepEqual(Object.keys(problemsOf(configOf({ 'partitioner.class': 'timebased' }))), ['partition.duration.ms', 'path.format'])
+})

@@ -103,6 +103,17 @@ export const protocPython = async (): Promise<string> => {
   return program
 }
 
+/** A Python that reads Parquet and Avro files. */
+export const lakePython = async (): Promise<string> => {
+  const venv = join(cacheDir, 'lake-venv')
+  if (!existsSync(join(venv, 'bin/fastavro'))) {
+    const packages = ['pyarrow==27.0.0', 'fastavro==1.14.0', 'cramjam==2.15.0', 'backports.zstd==1.9.0']
+    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
+    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
+  }
+  return join(venv, 'bin/python')
+}
+
 /** A Python with Confluent's serializers and protoc. */
 export const serializersPython = async (): Promise<string> => {
   const venv = join(cacheDir, 'serializers-venv')

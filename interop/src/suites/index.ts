@@ -18,6 +18,7 @@ import { librdkafkaTests } from './client-tests/librdkafka.ts'
 import { saramaTests } from './client-tests/sarama.ts'
 import { clientTrouble } from './client-trouble.ts'
 import { clusterGuideSuites } from './cluster-guide.ts'
+import { connectorSuites } from './connectors/index.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
 import { files } from './files.ts'
@@ -132,6 +133,7 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   realInput,
+  ...connectorSuites,
   serializers,
   avroValues,
   registryJudge,

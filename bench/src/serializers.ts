@@ -53,6 +53,10 @@ const confluent = (await confluentRequire())('@confluentinc/schemaregistry')
 await using kafka = await startKafka({ registry: true })
 const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
 const client = new confluent.SchemaRegistryClient({ baseURLs: [kafka.registryUrl] })
+const avro = await schemaSerializer(registry, orderSchemas.Avro)(order, { topic: 'Avro', isKey: false, headers: [] })
+assert.ok(avro !== null)
+using java = await startJava(avro.subarray(5), 'plain')
+using tunedJava = await startJava(avro.subarray(5), 'tuned')
 
 console.log(
   "| records/s | bytes | Samsa | Confluent | ratio | Java's Avro, plain | ratio | Java's Avro, tuned | ratio |\n|---|---|---|---|---|---|---|---|---|",
@@ -73,8 +77,6 @@ for (const [format, schema] of Object.entries(orderSchemas)) {
     ...(format === 'Protobuf' && { registry: reader.fileRegistry }),
   })
   assert.deepEqual(await writer.serialize(format, theirValue), bytes)
-  using java = format === 'Avro' ? await startJava(bytes.subarray(5), 'plain') : undefined
-  using tunedJava = java && (await startJava(bytes.subarray(5), 'tuned'))
 
   const operations = {
     serialize: [() => serialize(value, context), () => writer.serialize(format, theirValue)],
@@ -85,8 +87,8 @@ for (const [format, schema] of Object.entries(orderSchemas)) {
     for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
       const turn = {
         samsa: await rate(ours),
-        java: (await java?.turn(operation)) ?? 0,
-        tunedJava: (await tunedJava?.turn(operation)) ?? 0,
+        java: await java.turn(operation),
+        tunedJava: await tunedJava.turn(operation),
         confluent: await rate(theirs),
       }
       if (round >= 0) turns.push(turn)
@@ -94,7 +96,7 @@ for (const [format, schema] of Object.entries(orderSchemas)) {
     const speed = (side: Side): string => figure(median(turns.map((turn) => turn[side])))
     const compared = (side: Side): string => `${speed(side)} | ${median(turns.map((turn) => turn.samsa / turn[side])).toFixed(2)}`
     console.log(
-      `| ${format}, ${operation} | ${bytes.length} | ${speed('samsa')} | ${compared('confluent')} | ${java ? `${compared('java')} | ${compared('tunedJava')}` : '| | |'} |`,
+      `| ${format}, ${operation} | ${bytes.length} | ${speed('samsa')} | ${compared('confluent')} | ${compared('java')} | ${compared('tunedJava')} |`,
     )
   }
 }

@@ -1,7 +1,7 @@
 // Avro's binary encoding (Avro 1.12, "Binary Encoding").
 import type { AvroEnum, AvroField, AvroPrimitive, AvroRecord, AvroType } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
-import { fastWrite } from './avro-fast-paths.ts'
+import { fastAvroWrite } from './fast-paths.ts'
 import { conversionOf } from './avro-logical.ts'
 import { unionWriter } from './avro-union.ts'
 import type { Write } from './byte-writer.ts'
@@ -61,7 +61,7 @@ export function avroEncoder(root: AvroType, logicalTypes: boolean): Write {
 function recordWriter({ fields }: AvroRecord, compile: (type: AvroType) => Write): Write {
   const writes = fields.map((field) => withDefault(field, compile(field.type)))
   const statements = fields.map(
-    ({ name, type }, index) => `member = ${propertyOfValue(name)}; ${fastWrite(type, `field = ${index}; write${index}(writer, member)`)}`,
+    ({ name, type }, index) => `member = ${propertyOfValue(name)}; ${fastAvroWrite(type, `field = ${index}; write${index}(writer, member)`)}`,
   )
   return generate(
     { asObject, within, fields, ...numbered('write', writes) },

@@ -88,6 +88,10 @@ export class ByteReader {
   varint32(): number {
     const { bytes, end } = this
     let { at } = this
+    if (at < end && (bytes[at] as number) < 0x80) {
+      this.#high = 0
+      return bytes[this.at++] as number
+    }
     let low = 0
     let high = 0
     for (let shift = 0; ; shift += 7) {

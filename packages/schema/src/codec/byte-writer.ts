@@ -125,10 +125,14 @@ export class ByteWriter {
     const mark = this.length
     write(this, value)
     const size = this.length - mark
-    const extra = size < 0x80 ? 0 : Math.floor((31 - Math.clz32(size)) / 7)
+    if (size < 0x80) {
+      this.bytes[this.at - size - 1] = size
+      return
+    }
+    const extra = Math.floor((31 - Math.clz32(size)) / 7)
     // With these 5 bytes `uint32` does not change the slab while the position is in front of the value.
     const bytes = this.#reserve(5)
-    if (extra > 0) bytes.copyWithin(this.#start + mark + extra, this.#start + mark, this.at)
+    bytes.copyWithin(this.#start + mark + extra, this.#start + mark, this.at)
     this.length = mark - 1
     this.uint32(size)
     this.at += size

@@ -13,6 +13,8 @@ interface FieldReader {
   readonly wireTypes: readonly number[]
   readonly add: (reader: ByteReader, state: never, tag: number) => unknown
   readonly finish: (reader: ByteReader, state: never) => unknown
+  /** The state is the value, so `finish` is called only for an absent field. */
+  readonly isScalar?: true
 }
 
 export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): Read {
@@ -48,9 +50,10 @@ function messageReader(fields: readonly ProtoField[], readers: readonly FieldRea
     cases.push(`${readers[index]?.wireTypes.map((wireType) => `case ${tagOf(field, wireType)}:`).join(' ')}
       field = ${index}
       ${chosen === undefined ? '' : `if (${chosen} !== ${index}) { ${chosen} = ${index}; ${state} = undefined }`}
-      ${state} = add${index}(reader, ${state}, tag)
+      ${state} = add${index}(reader, ${state}, tag) ?? ${state}
       break`)
-    const value = `(field = ${index}, finish${index}(reader, ${state}${field.cardinality === 'required' ? ' ?? failMissing()' : ''}))`
+    const finished = `(field = ${index}, finish${index}(reader, ${state}${field.cardinality === 'required' ? ' ?? failMissing()' : ''}))`
+    const value = readers[index]?.isScalar === true ? `${state} ?? ${finished}` : finished
     const name = literal(field.name)
     const assignment = field.name === '__proto__' ? `setOwn(value, ${name}, ${value})` : `value[${name}] = ${value}`
     if (field.cardinality !== 'optional') always.push(`${propertyKey(field.name)}: ${value}`)
@@ -66,7 +69,9 @@ function messageReader(fields: readonly ProtoField[], readers: readonly FieldRea
       try {
         while (reader.at < reader.end) {
           field = -1
-          const tag = reader.uint32()
+          let tag = reader.bytes[reader.at]
+          if (tag < 0x80) reader.at++
+          else tag = reader.uint32()
           switch (tag) {
             ${cases.join('\n')}
             default: skipUnknown(reader, tag, fields)
@@ -97,8 +102,9 @@ function skipUnknown(reader: ByteReader, tag: number, fields: readonly ProtoFiel
 function singleScalar({ wireType, zero, read }: Scalar): FieldReader {
   return {
     wireTypes: [wireType],
-    add: (reader, previous: unknown) => read(reader) ?? previous,
-    finish: (_reader, value: unknown) => value ?? zero,
+    add: read,
+    finish: () => zero,
+    isScalar: true,
   }
 }
 

@@ -2,6 +2,7 @@
 import { isBytes, nearestName } from '@samsa/stdx'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import type { Write } from './byte-writer.ts'
+import { fastProtobufWrite } from './fast-paths.ts'
 import { compileOnce, generate, literal, numbered, propertyOfValue } from './generated-code.ts'
 import { isMessage, mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import { asArray, asObject } from './value-checks.ts'
@@ -52,13 +53,14 @@ function messageWriter({ name: messageName, fields }: ProtoMessage, writes: read
   }
   const failOneof = (first: number): never =>
     fail(`${names[first]} is set too, and the oneof ${fields[first]?.oneof} allows only one field`)
-  const statements = fields.map(({ name, oneof, cardinality }, index) => {
+  const statements = fields.map((field, index) => {
+    const { name, oneof, cardinality } = field
     const chosen = oneof === undefined ? undefined : `oneof${oneofs.indexOf(oneof)}`
     return `field = ${index}
       member = ${propertyOfValue(name)}
       if (${cardinality === 'required' ? 'true' : 'member !== undefined && member !== null'}) {
         ${chosen === undefined ? '' : `${chosen} = ${chosen} === undefined ? ${index} : failOneof(${chosen})`}
-        write${index}(writer, member)
+        ${fastProtobufWrite(field, `write${index}(writer, member)`)}
       }`
   })
   return generate(

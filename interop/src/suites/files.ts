@@ -1,7 +1,7 @@
 // The directory: Apache's tools read ours, Apache Kafka starts on ours and appends, we start on its own and append.
 import { readFileSync, readdirSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { sleep } from '../harness/children.ts'
 import { BrokerNode } from '../harness/nodes.ts'
@@ -189,6 +189,8 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
           .join('\n'),
       )
     }
+    // Samsa leaves such a file if it is killed between the roll of a compacted segment and its flush.
+    if (first === 'samsa') writeFileSync(join(partition, '00000000000000000000.unflushed'), '')
     for (const [round, target] of [second, first].entries()) {
       node = await BrokerNode.prepare(target, { dir })
       await node.start()

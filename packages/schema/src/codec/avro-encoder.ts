@@ -61,7 +61,8 @@ export function avroEncoder(root: AvroType, logicalTypes: boolean): Write {
 function recordWriter({ fields }: AvroRecord, compile: (type: AvroType) => Write): Write {
   const writes = fields.map((field) => withDefault(field, compile(field.type)))
   const statements = fields.map(
-    ({ name, type }, index) => `member = ${propertyOfValue(name)}; ${fastAvroWrite(type, `field = ${index}; write${index}(writer, member)`)}`,
+    ({ name, type }, index) =>
+      `member = ${propertyOfValue(name)}; ${fastAvroWrite(type, `field = ${index}; write${index}(writer, member)`)}`,
   )
   return generate(
     { asObject, within, fields, ...numbered('write', writes) },

@@ -1,0 +1,67 @@
+import { ConfigException, setting } from '@samsa/connect'
+
+/** `prefer` uses TLS if the server has it. Only the last two check the server's certificate. */
+type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
+
+export interface Login {
+  readonly url: string
+  readonly user: string | null
+  readonly password: string | null
+}
+
+export interface ServerAddress {
+  readonly product: 'postgresql' | 'mysql'
+  readonly login: { readonly host: string; readonly port: number; readonly database: string; readonly user: string; readonly password: string }
+  readonly tlsMode: TlsMode
+  /** The paths of PEM files. */
+  readonly tlsFiles: Readonly<Record<'ca' | 'cert' | 'key', string | undefined>>
+  /** PostgreSQL's `search_path`. */
+  readonly schema: string | undefined
+}
+
+const FORMS = 'jdbc:postgresql://HOST/DATABASE, jdbc:mariadb://HOST/DATABASE, jdbc:mysql://HOST/DATABASE or jdbc:sqlite:FILE'
+
+/** The spellings of the three JDBC drivers. */
+const tlsModes: readonly (readonly [TlsMode, ...string[]])[] = [['disable', 'disabled', 'false'], ['prefer', 'preferred', 'allow'], ['require', 'required', 'trust'], ['verify-ca', 'verify_ca'], ['verify-full', 'verify_identity', 'true', '']]
+const tlsParameters = new Set(['ssl', 'usessl', 'sslmode', 'sslrootcert', 'serversslcert', 'sslcert', 'sslkey'])
+
+export const connectionSettings = {
+  'connection.url': setting.string({
+    doc: `${FORMS}. Parameters: user, password, currentSchema, sslmode, and the PEM files sslrootcert, sslcert and sslkey.`,
+    importance: 'HIGH',
+    valid: { text: 'a JDBC URL', check: (_name, { text }) => void addressOf({ url: text ?? '', user: null, password: null }) },
+  }),
+  'connection.user': setting.string({ default: null, doc: 'The user of the database.', importance: 'HIGH' }),
+  'connection.password': setting.password({ default: null, doc: 'The password of that user.', importance: 'HIGH' }),
+}
+
+/** The message never quotes the URL, which can hold a password. */
+function invalid(reason: string): never {
+  throw new ConfigException(`Invalid value for configuration connection.url: ${reason}`)
+}
+
+export function addressOf({ url: text, user, password }: Login): ServerAddress | { readonly product: 'sqlite'; readonly file: string } {
+  const file = /^jdbc:sqlite:(?:file:)?([^?]+)/.exec(text)?.[1]
+  if (file !== undefined) return { product: 'sqlite', file }
+  const url = /^jdbc:(postgresql|mariadb|mysql):\/\/[^,@/?]+($|[/?])/.test(text) ? URL.parse(text.slice('jdbc:'.length)) : null
+  if (url === null || /%(?![\da-f]{2})/i.test(url.pathname)) return invalid(`expected ${FORMS}, with one host`)
+  const parameters = new Map(Array.from(url.searchParams, ([name, value]) => [name.toLowerCase(), value]))
+  // Parameters that tune a Java driver can be ignored, but not those that secure the connection.
+  const unknown = [...parameters.keys()].find((name) => /ssl|tls|certificate|store|channelbinding|gssenc/.test(name) && !tlsParameters.has(name))
+  if (unknown !== undefined) invalid(`the parameter ${unknown} is not supported; use sslmode, sslrootcert, sslcert and sslkey`)
+  const mode = parameters.get('sslmode') ?? parameters.get('ssl') ?? parameters.get('usessl') ?? 'prefer'
+  const product = url.protocol === 'postgresql:' ? 'postgresql' : 'mysql'
+  return {
+    product,
+    login: {
+      host: url.hostname.replace(/^\[|]$/g, ''),
+      port: Number(url.port || (product === 'postgresql' ? 5432 : 3306)),
+      database: decodeURIComponent(url.pathname.slice(1)),
+      user: user ?? parameters.get('user') ?? '',
+      password: password ?? parameters.get('password') ?? '',
+    },
+    tlsMode: tlsModes.find((names) => names.includes(mode.toLowerCase()))?.[0] ?? invalid(`sslmode must be one of ${tlsModes.map(([name]) => name).join(', ')}`),
+    tlsFiles: { ca: parameters.get('sslrootcert') ?? parameters.get('serversslcert'), cert: parameters.get('sslcert'), key: parameters.get('sslkey') },
+    schema: parameters.get('currentschema'),
+  }
+}

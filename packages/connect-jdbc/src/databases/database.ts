@@ -1,0 +1,91 @@
+import type { Decimal } from '@samsa/connect'
+
+/** A value on its way to or from a database. Dates and times are text in ISO order; an instant is in UTC. */
+export type Cell = null | string | number | bigint | boolean | Uint8Array | Decimal | readonly Cell[]
+export type Row = readonly Cell[]
+
+/** What a source reads. `timestamp` has no time zone, and `instant` has one. */
+export type BasicKind = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64' | 'boolean' | 'string' | 'bytes' | 'decimal' | 'date' | 'time' | 'timestamp' | 'instant'
+
+/** What a sink writes. A database without such a type stores text. */
+export type Kind = BasicKind | 'json' | 'uuid' | 'xml' | 'zonedTime' | 'interval' | 'bits' | 'point' | 'array'
+
+export interface SqlType<K extends Kind = Kind> {
+  readonly kind: K
+  /** The digits of a decimal, or the number of bits. */
+  readonly precision?: number | undefined
+  /** Undefined for a decimal whose values each have their own. */
+  readonly scale?: number | undefined
+  readonly items?: SqlType
+}
+
+/** Such as `['public', 'orders']`, without quotes. */
+export type TableName = readonly string[]
+
+export interface Column {
+  readonly name: string
+  /** The database's name of the type, without a length. */
+  readonly type: string
+  readonly nullable: boolean
+  readonly autoIncrement: boolean
+}
+
+/** One operation for many rows. Each row has the cells of `keys`, then those of `values`. */
+export interface Write {
+  readonly operation: 'insert' | 'upsert' | 'update' | 'delete'
+  readonly table: TableName
+  readonly keys: readonly Column[]
+  readonly values: readonly Column[]
+  readonly rows: readonly Row[]
+}
+
+export interface ResultColumn extends SqlType<BasicKind> {
+  readonly name: string
+}
+
+export interface Page {
+  readonly columns: readonly ResultColumn[]
+  readonly rows: readonly Row[]
+}
+
+/** One connection, with the SQL dialect of its server. Methods reject with DatabaseError. */
+export interface Database {
+  /** Whether a table's name without quotes means its lower case. */
+  readonly foldsNames: boolean
+  /** An expression for the server's time, as an instant. */
+  readonly now: string
+  readonly quote: (name: string) => string
+  /** A constant for the default of a column. */
+  literal(cell: Cell, type: SqlType): string
+  typeName(type: SqlType, isKey: boolean): string
+  /** Makes an expression for a timestamp comparable. */
+  timestamp(expression: string): string
+  query(sql: string): Promise<readonly Row[]>
+  /** Streams a result in at least one page. The connection does nothing else until the last one. */
+  pages(sql: string, pageRows: number): AsyncIterableIterator<Page>
+  /** For an update, returns how many rows it has found. */
+  write(write: Write): Promise<number>
+  /** Empty if the table does not exist. */
+  columns(table: TableName): Promise<Column[]>
+  /** Without those of the system. */
+  tables(): Promise<{ name: TableName; isView: boolean }[]>
+  /** Also ends a running query. Never rejects. */
+  close(): Promise<void>
+}
+
+/** `transient`: a new connection may succeed. `row`: the database refuses a value. */
+export type Fault = 'transient' | 'row' | 'other'
+
+export class DatabaseError extends Error {
+  override readonly name = 'DatabaseError'
+  readonly fault: Fault
+
+  constructor(fault: Fault, cause: Error & { readonly code?: unknown }) {
+    super(cause.message || String(cause.code), { cause })
+    this.fault = fault
+  }
+}
+
+export function hasFault(error: unknown, fault: Fault): error is DatabaseError {
+  return error instanceof DatabaseError && error.fault === fault
+}

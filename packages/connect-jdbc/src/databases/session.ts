@@ -1,0 +1,72 @@
+import type { PluginContext } from '@samsa/connect'
+import { addressOf } from './address.ts'
+import type { Login } from './address.ts'
+import { hasFault } from './database.ts'
+import type { Database } from './database.ts'
+
+export interface SessionOptions extends Login {
+  readonly retries: number
+  readonly retryDelayMs: number
+  /** A source must not create a missing SQLite file. */
+  readonly readOnly: boolean
+}
+
+/** A connection that is opened when it is needed, and again after it has failed. */
+export class Session implements AsyncDisposable {
+  readonly #options: SessionOptions
+  readonly #context: PluginContext
+  #database: Database | undefined
+
+  constructor(options: SessionOptions, context: PluginContext) {
+    this.#options = options
+    this.#context = context
+  }
+
+  /** Runs `work`, and repeats it on a new connection after a transient fault. */
+  async run<T>(work: (database: Database) => Promise<T>): Promise<T> {
+    const { log, sleep, signal } = this.#context
+    const { retries, retryDelayMs } = this.#options
+    for (let attempt = 0; ; attempt++) {
+      const wasOpen = this.#database !== undefined
+      try {
+        return await work((this.#database ??= await this.#open()))
+      } catch (error) {
+        if (!hasFault(error, 'transient')) throw error
+        await this.close()
+        if (attempt >= retries || signal.aborted) throw error
+        log.warn('A request to the database failed and is repeated', { reason: error.message, retriesLeft: retries - attempt })
+        // Servers close idle connections, which is no reason to wait.
+        if (!wasOpen) await sleep(retryDelayMs)
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    const database = this.#database
+    this.#database = undefined
+    await database?.close()
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+return this.close()
+}
+
+async #open(): Promise<Database> {
+    const address = addressOf(this.#options)
+    if (address.product === 'sqlite') return (await import('./sqlite.ts')).openSqlite(address.file, this.#options.readOnly)
+    if (address.product === 'mysql') return (await import('./mysql.ts')).openMysql(address)
+    return (await import('./postgresql.ts')).openPostgresql(address)
+  }
+}
+
+export async function inTransaction(database: Database, work: () => Promise<void>): Promise<void> {
+  await database.query('BEGIN')
+  try {
+    await work()
+    await database.query('COMMIT')
+  } catch (error) {
+    // This only fails if the transaction or its connection has ended already.
+    await database.query('ROLLBACK').catch(() => {})
+    throw error
+  }
+}

@@ -1,0 +1,51 @@
+import type { Database, Row, Write } from '../databases/database.ts'
+import { jsonOf } from '../databases/sql.ts'
+import type { Change } from './changes.ts'
+import type { Target } from './tables.ts'
+
+/** Applies changes with the result that they have in order, usually in two statements: the deletes, then the last row of each key. */
+export async function applyChanges(database: Database, target: Target, operation: Write['operation'], changes: readonly Change[]): Promise<void> {
+  const deleted = new Map<unknown, Row>()
+  const written = new Map<unknown, Row>()
+  const write = async (each: Write): Promise<number> => {
+    if (each.rows.length === 0) return 0
+    if (each.operation !== 'update' || each.values.length > 0) return await database.write(each)
+    // An UPDATE needs a column to set.
+    return await database.write({ ...each, values: each.keys, rows: each.rows.map((row) => [...row, ...row]) })
+  }
+  const flush = async (): Promise<void> => {
+    await write({ ...target, operation: 'delete', values: [], rows: [...deleted.values()] })
+    await write({ ...target, operation, rows: [...written.values()] })
+    deleted.clear()
+    written.clear()
+  }
+  if (operation === 'insert' && changes.every(({ kind }) => kind === 'write')) {
+    await write({ ...target, operation, rows: changes.map(({ row }) => row) })
+    return
+  }
+  for (const { kind, row, unchanged } of changes) {
+    const key = keyOf(row, target.keys.length)
+    // The database has to see a second insert of a key, so that it refuses it.
+    if (unchanged !== undefined || (kind === 'write' && operation === 'insert' && written.has(key))) await flush()
+    if (unchanged !== undefined && (await write(partialUpdate(target, row, unchanged))) > 0) continue
+    written.delete(key)
+    if (kind === 'delete') deleted.set(key, row)
+    else written.set(key, row)
+  }
+  await flush()
+}
+
+/** The same key can be a number in one version of a schema and a bigint in the next. */
+function keyOf(row: Row, keyCount: number): string {
+  return keyCount === 1 && typeof row[0] !== 'object' ? String(row[0]) : jsonOf(row.slice(0, keyCount))
+}
+
+function partialUpdate({ table, keys, values }: Target, row: Row, unchanged: readonly number[]): Write {
+  return {
+    operation: 'update',
+    table,
+    keys,
+    values: values.filter((_column, index) => !unchanged.includes(keys.length + index)),
+    rows: [row.filter((_cell, index) => !unchanged.includes(index))],
+  }
+}

@@ -1,0 +1,122 @@
+import { DataError, fieldOf, isList, perSchema, Struct } from '@samsa/connect'
+import type { Schema, SinkRecord, StructSchema, Value } from '@samsa/connect'
+import type { Cell, Row } from '../databases/database.ts'
+import { cellOf } from './field-types.ts'
+import { layoutOf } from './layout.ts'
+import type { Layout } from './layout.ts'
+import type { SinkOptions } from './settings.ts'
+
+const MAX_TOPICS = 10_000
+const MAX_LAYOUTS = 16
+
+/** What one record does to one row. */
+export interface Change {
+  readonly kind: 'write' | 'delete'
+  readonly record: SinkRecord
+  readonly table: string
+  readonly layout: Layout
+  /** A delete has only the cells of the key. */
+  readonly row: Row
+  /** The positions of cells whose value the event does not have. They are null in `row`. */
+  readonly unchanged: readonly number[] | undefined
+}
+
+interface Truncation {
+  readonly kind: 'truncate'
+  readonly table: string
+}
+
+interface Topic {
+  readonly table: string
+  readonly isRouted: boolean
+  layouts: { readonly keys: Schema | string | null; readonly rowSchema: StructSchema | undefined; readonly layout: Layout }[]
+}
+
+const roleOf = perSchema((schema: StructSchema) => {
+  if (/^io\.debezium\..*\.(SchemaChangeValue|Heartbeat|TransactionMetadataValue)$/.test(schema.name ?? '')) return 'metadata'
+  return fieldOf(schema, 'op') && ['before', 'after'].every((name) => fieldOf(schema, name)?.schema.type === 'struct') ? 'event' : 'row'
+})
+
+/** Interprets plain records, tombstones and Debezium's change events. */
+export class ChangeReader {
+  readonly #options: SinkOptions
+  readonly #placeholderBytes: Buffer
+  readonly #topics = new Map<string, Topic>()
+
+  constructor(options: SinkOptions) {
+    this.#options = options
+    this.#placeholderBytes = Buffer.from(options.placeholder)
+  }
+
+  /** Returns undefined for a record that changes nothing. Throws DataError. */
+  read(record: SinkRecord): Change | Truncation | undefined {
+    const { deletes, truncates, keyMode } = this.#options
+    const { value } = record
+    const topic = this.#topic(record.topic)
+    // Where a tombstone cannot name its row, the delete event before it has.
+    if (value === null) return deletes && keyMode !== 'record_value' && !topic.isRouted ? this.#change('delete', record, topic, topic.table, null) : undefined
+    if (!(value instanceof Struct)) throw new DataError('The value must be a struct with a schema: use schemas.enable=true, schema.content, or a converter with a registry')
+    const role = roleOf(value.schema)
+    if (role === 'metadata') return undefined
+    const table = topic.isRouted ? routed(topic.table, value) : topic.table
+    if (role === 'row') return this.#change('write', record, topic, table, value)
+    const operation = value.get('op')
+    if (operation === 't') return truncates ? { kind: 'truncate', table } : undefined
+    if (operation === 'd') return deletes ? this.#change('delete', record, topic, table, value.get('before') as Struct | null) : undefined
+    const after = value.get('after')
+    if (!(after instanceof Struct)) throw new DataError('The change event has no row in its field after')
+    return this.#change('write', record, topic, table, after)
+  }
+
+  #topic(name: string): Topic {
+    let topic = this.#topics.get(name)
+    if (topic === undefined) {
+      const table = this.#options.tableOf(name)
+      if (this.#topics.size >= MAX_TOPICS) this.#topics.clear()
+      this.#topics.set(name, (topic = { table, isRouted: table.includes('${source.'), layouts: [] }))
+    }
+    return topic
+  }
+
+  #layout(topic: Topic, record: SinkRecord, rowSchema: StructSchema | undefined): Layout {
+    const { keyMode } = this.#options
+    const keys = keyMode === 'record_header' ? record.headers.map(({ key, schema }) => `${key} ${schema?.name}`).join() : keyMode === 'record_key' ? record.keySchema : null
+    for (const known of topic.layouts) if (known.keys === keys && known.rowSchema === rowSchema) return known.layout
+    const layout = layoutOf(this.#options, record, rowSchema)
+    topic.layouts = [{ keys, rowSchema, layout }, ...topic.layouts].slice(0, MAX_LAYOUTS)
+    return layout
+  }
+
+  #change(kind: Change['kind'], record: SinkRecord, topic: Topic, table: string, struct: Struct | null): Change {
+    const layout = this.#layout(topic, record, struct?.schema)
+    const { fields, keyCount } = layout
+    const row: Cell[] = []
+    let unchanged: number[] | undefined
+    for (let index = 0; index < (kind === 'delete' ? keyCount : fields.length); index++) {
+      const { name, read, type } = fields[index]!
+      const value = read(record, struct)
+      if (index < keyCount && value === null) throw new DataError(`The field ${name} of the primary key is null`)
+      const isUnknown = index >= keyCount && this.#options.operation !== 'insert' && this.#isPlaceholder(value)
+      if (isUnknown) (unchanged ??= []).push(index)
+      row.push(isUnknown ? null : cellOf(type, value))
+    }
+    return { kind, record, table, layout, row, unchanged }
+  }
+
+  /** Debezium gives the placeholder the type of its column. An array of numbers has its bytes. */
+  #isPlaceholder(value: Value): boolean {
+    if (typeof value !== 'object') return value === this.#options.placeholder
+    const bytes = this.#placeholderBytes
+    if (value instanceof Uint8Array) return bytes.equals(value)
+    if (value instanceof Map) return value.has(this.#options.placeholder)
+    if (!isList(value)) return false
+    return value.length === 1 ? this.#isPlaceholder(value[0]!) : value.length === bytes.length && value.every((item, index) => Number(item) === bytes[index])
+  }
+}
+
+function routed(format: string, event: Struct): string {
+  const source = fieldOf(event.schema, 'source') && event.get('source')
+  if (!(source instanceof Struct)) throw new DataError(`The table name ${format} needs a change event with a source`)
+  // A dot in the data must not lead into another schema.
+  return format.replace(/\$\{source\.(\w+)\}/g, (_all, name: string) => String(source.get(name)).replaceAll('.', '_'))
+}

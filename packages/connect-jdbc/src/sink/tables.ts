@@ -1,0 +1,90 @@
+import { ConnectError, DataError } from '@samsa/connect'
+import type { PluginContext } from '@samsa/connect'
+import { hasFault } from '../databases/database.ts'
+import type { Column, Database, TableName, Write } from '../databases/database.ts'
+import { tableText } from '../databases/sql.ts'
+import type { Change } from './changes.ts'
+import { cellOf } from './field-types.ts'
+import type { SinkField } from './layout.ts'
+import type { SinkOptions } from './settings.ts'
+
+export type Target = Pick<Write, 'table' | 'keys' | 'values'>
+
+/** Finds the columns for a change, and creates what is missing. It never changes or drops a column. */
+export class Tables {
+  readonly #options: SinkOptions
+  readonly #log: PluginContext['log']
+  readonly #known = new Map<string, readonly Column[]>()
+
+  constructor(options: SinkOptions, log: PluginContext['log']) {
+    this.#options = options
+    this.#log = log
+  }
+
+  /** Makes the next change read the columns again. */
+  forget(table: string): void {
+    this.#known.delete(table)
+  }
+
+  /** Returns undefined for a delete from a table that has not been created yet. */
+  async targetOf(database: Database, { kind, table: text, layout }: Change): Promise<Target | undefined> {
+    const table = this.#nameOf(database, text)
+    const fields = kind === 'delete' ? layout.fields.slice(0, layout.keyCount) : layout.fields
+    const ignoresCase = !(this.#options.exactNames && database.foldsNames)
+    let columns = this.#known.get(text) ?? []
+    const columnOf = ({ name }: SinkField) => columns.find((column) => column.name === name) ?? columns.find((column) => ignoresCase && column.name.toLowerCase() === name.toLowerCase())
+    const firstMissing = () => fields.find((field) => columnOf(field) === undefined)
+    if (firstMissing() !== undefined) columns = await database.columns(table)
+    for (let missing = firstMissing(); missing !== undefined; missing = firstMissing()) {
+      if (columns.length === 0 && kind === 'delete' && this.#options.createsTables) return undefined
+      const sql = columns.length === 0 ? this.#creation(database, table, fields, layout.keyCount) : this.#addition(database, table, missing, fields.indexOf(missing) < layout.keyCount)
+      columns = await this.#alter(database, table, sql, columns.length)
+    }
+    this.#known.set(text, columns)
+    const found = fields.map((field) => columnOf(field)!)
+    return { table, keys: found.slice(0, layout.keyCount), values: found.slice(layout.keyCount) }
+  }
+
+  /** Unlike TRUNCATE, a DELETE exists in every database and needs no further privilege. */
+  async empty(database: Database, text: string): Promise<void> {
+    const table = this.#nameOf(database, text)
+    if ((await database.columns(table)).length > 0) await database.query(`DELETE FROM ${tableText(table, database.quote)}`)
+  }
+
+  #nameOf({ foldsNames }: Database, text: string): TableName {
+    return (foldsNames && !this.#options.exactNames ? text.toLowerCase() : text).split('.')
+  }
+
+  /** The statement may fail because another task has just run it. Then the table has grown all the same. */
+  async #alter(database: Database, table: TableName, sql: string, columnsBefore: number): Promise<readonly Column[]> {
+    this.#log.info('Changing a table', { sql })
+    let failure: unknown = 'it had no effect'
+    await database.query(sql).catch((error: unknown) => (failure = error))
+    if (hasFault(failure, 'transient')) throw failure
+    const columns = await database.columns(table)
+    if (columns.length > columnsBefore) return columns
+    throw new ConnectError(`${sql} failed: ${String(failure)}`, { cause: failure })
+  }
+
+  #creation(database: Database, table: TableName, fields: readonly SinkField[], keyCount: number): string {
+    if (!this.#options.createsTables) throw new ConnectError(`The table ${table.join('.')} does not exist: create it, or set schema.evolution=basic`)
+    const parts = fields.map((field, index) => definitionOf(database, field, index < keyCount))
+    const keys = fields.slice(0, keyCount).map(({ name }) => database.quote(name))
+    if (keyCount > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
+    return `CREATE TABLE ${tableText(table, database.quote)} (${parts.join(', ')})`
+  }
+
+  #addition(database: Database, table: TableName, field: SinkField, isKey: boolean): string {
+    const problem = `The table ${table.join('.')} has no column ${field.name}`
+    if (isKey) throw new DataError(`${problem}, which belongs to the primary key`)
+    if (!this.#options.addsColumns) throw new DataError(`${problem}: add it, or set schema.evolution=basic`)
+    if (!field.schema.optional && field.schema.defaultValue === undefined) throw new DataError(`${problem}. It cannot be added, because the field is required and has no default`)
+    return `ALTER TABLE ${tableText(table, database.quote)} ADD COLUMN ${definitionOf(database, field, false)}`
+  }
+}
+
+function definitionOf(database: Database, { name, schema, type }: SinkField, isKey: boolean): string {
+  const initial = cellOf(type, schema.defaultValue ?? null)
+  const clause = initial === null ? '' : ` DEFAULT ${database.literal(initial, type)}`
+  return `${database.quote(name)} ${database.typeName(type, isKey)}${clause} ${isKey || !schema.optional ? 'NOT NULL' : 'NULL'}`
+}

@@ -1,0 +1,97 @@
+import { DataError, dateAt, DAY_MS, Decimal, Schema, Struct } from '@samsa/connect'
+import type { StructSchema, Value } from '@samsa/connect'
+import type { BasicKind, Cell, ResultColumn, Row } from '../databases/database.ts'
+import { INFINITY, MINUS_INFINITY, parseTimestamp, timeZoneOf, UTC } from '../times.ts'
+import type { TimeZone } from '../times.ts'
+import type { SourceConfig } from './settings.ts'
+
+export interface SourceColumn extends ResultColumn {
+  readonly optional: boolean
+}
+
+export interface RowReader {
+  readonly schema: StructSchema
+  /** Throws DataError with the name of the column. */
+  readonly read: (row: Row) => Struct
+}
+
+export function rowReader(name: string | undefined, given: readonly SourceColumn[], config: SourceConfig): RowReader {
+  const columns = given.map((column) => ({ ...column, kind: kindOf(column, config['numeric.mapping']) }))
+  const fields = columns.map((column) => [column.name, schemaOf(column)] as const)
+  const schema = Schema.struct(fields, { name })
+  const zone = timeZoneOf(config['db.timezone'])
+  const parsers = columns.map((column) => parserOf(column, zone))
+  return {
+    schema,
+    read(row) {
+      const values: Value[] = []
+      try {
+        for (const parse of parsers) {
+          const cell = row[values.length] ?? null
+          values.push(cell === null ? null : parse(cell))
+        }
+      } catch (cause) {
+        throw new DataError(`Cannot read the column ${columns[values.length]?.name} of ${name ?? 'the query'}: ${String(cause)}`, { cause })
+      }
+      return new Struct(schema, values)
+    },
+  }
+}
+
+/** A decimal without a fixed scale becomes text, because a Connect decimal would round it. */
+function kindOf({ kind, precision = Infinity, scale }: ResultColumn, mapping: SourceConfig['numeric.mapping']): BasicKind {
+  if (kind !== 'decimal') return kind
+  if (scale === undefined) return 'string'
+  if (mapping === 'none' || precision > 18 || scale < 0) return kind
+  if (scale > 0) return mapping === 'best_fit' ? 'float64' : kind
+  return precision > 9 ? 'int64' : precision > 4 ? 'int32' : precision > 2 ? 'int16' : 'int8'
+}
+
+function schemaOf({ kind, scale = 0, optional }: SourceColumn): Schema {
+  return kind === 'decimal' ? Schema.decimal(scale, { optional }) : Schema[kind === 'instant' ? 'timestamp' : kind]({ optional })
+}
+
+function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): (cell: NonNullable<Cell>) => Value {
+  switch (kind) {
+    case 'string':
+      return (cell) => (typeof cell !== 'object' ? String(cell) : cell instanceof Uint8Array ? Buffer.from(cell).toString('base64') : JSON.stringify(cell))
+    case 'bytes':
+      return (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell)))
+    case 'boolean':
+      return (cell) => (cell instanceof Uint8Array ? cell[0] !== 0 : !/^(0|f|false)$/i.test(String(cell)))
+    case 'int64':
+      return integerOf
+    case 'decimal':
+      return (cell) => Decimal.parse(String(cell)).withScale(scale)
+    case 'time':
+      return (cell) => dateAt(typeof cell === 'bigint' ? cell : parseTimestamp(`1970-01-01 ${String(cell)}`))
+    case 'date':
+    case 'timestamp':
+    case 'instant':
+      return dateParser(kind, optional, kind === 'timestamp' ? zone : UTC)
+    default:
+      return (cell) => {
+        const number = Number(cell)
+        if (Number.isNaN(number) && cell !== 'NaN') throw new DataError(`"${String(cell)}" is not a number`)
+        return number
+      }
+  }
+}
+
+/** A number where that is exact, since it is cheaper than a bigint. */
+export function integerOf(cell: Cell): number | bigint {
+  const number = Number(cell)
+  return Number.isSafeInteger(number) ? number : BigInt(String(cell))
+}
+
+function dateParser(kind: BasicKind, optional: boolean, zone: TimeZone): (cell: Cell) => Date | null {
+  return (cell) => {
+    if (typeof cell === 'bigint') return dateAt(cell)
+    const text = String(cell)
+    if (text === 'infinity') return dateAt(kind === 'date' ? (2 ** 31 - 1) * DAY_MS : INFINITY)
+    if (text === '-infinity') return dateAt(kind === 'date' ? -(2 ** 31) * DAY_MS : MINUS_INFINITY)
+    // MariaDB's and MySQL's zero date.
+    if (text.startsWith('0000-00')) return optional ? null : dateAt(0)
+    return dateAt(zone.fromLocal(parseTimestamp(text)))
+  }
+}

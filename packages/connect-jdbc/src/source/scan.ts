@@ -1,0 +1,79 @@
+// The query of one poll.
+import { ConnectError } from '@samsa/connect'
+import type { Column, Database, ResultColumn, Row, TableName } from '../databases/database.ts'
+import { singleQuoted, tableText } from '../databases/sql.ts'
+import { nanosOf, parseTimestamp, timestampText, timeZoneOf, UTC } from '../times.ts'
+import type { Position } from './position.ts'
+import { integerOf } from './row-reader.ts'
+import type { SourceConfig } from './settings.ts'
+
+export interface Scan {
+  readonly sql: string
+  /** How many columns follow those of the table. They hold the position of a row. */
+  readonly positionColumns: number
+  readonly positionOf: (row: Row) => Position | undefined
+}
+
+interface Relation {
+  /** Undefined for the connector's query. */
+  readonly table: TableName | undefined
+  /** Empty for a query. */
+  readonly declared: readonly Column[]
+}
+
+/** Plans the query for the rows after `position`. Throws ConnectError if the columns of the mode cannot be used. */
+export async function scanAfter(database: Database, config: SourceConfig, relation: Relation, position: Position): Promise<Scan> {
+  const { mode } = config
+  // The line break ends a comment at the end of the query.
+  const query = `${config.query.replace(/;\s*$/, '')}\n`
+  const from = `${relation.table === undefined ? `(${query})` : tableText(relation.table, database.quote)} AS source`
+  if (mode === 'bulk') return { sql: relation.table === undefined ? query : `SELECT * FROM ${from}`, positionColumns: 0, positionOf: () => undefined }
+
+  let all: readonly ResultColumn[] = []
+  for await (const page of database.pages(`SELECT * FROM ${from} LIMIT 0`, 1)) all = page.columns
+  const { ids, times } = columnsOfMode(config, relation, all)
+  const qualified = ({ name }: ResultColumn): string => `source.${database.quote(name)}`
+  const select = (order: readonly string[], condition: string) => ({
+    sql: `SELECT source.*, ${order.join(', ')} FROM ${from} WHERE ${condition} ORDER BY ${order.join(', ')}`,
+    positionColumns: order.length,
+  })
+  const id = ids.map(qualified).join()
+  const laterId = `${id} > ${position.incrementing ?? config['incrementing.initial']}`
+  if (mode === 'incrementing') return { ...select([id], laterId), positionOf: (row) => ({ incrementing: integerOf(row.at(-1)!) }) }
+
+  const zone = times.some(({ kind }) => kind === 'instant') ? UTC : timeZoneOf(config['db.timezone'])
+  const literal = (ms: number, micros = 0): string => database.timestamp(singleQuoted(timestampText(zone.toLocal(ms), micros)))
+  const time = database.timestamp(times.length === 1 ? qualified(times[0]!) : `COALESCE(${times.map(qualified).join(', ')})`)
+  const start = literal(Number(position.timestamp ?? config['timestamp.initial.ms']), Math.floor(Number(position.timestamp_nanos ?? 0) / 1000) % 1000)
+  const nowMs = parseTimestamp(String((await database.query(`SELECT ${database.now}`))[0]?.[0]))
+  // A column with whole seconds gets more rows with the same value until that second is over.
+  const beforeEnd = `${time} < ${literal(Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000)}`
+  const timeOf = (text: string) => ({ timestamp: zone.fromLocal(parseTimestamp(text)), timestamp_nanos: nanosOf(text) })
+  if (mode === 'timestamp') return { ...select([time], `${time} > ${start} AND ${beforeEnd}`), positionOf: (row) => timeOf(String(row.at(-1))) }
+  return {
+    ...select([time, id], `${time} >= ${start} AND (${time} > ${start} OR ${laterId}) AND ${id} IS NOT NULL AND ${beforeEnd}`),
+    positionOf: (row) => ({ incrementing: integerOf(row.at(-1)!), ...timeOf(String(row.at(-2))) }),
+  }
+}
+
+function columnsOfMode(config: SourceConfig, { table, declared }: Relation, all: readonly ResultColumn[]): Record<'ids' | 'times', ResultColumn[]> {
+  const subject = table === undefined ? 'the query' : `the table ${table.join('.')}`
+  const resolve = (key: string, names: readonly string[], type: string, suits: (column: ResultColumn) => boolean): ResultColumn[] => {
+    const columns = names.map((name) => {
+      const column = all.find((each) => each.name === name) ?? all.find((each) => each.name.toLowerCase() === name.toLowerCase())
+      if (column === undefined) throw new ConnectError(`${key}: ${subject} has no ${name === '' ? 'auto-increment column' : `column ${name}`}`)
+      if (!suits(column)) throw new ConnectError(`${key}: the column ${name} of ${subject} is not ${type}`)
+      return column
+    })
+    if (config['validate.non.null'] && columns.every(({ name }) => declared.some((column) => column.name === name && column.nullable)))
+      throw new ConnectError(`${key}: ${names.join(', ')} of ${subject} can be null, and such rows would be missed. Add NOT NULL, or set validate.non.null=false`)
+    return columns
+  }
+  const id = config['incrementing.column.name'] || (declared.find(({ autoIncrement }) => autoIncrement)?.name ?? '')
+  const isInteger = ({ kind, scale = 0 }: ResultColumn): boolean => /^int\d/.test(kind) || (kind === 'decimal' && scale === 0)
+  const isTimestamp = ({ kind }: ResultColumn): boolean => kind === 'timestamp' || kind === 'instant' || (kind === 'string' && config['connection.url'].startsWith('jdbc:sqlite:'))
+  return {
+    ids: config.mode === 'timestamp' ? [] : resolve('incrementing.column.name', [id], 'an integer', isInteger),
+    times: config.mode === 'incrementing' ? [] : resolve('timestamp.column.name', config['timestamp.column.name'], 'a timestamp', isTimestamp),
+  }
+}

@@ -1,0 +1,71 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { SourceRecord } from '@samsa/connect'
+import type { Database, Row, TableName } from '../databases/database.ts'
+import { partitionOf } from './position.ts'
+import type { Position } from './position.ts'
+import { rowReader } from './row-reader.ts'
+import type { RowReader, SourceColumn } from './row-reader.ts'
+import { scanAfter } from './scan.ts'
+import type { Scan } from './scan.ts'
+import type { SourceConfig } from './settings.ts'
+
+/** Reads one table, or without a table the connector's query. */
+export class TablePoller {
+  /** When the next query is due, on the monotonic clock. */
+  dueMs = -Infinity
+  readonly #config: SourceConfig
+  readonly #table: TableName | undefined
+  readonly #origin: Pick<SourceRecord, 'topic' | 'sourcePartition'>
+  #position: Position | undefined
+  #known: { readonly columns: readonly SourceColumn[]; readonly reader: RowReader } | undefined
+
+  constructor(config: SourceConfig, table: TableName | undefined, position: Position | undefined) {
+    this.#config = config
+    this.#table = table
+    this.#origin = { topic: config['topic.prefix'] + (table?.at(-1) ?? ''), sourcePartition: partitionOf(table) }
+    this.#position = position
+  }
+
+  /** Runs one query. After a failure, the next one continues behind the records that were returned. */
+  async *poll(database: Database): AsyncGenerator<SourceRecord[], void> {
+    const table = this.#table
+    const declared = table === undefined ? [] : await database.columns(table)
+    // The table was dropped, and the connector has not noticed yet.
+    if (table !== undefined && declared.length === 0) return
+    const required = new Set(declared.filter(({ nullable }) => !nullable).map(({ name }) => name))
+    const scan = await scanAfter(database, this.#config, { table, declared }, this.#position ?? {})
+    let reader: RowReader | undefined
+    /** The last row of a page waits, because its offset can depend on the row after it. */
+    let held: readonly Row[] = []
+    for await (const page of database.pages(scan.sql, this.#config['batch.max.rows'])) {
+      reader ??= this.#readerOf(page.columns.slice(0, page.columns.length - scan.positionColumns).map((column) => ({ ...column, optional: !required.has(column.name) })))
+      const rows = held.concat(page.rows)
+      held = rows.slice(-1)
+      if (rows.length > 1) yield this.#recordsOf(rows, rows.length - 1, scan, reader)
+    }
+    if (reader !== undefined && held.length > 0) yield this.#recordsOf(held, 1, scan, reader)
+  }
+
+  /** Keeps the schema object while the columns stay the same. */
+  #readerOf(columns: readonly SourceColumn[]): RowReader {
+    if (this.#known === undefined || !isDeepStrictEqual(this.#known.columns, columns)) this.#known = { columns, reader: rowReader(this.#table?.at(-1), columns, this.#config) }
+    return this.#known.reader
+  }
+
+  /** Of rows with the same position, only the last advances the offset. A restart among them repeats rows instead of skipping the rest. */
+  #recordsOf(rows: readonly Row[], count: number, scan: Scan, { schema, read }: RowReader): SourceRecord[] {
+    const { topic, sourcePartition } = this.#origin
+    const records: SourceRecord[] = []
+    for (let index = 0; index < count; index++) {
+      const row = rows[index]!
+      if (!endsAlike(row, rows[index + 1], scan.positionColumns)) this.#position = scan.positionOf(row)
+      records.push({ topic, sourcePartition, sourceOffset: this.#position, valueSchema: schema, value: read(row) })
+    }
+    return records
+  }
+}
+
+function endsAlike(row: Row, next: Row | undefined, cells: number): boolean {
+  for (let index = row.length - cells; index < row.length; index++) if (row[index] !== next?.[index]) return false
+  return true
+}

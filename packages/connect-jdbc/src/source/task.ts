@@ -1,0 +1,51 @@
+import type { SourceRecord, SourceTask, SourceTaskContext } from '@samsa/connect'
+import type { Database, TableName } from '../databases/database.ts'
+import { Session } from '../databases/session.ts'
+import { partitionOf, positionOf } from './position.ts'
+import { sessionOptionsOf, TASK_TABLES } from './settings.ts'
+import type { SourceConfig } from './settings.ts'
+import { TablePoller } from './table-poller.ts'
+
+const MAX_WAIT_MS = 1000
+
+/** Queries its tables in turn, over one connection. */
+export async function startSource(config: SourceConfig, context: SourceTaskContext): Promise<SourceTask> {
+  const { signal, world } = context
+  const tables: (TableName | undefined)[] = config.query === '' ? JSON.parse(context.properties[TASK_TABLES] ?? '[]') : [undefined]
+  if (tables.length === 0) context.warning('tables', 'No table matches table.whitelist, table.blacklist, table.types and schema.pattern')
+  const queue: TablePoller[] = []
+  for (const table of tables) {
+    // Old versions of the Java connectors stored only the table's own name.
+    const offset = (await context.offset(partitionOf(table))) ?? (table && (await context.offset({ table: table.at(-1)! })))
+    queue.push(new TablePoller(config, table, offset && positionOf(offset)))
+  }
+  const session = new Session(sessionOptionsOf(config), context)
+  signal.addEventListener('abort', () => void session.close())
+  let running: { readonly database: Database; readonly batches: AsyncGenerator<SourceRecord[], void> } | undefined
+
+  async function next(poller: TablePoller, database: Database): Promise<SourceRecord[]> {
+    if (running?.database !== database) running = { database, batches: poller.poll(database) }
+    const batch = await running.batches.next()
+    if (batch.done !== true) return batch.value
+    running = undefined
+    poller.dueMs = world.clock.monotonicMs() + config['poll.interval.ms']
+    queue.push(...queue.splice(0, 1))
+    return []
+  }
+
+  return {
+    async poll() {
+      const [poller] = queue
+      const waitMs = (poller?.dueMs ?? Infinity) - world.clock.monotonicMs()
+      if (waitMs > 0) await context.sleep(Math.min(waitMs, MAX_WAIT_MS))
+      if (poller === undefined || waitMs > 0) return []
+      try {
+        return await session.run((database) => next(poller, database))
+      } catch (error) {
+        if (signal.aborted) return []
+        throw error
+      }
+    },
+    stop: () => session.close(),
+  }
+}

@@ -1,0 +1,67 @@
+// Dates and times as databases read and print them. Numbers count from 1970-01-01 00:00.
+import { DataError, DAY_MS } from '@samsa/connect'
+
+/** What PostgreSQL's JDBC driver and Debezium give for `infinity` and `-infinity`, in any unit. */
+export const INFINITY = 9_223_372_036_825_200_000n
+export const MINUS_INFINITY = -9_223_372_036_832_400_000n
+
+const TIMESTAMP = /^([+-]?\d{4,6})-(\d\d)-(\d\d)(?:[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)?(?:Z|([+-])(\d\d):?(\d\d)?)?( BC)?$/
+const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
+
+/** `2024-02-29`, then `time`, then the era of a year before 1. */
+export function dateText(day: number, time = ''): string {
+  const date = new Date(day * DAY_MS)
+  const year = date.getUTCFullYear()
+  if (Number.isNaN(year)) return day > 0 ? 'infinity' : '-infinity'
+  const text = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}${time}`
+  return year > 0 ? text : `${text} BC`
+}
+
+/** `12:34:56.789000`. It also spells durations, which can be negative or longer than a day. */
+export function timeText(micros: number): string {
+  if (micros < 0) return `-${timeText(-micros)}`
+  const [seconds, fraction] = [Math.floor(micros / 1e6), micros % 1e6]
+  const hours = Math.floor(seconds / 3600)
+  const text = `${twoDigits[hours] ?? hours}:${twoDigits[Math.floor(seconds / 60) % 60]}:${twoDigits[seconds % 60]}`
+  return fraction === 0 ? text : `${text}.${String(fraction).padStart(6, '0')}`
+}
+
+/** `micros` are added to `ms`, and are below 1000. */
+export function timestampText(ms: number, micros = 0): string {
+  const day = Math.floor(ms / DAY_MS)
+  return dateText(day, ` ${timeText((ms - day * DAY_MS) * 1000 + micros)}`)
+}
+
+/** Reads a date or a timestamp as milliseconds. Without an offset it counts as UTC. Throws DataError. */
+export function parseTimestamp(text: string): number {
+  const match = TIMESTAMP.exec(text)
+  if (match === null) throw new DataError(`"${text}" is not a date or timestamp`)
+  const part = (index: number): number => Number(match[index] ?? 0)
+  const midnight = new Date(0).setUTCFullYear(match[11] === undefined ? part(1) : 1 - part(1), part(2) - 1, part(3))
+  const offsetMinutes = (match[8] === '-' ? -1 : 1) * (part(9) * 60 + part(10))
+  return midnight + ((part(4) * 60 + part(5) - offsetMinutes) * 60 + part(6)) * 1000 + Number(`${match[7] ?? ''}000`.slice(0, 3))
+}
+
+/** The fraction of the second in a timestamp's text. */
+export function nanosOf(text: string): number {
+  return Number((/\.(\d{1,9})/.exec(text)?.[1] ?? '').padEnd(9, '0'))
+}
+
+/** Converts between instants and the readings of a clock in a time zone, both in milliseconds. */
+export interface TimeZone {
+  readonly toLocal: (ms: number) => number
+  readonly fromLocal: (ms: number) => number
+}
+
+export const UTC: TimeZone = { toLocal: (ms) => ms, fromLocal: (ms) => ms }
+
+/** Throws RangeError for an unknown name. */
+export function timeZoneOf(timeZone: string): TimeZone {
+  if (timeZone === 'UTC') return UTC
+  const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' })
+  const offsetAt = (ms: number): number => {
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(format.format(ms)) ?? []
+    return (sign === '-' ? -1000 : 1000) * ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds))
+  }
+  return { toLocal: (ms) => ms + offsetAt(ms), fromLocal: (ms) => ms - offsetAt(ms - offsetAt(ms)) }
+}

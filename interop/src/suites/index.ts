@@ -38,6 +38,7 @@ import { javaConsumerGroups } from './java-consumer-groups.ts'
 import { javaGroups } from './java-groups.ts'
 import { javaRecords } from './java-records.ts'
 import { javaTopics } from './java-topics.ts'
+import { jdbcServers } from './jdbc/servers.ts'
 import { kafkaJs } from './kafkajs.ts'
 import { kafkaJsPrograms } from './kafkajs-programs.ts'
 import { kafkaJsSpecs } from './kafkajs-specs.ts'
@@ -136,6 +137,7 @@ export const suites: readonly Suite[] = [
   ...connectorSuites,
   serializers,
   avroValues,
+  ...jdbcServers,
   registryJudge,
   registryKills,
   avroCompatibility,

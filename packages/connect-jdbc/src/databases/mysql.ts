@@ -1,6 +1,7 @@
 // MariaDB and MySQL.
 import { once } from 'node:events'
-import { connect as connectSocket } from 'node:net'
+import { connect as connectSocket, isIP } from 'node:net'
+import { ConfigException } from '@samsa/connect'
 import mysql from 'mysql2'
 import type { Connection, FieldPacket, QueryError, ResultSetHeader } from 'mysql2'
 import type { ServerAddress } from './address.ts'
@@ -29,11 +30,13 @@ const kinds: Readonly<Record<number, readonly [BasicKind, BasicKind?]>> = { [Typ
 const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``
 
 export async function openMysql(address: ServerAddress): Promise<Database> {
+  if (address.tlsMode === 'verify-full' && isIP(address.login.host) !== 0) throw new ConfigException('In connection.url, sslmode=verify-full needs the name of the host')
   const { connection, socket } = await connect(address).catch(rethrow)
   const run = async (sql: string): Promise<unknown> => (await connection.promise().query(sql).catch(rethrow))[0]
   const query = async (sql: string) => (await run(sql)) as Row[]
   return {
     foldsNames: false,
+needsDistinctKeys: false,
     now: 'UTC_TIMESTAMP()',
     quote,
     literal: (cell, type) => `(${literalOf(cell, typeName(type, false).split('(')[0]!)})`,

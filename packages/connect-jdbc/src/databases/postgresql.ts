@@ -25,6 +25,7 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
   const run = (text: string, values: string[] = []) => client.query<Cell[]>({ text, values, rowMode: 'array' }).catch(rethrow)
   return {
     foldsNames: true,
+needsDistinctKeys: true,
     now: 'now()',
     quote: doubleQuoted,
     literal: (cell) => (typeof cell === 'bigint' || Number.isFinite(cell) ? String(cell) : singleQuoted(textOf(cell))),

@@ -3,10 +3,15 @@ import { jsonOf } from '../databases/sql.ts'
 import type { Change } from './changes.ts'
 import type { Target } from './tables.ts'
 
-/** Applies changes with the result that they have in order, usually in two statements: the deletes, then the last row of each key. */
+/**
+ * Applies changes with the result that they have in order, usually in two statements: the deletes, then the rows. A later row only
+ * replaces an earlier one where the database needs that, because MariaDB's upsert also matches on other unique columns.
+ */
 export async function applyChanges(database: Database, target: Target, operation: Write['operation'], changes: readonly Change[]): Promise<void> {
-  const deleted = new Map<unknown, Row>()
-  const written = new Map<unknown, Row>()
+  const deleted = new Map<string, Row>()
+  let written: { readonly key: string; readonly row: Row }[] = []
+  /** For each key, the index in `written` from which its rows count. */
+  const validFrom = new Map<string, number>()
   const write = async (each: Write): Promise<number> => {
     if (each.rows.length === 0) return 0
     if (each.operation !== 'update' || each.values.length > 0) return await database.write(each)
@@ -15,9 +20,11 @@ export async function applyChanges(database: Database, target: Target, operation
   }
   const flush = async (): Promise<void> => {
     await write({ ...target, operation: 'delete', values: [], rows: [...deleted.values()] })
-    await write({ ...target, operation, rows: [...written.values()] })
+    const rows = written.filter(({ key }, index) => index >= (validFrom.get(key) ?? 0)).map(({ row }) => row)
+    await write({ ...target, operation, rows })
     deleted.clear()
-    written.clear()
+    validFrom.clear()
+written = []
   }
   if (operation === 'insert' && changes.every(({ kind }) => kind === 'write')) {
     await write({ ...target, operation, rows: changes.map(({ row }) => row) })
@@ -25,12 +32,13 @@ export async function applyChanges(database: Database, target: Target, operation
   }
   for (const { kind, row, unchanged } of changes) {
     const key = keyOf(row, target.keys.length)
-    // The database has to see a second insert of a key, so that it refuses it.
-    if (unchanged !== undefined || (kind === 'write' && operation === 'insert' && written.has(key))) await flush()
-    if (unchanged !== undefined && (await write(partialUpdate(target, row, unchanged))) > 0) continue
-    written.delete(key)
+    if (unchanged !== undefined) {
+      await flush()
+      if ((await write(partialUpdate(target, row, unchanged))) > 0) continue
+    }
+    if (kind === 'delete' || (database.needsDistinctKeys && operation !== 'insert')) validFrom.set(key, written.length)
     if (kind === 'delete') deleted.set(key, row)
-    else written.set(key, row)
+    else written.push({ key, row })
   }
   await flush()
 }

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict'
+import { Decimal, Schema, Struct, toJsonText } from '@samsa/connect'
+import type { Value } from '@samsa/connect'
+import { Prng } from '@samsa/stdx'
+import type { Check, Entry } from './rig.ts'
+
+const optional = { optional: true }
+const itemSchema = Schema.struct({ name: Schema.string(optional), qty: Schema.int32(optional) }, optional)
+const sourceSchema = Schema.struct({ table: Schema.string() })
+const eventSchema = Schema.struct({ before: itemSchema, after: itemSchema, source: sourceSchema, op: Schema.string() })
+
+export const item = (name: string | null, qty: number | null = null): Struct => new Struct(itemSchema, [name, qty])
+
+function row(fields: Record<string, [Schema, Value]>): Struct {
+  const entries = Object.entries(fields)
+  return new Struct(Schema.struct(entries.map(([name, [schema]]) => [name, schema] as const)), entries.map(([, [, value]]) => value))
+}
+
+/** What a sink must do on every database. */
+export const sinkChecks: Readonly<Record<string, Check>> = {
+  async 'each type comes back unchanged through the source, also as a default'(rig) {
+    const fields: Record<string, [Schema, Value]> = { small: [Schema.int16(), -300], big: [Schema.int64(), 9_007_199_254_740_993n], ratio: [Schema.float32(), Math.fround(0.1)], weight: [Schema.float64(), 1e300], text: [Schema.string(), `é😀 '"\\ ? $1 {a,b}\n`], word: [Schema.string(), 'NULL'], bytes: [Schema.bytes(), Buffer.of(0, 39, 92, 255)], price: [Schema.decimal(8), Decimal.parse('-12345678901234567890.00000001')], tiny: [Schema.decimal(8), Decimal.parse('0.00000001')], day: [Schema.date(), new Date('1500-02-28')], time: [Schema.time(), new Date(45_296_789)], at: [Schema.timestamp(), new Date(-1500)] }
+    const withDefaults = Object.entries(fields).map(([name, [schema, value]]) => [name, [{ ...schema, defaultValue: value }, value]])
+    await (await rig.sink())([[1, row(Object.fromEntries(withDefaults))]])
+    await rig.sql('INSERT INTO $t (id) VALUES (2)')
+    const read = await (await rig.source({ mode: 'bulk' }))()
+    const textOf = (struct: Value): string => toJsonText((struct as Struct).schema, struct)
+    assert.deepEqual(read.map(({ value }) => textOf(value)), [1, 2].map((id) => textOf(row({ id: [Schema.int32(), id], ...fields }))))
+  },
+
+  async 'a batch has the result of its changes in order'(rig) {
+    const [random, expected] = [new Prng(1), new Map<number, string>()]
+    for (const mode of ['upsert', 'update', 'insert', 'upsert']) {
+      const put = await rig.sink({ 'insert.mode': mode, 'batch.size': '40' })
+      const entries = Array.from({ length: 100 }, (_, qty): Entry => {
+        const id = random.between(10, 40)
+        const deletes = random.chance(0.2) || (mode === 'insert' && expected.has(id))
+        if (deletes) expected.delete(id)
+        else if (mode !== 'update' || expected.has(id)) expected.set(id, `${id}|${mode}|${qty}`)
+        return [id, deletes ? null : item(mode, qty)]
+      })
+      await put(entries)
+      assert.deepEqual(await rig.rows(), [...expected.values()].sort())
+    }
+  },
+
+  async 'a unique value can move between rows within a batch'(rig) {
+    await rig.sql("CREATE TABLE $t (id INT PRIMARY KEY, name VARCHAR(9) UNIQUE, qty INT); INSERT INTO $t VALUES (1, 'x', 0)")
+    await (await rig.sink())([[1, item('y')], [2, item('x')], [1, item('z')]])
+    assert.deepEqual(await rig.rows(), ['1|z|null', '2|x|null'])
+  },
+
+  async 'close and compound keys stay apart'(rig) {
+    const key = (big: bigint, text: string): Struct => row({ big: [Schema.int64(), big], text: [Schema.string(), text] })
+    const put = await rig.sink()
+    await put([key(2n ** 60n, 'a'), key(2n ** 60n + 1n, 'a'), key(2n ** 60n, 'A')].map((each) => [each, each]))
+    await put([[key(2n ** 60n, 'a'), null]])
+    assert.deepEqual(await rig.rows(), ['1152921504606846976|A', '1152921504606846977|a'])
+  },
+
+  async 'the key can come from a primitive, the value, a header or the position'(rig) {
+    const parts = { key: 'k', keySchema: Schema.string(), headers: [{ key: 'h', schema: Schema.int8(), value: 5 }] }
+    for (const [mode, fields, expected] of [['record_key', 'code', 'k|a|1'], ['record_value', 'qty', '1|a'], ['record_header', '', '5|a|1'], ['kafka', '', `${rig.table}|0|0|a|1`]] as const) {
+      const put = await rig.sink({ 'pk.mode': mode, 'pk.fields': fields })
+      for (const name of ['old', 'a']) await put([[null, item(name, 1)]], parts)
+      assert.deepEqual(await rig.rows(), [expected])
+      await rig.sql('DROP TABLE $t')
+    }
+  },
+
+  async 'change events write, delete and truncate, and keep a value that they do not carry'(rig) {
+    const event = (op: string, after: Value = null) => Struct.of(eventSchema, { op, after, source: new Struct(sourceSchema, [rig.table]) })
+    const put = await rig.sink({ 'truncate.enabled': 'true', 'collection.name.format': '${source.table}' })
+    const partial = event('u', item('__debezium_unavailable_value', 9))
+    await put([[7, event('d')], [null, event('t')], [1, event('r', item('a'))], [null, event('t')]], { topic: 'other' })
+    await put([[2, event('c', item('large'))], [3, event('c', item('c'))], [2, partial], [3, event('d')], [3, null], [4, partial]])
+    assert.deepEqual(await rig.rows(), ['2|large|9', '4|null|9'])
+  },
+
+  async 'tasks create and extend a table side by side, but add no required column'(rig) {
+    const puts = [await rig.sink(), await rig.sink({ 'field.exclude.list': 'other:name' })]
+    await Promise.all(puts.map((put, id) => put([[id, item('a')]])))
+    await Promise.all(puts.map((put, id) => put([[id + 1, row({ Order: [Schema.int32({ defaultValue: 7 }), 8] })]])))
+    assert.deepEqual(await rig.rows(), ['0|a|null|7', '1|a|null|8', '2|null|null|8'])
+    await assert.rejects(puts[0]!([[3, row({ must: [Schema.int32(), 1] })]]), /no column must.*required and has no default/)
+  },
+
+  async 'names need quote.identifiers for special characters'(rig) {
+    const odd = row({ 'a "b` c': [Schema.int32(), 1], hidden: [itemSchema, null] })
+    await assert.rejects((await rig.sink())([[1, odd]]), /not a plain SQL name/)
+    await assert.rejects((await rig.sink({ 'quote.identifiers': 'true' }))([[1, odd]]), /hidden is a struct/)
+    await (await rig.sink({ 'connector.class': 'io.aiven.connect.jdbc.JdbcSinkConnector', 'field.exclude.list': `${rig.table}:hidden` }))([[1, odd]])
+    assert.deepEqual(await rig.rows(), ['1|1'])
+  },
+
+  async 'a refused record is named, or reported while the others are written'(rig) {
+    const tolerant = { 'errors.tolerance': 'all', 'schema.evolution': 'none' }
+    await assert.rejects((await rig.sink(tolerant))([[1, item('a')]]), /does not exist/)
+    await rig.sql('CREATE TABLE $t (id INT PRIMARY KEY, name VARCHAR(3) NOT NULL CHECK (length(name) <= 3), qty INT)')
+    const entries: Entry[] = [[1, item('a')], [2, item('too long')], [3, item('c')], [4, item(null)], [5, item('e')]]
+    await assert.rejects((await rig.sink())(entries), /-0 at offset 1: /)
+    await assert.rejects((await rig.sink({ 'insert.mode': 'insert' }))([[1, item('a')], [2, null], [1, item('b')]]), /-0 at offset 2: /)
+    assert.deepEqual(await rig.rows(), [])
+    await (await rig.sink(tolerant))([...entries, [6, 'no struct'], [null, item('a')]])
+    assert.deepEqual([await rig.rows(), rig.reported.sort()], [['1|a|null', '3|c|null', '5|e|null'], [1, 3, 5, 6]])
+  },
+}

@@ -38,6 +38,7 @@ import { javaConsumerGroups } from './java-consumer-groups.ts'
 import { javaGroups } from './java-groups.ts'
 import { javaRecords } from './java-records.ts'
 import { javaTopics } from './java-topics.ts'
+import { connectData } from './connect-data/answers.ts'
 import { jdbcServers } from './jdbc/servers.ts'
 import { kafkaJs } from './kafkajs.ts'
 import { kafkaJsPrograms } from './kafkajs-programs.ts'
@@ -137,6 +138,7 @@ export const suites: readonly Suite[] = [
   ...connectorSuites,
   serializers,
   avroValues,
+  connectData,
   ...jdbcServers,
   registryJudge,
   registryKills,

@@ -20,14 +20,34 @@ for (const [name, check] of Object.entries({ ...sinkChecks, ...sourceChecks }))
 
 test('a JDBC URL gives the address, and its errors hide the password', () => {
   const parse = (url: string) => addressOf({ url, user: 'given', password: null })
-  assert.partialDeepStrictEqual(parse('jdbc:mysql://[::1]/my%20shop?user=u&password=p%26&sslMode=VERIFY_CA&cachePrepStmts=true'), { login: { host: '::1', port: 3306, database: 'my shop', user: 'given', password: 'p&' }, tlsMode: 'verify-ca' })
+  assert.partialDeepStrictEqual(parse('jdbc:mysql://[::1]/my%20shop?user=u&password=p%26&sslMode=VERIFY_CA&cachePrepStmts=true'), {
+    login: { host: '::1', port: 3306, database: 'my shop', user: 'given', password: 'p&' },
+    tlsMode: 'verify-ca',
+  })
   assert.partialDeepStrictEqual(parse('jdbc:postgresql://db:1/a?ssl'), { tlsMode: 'verify-full' })
-  for (const start of ['jdbc:oracle://a/b?', 'jdbc:postgresql://a,b/c?', 'jdbc:postgresql://a/b?sslmode=maybe&', 'jdbc:mysql://a/b?trustStore=x&'])
+  for (const start of [
+    'jdbc:oracle://a/b?',
+    'jdbc:postgresql://a,b/c?',
+    'jdbc:postgresql://a/b?sslmode=maybe&',
+    'jdbc:mysql://a/b?trustStore=x&',
+  ])
     assert.throws(() => parse(`${start}password=hidden`), { name: 'ConfigException', message: /^(?!.*hidden).*connection\.url/ })
 })
 
 test('validation names the keys that do not fit together', async () => {
-  const context = new Rig('jdbc:sqlite:unused').context({ 'insert.mode': 'upsert', 'delete.enabled': 'true', mode: 'timestamp+incrementing', query: 'SELECT 1' })
-  assert.deepEqual(Object.keys(await jdbcSink.validate!(parseSettings(jdbcSink.settings, context.properties), context)), ['insert.mode', 'delete.enabled'])
-  assert.deepEqual(Object.keys(await jdbcSource.validate!(parseSettings(jdbcSource.settings, context.properties), context)), ['topic.prefix', 'timestamp.column.name', 'incrementing.column.name'])
+  const context = new Rig('jdbc:sqlite:unused').context({
+    'insert.mode': 'upsert',
+    'delete.enabled': 'true',
+    mode: 'timestamp+incrementing',
+    query: 'SELECT 1',
+  })
+  assert.deepEqual(Object.keys(await jdbcSink.validate!(parseSettings(jdbcSink.settings, context.properties), context)), [
+    'insert.mode',
+    'delete.enabled',
+  ])
+  assert.deepEqual(Object.keys(await jdbcSource.validate!(parseSettings(jdbcSource.settings, context.properties), context)), [
+    'topic.prefix',
+    'timestamp.column.name',
+    'incrementing.column.name',
+  ])
 })

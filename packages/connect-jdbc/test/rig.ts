@@ -38,7 +38,18 @@ export class Rig implements AsyncDisposable {
     const { signal } = this.#stop
     const sleep = (ms: number) => setTimeout(ms, undefined, { signal }).catch(() => {})
     const properties = { 'connection.url': this.url, ...given }
-    return { connectorName: 'test', properties, log, world, signal, sleep, kafkaProperties: {}, offset: async () => undefined, offsets: async () => [], raiseError: assert.ifError }
+    return {
+      connectorName: 'test',
+      properties,
+      log,
+      world,
+      signal,
+      sleep,
+      kafkaProperties: {},
+      offset: async () => undefined,
+      offsets: async () => [],
+      raiseError: assert.ifError,
+    }
   }
 
   /** Runs statements, and returns the rows of the last as `a|b`. */
@@ -54,9 +65,18 @@ export class Rig implements AsyncDisposable {
 
   /** Returns `put`. A number stands for the key `{ id }`. */
   async sink(given: Properties = {}): Promise<(entries: readonly Entry[], more?: Partial<SinkRecord>) => Promise<void>> {
-    const context = this.context({ 'insert.mode': 'upsert', 'primary.key.mode': 'record_key', 'delete.enabled': 'true', 'schema.evolution': 'basic', ...given })
+    const context = this.context({
+      'insert.mode': 'upsert',
+      'primary.key.mode': 'record_key',
+      'delete.enabled': 'true',
+      'schema.evolution': 'basic',
+      ...given,
+    })
     const reportError = given['errors.tolerance'] === 'all' ? ({ offset }: SinkRecord) => void this.reported.push(offset) : undefined
-    const task = await jdbcSink.task(parseSettings(jdbcSink.settings, context.properties), { ...context, reportError } as Partial<SinkTaskContext> as SinkTaskContext)
+    const task = await jdbcSink.task(parseSettings(jdbcSink.settings, context.properties), {
+      ...context,
+      reportError,
+    } as Partial<SinkTaskContext> as SinkTaskContext)
     this.#tasks.push(task)
     const schemaOf = (value: Value) => (value instanceof Struct ? value.schema : null)
     const recordOf = ([id, value]: Entry, offset: number): SinkRecord => {
@@ -76,7 +96,11 @@ export class Rig implements AsyncDisposable {
     const config = parseSettings(jdbcSource.settings, context.properties)
     const connector = await jdbcSource.start!(config, { ...context, requestTaskReconfiguration() {} })
     const [properties = {}] = await connector.taskConfigs(1)
-    const task = await jdbcSource.task(config, { ...context, properties, offset: async () => stored ?? undefined } as Partial<SourceTaskContext> as SourceTaskContext)
+    const task = await jdbcSource.task(config, {
+      ...context,
+      properties,
+      offset: async () => stored ?? undefined,
+    } as Partial<SourceTaskContext> as SourceTaskContext)
     this.#tasks.push(task)
     return async (afterPoll) => {
       const records: SourceRecord[] = []

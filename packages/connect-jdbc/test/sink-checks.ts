@@ -13,19 +13,40 @@ export const item = (name: string | null, qty: number | null = null): Struct => 
 
 function row(fields: Record<string, [Schema, Value]>): Struct {
   const entries = Object.entries(fields)
-  return new Struct(Schema.struct(entries.map(([name, [schema]]) => [name, schema] as const)), entries.map(([, [, value]]) => value))
+  return new Struct(
+    Schema.struct(entries.map(([name, [schema]]) => [name, schema] as const)),
+    entries.map(([, [, value]]) => value),
+  )
 }
 
 /** What a sink must do on every database. */
 export const sinkChecks: Readonly<Record<string, Check>> = {
   async 'each type comes back unchanged through the source, also as a default'(rig) {
-    const fields: Record<string, [Schema, Value]> = { small: [Schema.int16(), -300], big: [Schema.int64(), 9_007_199_254_740_993n], ratio: [Schema.float32(), Math.fround(0.1)], weight: [Schema.float64(), 1e300], text: [Schema.string(), `é😀 '"\\ ? $1 {a,b}\n`], word: [Schema.string(), 'NULL'], bytes: [Schema.bytes(), Buffer.of(0, 39, 92, 255)], price: [Schema.decimal(8), Decimal.parse('-12345678901234567890.00000001')], tiny: [Schema.decimal(8), Decimal.parse('0.00000001')], day: [Schema.date(), new Date('1500-02-28')], time: [Schema.time(), new Date(45_296_789)], at: [Schema.timestamp(), new Date(-1500)] }
+    const fields: Record<string, [Schema, Value]> = {
+      small: [Schema.int16(), -300],
+      big: [Schema.int64(), 9_007_199_254_740_993n],
+      ratio: [Schema.float32(), Math.fround(0.1)],
+      weight: [Schema.float64(), 1e300],
+      text: [Schema.string(), `é😀 '"\\ ? $1 {a,b}\n`],
+      word: [Schema.string(), 'NULL'],
+      bytes: [Schema.bytes(), Buffer.of(0, 39, 92, 255)],
+      price: [Schema.decimal(8), Decimal.parse('-12345678901234567890.00000001')],
+      tiny: [Schema.decimal(8), Decimal.parse('0.00000001')],
+      day: [Schema.date(), new Date('1500-02-28')],
+      time: [Schema.time(), new Date(45_296_789)],
+      at: [Schema.timestamp(), new Date(-1500)],
+    }
     const withDefaults = Object.entries(fields).map(([name, [schema, value]]) => [name, [{ ...schema, defaultValue: value }, value]])
-    await (await rig.sink())([[1, row(Object.fromEntries(withDefaults))]])
+    await (
+      await rig.sink()
+    )([[1, row(Object.fromEntries(withDefaults))]])
     await rig.sql('INSERT INTO $t (id) VALUES (2)')
     const read = await (await rig.source({ mode: 'bulk' }))()
     const textOf = (struct: Value): string => toJsonText((struct as Struct).schema, struct)
-    assert.deepEqual(read.map(({ value }) => textOf(value)), [1, 2].map((id) => textOf(row({ id: [Schema.int32(), id], ...fields }))))
+    assert.deepEqual(
+      read.map(({ value }) => textOf(value)),
+      [1, 2].map((id) => textOf(row({ id: [Schema.int32(), id], ...fields }))),
+    )
   },
 
   async 'a batch has the result of its changes in order'(rig) {
@@ -46,7 +67,13 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
 
   async 'a unique value can move between rows within a batch'(rig) {
     await rig.sql("CREATE TABLE $t (id INT PRIMARY KEY, name VARCHAR(9) UNIQUE, qty INT); INSERT INTO $t VALUES (1, 'x', 0)")
-    await (await rig.sink())([[1, item('y')], [2, item('x')], [1, item('z')]])
+    await (
+      await rig.sink()
+    )([
+      [1, item('y')],
+      [2, item('x')],
+      [1, item('z')],
+    ])
     assert.deepEqual(await rig.rows(), ['1|z|null', '2|x|null'])
   },
 
@@ -60,7 +87,12 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
 
   async 'the key can come from a primitive, the value, a header or the position'(rig) {
     const parts = { key: 'k', keySchema: Schema.string(), headers: [{ key: 'h', schema: Schema.int8(), value: 5 }] }
-    for (const [mode, fields, expected] of [['record_key', 'code', 'k|a|1'], ['record_value', 'qty', '1|a'], ['record_header', '', '5|a|1'], ['kafka', '', `${rig.table}|0|0|a|1`]] as const) {
+    for (const [mode, fields, expected] of [
+      ['record_key', 'code', 'k|a|1'],
+      ['record_value', 'qty', '1|a'],
+      ['record_header', '', '5|a|1'],
+      ['kafka', '', `${rig.table}|0|0|a|1`],
+    ] as const) {
       const put = await rig.sink({ 'pk.mode': mode, 'pk.fields': fields })
       for (const name of ['old', 'a']) await put([[null, item(name, 1)]], parts)
       assert.deepEqual(await rig.rows(), [expected])
@@ -72,8 +104,23 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     const event = (op: string, after: Value = null) => Struct.of(eventSchema, { op, after, source: new Struct(sourceSchema, [rig.table]) })
     const put = await rig.sink({ 'truncate.enabled': 'true', 'collection.name.format': '${source.table}' })
     const partial = event('u', item('__debezium_unavailable_value', 9))
-    await put([[7, event('d')], [null, event('t')], [1, event('r', item('a'))], [null, event('t')]], { topic: 'other' })
-    await put([[2, event('c', item('large'))], [3, event('c', item('c'))], [2, partial], [3, event('d')], [3, null], [4, partial]])
+    await put(
+      [
+        [7, event('d')],
+        [null, event('t')],
+        [1, event('r', item('a'))],
+        [null, event('t')],
+      ],
+      { topic: 'other' },
+    )
+    await put([
+      [2, event('c', item('large'))],
+      [3, event('c', item('c'))],
+      [2, partial],
+      [3, event('d')],
+      [3, null],
+      [4, partial],
+    ])
     assert.deepEqual(await rig.rows(), ['2|large|9', '4|null|9'])
   },
 
@@ -89,7 +136,9 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     const odd = row({ 'a "b` c': [Schema.int32(), 1], hidden: [itemSchema, null] })
     await assert.rejects((await rig.sink())([[1, odd]]), /not a plain SQL name/)
     await assert.rejects((await rig.sink({ 'quote.identifiers': 'true' }))([[1, odd]]), /hidden is a struct/)
-    await (await rig.sink({ 'connector.class': 'io.aiven.connect.jdbc.JdbcSinkConnector', 'field.exclude.list': `${rig.table}:hidden` }))([[1, odd]])
+    await (
+      await rig.sink({ 'connector.class': 'io.aiven.connect.jdbc.JdbcSinkConnector', 'field.exclude.list': `${rig.table}:hidden` })
+    )([[1, odd]])
     assert.deepEqual(await rig.rows(), ['1|1'])
   },
 
@@ -97,11 +146,32 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     const tolerant = { 'errors.tolerance': 'all', 'schema.evolution': 'none' }
     await assert.rejects((await rig.sink(tolerant))([[1, item('a')]]), /does not exist/)
     await rig.sql('CREATE TABLE $t (id INT PRIMARY KEY, name VARCHAR(3) NOT NULL CHECK (length(name) <= 3), qty INT)')
-    const entries: Entry[] = [[1, item('a')], [2, item('too long')], [3, item('c')], [4, item(null)], [5, item('e')]]
+    const entries: Entry[] = [
+      [1, item('a')],
+      [2, item('too long')],
+      [3, item('c')],
+      [4, item(null)],
+      [5, item('e')],
+    ]
     await assert.rejects((await rig.sink())(entries), /-0 at offset 1: /)
-    await assert.rejects((await rig.sink({ 'insert.mode': 'insert' }))([[1, item('a')], [2, null], [1, item('b')]]), /-0 at offset 2: /)
+    await assert.rejects(
+      (await rig.sink({ 'insert.mode': 'insert' }))([
+        [1, item('a')],
+        [2, null],
+        [1, item('b')],
+      ]),
+      /-0 at offset 2: /,
+    )
     assert.deepEqual(await rig.rows(), [])
-    await (await rig.sink(tolerant))([...entries, [6, 'no struct'], [null, item('a')]])
-    assert.deepEqual([await rig.rows(), rig.reported.sort()], [['1|a|null', '3|c|null', '5|e|null'], [1, 3, 5, 6]])
+    await (
+      await rig.sink(tolerant)
+    )([...entries, [6, 'no struct'], [null, item('a')]])
+    assert.deepEqual(
+      [await rig.rows(), rig.reported.sort()],
+      [
+        ['1|a|null', '3|c|null', '5|e|null'],
+        [1, 3, 5, 6],
+      ],
+    )
   },
 }

@@ -5,7 +5,8 @@ import { jdbcSource } from '../src/index.ts'
 import type { Check, Rig } from './rig.ts'
 
 export const idsOf = (records: readonly SourceRecord[]): number[] => records.map(({ value }) => Number((value as Struct).get('id')))
-export const textsOf = (records: readonly SourceRecord[]): string[] => records.map(({ valueSchema = null, value }) => toJsonText(valueSchema, value, { decimalFormat: 'NUMERIC' }))
+export const textsOf = (records: readonly SourceRecord[]): string[] =>
+  records.map(({ valueSchema = null, value }) => toJsonText(valueSchema, value, { decimalFormat: 'NUMERIC' }))
 
 const timed = { 'timestamp.column.name': 'at', 'incrementing.column.name': 'ID' }
 
@@ -30,12 +31,20 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
 
   async 'a restart after any record loses no row, and with an incrementing column repeats none'(rig) {
     await createTimed(rig)
-    for (const [mode, expected] of [['timestamp+incrementing', '2345 345 45 5 '], ['timestamp', '2345 2345 2345 5 ']] as const) {
+    for (const [mode, expected] of [
+      ['timestamp+incrementing', '2345 345 45 5 '],
+      ['timestamp', '2345 2345 2345 5 '],
+    ] as const) {
       const config = { ...timed, mode, 'db.timezone': 'Europe/Prague' }
       const records = await (await rig.source(config))()
       assert.equal(textsOf(records)[0], `{"id":1,"at":${Date.parse('2024-07-01T10:00:01Z')}}`)
       const rests = []
-      for (const { sourceOffset } of records) rests.push(idsOf(await (await rig.source(config, sourceOffset))()).sort().join(''))
+      for (const { sourceOffset } of records)
+        rests.push(
+          idsOf(await (await rig.source(config, sourceOffset))())
+            .sort()
+            .join(''),
+        )
       assert.equal(rests.join(' '), expected)
     }
   },
@@ -60,16 +69,29 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
 
   async 'columns and offsets that cannot be used are named'(rig) {
     await rig.sql('CREATE TABLE $t (id INT, name TEXT)')
-    for (const [column, message] of [['', /no auto-increment column/], ['nope', /no column nope/], ['name', /not an integer/], ['id', /can be null/]] as const)
+    for (const [column, message] of [
+      ['', /no auto-increment column/],
+      ['nope', /no column nope/],
+      ['name', /not an integer/],
+      ['id', /can be null/],
+    ] as const)
       await assert.rejects((await rig.source({ mode: 'incrementing', 'incrementing.column.name': column }))(), message)
     await assert.rejects(rig.source({ mode: 'incrementing' }, { incrementing: 'seven' }), /Invalid offset incrementing=seven/)
   },
 
   async 'a new table leads to new tasks'(rig) {
     await rig.sql('CREATE TABLE $t (id INT)')
-    const context = rig.context({ mode: 'bulk', 'table.whitelist': `${rig.table},${rig.table}b`, 'table.types': 'TABLE,VIEW', 'table.poll.interval.ms': '20' })
+    const context = rig.context({
+      mode: 'bulk',
+      'table.whitelist': `${rig.table},${rig.table}b`,
+      'table.types': 'TABLE,VIEW',
+      'table.poll.interval.ms': '20',
+    })
     const changed = Promise.withResolvers<void>()
-    const connector = await jdbcSource.start!(parseSettings(jdbcSource.settings, context.properties), { ...context, requestTaskReconfiguration: changed.resolve })
+    const connector = await jdbcSource.start!(parseSettings(jdbcSource.settings, context.properties), {
+      ...context,
+      requestTaskReconfiguration: changed.resolve,
+    })
     assert.equal((await connector.taskConfigs(5)).length, 1)
     await rig.sql('CREATE VIEW $tb AS SELECT * FROM $t')
     await changed.promise

@@ -15,8 +15,25 @@ const ROWS = 20_000
 
 /** A type, a literal, and what a source makes of it. */
 const ownTypes = {
-  postgresql: [['bool', 'false', 'false'], ['numeric', '1.2345', '"1.2345"'], ['timestamptz', "'1970-01-01 02:00:00.0019+02'", '1'], ['timestamp', "'infinity'", '9223372036825200000'], ['date', "'0001-12-31 BC'", '-719163'], ['float8', "'NaN'", '"NaN"'], ['jsonb', "'[1]'", '"[1]"'], ['int[]', "'{1,2}'", '"{1,2}"']],
-  others: [['bit', '0', 'false'], ['tinyint unsigned', '255', '255'], ['bigint unsigned', '18446744073709551615', '18446744073709551615'], ['timestamp(4) NULL', "'1970-01-01 00:00:01.0019'", '1001'], ['year', '2024', '2024'], ["enum('a')", "'a'", '"a"'], ['json', "'[1]'", '"[1]"']],
+  postgresql: [
+    ['bool', 'false', 'false'],
+    ['numeric', '1.2345', '"1.2345"'],
+    ['timestamptz', "'1970-01-01 02:00:00.0019+02'", '1'],
+    ['timestamp', "'infinity'", '9223372036825200000'],
+    ['date', "'0001-12-31 BC'", '-719163'],
+    ['float8', "'NaN'", '"NaN"'],
+    ['jsonb', "'[1]'", '"[1]"'],
+    ['int[]', "'{1,2}'", '"{1,2}"'],
+  ],
+  others: [
+    ['bit', '0', 'false'],
+    ['tinyint unsigned', '255', '255'],
+    ['bigint unsigned', '18446744073709551615', '18446744073709551615'],
+    ['timestamp(4) NULL', "'1970-01-01 00:00:01.0019'", '1001'],
+    ['year', '2024', '2024'],
+    ["enum('a')", "'a'", '"a"'],
+    ['json', "'[1]'", '"[1]"'],
+  ],
 }
 
 function serverChecks(server: Database, folder: string): Record<string, Check> {
@@ -24,11 +41,16 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
   return {
     async "the source reads the server's own types"(rig) {
       const types = ownTypes[server.kind === 'postgresql' ? 'postgresql' : 'others']
-      await rig.sql(`CREATE TABLE $t (${types.map(([type], index) => `c${index} ${type}`).join()}); INSERT INTO $t VALUES (${types.map(([, literal]) => literal).join()})`)
-      assert.deepEqual(textsOf(await (await rig.source({ mode: 'bulk' }))()), [`{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`])
+      await rig.sql(
+        `CREATE TABLE $t (${types.map(([type], index) => `c${index} ${type}`).join()}); INSERT INTO $t VALUES (${types.map(([, literal]) => literal).join()})`,
+      )
+      assert.deepEqual(textsOf(await (await rig.source({ mode: 'bulk' }))()), [
+        `{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`,
+      ])
     },
     async 'TLS checks what sslmode says'(rig) {
-      const connect = (host: string, parameters: string) => rig.sink({ 'connection.url': `${rig.url.replace(server.host, host)}&${parameters}`, 'flush.max.retries': '0' })
+      const connect = (host: string, parameters: string) =>
+        rig.sink({ 'connection.url': `${rig.url.replace(server.host, host)}&${parameters}`, 'flush.max.retries': '0' })
       const trusted = `sslrootcert=${folder}/cert.pem`
       await connect(server.host, 'sslmode=require')
       await connect(server.host, `sslmode=verify-ca&${trusted}`)
@@ -61,7 +83,10 @@ function suiteOf(kind: DatabaseKind): Suite {
       const [cert, key] = [`${folder.path}/cert.pem`, `${folder.path}/key.pem`]
       await mustRun('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=localhost', '-keyout', key, '-out', cert])
       if (process.getuid?.() === 0) await mustRun('chown', ['-R', '65534', folder.path])
-      await using server = await Database.start(kind, kind === 'postgresql' ? { ssl: 'on', ssl_cert_file: cert, ssl_key_file: key } : { 'ssl-cert': cert, 'ssl-key': key })
+      await using server = await Database.start(
+        kind,
+        kind === 'postgresql' ? { ssl: 'on', ssl_cert_file: cert, ssl_key_file: key } : { 'ssl-cert': cert, 'ssl-key': key },
+      )
       for (const [name, check] of Object.entries({ ...sinkChecks, ...sourceChecks, ...serverChecks(server, folder.path) })) {
         await using rig = new Rig(`${server.jdbcUrl}?user=${server.user}`)
         await check(rig).catch((error: unknown) => log.check(name, false, String(error).slice(0, 2000)))

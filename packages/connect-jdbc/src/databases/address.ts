@@ -11,7 +11,13 @@ export interface Login {
 
 export interface ServerAddress {
   readonly product: 'postgresql' | 'mysql'
-  readonly login: { readonly host: string; readonly port: number; readonly database: string; readonly user: string; readonly password: string }
+  readonly login: {
+    readonly host: string
+    readonly port: number
+    readonly database: string
+    readonly user: string
+    readonly password: string
+  }
   readonly tlsMode: TlsMode
   /** The paths of PEM files. */
   readonly tlsFiles: Readonly<Record<'ca' | 'cert' | 'key', string | undefined>>
@@ -22,7 +28,13 @@ export interface ServerAddress {
 const FORMS = 'jdbc:postgresql://HOST/DATABASE, jdbc:mariadb://HOST/DATABASE, jdbc:mysql://HOST/DATABASE or jdbc:sqlite:FILE'
 
 /** The spellings of the three JDBC drivers. */
-const tlsModes: readonly (readonly [TlsMode, ...string[]])[] = [['disable', 'disabled', 'false'], ['prefer', 'preferred', 'allow'], ['require', 'required', 'trust'], ['verify-ca', 'verify_ca'], ['verify-full', 'verify_identity', 'true', '']]
+const tlsModes: readonly (readonly [TlsMode, ...string[]])[] = [
+  ['disable', 'disabled', 'false'],
+  ['prefer', 'preferred', 'allow'],
+  ['require', 'required', 'trust'],
+  ['verify-ca', 'verify_ca'],
+  ['verify-full', 'verify_identity', 'true', ''],
+]
 const tlsParameters = new Set(['ssl', 'usessl', 'sslmode', 'sslrootcert', 'serversslcert', 'sslcert', 'sslkey'])
 
 export const connectionSettings = {
@@ -47,7 +59,9 @@ export function addressOf({ url: text, user, password }: Login): ServerAddress |
   if (url === null || /%(?![\da-f]{2})/i.test(url.pathname)) return invalid(`expected ${FORMS}, with one host`)
   const parameters = new Map(Array.from(url.searchParams, ([name, value]) => [name.toLowerCase(), value]))
   // Parameters that tune a Java driver can be ignored, but not those that secure the connection.
-  const unknown = [...parameters.keys()].find((name) => /ssl|tls|certificate|store|channelbinding|gssenc/.test(name) && !tlsParameters.has(name))
+  const unknown = [...parameters.keys()].find(
+    (name) => /ssl|tls|certificate|store|channelbinding|gssenc/.test(name) && !tlsParameters.has(name),
+  )
   if (unknown !== undefined) invalid(`the parameter ${unknown} is not supported; use sslmode, sslrootcert, sslcert and sslkey`)
   const mode = parameters.get('sslmode') ?? parameters.get('ssl') ?? parameters.get('usessl') ?? 'prefer'
   const product = url.protocol === 'postgresql:' ? 'postgresql' : 'mysql'
@@ -60,8 +74,14 @@ export function addressOf({ url: text, user, password }: Login): ServerAddress |
       user: user ?? parameters.get('user') ?? '',
       password: password ?? parameters.get('password') ?? '',
     },
-    tlsMode: tlsModes.find((names) => names.includes(mode.toLowerCase()))?.[0] ?? invalid(`sslmode must be one of ${tlsModes.map(([name]) => name).join(', ')}`),
-    tlsFiles: { ca: parameters.get('sslrootcert') ?? parameters.get('serversslcert'), cert: parameters.get('sslcert'), key: parameters.get('sslkey') },
+    tlsMode:
+      tlsModes.find((names) => names.includes(mode.toLowerCase()))?.[0] ??
+      invalid(`sslmode must be one of ${tlsModes.map(([name]) => name).join(', ')}`),
+    tlsFiles: {
+      ca: parameters.get('sslrootcert') ?? parameters.get('serversslcert'),
+      cert: parameters.get('sslcert'),
+      key: parameters.get('sslkey'),
+    },
     schema: parameters.get('currentschema'),
   }
 }

@@ -5,7 +5,21 @@ export type Cell = null | string | number | bigint | boolean | Uint8Array | Deci
 export type Row = readonly Cell[]
 
 /** What a source reads. `timestamp` has no time zone, and `instant` has one. */
-export type BasicKind = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64' | 'boolean' | 'string' | 'bytes' | 'decimal' | 'date' | 'time' | 'timestamp' | 'instant'
+export type BasicKind =
+  | 'int8'
+  | 'int16'
+  | 'int32'
+  | 'int64'
+  | 'float32'
+  | 'float64'
+  | 'boolean'
+  | 'string'
+  | 'bytes'
+  | 'decimal'
+  | 'date'
+  | 'time'
+  | 'timestamp'
+  | 'instant'
 
 /** What a sink writes. A database without such a type stores text. */
 export type Kind = BasicKind | 'json' | 'uuid' | 'xml' | 'zonedTime' | 'interval' | 'bits' | 'point' | 'array'

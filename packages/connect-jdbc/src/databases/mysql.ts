@@ -21,22 +21,53 @@ const MAX_STATEMENT_LENGTH = 1_000_000
 const UNSIGNED_FLAG = 32
 const BINARY_CHARSET = 63
 
-const typeNames: Partial<Record<Kind, string>> = { int8: 'tinyint', int16: 'smallint', int32: 'integer', int64: 'bigint', float32: 'float', float64: 'double', boolean: 'boolean', date: 'date', time: 'time(6)', timestamp: 'datetime(6)', instant: 'datetime(6)', json: 'json', array: 'json' }
+const typeNames: Partial<Record<Kind, string>> = {
+  int8: 'tinyint',
+  int16: 'smallint',
+  int32: 'integer',
+  int64: 'bigint',
+  float32: 'float',
+  float64: 'double',
+  boolean: 'boolean',
+  date: 'date',
+  time: 'time(6)',
+  timestamp: 'datetime(6)',
+  instant: 'datetime(6)',
+  json: 'json',
+  array: 'json',
+}
 
 const { Types } = mysql
 /** The signed and the unsigned form. */
-const kinds: Readonly<Record<number, readonly [BasicKind, BasicKind?]>> = { [Types.TINY]: ['int8', 'int16'], [Types.SHORT]: ['int16', 'int32'], [Types.INT24]: ['int32'], [Types.YEAR]: ['int32'], [Types.LONG]: ['int32', 'int64'], [Types.LONGLONG]: ['int64', 'decimal'], [Types.FLOAT]: ['float32'], [Types.DOUBLE]: ['float64'], [Types.NEWDECIMAL]: ['decimal'], [Types.DATE]: ['date'], [Types.TIME]: ['time'], [Types.DATETIME]: ['timestamp'], [Types.TIMESTAMP]: ['instant'], [Types.JSON]: ['string'], [Types.GEOMETRY]: ['string'] }
+const kinds: Readonly<Record<number, readonly [BasicKind, BasicKind?]>> = {
+  [Types.TINY]: ['int8', 'int16'],
+  [Types.SHORT]: ['int16', 'int32'],
+  [Types.INT24]: ['int32'],
+  [Types.YEAR]: ['int32'],
+  [Types.LONG]: ['int32', 'int64'],
+  [Types.LONGLONG]: ['int64', 'decimal'],
+  [Types.FLOAT]: ['float32'],
+  [Types.DOUBLE]: ['float64'],
+  [Types.NEWDECIMAL]: ['decimal'],
+  [Types.DATE]: ['date'],
+  [Types.TIME]: ['time'],
+  [Types.DATETIME]: ['timestamp'],
+  [Types.TIMESTAMP]: ['instant'],
+  [Types.JSON]: ['string'],
+  [Types.GEOMETRY]: ['string'],
+}
 
 const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``
 
 export async function openMysql(address: ServerAddress): Promise<Database> {
-  if (address.tlsMode === 'verify-full' && isIP(address.login.host) !== 0) throw new ConfigException('In connection.url, sslmode=verify-full needs the name of the host')
+  if (address.tlsMode === 'verify-full' && isIP(address.login.host) !== 0)
+    throw new ConfigException('In connection.url, sslmode=verify-full needs the name of the host')
   const { connection, socket } = await connect(address).catch(rethrow)
   const run = async (sql: string): Promise<unknown> => (await connection.promise().query(sql).catch(rethrow))[0]
   const query = async (sql: string) => (await run(sql)) as Row[]
   return {
     foldsNames: false,
-needsDistinctKeys: false,
+    needsDistinctKeys: false,
     now: 'UTC_TIMESTAMP()',
     quote,
     literal: (cell, type) => `(${literalOf(cell, typeName(type, false).split('(')[0]!)})`,
@@ -52,9 +83,15 @@ needsDistinctKeys: false,
     async columns(table) {
       const rows = await query(`SELECT column_name, data_type, is_nullable, extra FROM information_schema.columns
         WHERE table_schema = COALESCE(${mysql.escape(table.at(-2))}, DATABASE()) AND table_name = ${mysql.escape(table.at(-1))}`)
-      return rows.map(([name, type, nullable, extra]) => ({ name: String(name), type: String(type), nullable: nullable === 'YES', autoIncrement: String(extra).includes('auto_increment') }))
+      return rows.map(([name, type, nullable, extra]) => ({
+        name: String(name),
+        type: String(type),
+        nullable: nullable === 'YES',
+        autoIncrement: String(extra).includes('auto_increment'),
+      }))
     },
-    tables: async () => (await query(TABLES)).map(([schema, name, type]) => ({ name: [String(schema), String(name)], isView: type === 'VIEW' })),
+    tables: async () =>
+      (await query(TABLES)).map(([schema, name, type]) => ({ name: [String(schema), String(name)], isView: type === 'VIEW' })),
     async close() {
       connection.end(() => {})
       socket.destroySoon()
@@ -66,8 +103,24 @@ function connect(address: ServerAddress) {
   const { login, tlsMode } = address
   return withTlsMode(address, /does not support secure conn/, async (tls) => {
     // With its own socket, `close` can end a connection whose result is still streaming.
-    const socket = connectSocket({ host: login.host, port: login.port, noDelay: true, keepAlive: true, keepAliveInitialDelay: CONNECT_TIMEOUT_MS })
-    const connection = mysql.createConnection({ ...login, ...(tls && { ssl: { ...tls, verifyIdentity: tlsMode === 'verify-full' } }), stream: socket, connectTimeout: CONNECT_TIMEOUT_MS, rowsAsArray: true, dateStrings: true, jsonStrings: true, supportBigNumbers: true, bigNumberStrings: true })
+    const socket = connectSocket({
+      host: login.host,
+      port: login.port,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: CONNECT_TIMEOUT_MS,
+    })
+    const connection = mysql.createConnection({
+      ...login,
+      ...(tls && { ssl: { ...tls, verifyIdentity: tlsMode === 'verify-full' } }),
+      stream: socket,
+      connectTimeout: CONNECT_TIMEOUT_MS,
+      rowsAsArray: true,
+      dateStrings: true,
+      jsonStrings: true,
+      supportBigNumbers: true,
+      bigNumberStrings: true,
+    })
     connection.on('error', () => {}) // The next query fails.
     try {
       await once(connection, 'connect')
@@ -145,7 +198,8 @@ function* statementsOf({ operation, table: name, keys, values, rows }: Write): G
   const literalsOf = (row: Row): string[] => columns.map(({ type }, index) => literalOf(row[index] ?? null, type))
   const pairsOf = (row: Row): string[] => literalsOf(row).map((literal, index) => `${quote(columns[index]!.name)} = ${literal}`)
   if (operation === 'update') {
-    for (const pairs of rows.map(pairsOf)) yield `UPDATE ${table} SET ${pairs.slice(keys.length).join(', ')} WHERE ${pairs.slice(0, keys.length).join(' AND ')}`
+    for (const pairs of rows.map(pairsOf))
+      yield `UPDATE ${table} SET ${pairs.slice(keys.length).join(', ')} WHERE ${pairs.slice(0, keys.length).join(' AND ')}`
   } else if (operation === 'delete') {
     const conditions = rows.map((row) => pairsOf(row).join(' AND '))
     for (const some of limited(conditions)) yield `DELETE FROM ${table} WHERE ${some.join(' OR ')}`

@@ -6,7 +6,8 @@ import { columnList, doubleQuoted, hexOf, onConflict, singleQuoted, tableText } 
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 const BYTEA = 17
-const SESSION = "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET bytea_output = 'hex'; SET extra_float_digits = 3; SET standard_conforming_strings = on"
+const SESSION =
+  "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET bytea_output = 'hex'; SET extra_float_digits = 3; SET standard_conforming_strings = on"
 const COLUMNS = `
   SELECT attname, format_type(atttypid, -1), attnotnull, attidentity <> '' OR pg_get_expr(adbin, adrelid) LIKE 'nextval(%'
   FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
@@ -15,17 +16,42 @@ const TABLES = `
   SELECT nspname, relname, relkind IN ('v', 'm') FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind IN ('r', 'p', 'v', 'm') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'`
 
-const typeNames: Partial<Record<Kind, string>> = { int8: 'smallint', int16: 'smallint', int32: 'integer', int64: 'bigint', float32: 'real', float64: 'double precision', string: 'text', bytes: 'bytea', instant: 'timestamptz', zonedTime: 'timetz' }
+const typeNames: Partial<Record<Kind, string>> = {
+  int8: 'smallint',
+  int16: 'smallint',
+  int32: 'integer',
+  int64: 'bigint',
+  float32: 'real',
+  float64: 'double precision',
+  string: 'text',
+  bytes: 'bytea',
+  instant: 'timestamptz',
+  zonedTime: 'timetz',
+}
 
 /** By the OID of a type. All others are read as text. */
-const kinds: Readonly<Record<number, BasicKind>> = { 16: 'boolean', [BYTEA]: 'bytes', 20: 'int64', 21: 'int16', 23: 'int32', 26: 'int64', 700: 'float32', 701: 'float64', 1082: 'date', 1083: 'time', 1114: 'timestamp', 1184: 'instant', 1700: 'decimal' }
+const kinds: Readonly<Record<number, BasicKind>> = {
+  16: 'boolean',
+  [BYTEA]: 'bytes',
+  20: 'int64',
+  21: 'int16',
+  23: 'int32',
+  26: 'int64',
+  700: 'float32',
+  701: 'float64',
+  1082: 'date',
+  1083: 'time',
+  1114: 'timestamp',
+  1184: 'instant',
+  1700: 'decimal',
+}
 
 export async function openPostgresql(address: ServerAddress): Promise<Database> {
   const client = await connect(address).catch(rethrow)
   const run = (text: string, values: string[] = []) => client.query<Cell[]>({ text, values, rowMode: 'array' }).catch(rethrow)
   return {
     foldsNames: true,
-needsDistinctKeys: true,
+    needsDistinctKeys: true,
     now: 'now()',
     quote: doubleQuoted,
     literal: (cell) => (typeof cell === 'bigint' || Number.isFinite(cell) ? String(cell) : singleQuoted(textOf(cell))),
@@ -37,7 +63,7 @@ needsDistinctKeys: true,
       const fetch = `FETCH ${pageRows} FROM samsa`
       let next = run(fetch)
       const columns = (await next).fields.map(resultColumn)
-      for (let more = true; more; ) {
+      for (let more = true; more;) {
         const { rows } = await next
         more = rows.length === pageRows
         // The server reads the next page while this one is converted. An error is thrown where it is awaited.
@@ -53,9 +79,15 @@ needsDistinctKeys: true,
     },
     async columns(table) {
       const { rows } = await run(COLUMNS, [tableText(table)])
-      return rows.map(([name, type, required, serial]) => ({ name: String(name), type: String(type), nullable: required === 'f', autoIncrement: serial === 't' }))
+      return rows.map(([name, type, required, serial]) => ({
+        name: String(name),
+        type: String(type),
+        nullable: required === 'f',
+        autoIncrement: serial === 't',
+      }))
     },
-    tables: async () => (await run(TABLES)).rows.map(([schema, name, isView]) => ({ name: [String(schema), String(name)], isView: isView === 't' })),
+    tables: async () =>
+      (await run(TABLES)).rows.map(([schema, name, isView]) => ({ name: [String(schema), String(name)], isView: isView === 't' })),
     close: () => client.end().catch(() => {}),
   }
 }
@@ -67,7 +99,10 @@ function connect(address: ServerAddress): Promise<pg.Client> {
       ...login,
       // Given an empty string, the driver would send the PGPASSWORD of the worker to this host.
       password: () => login.password,
-      ssl: tls === undefined ? false : { ...tls, host: login.host, ...(tlsMode !== 'verify-full' && { checkServerIdentity: () => undefined }) },
+      ssl:
+        tls === undefined
+          ? false
+          : { ...tls, host: login.host, ...(tlsMode !== 'verify-full' && { checkServerIdentity: () => undefined }) },
       application_name: 'samsa-connect',
       keepAlive: true,
       keepAliveInitialDelayMillis: CONNECT_TIMEOUT_MS,
@@ -90,7 +125,10 @@ function connect(address: ServerAddress): Promise<pg.Client> {
 /** By the class of the SQLSTATE. An error without one comes from the network; 25006 from a server that has become a standby. */
 function rethrow(error: Error): never {
   const state = error instanceof pg.DatabaseError ? (error.code ?? '') : '08'
-  throw new DatabaseError(/^(08|40|53|57P|55P03|25006)/.test(state) ? 'transient' : /^(2[123]|54000|P0001)/.test(state) ? 'row' : 'other', error)
+  throw new DatabaseError(
+    /^(08|40|53|57P|55P03|25006)/.test(state) ? 'transient' : /^(2[123]|54000|P0001)/.test(state) ? 'row' : 'other',
+    error,
+  )
 }
 
 function typeName({ kind, precision, scale, items }: SqlType): string {
@@ -119,14 +157,17 @@ function statementOf(write: Write): string {
   const pairs = columns.map(({ name }, index) => `${doubleQuoted(name)} = ${cells[index]}`)
   const sameKey = write.keys.map((_key, index) => `target.${pairs[index]}`).join(' AND ')
   if (write.operation === 'delete') return `DELETE FROM ${table} AS target USING ${given} WHERE ${sameKey}`
-  if (write.operation === 'update') return `UPDATE ${table} AS target SET ${pairs.slice(write.keys.length).join(', ')} FROM ${given} WHERE ${sameKey}`
+  if (write.operation === 'update')
+    return `UPDATE ${table} AS target SET ${pairs.slice(write.keys.length).join(', ')} FROM ${given} WHERE ${sameKey}`
   return `INSERT INTO ${table} (${columnList(columns)}) OVERRIDING SYSTEM VALUE SELECT ${cells.join(', ')} FROM ${given}${onConflict(write)}`
 }
 
 function textOf(cell: Cell): string {
   if (typeof cell !== 'object') return String(cell)
   if (cell instanceof Uint8Array) return `\\x${hexOf(cell)}`
-  return Array.isArray(cell) ? `{${cell.map((item: Cell) => (Array.isArray(item) ? textOf(item) : elementOf(item))).join(',')}}` : String(cell)
+  return Array.isArray(cell)
+    ? `{${cell.map((item: Cell) => (Array.isArray(item) ? textOf(item) : elementOf(item))).join(',')}}`
+    : String(cell)
 }
 
 function arrayText(cells: Row): string {

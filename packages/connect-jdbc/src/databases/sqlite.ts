@@ -8,10 +8,32 @@ import { columnList, doubleQuoted, hexOf, jsonOf, onConflict, singleQuoted, tabl
 /** Waiting for a lock blocks the thread, so it is short. The session repeats the work. */
 const BUSY_TIMEOUT_MS = 200
 
-const typeNames: Partial<Record<Kind, string>> = { int8: 'INTEGER', int16: 'INTEGER', int32: 'INTEGER', int64: 'INTEGER', float32: 'REAL', float64: 'REAL', boolean: 'BOOLEAN', bytes: 'BLOB', date: 'DATE', time: 'TIME', timestamp: 'TIMESTAMP', instant: 'TIMESTAMP' }
+const typeNames: Partial<Record<Kind, string>> = {
+  int8: 'INTEGER',
+  int16: 'INTEGER',
+  int32: 'INTEGER',
+  int64: 'INTEGER',
+  float32: 'REAL',
+  float64: 'REAL',
+  boolean: 'BOOLEAN',
+  bytes: 'BLOB',
+  date: 'DATE',
+  time: 'TIME',
+  timestamp: 'TIMESTAMP',
+  instant: 'TIMESTAMP',
+}
 
 /** By the declared type. The first match counts. */
-const kinds: readonly (readonly [RegExp, BasicKind])[] = [[/BOOL/i, 'boolean'], [/INT(EGER|\d|\b)/i, 'int64'], [/REAL|FLOA|DOUB/i, 'float64'], [/DEC|NUM/i, 'decimal'], [/BLOB/i, 'bytes'], [/DATETIME|TIMESTAMP/i, 'timestamp'], [/DATE/i, 'date'], [/TIME/i, 'time']]
+const kinds: readonly (readonly [RegExp, BasicKind])[] = [
+  [/BOOL/i, 'boolean'],
+  [/INT(EGER|\d|\b)/i, 'int64'],
+  [/REAL|FLOA|DOUB/i, 'float64'],
+  [/DEC|NUM/i, 'decimal'],
+  [/BLOB/i, 'bytes'],
+  [/DATETIME|TIMESTAMP/i, 'timestamp'],
+  [/DATE/i, 'date'],
+  [/TIME/i, 'time'],
+]
 
 export function openSqlite(file: string, readOnly: boolean): Database {
   const database = guarded(() => new DatabaseSync(file, { readOnly, timeout: BUSY_TIMEOUT_MS, readBigInts: true, returnArrays: true }))
@@ -19,13 +41,14 @@ export function openSqlite(file: string, readOnly: boolean): Database {
   const query = async (sql: string): Promise<Row[]> => guarded(() => [...rowsOf(database.prepare(sql))])
   return {
     foldsNames: false,
-needsDistinctKeys: false,
+    needsDistinctKeys: false,
     now: 'CURRENT_TIMESTAMP',
     quote: doubleQuoted,
     literal: (cell) => (cell instanceof Uint8Array ? `x'${hexOf(cell)}'` : singleQuoted(String(parameterOf(cell)))),
     typeName,
     // SQLite has no type for timestamps. JDBC stores milliseconds, and other programs text in several forms.
-    timestamp: (value) => `datetime(iif(typeof(${value}) = 'integer', datetime(${value} / 1000.0, 'unixepoch', 'subsec'), ${value}), 'subsec')`,
+    timestamp: (value) =>
+      `datetime(iif(typeof(${value}) = 'integer', datetime(${value} / 1000.0, 'unixepoch', 'subsec'), ${value}), 'subsec')`,
     query,
     async *pages(sql, pageRows) {
       const statement = guarded(() => database.prepare(sql))
@@ -51,7 +74,9 @@ needsDistinctKeys: false,
       })
     },
     async columns(table) {
-      const rows = await query(`SELECT name, upper(type), "notnull", pk FROM pragma_table_info(${table.toReversed().map(singleQuoted).join(', ')})`)
+      const rows = await query(
+        `SELECT name, upper(type), "notnull", pk FROM pragma_table_info(${table.toReversed().map(singleQuoted).join(', ')})`,
+      )
       return rows.map(([name, type, required, keyPosition]) => {
         const isRowId = type === 'INTEGER' && keyPosition === 1n && !rows.some((row) => row[3] === 2n)
         return { name: String(name), type: String(type), nullable: required === 0n && !isRowId, autoIncrement: isRowId }

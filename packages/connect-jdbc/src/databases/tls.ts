@@ -11,7 +11,11 @@ export interface TlsOptions {
 }
 
 /** Connects as `sslmode` says. `noTls` matches the driver's message for a server without TLS. */
-export async function withTlsMode<T>({ tlsMode, tlsFiles }: ServerAddress, noTls: RegExp, connect: (tls?: TlsOptions) => Promise<T>): Promise<T> {
+export async function withTlsMode<T>(
+  { tlsMode, tlsFiles }: ServerAddress,
+  noTls: RegExp,
+  connect: (tls?: TlsOptions) => Promise<T>,
+): Promise<T> {
   if (tlsMode === 'disable') return await connect()
   const files = Object.entries(tlsFiles).flatMap(([name, path]) => (path === undefined ? [] : [[name, readFileSync(path, 'utf8')]]))
   try {

@@ -7,7 +7,12 @@ import type { Target } from './tables.ts'
  * Applies changes with the result that they have in order, usually in two statements: the deletes, then the rows. A later row only
  * replaces an earlier one where the database needs that, because MariaDB's upsert also matches on other unique columns.
  */
-export async function applyChanges(database: Database, target: Target, operation: Write['operation'], changes: readonly Change[]): Promise<void> {
+export async function applyChanges(
+  database: Database,
+  target: Target,
+  operation: Write['operation'],
+  changes: readonly Change[],
+): Promise<void> {
   const deleted = new Map<string, Row>()
   let written: { readonly key: string; readonly row: Row }[] = []
   /** For each key, the index in `written` from which its rows count. */
@@ -24,7 +29,7 @@ export async function applyChanges(database: Database, target: Target, operation
     await write({ ...target, operation, rows })
     deleted.clear()
     validFrom.clear()
-written = []
+    written = []
   }
   if (operation === 'insert' && changes.every(({ kind }) => kind === 'write')) {
     await write({ ...target, operation, rows: changes.map(({ row }) => row) })

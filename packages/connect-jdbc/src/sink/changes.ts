@@ -54,8 +54,12 @@ export class ChangeReader {
     const { value } = record
     const topic = this.#topic(record.topic)
     // Where a tombstone cannot name its row, the delete event before it has.
-    if (value === null) return deletes && keyMode !== 'record_value' && !topic.isRouted ? this.#change('delete', record, topic, topic.table, null) : undefined
-    if (!(value instanceof Struct)) throw new DataError('The value must be a struct with a schema: use schemas.enable=true, schema.content, or a converter with a registry')
+    if (value === null)
+      return deletes && keyMode !== 'record_value' && !topic.isRouted ? this.#change('delete', record, topic, topic.table, null) : undefined
+    if (!(value instanceof Struct))
+      throw new DataError(
+        'The value must be a struct with a schema: use schemas.enable=true, schema.content, or a converter with a registry',
+      )
     const role = roleOf(value.schema)
     if (role === 'metadata') return undefined
     const table = topic.isRouted ? routed(topic.table, value) : topic.table
@@ -80,7 +84,12 @@ export class ChangeReader {
 
   #layout(topic: Topic, record: SinkRecord, rowSchema: StructSchema | undefined): Layout {
     const { keyMode } = this.#options
-    const keys = keyMode === 'record_header' ? record.headers.map(({ key, schema }) => `${key} ${schema?.name}`).join() : keyMode === 'record_key' ? record.keySchema : null
+    const keys =
+      keyMode === 'record_header'
+        ? record.headers.map(({ key, schema }) => `${key} ${schema?.name}`).join()
+        : keyMode === 'record_key'
+          ? record.keySchema
+          : null
     for (const known of topic.layouts) if (known.keys === keys && known.rowSchema === rowSchema) return known.layout
     const layout = layoutOf(this.#options, record, rowSchema)
     topic.layouts = [{ keys, rowSchema, layout }, ...topic.layouts].slice(0, MAX_LAYOUTS)
@@ -110,7 +119,9 @@ export class ChangeReader {
     if (value instanceof Uint8Array) return bytes.equals(value)
     if (value instanceof Map) return value.has(this.#options.placeholder)
     if (!isList(value)) return false
-    return value.length === 1 ? this.#isPlaceholder(value[0]!) : value.length === bytes.length && value.every((item, index) => Number(item) === bytes[index])
+    return value.length === 1
+      ? this.#isPlaceholder(value[0]!)
+      : value.length === bytes.length && value.every((item, index) => Number(item) === bytes[index])
   }
 }
 

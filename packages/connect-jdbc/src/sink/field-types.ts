@@ -46,8 +46,14 @@ const logicalTypes = new Map<string | undefined, FieldType>([
   ['io.debezium.data.Json', { kind: 'json' }],
   ['io.debezium.data.Uuid', { kind: 'uuid' }],
   ['io.debezium.data.Xml', { kind: 'xml' }],
-  ['io.debezium.data.VariableScaleDecimal', { kind: 'decimal', toCell: (struct: Struct) => Decimal.fromBytes(struct.get('value') as Uint8Array, Number(struct.get('scale'))) }],
-  ['io.debezium.data.geometry.Point', { kind: 'point', toCell: (point: Struct) => `(${Number(point.get('x'))},${Number(point.get('y'))})` }],
+  [
+    'io.debezium.data.VariableScaleDecimal',
+    { kind: 'decimal', toCell: (struct: Struct) => Decimal.fromBytes(struct.get('value') as Uint8Array, Number(struct.get('scale'))) },
+  ],
+  [
+    'io.debezium.data.geometry.Point',
+    { kind: 'point', toCell: (point: Struct) => `(${Number(point.get('x'))},${Number(point.get('y'))})` },
+  ],
 ])
 
 /** Throws DataError for a schema that no column can hold. */
@@ -55,7 +61,8 @@ export function fieldTypeOf(field: string, schema: Schema): FieldType {
   const logical = logicalTypes.get(schema.name)
   if (logical !== undefined) return logical
   const parameter = (name: string): number | undefined => Number.parseInt(schema.parameters?.[name] ?? '') || undefined
-  if (schema.name === logicalNames.decimal) return { kind: 'decimal', precision: parameter('connect.decimal.precision'), scale: scaleOf(schema) }
+  if (schema.name === logicalNames.decimal)
+    return { kind: 'decimal', precision: parameter('connect.decimal.precision'), scale: scaleOf(schema) }
   if (schema.name === 'io.debezium.data.Bits') return bits(parameter('length'))
   switch (schema.type) {
     case 'struct':
@@ -80,5 +87,12 @@ export function cellOf({ toCell }: FieldType, value: Value): Cell {
 /** Debezium packs bits little-endian. */
 function bits(length: number | undefined): FieldType {
   const precision = length !== undefined && length <= MAX_BITS ? length : undefined
-  return { kind: 'bits', precision, toCell: (bytes: Uint8Array) => BigInt(`0x0${Buffer.from(bytes).reverse().toString('hex')}`).toString(2).padStart(precision ?? 0, '0') }
+  return {
+    kind: 'bits',
+    precision,
+    toCell: (bytes: Uint8Array) =>
+      BigInt(`0x0${Buffer.from(bytes).reverse().toString('hex')}`)
+        .toString(2)
+        .padStart(precision ?? 0, '0'),
+  }
 }

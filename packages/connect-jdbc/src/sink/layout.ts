@@ -28,8 +28,14 @@ export function layoutOf(options: SinkOptions, record: SinkRecord, rowSchema: St
   const all = rowSchema?.fields.map((field): Source => ({ ...field, read: (_record, row) => valueIn(row, field) })) ?? []
   const keys = keysOf(options, record, all)
   const [included, excluded] = [forTopic(options.included, record.topic), forTopic(options.excluded, record.topic)]
-  const isWritten = ({ name }: Source): boolean => (included.length === 0 || included.includes(name)) && !excluded.includes(name) && !keys.some((key) => key.name === name)
-  const fields = [...keys, ...all.filter(isWritten)].map(({ name, schema, read }) => ({ name: columnNameOf(name, options), schema, read, type: fieldTypeOf(name, schema) }))
+  const isWritten = ({ name }: Source): boolean =>
+    (included.length === 0 || included.includes(name)) && !excluded.includes(name) && !keys.some((key) => key.name === name)
+  const fields = [...keys, ...all.filter(isWritten)].map(({ name, schema, read }) => ({
+    name: columnNameOf(name, options),
+    schema,
+    read,
+    type: fieldTypeOf(name, schema),
+  }))
   if (fields.length === 0) throw new DataError('The record has no field to write')
   const repeated = fields.find(({ name }, index) => fields.findIndex((other) => other.name === name) < index)
   if (repeated !== undefined) throw new DataError(`Two fields would fill the column ${repeated.name}: set quote.identifiers=true`)
@@ -55,7 +61,8 @@ function columnNameOf(field: string, { exactNames }: SinkOptions): string {
 function keysOf({ keyMode, keyFields }: SinkOptions, { keySchema, headers }: SinkRecord, rowFields: readonly Source[]): readonly Source[] {
   const chosen = (sources: readonly Source[]): readonly Source[] => {
     const missing = keyFields.find((name) => !sources.some((source) => source.name === name))
-    if (missing !== undefined || sources.length === 0) throw new DataError(`The primary key needs ${missing ?? 'a field'} in the ${keyMode.replace('_', ' ')}`)
+    if (missing !== undefined || sources.length === 0)
+      throw new DataError(`The primary key needs ${missing ?? 'a field'} in the ${keyMode.replace('_', ' ')}`)
     return keyFields.length === 0 ? sources : sources.filter(({ name }) => keyFields.includes(name))
   }
   switch (keyMode) {
@@ -73,7 +80,8 @@ function keysOf({ keyMode, keyFields }: SinkOptions, { keySchema, headers }: Sin
       return chosen(Array.from(new Map(headers.map(({ key, schema }) => [key, schema])), headerSource))
     case 'record_key':
       if (keySchema === null) throw new DataError('With primary.key.mode=record_key a record needs a key with a schema')
-      if (keySchema.type === 'struct') return chosen(keySchema.fields.map((field) => ({ ...field, read: ({ key }) => valueIn(key, field) })))
+      if (keySchema.type === 'struct')
+        return chosen(keySchema.fields.map((field) => ({ ...field, read: ({ key }) => valueIn(key, field) })))
       if (keyFields.length !== 1) throw new DataError('The key is not a struct, so primary.key.fields must name its one column')
       return [{ name: keyFields[0]!, schema: keySchema, read: ({ key }) => key }]
   }
@@ -82,5 +90,9 @@ function keysOf({ keyMode, keyFields }: SinkOptions, { keySchema, headers }: Sin
 /** The type of a header is inferred from each value, so the column must also hold larger numbers than the first. */
 function headerSource([name, schema]: [string, Schema | null]): Source {
   const isInteger = schema !== null && schema.name === undefined && schema.type.startsWith('int')
-  return { name, schema: isInteger ? Schema.int64() : (schema ?? Schema.string()), read: ({ headers }) => headers.findLast(({ key }) => key === name)?.value ?? null }
+  return {
+    name,
+    schema: isInteger ? Schema.int64() : (schema ?? Schema.string()),
+    read: ({ headers }) => headers.findLast(({ key }) => key === name)?.value ?? null,
+  }
 }

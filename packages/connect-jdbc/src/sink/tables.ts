@@ -32,12 +32,17 @@ export class Tables {
     const fields = kind === 'delete' ? layout.fields.slice(0, layout.keyCount) : layout.fields
     const ignoresCase = !(this.#options.exactNames && database.foldsNames)
     let columns = this.#known.get(text) ?? []
-    const columnOf = ({ name }: SinkField) => columns.find((column) => column.name === name) ?? columns.find((column) => ignoresCase && column.name.toLowerCase() === name.toLowerCase())
+    const columnOf = ({ name }: SinkField) =>
+      columns.find((column) => column.name === name) ??
+      columns.find((column) => ignoresCase && column.name.toLowerCase() === name.toLowerCase())
     const firstMissing = () => fields.find((field) => columnOf(field) === undefined)
     if (firstMissing() !== undefined) columns = await database.columns(table)
     for (let missing = firstMissing(); missing !== undefined; missing = firstMissing()) {
       if (columns.length === 0 && kind === 'delete' && this.#options.createsTables) return undefined
-      const sql = columns.length === 0 ? this.#creation(database, table, fields, layout.keyCount) : this.#addition(database, table, missing, fields.indexOf(missing) < layout.keyCount)
+      const sql =
+        columns.length === 0
+          ? this.#creation(database, table, fields, layout.keyCount)
+          : this.#addition(database, table, missing, fields.indexOf(missing) < layout.keyCount)
       columns = await this.#alter(database, table, sql, columns.length)
     }
     this.#known.set(text, columns)
@@ -67,7 +72,8 @@ export class Tables {
   }
 
   #creation(database: Database, table: TableName, fields: readonly SinkField[], keyCount: number): string {
-    if (!this.#options.createsTables) throw new ConnectError(`The table ${table.join('.')} does not exist: create it, or set schema.evolution=basic`)
+    if (!this.#options.createsTables)
+      throw new ConnectError(`The table ${table.join('.')} does not exist: create it, or set schema.evolution=basic`)
     const parts = fields.map((field, index) => definitionOf(database, field, index < keyCount))
     const keys = fields.slice(0, keyCount).map(({ name }) => database.quote(name))
     if (keyCount > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
@@ -78,7 +84,8 @@ export class Tables {
     const problem = `The table ${table.join('.')} has no column ${field.name}`
     if (isKey) throw new DataError(`${problem}, which belongs to the primary key`)
     if (!this.#options.addsColumns) throw new DataError(`${problem}: add it, or set schema.evolution=basic`)
-    if (!field.schema.optional && field.schema.defaultValue === undefined) throw new DataError(`${problem}. It cannot be added, because the field is required and has no default`)
+    if (!field.schema.optional && field.schema.defaultValue === undefined)
+      throw new DataError(`${problem}. It cannot be added, because the field is required and has no default`)
     return `ALTER TABLE ${tableText(table, database.quote)} ADD COLUMN ${definitionOf(database, field, false)}`
   }
 }

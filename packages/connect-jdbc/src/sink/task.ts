@@ -115,7 +115,9 @@ class JdbcSinkTask implements SinkTask {
     if (!isRefusal(error)) throw error
     const { reportError } = this.#context
     if (reportError !== undefined) return reportError(record, new DataError(error.message, { cause: error }))
-    throw new DataError(`Cannot write ${record.originalTopic}-${record.originalPartition} at offset ${record.offset}: ${error.message}`, { cause: error })
+    throw new DataError(`Cannot write ${record.originalTopic}-${record.originalPartition} at offset ${record.offset}: ${error.message}`, {
+      cause: error,
+    })
   }
 }
 
@@ -130,7 +132,8 @@ function modelOf(changes: readonly Change[]): Change {
 /** Adds a change unless it needs other columns. */
 function joins(batch: Batch, change: Change): boolean {
   const { kind, layout } = batch.model
-  if (layout !== change.layout && (layout.keyNames !== change.layout.keyNames || (kind === 'write' && change.kind === 'write'))) return false
+  if (layout !== change.layout && (layout.keyNames !== change.layout.keyNames || (kind === 'write' && change.kind === 'write')))
+    return false
   if (kind === 'delete' && change.kind === 'write') batch.model = change
   batch.changes.push(change)
   return true

@@ -54,7 +54,8 @@ function schemaOf({ kind, scale = 0, optional }: SourceColumn): Schema {
 function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): (cell: NonNullable<Cell>) => Value {
   switch (kind) {
     case 'string':
-      return (cell) => (typeof cell !== 'object' ? String(cell) : cell instanceof Uint8Array ? Buffer.from(cell).toString('base64') : JSON.stringify(cell))
+      return (cell) =>
+        typeof cell !== 'object' ? String(cell) : cell instanceof Uint8Array ? Buffer.from(cell).toString('base64') : JSON.stringify(cell)
     case 'bytes':
       return (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell)))
     case 'boolean':

@@ -27,7 +27,8 @@ export async function scanAfter(database: Database, config: SourceConfig, relati
   // The line break ends a comment at the end of the query.
   const query = `${config.query.replace(/;\s*$/, '')}\n`
   const from = `${relation.table === undefined ? `(${query})` : tableText(relation.table, database.quote)} AS source`
-  if (mode === 'bulk') return { sql: relation.table === undefined ? query : `SELECT * FROM ${from}`, positionColumns: 0, positionOf: () => undefined }
+  if (mode === 'bulk')
+    return { sql: relation.table === undefined ? query : `SELECT * FROM ${from}`, positionColumns: 0, positionOf: () => undefined }
 
   let all: readonly ResultColumn[] = []
   for await (const page of database.pages(`SELECT * FROM ${from} LIMIT 0`, 1)) all = page.columns
@@ -44,36 +45,49 @@ export async function scanAfter(database: Database, config: SourceConfig, relati
   const zone = times.some(({ kind }) => kind === 'instant') ? UTC : timeZoneOf(config['db.timezone'])
   const literal = (ms: number, micros = 0): string => database.timestamp(singleQuoted(timestampText(zone.toLocal(ms), micros)))
   const time = database.timestamp(times.length === 1 ? qualified(times[0]!) : `COALESCE(${times.map(qualified).join(', ')})`)
-  const start = literal(Number(position.timestamp ?? config['timestamp.initial.ms']), Math.floor(Number(position.timestamp_nanos ?? 0) / 1000) % 1000)
+  const start = literal(
+    Number(position.timestamp ?? config['timestamp.initial.ms']),
+    Math.floor(Number(position.timestamp_nanos ?? 0) / 1000) % 1000,
+  )
   const nowMs = parseTimestamp(String((await database.query(`SELECT ${database.now}`))[0]?.[0]))
   // A column with whole seconds gets more rows with the same value until that second is over.
   const beforeEnd = `${time} < ${literal(Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000)}`
   const timeOf = (text: string) => ({ timestamp: zone.fromLocal(parseTimestamp(text)), timestamp_nanos: nanosOf(text) })
-  if (mode === 'timestamp') return { ...select([time], `${time} > ${start} AND ${beforeEnd}`), positionOf: (row) => timeOf(String(row.at(-1))) }
+  if (mode === 'timestamp')
+    return { ...select([time], `${time} > ${start} AND ${beforeEnd}`), positionOf: (row) => timeOf(String(row.at(-1))) }
   return {
     ...select([time, id], `${time} >= ${start} AND (${time} > ${start} OR ${laterId}) AND ${id} IS NOT NULL AND ${beforeEnd}`),
     positionOf: (row) => ({ incrementing: integerOf(row.at(-1)!), ...timeOf(String(row.at(-2))) }),
   }
 }
 
-function columnsOfMode(config: SourceConfig, { table, declared }: Relation, all: readonly ResultColumn[]): Record<'ids' | 'times', ResultColumn[]> {
+function columnsOfMode(
+  config: SourceConfig,
+  { table, declared }: Relation,
+  all: readonly ResultColumn[],
+): Record<'ids' | 'times', ResultColumn[]> {
   const subject = table === undefined ? 'the query' : `the table ${table.join('.')}`
   const resolve = (key: string, names: readonly string[], type: string, suits: (column: ResultColumn) => boolean): ResultColumn[] => {
     const columns = names.map((name) => {
       const column = all.find((each) => each.name === name) ?? all.find((each) => each.name.toLowerCase() === name.toLowerCase())
-      if (column === undefined) throw new ConnectError(`${key}: ${subject} has no ${name === '' ? 'auto-increment column' : `column ${name}`}`)
+      if (column === undefined)
+        throw new ConnectError(`${key}: ${subject} has no ${name === '' ? 'auto-increment column' : `column ${name}`}`)
       if (!suits(column)) throw new ConnectError(`${key}: the column ${name} of ${subject} is not ${type}`)
       return column
     })
     if (config['validate.non.null'] && columns.every(({ name }) => declared.some((column) => column.name === name && column.nullable)))
-      throw new ConnectError(`${key}: ${names.join(', ')} of ${subject} can be null, and such rows would be missed. Add NOT NULL, or set validate.non.null=false`)
+      throw new ConnectError(
+        `${key}: ${names.join(', ')} of ${subject} can be null, and such rows would be missed. Add NOT NULL, or set validate.non.null=false`,
+      )
     return columns
   }
   const id = config['incrementing.column.name'] || (declared.find(({ autoIncrement }) => autoIncrement)?.name ?? '')
   const isInteger = ({ kind, scale = 0 }: ResultColumn): boolean => /^int\d/.test(kind) || (kind === 'decimal' && scale === 0)
-  const isTimestamp = ({ kind }: ResultColumn): boolean => kind === 'timestamp' || kind === 'instant' || (kind === 'string' && config['connection.url'].startsWith('jdbc:sqlite:'))
+  const isTimestamp = ({ kind }: ResultColumn): boolean =>
+    kind === 'timestamp' || kind === 'instant' || (kind === 'string' && config['connection.url'].startsWith('jdbc:sqlite:'))
   return {
     ids: config.mode === 'timestamp' ? [] : resolve('incrementing.column.name', [id], 'an integer', isInteger),
-    times: config.mode === 'incrementing' ? [] : resolve('timestamp.column.name', config['timestamp.column.name'], 'a timestamp', isTimestamp),
+    times:
+      config.mode === 'incrementing' ? [] : resolve('timestamp.column.name', config['timestamp.column.name'], 'a timestamp', isTimestamp),
   }
 }

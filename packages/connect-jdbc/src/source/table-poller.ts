@@ -38,7 +38,11 @@ export class TablePoller {
     /** The last row of a page waits, because its offset can depend on the row after it. */
     let held: readonly Row[] = []
     for await (const page of database.pages(scan.sql, this.#config['batch.max.rows'])) {
-      reader ??= this.#readerOf(page.columns.slice(0, page.columns.length - scan.positionColumns).map((column) => ({ ...column, optional: !required.has(column.name) })))
+      reader ??= this.#readerOf(
+        page.columns
+          .slice(0, page.columns.length - scan.positionColumns)
+          .map((column) => ({ ...column, optional: !required.has(column.name) })),
+      )
       const rows = held.concat(page.rows)
       held = rows.slice(-1)
       if (rows.length > 1) yield this.#recordsOf(rows, rows.length - 1, scan, reader)
@@ -48,7 +52,8 @@ export class TablePoller {
 
   /** Keeps the schema object while the columns stay the same. */
   #readerOf(columns: readonly SourceColumn[]): RowReader {
-    if (this.#known === undefined || !isDeepStrictEqual(this.#known.columns, columns)) this.#known = { columns, reader: rowReader(this.#table?.at(-1), columns, this.#config) }
+    if (this.#known === undefined || !isDeepStrictEqual(this.#known.columns, columns))
+      this.#known = { columns, reader: rowReader(this.#table?.at(-1), columns, this.#config) }
     return this.#known.reader
   }
 

@@ -48,7 +48,10 @@ async function listTables(config: SourceConfig, context: ConnectorContext): Prom
     .map(({ name }) => name)
     .filter((name) => schemas.test(name.at(-2) ?? '') && (included.length === 0 || isListed(name, included)) && !isListed(name, excluded))
   for (const same of Map.groupBy(tables, (name) => name.at(-1)).values())
-    if (same.length > 1) throw new ConnectError(`The tables ${same.map((name) => name.join('.')).join(' and ')} would share a topic: choose one with table.whitelist or schema.pattern`)
+    if (same.length > 1)
+      throw new ConnectError(
+        `The tables ${same.map((name) => name.join('.')).join(' and ')} would share a topic: choose one with table.whitelist or schema.pattern`,
+      )
   return tables.sort()
 }
 
@@ -57,6 +60,8 @@ function isListed(name: TableName, entries: readonly string[]): boolean {
 }
 
 function like(pattern: string): RegExp {
-  const source = pattern.replace(/\\?[^]/gu, (part) => (part === '%' ? '.*' : part === '_' ? '.' : `\\u{${Array.from(part).at(-1)?.codePointAt(0)?.toString(16)}}`))
+  const source = pattern.replace(/\\?[^]/gu, (part) =>
+    part === '%' ? '.*' : part === '_' ? '.' : `\\u{${Array.from(part).at(-1)?.codePointAt(0)?.toString(16)}}`,
+  )
   return new RegExp(`^${source}$`, 'su')
 }

@@ -37,7 +37,7 @@ export function parseDate(parts: readonly PatternPart[], text: string, nowMs: nu
     // Only a number that another number follows directly is limited to its width.
     const limited = isNumeric(part) && isNumeric(parts[index + 1])
     if (limited && rest.length < part.width) return undefined
-    const start = Math.max(0, rest.search(/[^ \t]/))
+    const start = 'GEaML'.includes(part.letter) && !isNumeric(part) ? 0 : Math.max(0, rest.search(/[^ \t]/))
     const reading = readField(part, rest.slice(start, limited ? part.width : undefined))
     if (reading === undefined) return undefined
     const [value, length] = reading

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
-import { dateAt } from '../data/dates.ts'
+import { dateAt, DAY_MS, numberToDate } from '../data/dates.ts'
 import { Decimal } from '../data/decimal.ts'
 import { integerBits, narrow } from '../data/numbers.ts'
-import { mixedSchema, Schema } from '../data/schema.ts'
+import { logicalNames, mixedSchema, Schema } from '../data/schema.ts'
 import type { SchemaType } from '../data/schema.ts'
 import { asMap, isList, isNumberType, sized } from '../data/value.ts'
 import type { SchemaAndValue, Value } from '../data/value.ts'
@@ -122,9 +122,14 @@ function unify(items: readonly SchemaAndValue[]): Column | undefined {
   if (widest === undefined) return mixed(items)
   const { type, name } = widest
   if (!schemas.every((schema) => schema.type === type || (isNumberType(schema.type) && isNumberType(type)))) return mixed(items)
-  if (schemas.length < items.length || schemas.some((schema) => (schema.name === undefined) !== (name === undefined))) return undefined
-  const widen = (value: Value): Value =>
-    isNumberType(type) && (typeof value === 'number' || typeof value === 'bigint') ? narrow(type, value) : value
+  if (schemas.length < items.length) return undefined
+  const widen = (value: Value): Value => {
+    if (!isNumberType(type) || (typeof value !== 'number' && typeof value !== 'bigint')) return value
+    return name === undefined ? narrow(type, value) : numberToDate(widest, value)
+  }
+  const misfits = ({ value }: SchemaAndValue): boolean =>
+    value instanceof Date ? name === undefined : name === logicalNames.time && (Number(value) < 0 || Number(value) > DAY_MS)
+  if (items.some(misfits)) return undefined
   return {
     schema: widest,
     values: items.map(({ schema, value }) =>

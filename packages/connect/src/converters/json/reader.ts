@@ -20,10 +20,10 @@ export function fromJsonText(text: string): Value {
   return cursor.peek() < 0 ? value : cursor.fail('the end of the text')
 }
 
-/** Compiles the reader of a schema. As in Apache Kafka, a value of the wrong JSON type becomes 0, false, null or an empty array. */
-export function jsonReader(schema: Schema | null, useDefaults: boolean): JsonReader {
+/** Compiles the reader of a schema. As in Apache Kafka, a value of the wrong JSON type becomes 0, false, an empty array or null. Only a struct refuses that null. */
+export function jsonReader(schema: Schema | null, useDefaults: boolean, inStruct = false): JsonReader {
   if (schema === null) return (cursor) => cursor.any()
-  const read = presentReader(schema, useDefaults)
+  const read = presentReader(schema, useDefaults, inStruct)
   return (cursor) => {
     const kind = cursor.kind()
     return kind === 'NULL' && cursor.accept('null') ? absent(schema, useDefaults) : read(cursor, kind)
@@ -41,20 +41,22 @@ function instead(cursor: JsonCursor, value: Value): Value {
   return value
 }
 
-function presentReader(schema: Schema, useDefaults: boolean): ReadPresent {
+function presentReader(schema: Schema, useDefaults: boolean, inStruct: boolean): ReadPresent {
+  const inner = (part: Schema): JsonReader => jsonReader(part, useDefaults, inStruct)
+  const noText = (cursor: JsonCursor): Value => instead(cursor, inStruct ? absent(schema, false) : null)
   if (schema.name === logicalNames.decimal) return decimalReader(schema)
   if (isTemporal(schema)) return dateReader(schema)
   switch (schema.type) {
     case 'string':
-      return (cursor, kind) => (kind === 'STRING' ? cursor.string() : instead(cursor, null))
+      return (cursor, kind) => (kind === 'STRING' ? cursor.string() : noText(cursor))
     case 'bytes':
-      return (cursor, kind) => (kind === 'STRING' ? base64(cursor.string(), 'Invalid bytes field') : instead(cursor, null))
+      return (cursor, kind) => (kind === 'STRING' ? base64(cursor.string(), 'Invalid bytes field') : noText(cursor))
     case 'boolean':
       return (cursor) => cursor.any() === true
     case 'array':
-      return arrayReader(jsonReader(schema.items, useDefaults))
+      return arrayReader(inner(schema.items))
     case 'map':
-      return mapReader(schema, useDefaults)
+      return mapReader(schema, inner(schema.keys), inner(schema.values))
     case 'struct':
       return structReader(schema, useDefaults)
     default:
@@ -108,8 +110,7 @@ function arrayReader(readItem: JsonReader): ReadPresent {
   }
 }
 
-function mapReader({ keys, values }: MapSchema, useDefaults: boolean): ReadPresent {
-  const [readKey, readValue] = [jsonReader(keys, useDefaults), jsonReader(values, useDefaults)]
+function mapReader({ keys }: MapSchema, readKey: JsonReader, readValue: JsonReader): ReadPresent {
   const expect = (holds: boolean): void => {
     if (!holds) throw new DataError('Found invalid map entry, expected an array of a key and a value')
   }
@@ -134,7 +135,7 @@ function mapReader({ keys, values }: MapSchema, useDefaults: boolean): ReadPrese
 
 function structReader(schema: StructSchema, useDefaults: boolean): ReadPresent {
   const { fields } = schema
-  const readers = fields.map((field) => jsonReader(field.schema, useDefaults))
+  const readers = fields.map((field) => jsonReader(field.schema, useDefaults, true))
   const labels = fields.map(({ name }) => `${JSON.stringify(name)}:`)
   const unread = fields.map((): Value | undefined => undefined)
   return (cursor, kind) => {
@@ -147,7 +148,7 @@ function structReader(schema: StructSchema, useDefaults: boolean): ReadPresent {
       else values[index] = readers[index]!(cursor)
     }
     for (let index = 0; index < values.length; index++)
-      values[index] ??= absent(fields[index]!.schema, useDefaults && values[index] === undefined)
+      if (values[index] === undefined) values[index] = absent(fields[index]!.schema, useDefaults)
     return new Struct(schema, values as Value[])
   }
 }

@@ -48,10 +48,10 @@ export class Session implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-return this.close()
-}
+    return this.close()
+  }
 
-async #open(): Promise<Database> {
+  async #open(): Promise<Database> {
     const address = addressOf(this.#options)
     if (address.product === 'sqlite') return (await import('./sqlite.ts')).openSqlite(address.file, this.#options.readOnly)
     if (address.product === 'mysql') return (await import('./mysql.ts')).openMysql(address)

@@ -1,6 +1,6 @@
 import { toolkit } from '@samsa/client'
 import type { Clock } from '@samsa/ports'
-import { Ring } from '@samsa/stdx'
+import { Heap, present, Ring } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
@@ -26,17 +26,25 @@ interface LocalTask {
   readonly sources: readonly SourceNode[]
 }
 
+interface LocalTopic {
+  readonly name: string
+  readonly reader: StreamTask | undefined
+  /** What the topology has written and the test has not read. */
+  readonly written: Ring<BytesRecord>
+  readonly unprocessed: Ring<BytesRecord>
+  nextOffset: number
+}
+
 /** Runs a plan in memory with one partition for each topic: one task for the global stores, and one for everything else. */
 export class LocalApplication {
   readonly main: LocalTask
   readonly global: LocalTask
   readonly producedTopics = new Set<string>()
   readonly #needsSchemas: boolean
-  readonly #outputs = new Map<string, Ring<BytesRecord>>()
-  readonly #nextOffsets = new Map<string, number>()
-  readonly #readers = new Map<string, LocalTask | undefined>()
+  readonly #topics = new Map<string, LocalTopic>()
+  readonly #ready = new Heap<LocalTopic>((one, other) => headTime(one) - headTime(other))
   /** Records on their way to a source. They arrive after the current record has been committed. */
-  readonly #inTransit = new Ring<BytesRecord & { readonly topic: string }>()
+  readonly #inTransit: (BytesRecord & { readonly topic: string })[] = []
 
   constructor(plan: TopologyPlan, config: StreamsValues, clock: Clock) {
     const thread = new ThreadState({ clock, cacheMaxBytes: config.statestoreCacheMaxBytes })
@@ -77,9 +85,7 @@ export class LocalApplication {
   }
 
   output(topic: string): Ring<BytesRecord> {
-    const records = this.#outputs.get(topic) ?? new Ring()
-    this.#outputs.set(topic, records)
-    return records
+    return this.#topic(topic).written
   }
 
   *start(): Work {
@@ -90,7 +96,7 @@ export class LocalApplication {
   }
 
   *pipe(topic: string, record: BytesRecord): Work {
-    if (this.#readerOf(topic) === undefined) throw new RangeError(`Unknown topic: no source of the topology reads ${topic}`)
+    if (this.#topic(topic).reader === undefined) throw new RangeError(`Unknown topic: no source of the topology reads ${topic}`)
     this.#inTransit.push({ ...record, topic })
     yield* this.#drain()
   }
@@ -109,30 +115,41 @@ export class LocalApplication {
     }
   }
 
-  #readerOf(topic: string): LocalTask | undefined {
-    if (!this.#readers.has(topic))
-      this.#readers.set(
-        topic,
-        [this.global, this.main].find(({ sources }) => sources.some((source) => reads(source, topic))),
-      )
-    return this.#readers.get(topic)
+  #topic(name: string): LocalTopic {
+    let topic = this.#topics.get(name)
+    if (topic === undefined) {
+      const reader = [this.global, this.main].find(({ sources }) => sources.some((source) => reads(source, name)))?.task
+      this.#topics.set(name, (topic = { name, reader, written: new Ring(), unprocessed: new Ring(), nextOffset: 0 }))
+    }
+    return topic
   }
 
+  /** Processes the oldest record first. Equal timestamps are in the order of a binary heap, as in Java's driver. */
   *#drain(): Work {
-    do {
-      for (let record = this.#inTransit.shift(); record !== undefined; record = this.#inTransit.shift()) {
-        const reader = this.#readerOf(record.topic)
-        const offset = this.#nextOffsets.get(record.topic) ?? 0
-        this.#nextOffsets.set(record.topic, offset + 1)
-        reader?.task.add({ ...record, offset })
-        if (reader === this.global) yield* processNext(reader.task)
+    for (;;) {
+      for (const record of this.#inTransit.splice(0)) {
+        const topic = this.#topic(record.topic)
+        if (topic.reader === this.global.task) yield* process(topic, record)
+        if (topic.reader !== this.main.task) continue
+        topic.unprocessed.push(record)
+        if (topic.unprocessed.length === 1) this.#ready.push(topic)
       }
-      yield* processNext(this.main.task)
-    } while (this.#inTransit.length > 0 || this.main.task.input.queues.some((queue) => queue.size > 0))
+      const topic = this.#ready.pop()
+      const record = topic?.unprocessed.shift()
+      if (topic === undefined || record === undefined) return
+      if (topic.unprocessed.length > 0) this.#ready.push(topic)
+      yield* process(topic, record)
+    }
   }
 }
 
-function* processNext(task: StreamTask): Work {
+function headTime({ unprocessed }: LocalTopic): number {
+  return unprocessed.at(0)?.timestamp ?? Infinity
+}
+
+function* process(topic: LocalTopic, record: BytesRecord): Work {
+  const task = present(topic.reader, `the source of ${topic.name}`)
+  task.add({ ...record, topic: topic.name, offset: topic.nextOffset++ })
   // After each wait the task runs again: for a record that needed its schema, or for the punctuators that follow the record.
   for (let count = task.process(1); task.inFlight > 0; count += task.process(1 - count)) yield task.settle()
   yield* commit(task)

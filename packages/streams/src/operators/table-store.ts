@@ -1,3 +1,4 @@
+import type { DslSettings } from '../config/dsl-keys.ts'
 import type { OperatorContext } from '../processor/processor.ts'
 import { NO_HEADERS } from '../processor/record.ts'
 import type { StreamRecord } from '../processor/record.ts'
@@ -25,6 +26,7 @@ export interface TableView {
 
 export interface TableStore {
   readonly name: string
+  readonly inMemory?: boolean | undefined
   /** Set for a versioned store. */
   readonly historyRetentionMs?: number | undefined
 }
@@ -51,6 +53,11 @@ export function rowOf(value: unknown, timestamp: number): ValueTimestampHeaders<
 
 export function valueOf(row: Row | null): unknown {
   return row === null ? null : row.value
+}
+
+/** As in Java, `dsl.store.format` applies only to stores on disk. */
+export function keepsHeaders({ inMemory }: Pick<TableStore, 'inMemory'>, settings: DslSettings): boolean {
+  return settings.keepsHeaders && !(inMemory ?? settings.inMemory)
 }
 
 export function storeView({ name, historyRetentionMs }: TableStore): TableView {

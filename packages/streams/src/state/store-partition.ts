@@ -75,7 +75,7 @@ export class StorePartition implements StoreContext {
     this.name = builder.name
     this.topic = store.changelogTopic ?? `${options.applicationId}-${builder.name}-changelog`
     this.clock = clock
-    this.cache = builder.caching ? cache : undefined
+    this.cache = builder.caching && cache.maxBytes > 0 ? cache : undefined
     this.#options = options
     this.#logs = store.changelogTopic !== undefined && !store.isSourceChangelog && builder.logging !== false
     let saved: Checkpoint | undefined

@@ -1,6 +1,6 @@
 import type { DslSettings } from '../../config/dsl-keys.ts'
 import { TopologyError } from '../../errors.ts'
-import { storeView } from '../../operators/table-store.ts'
+import { keepsHeaders, storeView } from '../../operators/table-store.ts'
 import type { Demand, TableStore, TableView } from '../../operators/table-store.ts'
 import { Serdes } from '../../serdes/serdes.ts'
 import { Stores } from '../../state/stores.ts'
@@ -41,7 +41,7 @@ export function keyValueStore(name: string, options: AnyMaterialized): DeferredS
     resolve(settings) {
       const common = storeOptions(options, settings)
       if (historyRetentionMs !== undefined) return Stores.versioned(name, { ...common, historyRetentionMs })
-      return settings.keepsHeaders ? Stores.keyValueWithHeaders(name, common) : Stores.timestampedKeyValue(name, common)
+      return keepsHeaders(options, settings) ? Stores.keyValueWithHeaders(name, common) : Stores.timestampedKeyValue(name, common)
     },
   }
 }

@@ -1,7 +1,7 @@
 import { aggregateStream } from '../../operators/aggregates.ts'
 import type { Aggregation } from '../../operators/aggregates.ts'
 import type { Operator } from '../../operators/operator.ts'
-import { storeView } from '../../operators/table-store.ts'
+import { keepsHeaders, storeView } from '../../operators/table-store.ts'
 import type { TableStore, TableView } from '../../operators/table-store.ts'
 import { aggregateSessions, sessionView } from '../../operators/windows/session-windows.ts'
 import { SlidingAggregation } from '../../operators/windows/sliding-windows.ts'
@@ -91,7 +91,7 @@ function ofOneSize(
       return {
         name,
         resolve: (settings) =>
-          Stores[settings.keepsHeaders ? 'windowWithHeaders' : 'timestampedWindow'](name, { ...storeOptions(options, settings), ...own }),
+          Stores[keepsHeaders(options, settings) ? 'windowWithHeaders' : 'timestampedWindow'](name, { ...storeOptions(options, settings), ...own }),
       }
     },
     view: ({ name }) => windowView(name),
@@ -109,14 +109,15 @@ function sessions(gapMs: number, graceMs: number): Windowing {
       const own = { retentionMs, timeOrdered, ...(timeOrdered && { caching: false }) }
       return {
         name,
-        resolve(settings) {
+inMemory: options.inMemory,
+resolve(settings) {
           const all = { ...storeOptions(options, settings), ...own }
-          return settings.keepsHeaders ? Stores.sessionWithHeaders(name, all) : Stores.session(name, all)
+          return keepsHeaders(options, settings) ? Stores.sessionWithHeaders(name, all) : Stores.session(name, all)
         },
       }
     },
     operator: (aggregation) => aggregateSessions(aggregation, gapMs, graceMs),
-    view: ({ name }) => sessionView(name),
+    view: sessionView,
     keySerde: (inner = Serdes.string) => Serdes.sessionWindowed(inner),
   }
 }

@@ -6,8 +6,8 @@ import type { Cached } from '../../state/store-builder.ts'
 import type { SessionStore, ValueAndHeaders } from '../../state/store.ts'
 import type { Aggregation } from '../aggregates.ts'
 import type { Operator } from '../operator.ts'
-import { change, rowOf } from '../table-store.ts'
-import type { TableView } from '../table-store.ts'
+import { change, keepsHeaders, rowOf } from '../table-store.ts'
+import type { TableStore, TableView } from '../table-store.ts'
 import { ObservedTime } from '../time.ts'
 import { finalResults } from './final-results.ts'
 import type { ClosingWindows } from './final-results.ts'
@@ -16,10 +16,10 @@ type Session = Windowed<unknown>
 type Store = SessionStore<unknown, unknown> & Cached<Session, unknown> & ClosingWindows
 
 /** A session store holds bare aggregates, unless it has the format with headers. */
-function openSessions(context: OperatorContext, name: string) {
-  const hasHeaders = dslSettings(context.appConfigs).keepsHeaders
+function openSessions(context: OperatorContext, table: TableStore) {
+  const hasHeaders = keepsHeaders(table, dslSettings(context.appConfigs))
   return {
-    store: context.getStateStore<Store>(name),
+    store: context.getStateStore<Store>(table.name),
     hasHeaders,
     wrap: (value: unknown): unknown => (hasHeaders && value !== null ? { value, headers: NO_HEADERS } : value),
     unwrap: (stored: unknown): unknown => (hasHeaders && stored !== null ? (stored as ValueAndHeaders<unknown>).value : stored),
@@ -30,7 +30,7 @@ function openSessions(context: OperatorContext, name: string) {
 export function aggregateSessions(aggregation: Aggregation, gapMs: number, graceMs: number): Operator {
   const { fold, demand, emitsOnClose } = aggregation
   return (context) => {
-    const { store, hasHeaders, wrap, unwrap } = openSessions(context, aggregation.store.name)
+    const { store, hasHeaders, wrap, unwrap } = openSessions(context, aggregation.store)
     const time = new ObservedTime(context, aggregation.name)
     const update = (session: Session, stored: unknown, oldStored: unknown, headers: Headers = NO_HEADERS) => ({
       key: session,
@@ -83,11 +83,11 @@ export function aggregateSessions(aggregation: Aggregation, gapMs: number, grace
   }
 }
 
-export function sessionView(name: string): TableView {
+export function sessionView(table: TableStore): TableView {
   return {
-    stores: [name],
+    stores: [table.name],
     open(context) {
-      const { store, unwrap } = openSessions(context, name)
+      const { store, unwrap } = openSessions(context, table)
       return { get: ({ key, start, end }: Session) => rowOf(unwrap(store.fetchSession(key, start, end)), end) }
     },
   }

@@ -87,8 +87,8 @@ function timedRows<K, V>(
   options: SessionStoreOptions<K, unknown>,
   windowSizeMs: number | undefined,
 ): TimedRows<K, V> {
-  const { key, value, retentionMs, inMemory = false, timeOrdered = false } = options
-  return new TimedRows(context, new ValueCodec<V>(context, value, definition), { key, retentionMs, windowSizeMs, inMemory, timeOrdered })
+  const { value, inMemory = false, timeOrdered = false } = options
+  return new TimedRows(context, new ValueCodec<V>(context, value, definition), { ...options, windowSizeMs, inMemory, timeOrdered })
 }
 
 function defineTimed(name: string, kind: StoreKind, format: StoreFormat, options: SessionStoreOptions<unknown, unknown>): Definition {

@@ -53,13 +53,19 @@ class Generator {
     const config = {
       ...this.#sometimes(0.3, { 'statestore.cache.max.bytes': 0 }),
       ...this.#sometimes(0.25, { 'topology.optimization': 'all' }),
-      ...this.#sometimes(0.15, { 'dsl.store.format': 'HEADERS' }),
-      ...this.#sometimes(0.5, { 'default.dsl.store': 'in_memory' }),
+      ...this.#storeConfig(),
       ...this.#sometimes(0.01, { 'ensure.explicit.internal.resource.naming': true }),
       ...(this.#mayFail && this.#sometimes(0.7, { 'processing.exception.handler': `${ERRORS}.LogAndContinueProcessingExceptionHandler` })),
       ...(this.#mayFail && this.#sometimes(0.5, { 'errors.dead.letter.queue.topic.name': 'dlq' })),
     }
     return { config, internal: this.#chance(0.5), clock: this.#pick([0, 1003]), topology: this.#topology, input: this.#input() }
+  }
+
+  /** Java ignores `default.dsl.store` for some stores, which shows in the format with headers. */
+  #storeConfig(): Scenario['config'] {
+    if (!this.#chance(0.15)) return this.#sometimes(0.5, { 'default.dsl.store': 'in_memory' })
+    const inMemory = 'org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers'
+    return { 'dsl.store.format': 'HEADERS', ...this.#sometimes(0.5, { 'dsl.store.suppliers.class': inMemory }) }
   }
 
   #input(): Scenario['input'] {

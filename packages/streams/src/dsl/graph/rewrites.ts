@@ -35,10 +35,10 @@ export function mergeRepartitions(graph: Graph, respectsProcessors: boolean): vo
     shared.order = cause.order
     for (const repartition of repartitions) {
       const branch = reachable(repartition, 'parents').find((step) => step !== shared && step.parents.has(cause))
-      if (branch !== undefined) {
-        link(shared, branch)
-        unlink(cause, branch)
-      }
+      // A second repartition on one branch stays. Java cannot build such a topology.
+if (branch === undefined) continue
+link(shared, branch)
+unlink(cause, branch)
       graph.remove(repartition, [...repartition.parents])
     }
   }

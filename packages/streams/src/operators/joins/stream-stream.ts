@@ -46,7 +46,7 @@ class Waiting {
   readonly records: UnmatchedRecords
   readonly #join: StreamJoin
   readonly #isDue: () => boolean
-  /** No scan starts before the window of a record with this timestamp has closed. */
+  /** No scan starts before the window of a record with this timestamp has closed. Infinity if the last scan found nothing. */
   #markMs: number
 
   constructor(context: OperatorContext, join: StreamJoin) {
@@ -72,7 +72,7 @@ class Waiting {
 
   /** As in Java, the mark ends at the last record scanned, not at the first that still waits. That decides which input releases a result. */
   emitClosed(context: OperatorContext, trigger: StreamRecord, isTriggerLeft: boolean): void {
-    if (this.#isOpen(this.#markMs, isTriggerLeft) || !this.#isDue()) return
+    if ((this.#markMs < Infinity && this.#isOpen(this.#markMs, isTriggerLeft)) || !this.#isDue()) return
     const { joiner } = this.#join
     const openSides = new Set<boolean>()
     this.#markMs = Infinity

@@ -29,6 +29,7 @@ export interface TimedRowsOptions<K> {
   readonly windowSizeMs: number | undefined
   readonly inMemory: boolean
   readonly timeOrdered: boolean
+  readonly retainDuplicates?: boolean | undefined
 }
 
 /**
@@ -209,6 +210,8 @@ export class TimedRows<K, V> {
   #store(row: Buffer, value: Buffer | null): boolean {
     const { layout } = this
     const state = this.#state
+    // Among duplicates a null deletes nothing. On disk it does not advance the time either.
+    if (value === null && this.#options.retainDuplicates === true && !this.#options.inMemory) return true
     const timeMs = layout.timeOf(row)
     if (timeMs > state.streamTimeMs) this.#advanceTo(timeMs)
     const oldestMs = state.streamTimeMs - this.#options.retentionMs

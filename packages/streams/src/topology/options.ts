@@ -22,6 +22,9 @@ export type Topics = string | readonly string[] | RegExp
 /** The name of the option that holds the serde for `T`, or `never` if the default serde can write `T`. */
 export type SerdeFor<T, Option extends string> = [T] extends [string | null | undefined] ? never : Option
 
+/** The same for a type that the call itself infers. The compiler first checks such a call with `unknown`, which therefore must need nothing. */
+export type SerdeForInferred<T, Option extends string> = unknown extends T ? never : SerdeFor<T, Option>
+
 /** `O`, with the options `Needed` required. */
 export type Requiring<O, Needed> = O & { readonly [Option in Needed & keyof O]: NonNullable<O[Option]> }
 

@@ -4,7 +4,7 @@ import type { StoreBuilder } from '../state/store-builder.ts'
 import { Blueprint } from './blueprint.ts'
 import { descriptionOf } from './description.ts'
 import type { TopologyDescription } from './description.ts'
-import type { Options, SerdeFor, SinkOptions, SourceOptions, Topics } from './options.ts'
+import type { Options, SerdeForInferred, SinkOptions, SourceOptions, Topics } from './options.ts'
 import type { TopicNameExtractor, TopologyPlan } from './plan.ts'
 import { planOf } from './planning.ts'
 
@@ -12,7 +12,6 @@ import { planOf } from './planning.ts'
 type Forwards<Name extends string, K, V> = Record<Name, { key: K; value: V }>
 type KeyOf<Nodes, Name extends string> = Name extends keyof Nodes ? Nodes[Name][keyof Nodes[Name] & 'key'] : unknown
 type ValueOf<Nodes, Name extends string> = Name extends keyof Nodes ? Nodes[Name][keyof Nodes[Name] & 'value'] : unknown
-type SerdeForKnown<T, Option extends string> = unknown extends T ? never : SerdeFor<T, Option>
 
 /** A topic, and the processor that writes its records to a store. */
 export interface StoreSource<K, V> extends SourceOptions<K, V> {
@@ -25,8 +24,9 @@ export interface StoreSource<K, V> extends SourceOptions<K, V> {
 /**
  * A graph of sources, processors and sinks: the Processor API. In a chain of calls, each node is typed by what its parents forward. Every method
  * throws a TopologyError for a name that is taken or unknown.
- */
-export class Topology<Nodes = unknown> {
+ *
+ * @ts-ignore Forgetting nodes only removes checks, but the compiler cannot prove that through conditional types. */
+export class Topology<out Nodes = unknown> {
   readonly #blueprint: Blueprint
 
   /** Only StreamsBuilder passes an argument. */
@@ -61,7 +61,7 @@ export class Topology<Nodes = unknown> {
     topic: string | TopicNameExtractor<KeyOf<Nodes, Parent>, ValueOf<Nodes, Parent>>,
     ...options: Options<
       SinkOptions<KeyOf<Nodes, Parent>, ValueOf<Nodes, Parent>>,
-      SerdeForKnown<KeyOf<Nodes, Parent>, 'key'> | SerdeForKnown<ValueOf<Nodes, Parent>, 'value'>
+      SerdeForInferred<KeyOf<Nodes, Parent>, 'key'> | SerdeForInferred<ValueOf<Nodes, Parent>, 'value'>
     >
   ): this {
     this.#blueprint.addSink(name, topic as string | TopicNameExtractor, parents, (options[0] ?? {}) as SinkOptions)

@@ -1,5 +1,5 @@
 import type { Windowed } from '../../processor/record.ts'
-import type { Options, SerdeFor } from '../../topology/options.ts'
+import type { Options, SerdeForInferred } from '../../topology/options.ts'
 import type { KTable } from './ktable.ts'
 import type {
   EmitStrategy,
@@ -21,10 +21,13 @@ export type Reducer<V> = (aggregate: Some<V>, value: V) => V | null
 export type Merger<K, A> = (key: K, earlier: A, later: A) => A
 
 /** The options of an aggregation with results of the new type `A`. The type can be inferred from the serde. */
-type Aggregated<O, A> = Options<O, SerdeFor<A, 'value'>>
+type Aggregated<O, A> = Options<O, SerdeForInferred<A, 'value'>>
 
-/** A stream that is partitioned by its keys. Aggregations without windows drop records with a null value. */
-export interface KGroupedStream<K, V, Lost extends 'value' = 'value'> {
+/**
+ * A stream that is partitioned by its keys. Aggregations without windows drop records with a null value.
+ *
+ * @ts-ignore Fewer losses only make options optional, but the compiler cannot prove that through conditional types. */
+export interface KGroupedStream<in out K, in out V, out Lost extends 'value' = 'value'> {
   count(options?: Materialized<K, number>): KTable<K, number, never>
   /** The first value of a key is its first aggregate. */
   reduce(reducer: Reducer<Some<V>>, ...options: Options<Materialized<K, V>, Needed<Lost, 'value', V>>): KTable<K, Some<V>, never>
@@ -68,20 +71,20 @@ export interface SessionWindowedKStream<K, V, Lost extends 'value' = 'value'> ex
 export interface CogroupedKStream<K, A> {
   /** Returns a new cogroup with one more stream. */
   cogroup<V>(other: KGroupedStream<K, V>, aggregator: Aggregator<K, V, A>): CogroupedKStream<K, A>
-  aggregate(initializer: () => A, ...options: Options<Materialized<K, A>, SerdeFor<A, 'value'>>): KTable<K, A, never>
+  aggregate(initializer: () => A, ...options: Options<Materialized<K, A>, SerdeForInferred<A, 'value'>>): KTable<K, A, never>
   windowedBy(windows: TimeWindows | SlidingWindows | UnlimitedWindows): TimeWindowedCogroupedKStream<K, A>
   windowedBy(windows: SessionWindows): SessionWindowedCogroupedKStream<K, A>
 }
 
 export interface TimeWindowedCogroupedKStream<K, A> {
-  aggregate(initializer: () => A, ...options: Options<WindowMaterialized<K, A>, SerdeFor<A, 'value'>>): KTable<Windowed<K>, A, never>
+  aggregate(initializer: () => A, ...options: Options<WindowMaterialized<K, A>, SerdeForInferred<A, 'value'>>): KTable<Windowed<K>, A, never>
 }
 
 export interface SessionWindowedCogroupedKStream<K, A> {
   aggregate(
     initializer: () => A,
     merger: Merger<K, A>,
-    ...options: Options<WindowMaterialized<K, A>, SerdeFor<A, 'value'>>
+    ...options: Options<WindowMaterialized<K, A>, SerdeForInferred<A, 'value'>>
   ): KTable<Windowed<K>, A, never>
 }
 

@@ -1,5 +1,5 @@
 import type { ProcessorSupplier } from '../../processor/processor.ts'
-import type { Options, Requiring, SerdeFor } from '../../topology/options.ts'
+import type { Options, Requiring, SerdeForInferred } from '../../topology/options.ts'
 import type { TopicNameExtractor } from '../../topology/plan.ts'
 import type { KGroupedStream } from './grouped.ts'
 import type { GlobalKTable, KTable } from './ktable.ts'
@@ -41,8 +41,9 @@ type TableJoinOptions<K, V, Lost> =
 /**
  * A sequence of events. `Lost` records which serdes are unknown since an operation changed a type; an operation that writes to a topic or a store
  * requires those as options. The functions of `filter` to `foreach`, and processors, may return promises: the order within a key is kept.
- */
-export interface KStream<K, V, Lost extends Loss = Loss> {
+ *
+ * @ts-ignore Fewer losses only make options optional, but the compiler cannot prove that through conditional types. */
+export interface KStream<in out K, in out V, out Lost extends Loss = Loss> {
   /** The name of the node that forwards this stream. */
   readonly name: string
 
@@ -71,7 +72,7 @@ export interface KStream<K, V, Lost extends Loss = Loss> {
   processValues<VOut = V>(supplier: ProcessorSupplier<K, V, K, VOut>, options?: Processed): KStream<K, VOut, Lost | 'value'>
 
   /** The records of both streams, with the serdes of this one. */
-  merge<OtherLost extends Loss>(other: KStream<K, V, OtherLost>, options?: Named): KStream<K, V, Lost | (OtherLost & 'partitioning')>
+  merge<OtherKey extends K | null, Other extends V | null, OtherLost extends Loss>(other: KStream<OtherKey, Other, OtherLost>, options?: Named): KStream<K | OtherKey, V | Other, Lost | (OtherLost & 'partitioning')>
   /** Sends each record to the first branch that matches it. `name` is the prefix of the names of the branches' nodes. */
   split(options?: Named): BranchedKStream<K, V, Lost>
   /** Sends the records through an internal topic. Those with a null key are dropped, unless a left or outer join follows. */
@@ -85,12 +86,12 @@ export interface KStream<K, V, Lost extends Loss = Loss> {
   groupByKey(...options: Options<Grouped<K, V>, Needed<Lost, 'key', K> | NeededToMove<Lost, V>>): KGroupedStream<Some<K>, V, Lost & 'value'>
   groupBy<R>(
     selector: (key: K, value: V) => Awaitable<R>,
-    ...options: Options<Grouped<Some<NoInfer<R>>, V>, SerdeFor<R, 'key'> | Needed<Lost, 'value', V>>
+    ...options: Options<Grouped<Some<NoInfer<R>>, V>, SerdeForInferred<R, 'key'> | Needed<Lost, 'value', V>>
   ): KGroupedStream<Some<R>, V, never>
 
   /** Gives a result for each pair of records with equal keys within the window. Records with a null key or value are dropped. */
-  join<Other, OtherLost extends Loss, R>(
-    other: KStream<K | null, Other, OtherLost>,
+  join<OtherKey extends K | null, Other, OtherLost extends Loss, R>(
+    other: KStream<OtherKey, Other, OtherLost>,
     joiner: (value: Some<V>, other: Some<Other>, key: Some<K>) => R,
     options: NoInfer<StreamJoinOptions<K, V, Lost, Other, OtherLost>>,
   ): KStream<Some<K>, Result<R>, 'value'>
@@ -109,8 +110,8 @@ export interface KStream<K, V, Lost extends Loss = Loss> {
   ): KStream<K, Result<R>, Lost | 'value'>
 
   /** Like `join`. A record without a partner is joined with null once its window has closed, which takes a later record. */
-  leftJoin<Other, OtherLost extends Loss, R>(
-    other: KStream<K | null, Other, OtherLost>,
+  leftJoin<OtherKey extends K | null, Other, OtherLost extends Loss, R>(
+    other: KStream<OtherKey, Other, OtherLost>,
     joiner: (value: Some<V>, other: Other | null, key: K) => R,
     options: NoInfer<StreamJoinOptions<K, V, Lost, Other, OtherLost>>,
   ): KStream<K, Result<R>, 'value'>
@@ -128,8 +129,8 @@ export interface KStream<K, V, Lost extends Loss = Loss> {
   ): KStream<K, Result<R>, Lost | 'value'>
 
   /** Like `leftJoin`, for the records of both streams. */
-  outerJoin<Other, OtherLost extends Loss, R>(
-    other: KStream<K | null, Other, OtherLost>,
+  outerJoin<OtherKey extends K | null, Other, OtherLost extends Loss, R>(
+    other: KStream<OtherKey, Other, OtherLost>,
     joiner: (value: V | null, other: Other | null, key: K) => R,
     options: NoInfer<StreamJoinOptions<K, V, Lost, Other, OtherLost>>,
   ): KStream<K, Result<R>, 'value'>

@@ -1,6 +1,6 @@
 import type { ProcessorContext } from '../../processor/processor.ts'
 import type { Windowed } from '../../processor/record.ts'
-import type { Options, Requiring, SerdeFor } from '../../topology/options.ts'
+import type { Options, Requiring, SerdeForInferred } from '../../topology/options.ts'
 import type { KGroupedTable } from './grouped.ts'
 import type { KStream } from './kstream.ts'
 import type { Grouped, Materialized, Named, Needed, Processed, StoreSettings, Suppressed, TableJoined } from './options.ts'
@@ -10,12 +10,12 @@ type Some<T> = NonNullable<T>
 /** The options of an operation without a store, which needs no serde. */
 type Unstored = Named & { readonly [Option in keyof StoreSettings | 'key' | 'value']?: undefined }
 /** The options of an operation with values of the new type `R`. */
-type Stored<K, R> = NoInfer<Requiring<Materialized<K, Some<R>>, SerdeFor<R, 'value'>>>
+type Stored<K, R> = NoInfer<Requiring<Materialized<K, Some<R>>, SerdeForInferred<R, 'value'>>>
 type FilterOptions<K, V, Lost> = Unstored | Requiring<Materialized<K, V>, Needed<Lost, 'value', V>>
 
 type ForeignKeyOptions<K, V, Lost, OtherKey, Other, OtherLost, R> = Options<
   NoInfer<TableJoined<K, V, OtherKey, Other, Some<R>>>,
-  SerdeFor<R, 'value'> | Needed<Lost, 'value', V, 'thisValue'> | Needed<OtherLost, 'value', Other, 'otherValue'>
+  SerdeForInferred<R, 'value'> | Needed<Lost, 'value', V, 'thisValue'> | Needed<OtherLost, 'value', Other, 'otherValue'>
 >
 
 type SuppressionLimit<K> =
@@ -33,8 +33,9 @@ export type ValueTransformerSupplier<K, V, R> = (context: Omit<ProcessorContext,
 /**
  * The latest value of each key. A function that returns null deletes the row. The functions must be synchronous and free of side effects: a table
  * without a store calls them again whenever it is read. `Lost` is `'value'` while the serde of the values is unknown.
- */
-export interface KTable<K, V, Lost extends 'value' = 'value'> {
+ *
+ * @ts-ignore Fewer losses only make options optional, but the compiler cannot prove that through conditional types. */
+export interface KTable<in out K, in out V, out Lost extends 'value' = 'value'> {
   /** The name of the node that forwards the changes of this table. */
   readonly name: string
   readonly queryableStoreName: string | undefined
@@ -60,7 +61,7 @@ export interface KTable<K, V, Lost extends 'value' = 'value'> {
   /** Prepares an aggregation by another key. A row for which the key or the value of the pair is null belongs to no group. */
   groupBy<KOut, VOut>(
     selector: (key: K, value: V) => readonly [KOut, VOut],
-    ...options: Options<NoInfer<Grouped<Some<KOut>, Some<VOut>>>, SerdeFor<KOut, 'key'> | SerdeFor<VOut, 'value'>>
+    ...options: Options<NoInfer<Grouped<Some<KOut>, Some<VOut>>>, SerdeForInferred<KOut, 'key'> | SerdeForInferred<VOut, 'value'>>
   ): KGroupedTable<Some<KOut>, Some<VOut>>
 
   /** Joins each row with the row of `other` that it refers to (KIP-213). A change on either side updates the result. */

@@ -23,6 +23,7 @@ const PACKAGES = [
   { name: '@samsa/client', archive: 'samsa-client', symbol: 'Kafka', node: 22 },
   { name: '@samsa/kafkajs', archive: 'samsa-kafkajs', symbol: 'Kafka', node: 22 },
   { name: '@samsa/serde', archive: 'samsa-serde', symbol: 'TypedKafka', node: 22 },
+  { name: '@samsa/streams', archive: 'samsa-streams', symbol: 'StreamsBuilder', node: 22 },
   { name: '@samsa/testing', archive: 'samsa-testing', symbol: 'startKafka', node: 22 },
   { name: 'samsa', archive: 'samsa-0', symbol: 'run', node: 24 },
 ] as const

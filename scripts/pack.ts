@@ -36,6 +36,13 @@ const PUBLICATIONS: readonly Publication[] = [
     keywords: ['kafka', 'schema-registry', 'avro', 'protobuf', 'json-schema', 'zod'],
   },
   {
+    folder: 'streams',
+    description: 'Kafka Streams in TypeScript: joins, windows, state and exactly-once for Apache Kafka',
+    guide: 'docs/streams.md',
+    node: LIBRARY_NODE,
+    keywords: ['kafka', 'kafka-streams', 'stream-processing', 'exactly-once'],
+  },
+  {
     folder: 'testing',
     description: "A whole Kafka broker inside the test's process, with faults and a clock",
     guide: 'docs/testing.md',

@@ -7,6 +7,7 @@ import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
 import { schemas } from './schemas/command-line.ts'
 import { doctor, secure } from './security/command-line.ts'
+import { streams } from './streams/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -38,6 +39,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   registry(root, terminal)
   schemas(root, terminal, exit)
   connect(root, terminal, exit)
+  streams(root, terminal)
   tool(root, terminal)
   completion(root, terminal)
   return root

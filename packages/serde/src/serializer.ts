@@ -16,6 +16,8 @@ export interface SchemaSerializer<T> {
   (value: T | null, context: SerializerContext): Buffer | null | Promise<Buffer>
   /** Gets the id for a topic before the first record. */
   readonly prepare: (topic: string, isKey: boolean) => Promise<void>
+  /** The bytes that name the schema in the records of a topic. */
+  readonly identity: (topic: string, isKey: boolean) => Promise<Buffer>
 }
 
 interface Writer {
@@ -75,7 +77,8 @@ export function schemaSerializer<T = unknown>(
     if ('then' in writer) return writeWhenLoaded(writer, value, context)
     return isInHeader ? withHeader(writer.encode(value), writer.identity, context) : writer.encode(value, writer.identity)
   }
-  return Object.assign(serialize, { prepare: async (topic: string, isKey: boolean) => void (await writers(topic, isKey).get()) })
+  const identityOf = async (topic: string, isKey: boolean): Promise<Buffer> => (await writers(topic, isKey).get()).identity
+return Object.assign(serialize, { identity: identityOf, prepare: async (topic: string, isKey: boolean) => void (await identityOf(topic, isKey)) })
 }
 
 function withHeader(payload: Buffer, identity: Buffer, { isKey, headers }: SerializerContext): Buffer {

@@ -6,6 +6,7 @@ import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
 import { TaskState } from '../state/task-state.ts'
 import { ThreadState } from '../state/thread-state.ts'
+import { prepareRepartitionSerdes } from '../task/prepare-serdes.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskOutput } from '../task/task-output.ts'
@@ -40,7 +41,7 @@ export class LocalApplication {
   readonly main: LocalTask
   readonly global: LocalTask
   readonly producedTopics = new Set<string>()
-  readonly #needsSchemas: boolean
+  readonly #plan: TopologyPlan
   readonly #topics = new Map<string, LocalTopic>()
   readonly #ready = new Heap<LocalTopic>((one, other) => headTime(one) - headTime(other))
   /** Records on their way to a source. They arrive after the current record has been committed. */
@@ -77,11 +78,7 @@ export class LocalApplication {
       plan.subtopologies.flatMap((each) => each.nodes),
       stores,
     )
-    const serdes = [...[...stores, ...plan.globalStores].map(({ builder }) => builder), ...this.main.sources].flatMap(({ key, value }) => [
-      key,
-      value,
-    ])
-    this.#needsSchemas = serdes.some((serde) => serde?.prepareTopic !== undefined)
+    this.#plan = plan
   }
 
   output(topic: string): Ring<BytesRecord> {
@@ -89,8 +86,10 @@ export class LocalApplication {
   }
 
   *start(): Work {
+const loading = this.#plan.subtopologies.flatMap(({ nodes }) => prepareRepartitionSerdes(nodes, this.#plan))
+if (loading.length > 0) yield Promise.all(loading)
     for (const { task, state } of [this.global, this.main]) {
-      if (this.#needsSchemas) yield state.prepare()
+      if (state.stores.values().some((store) => store.needsSchemas)) yield state.prepare()
       task.initialize()
     }
   }

@@ -1,5 +1,6 @@
 import { StreamsError } from '../errors.ts'
-import type { Cancellable, ProcessorContext, PunctuationType } from '../processor/processor.ts'
+import { Sensors } from '../metrics/sensors.ts'
+import type { Cancellable, ProcessorContext, PunctuationType, Sensor } from '../processor/processor.ts'
 import type { RecordMetadata, StreamRecord } from '../processor/record.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import { TaskState } from '../state/task-state.ts'
@@ -25,6 +26,7 @@ export class MockProcessorContext<K = unknown, V = unknown> implements Processor
   committed = false
   readonly forwarded: { readonly record: StreamRecord<K, V>; readonly childName: string | undefined }[] = []
   readonly punctuators: CapturedPunctuator[] = []
+  readonly sensors = new Sensors()
   readonly #state: TaskState
 
   /** The stores are kept in memory, without caches and changelogs. */
@@ -60,6 +62,10 @@ export class MockProcessorContext<K = unknown, V = unknown> implements Processor
     this.punctuators.push(captured)
     return { cancel: () => void (captured.isCancelled = true) }
   }
+
+  sensor(name: string): Sensor {
+return this.sensors.named(name)
+}
 
   commit(): void {
     this.committed = true

@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel'
 import { workerData } from 'node:worker_threads'
 
 import { toolkit } from '@samsa/client'
@@ -46,6 +47,8 @@ export class KafkaStreams implements AsyncDisposable {
 
   /** Does not connect. Throws a ConfigError or a TopologyError. */
   constructor(topology: Topology, config: StreamsConfig) {
+    // `samsa streams draw` listens here, and ends the application before it connects.
+    channel('samsa:streams:topology').publish(topology)
     if (workerData?.samsaStreamThread !== undefined)
       throw new StreamsError(
         'The topology.module must not create a KafkaStreams, because every worker imports it: move the topology to a module of its own',

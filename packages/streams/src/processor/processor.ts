@@ -19,6 +19,11 @@ export interface Cancellable {
   cancel(): void
 }
 
+export interface Sensor {
+  /** Counts one event, with its duration or another measurement if it has one. */
+  record(value?: number): void
+}
+
 /** A processor's access to its task. Each processor has its own. */
 export interface ProcessorContext<K = unknown, V = unknown> {
   readonly applicationId: string
@@ -30,7 +35,9 @@ export interface ProcessorContext<K = unknown, V = unknown> {
   /** Throws a StreamsError unless the store is global or connected to this processor. */
   getStateStore<S>(store: StoreBuilder<S> | string): S
   /** Calls `punctuator` every `intervalMs`; missed calls collapse into one. With `startMs` the calls are aligned to that time (KIP-1146). */
-  schedule(intervalMs: number, type: PunctuationType, punctuator: (timestamp: number) => void, startMs?: number): Cancellable
+  schedule(intervalMs: number, type: PunctuationType, punctuator: (timestamp: number) => unknown, startMs?: number): Cancellable
+  /** Adds `NAME-total` and `NAME-rate` to this processor's metrics, and `NAME-avg`, `-min` and `-max` once a value has been recorded. */
+  sensor(name: string): Sensor
   /** Requests a commit as soon as possible. */
   commit(): void
   /** Undefined in a punctuator. */

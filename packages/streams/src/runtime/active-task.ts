@@ -2,6 +2,7 @@ import type { TopicPartitionOffset } from '@samsa/client'
 
 import { StreamsError } from '../errors.ts'
 import type { TaskState } from '../state/task-state.ts'
+import { prepareRepartitionSerdes } from '../task/prepare-serdes.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskId } from '../task/task-id.ts'
 import type { Subtopology } from '../topology/plan.ts'
@@ -59,11 +60,7 @@ export class ActiveTask {
       this.#thread.app.config.errorsDeadLetterQueueTopicName,
     ]
     for (const topic of topics) if (typeof topic === 'string') await this.#collector.prepare(topic)
-    for (const { topic, source } of this.task.input.queues) {
-      if (!this.#thread.app.plan.repartitionTopics.has(topic)) continue
-      await source.key.prepareTopic?.(topic, true)
-      await source.value.prepareTopic?.(topic, false)
-    }
+    await Promise.all(prepareRepartitionSerdes(nodes, this.#thread.app.plan))
     await this.#state.prepare()
   }
 

@@ -16,6 +16,8 @@ export interface Serde<T> {
   prepareTopic?(topic: string, isKey: boolean): Promise<unknown>
   /** Returns a promise if something must be loaded before `deserialize` can read these bytes. */
   prepareBytes?(bytes: Buffer, context: SerdeContext): Promise<unknown> | undefined
+  /** The name of a header that describes the input's bytes. The source removes it, since it would be wrong for the bytes that are written later. */
+  ownHeader?(isKey: boolean): string
 }
 
 export function toBytes<T>(serde: Serde<T>, value: T | null | undefined, context: SerdeContext): Buffer | null {

@@ -114,6 +114,10 @@ export class StorePartition implements StoreContext {
     if (this.#logs) this.host.logChange(this.topic, key, value, timestamp, headers)
   }
 
+  get needsSchemas(): boolean {
+return this.#serdes.some((serde) => serde.needsSchemas)
+}
+
   async prepare(): Promise<void> {
     for (const serde of this.#serdes) await serde.prepare()
   }

@@ -47,6 +47,10 @@ export class StoreSerde<T> {
     if (id !== '' && this.#schemaIds.length < MAX_SCHEMAS && !this.#schemaIds.includes(id)) this.#schemaIds.push(id)
   }
 
+  get needsSchemas(): boolean {
+return this.#serde.prepareTopic !== undefined
+}
+
   async prepare(): Promise<void> {
     await this.#serde.prepareTopic?.(this.#context.topic, this.#context.isKey)
     for (const id of this.#schemaIds) await this.#serde.prepareBytes?.(Buffer.from(id, 'hex'), this.#context)

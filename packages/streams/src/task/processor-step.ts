@@ -1,7 +1,8 @@
 import { toolkit } from '@samsa/client'
 
 import { StreamsError } from '../errors.ts'
-import type { Cancellable, OperatorContext, Processor, PunctuationType, RecordContext } from '../processor/processor.ts'
+import { Sensors } from '../metrics/sensors.ts'
+import type { Cancellable, OperatorContext, Processor, PunctuationType, RecordContext, Sensor } from '../processor/processor.ts'
 import type { RecordMetadata, StreamRecord } from '../processor/record.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { ProcessorNode } from '../topology/plan.ts'
@@ -36,6 +37,7 @@ export class ProcessorStep implements Step, OperatorContext {
   readonly appConfigs: Readonly<Record<string, unknown>>
   readonly processorMetadata: Map<string, number>
   readonly shared: Map<string, unknown>
+  readonly sensors = new Sensors()
   received = 0
   /** Undefined until the processor returns a promise for the first time. */
   calls: AsyncCalls | undefined
@@ -128,6 +130,10 @@ export class ProcessorStep implements Step, OperatorContext {
       scope.within(withoutInput(timestamp), () => this.#punctuate(() => punctuator(timestamp))),
     )
   }
+
+  sensor(name: string): Sensor {
+return this.sensors.named(name)
+}
 
   commit(): void {
     this.#scope.isCommitRequested = true

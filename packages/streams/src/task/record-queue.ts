@@ -144,9 +144,14 @@ export class RecordQueue {
     }
     const isPlain = timestamp >= 0 && this.#extractor === TimestampExtractors.failOnInvalidTimestamp
     const extracted = isPlain ? timestamp : this.#extract(raw, key, value)
-    if (extracted >= 0) return { key, value, timestamp: extracted, headers }
+    if (extracted >= 0) return { key, value, timestamp: extracted, headers: headers.length === 0 ? headers : this.#withoutSerdeHeaders(headers) }
     this.#scope.drop(`The timestamp extractor has returned ${extracted}`, this.#contextOf(raw))
     return undefined
+  }
+
+  #withoutSerdeHeaders(headers: Headers): Headers {
+    const [ofKey, ofValue] = [this.source.key.ownHeader?.(true), this.source.value.ownHeader?.(false)]
+    return (ofKey ?? ofValue) === undefined ? headers : headers.filter(({ key }) => key !== ofKey && key !== ofValue)
   }
 
   #extract({ offset, timestamp, headers }: RawRecord, key: unknown, value: unknown): number {

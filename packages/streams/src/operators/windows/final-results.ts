@@ -23,14 +23,17 @@ export function finalResults(
   lagMs: number,
   stepMs = 1,
 ): (trigger: StreamRecord, closeTimeMs: number) => void {
+const emitted = context.sensor('window-aggregate-final-emit')
   const isDue = throttle(context, WINDOW_EMIT_INTERVAL)
   const firstOpen = (closeTimeMs: number): number => Math.max(0, Math.ceil((closeTimeMs - lagMs + 1) / stepMs) * stepMs)
   let fromMs = firstOpen(context.processorMetadata.get(windows.name) ?? -1)
   windows.retainFrom(fromMs)
   return (trigger, closeTimeMs) => {
     if (!isDue() || closeTimeMs - lagMs < fromMs) return
-    for (const { key, value: row } of windows.fetchRetained(fromMs, closeTimeMs - lagMs))
+    for (const { key, value: row } of windows.fetchRetained(fromMs, closeTimeMs - lagMs)) {
+emitted.record()
       context.forward(derived(trigger, key, change(row.value, null), row.timestamp))
+}
     context.processorMetadata.set(windows.name, closeTimeMs)
     fromMs = firstOpen(closeTimeMs)
     windows.retainFrom(fromMs)

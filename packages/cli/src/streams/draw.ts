@@ -1,0 +1,37 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, parse } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { Worker } from 'node:worker_threads'
+import type { TopologyDescription } from '@samsa/streams'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { mermaidOf } from './mermaid.ts'
+import { pictureOf } from './picture.ts'
+import { svgOf } from './svg.ts'
+
+export interface DrawOptions {
+  readonly export?: string
+  readonly out?: string
+}
+
+export async function draw(terminal: Pick<Terminal, 'out'>, module: string, options: DrawOptions): Promise<void> {
+  if (!existsSync(module)) throw new CommandError(`There is no file ${module}`)
+  const picture = pictureOf(await describe(module, options.export))
+  if (picture.shapes.length === 0) throw new CommandError(`The topology of ${module} is empty`)
+  const path = options.out?.replace(/\.(svg|mmd)$/, '') ?? parse(module).name
+  mkdirSync(dirname(path), { recursive: true })
+  writeFileSync(`${path}.svg`, svgOf(picture))
+  writeFileSync(`${path}.mmd`, mermaidOf(picture))
+  await terminal.out(`Wrote ${path}.svg and ${path}.mmd\n`)
+}
+
+/** The module runs in a worker thread, so that whatever it has started ends with that thread. */
+function describe(module: string, exportName: string | undefined): Promise<TopologyDescription> {
+  const workerData = { url: pathToFileURL(module).href, exportName }
+  const worker = new Worker(new URL(import.meta.resolve('./topology-finder.ts')), { workerData })
+  return new Promise((resolve, reject) => {
+    worker.once('message', resolve)
+    worker.once('error', (error: Error) => reject(new CommandError(`Cannot draw ${module}: ${error.message}`)))
+    worker.once('exit', () => reject(new CommandError(`${module} neither exports a topology nor creates a KafkaStreams. If a function builds it, name that with --export`)))
+  })
+}

@@ -6,6 +6,7 @@ import type { CogroupedKStream, KGroupedStream, KGroupedTable, TimeWindowedKStre
 import type { BranchedKStream, KStream } from './api/kstream.ts'
 import type { GlobalKTable, KTable } from './api/ktable.ts'
 import type { EmitStrategy, Named } from './api/options.ts'
+import { checkingOptions } from './option-checks.ts'
 import { aggregateCogroup, aggregateGroupedStream, aggregateGroupedTable, aggregating, counting, reducing } from './steps/aggregations.ts'
 import type { Cogroup, NamedFold } from './steps/aggregations.ts'
 import type { GroupedFlow, Stream, Table } from './steps/flow.ts'
@@ -25,7 +26,7 @@ type Members<Interface> = Record<keyof Interface & string, unknown>
 class Handles<Flow> extends WeakMap<object, Flow> {
   register<Handle extends object>(flow: Flow, handle: Handle): Handle {
     this.set(handle, flow)
-    return handle
+    return checkingOptions(handle)
   }
 
   expect(handle: object, what: string): Flow {
@@ -107,7 +108,7 @@ function branchedKStream(addBranch: (label: string, predicate: Callback) => Stre
     },
     noDefaultBranch: () => Object.fromEntries(results.entries().filter(([, result]) => result !== undefined)),
   }
-  return branched
+  return checkingOptions(branched)
 }
 
 export function kTable(table: Table): Members<KTable<unknown, unknown>> {
@@ -162,10 +163,10 @@ function kGroupedStream(grouped: GroupedFlow): Members<KGroupedStream<unknown, u
 }
 
 function windowedKStream(grouped: GroupedFlow, windowing: Windowing): Members<TimeWindowedKStream<unknown, unknown>> {
-  return {
+  return checkingOptions({
     ...aggregations(grouped, windowing),
     emitStrategy: (strategy: EmitStrategy) => windowedKStream(grouped, withEmitStrategy(windowing, strategy)),
-  }
+  })
 }
 
 function cogroupedKStream(cogroup: Cogroup): Members<CogroupedKStream<unknown, unknown>> {
@@ -176,23 +177,23 @@ function cogroupedKStream(cogroup: Cogroup): Members<CogroupedKStream<unknown, u
       ? (initializer: Callback, merger: Callback, options?: Named) => table(initializer, options, { merger })
       : table
   }
-  return {
+  return checkingOptions({
     cogroup: (other: object, aggregator: Callback) =>
       cogroupedKStream({
         ...cogroup,
         aggregators: new Map(cogroup.aggregators).set(kGroupedStreams.expect(other, 'KGroupedStream'), aggregator),
       }),
     aggregate: aggregate(NO_WINDOWS),
-    windowedBy: (windows: Windows) => ({ aggregate: aggregate(windowingOf(windows)) }),
-  }
+    windowedBy: (windows: Windows) => checkingOptions({ aggregate: aggregate(windowingOf(windows)) }),
+  })
 }
 
 function kGroupedTable(grouped: GroupedFlow): Members<KGroupedTable<unknown, unknown>> {
   const table = (fold: NamedFold, options?: AnyMaterialized) => kTable(aggregateGroupedTable(grouped, fold, options))
-  return {
+  return checkingOptions({
     count: (options?: Named) => table(counting, options),
     reduce: (adder: Callback, subtractor: Callback, options?: Named) => table(reducing(adder, { subtractor }), options),
     aggregate: (initializer: Callback, adder: Callback, subtractor: Callback, options?: Named) =>
       table(aggregating(initializer, adder, { subtractor }), options),
-  }
+  })
 }

@@ -13,6 +13,7 @@ import type { Consumed, Materialized, StoreSettings } from './api/options.ts'
 import { globalKTable, kStream, kTable } from './fluent.ts'
 import { Graph } from './graph/graph.ts'
 import { mergeEqualSources, mergeRepartitions } from './graph/rewrites.ts'
+import { checkedOptions } from './option-checks.ts'
 import { source } from './steps/streams.ts'
 import { globalStore, globalTable, table } from './steps/table-sources.ts'
 
@@ -30,14 +31,14 @@ export class StreamsBuilder {
   stream(topics: Topics): KStream<string, string, never>
   stream<K = string, V = string>(topics: Topics, options: SourceOf<Consumed<K, V>, K, V>): KStream<K, V, never>
   stream(topics: Topics, options: Consumed = {}): unknown {
-    return kStream(source(this.#graph, topics, options))
+    return kStream(source(this.#graph, topics, checkedOptions('stream', options)))
   }
 
   /** Reads a topic as the latest value of each key. A null value deletes its key; a record with a null key is dropped. */
   table(topic: string): KTable<string, string, never>
   table<K = string, V = string>(topic: string, options: SourceOf<Consumed<K, V> & Materialized<K, V>, K, V>): KTable<K, V, never>
   table(topic: string, options: Consumed = {}): unknown {
-    return kTable(table(this.#graph, topic, options))
+    return kTable(table(this.#graph, topic, checkedOptions('table', options)))
   }
 
   /** Like `table`, but every instance holds all partitions, so a stream can be joined with it by any key. */
@@ -47,7 +48,7 @@ export class StreamsBuilder {
     options: SourceOf<Consumed<K, V> & Pick<StoreSettings, 'store' | 'inMemory'>, K, V>,
   ): GlobalKTable<K, V>
   globalTable(topic: string, options: Consumed = {}): unknown {
-    return globalKTable(globalTable(this.#graph, topic, options))
+    return globalKTable(globalTable(this.#graph, topic, checkedOptions('globalTable', options)))
   }
 
   /** Adds a store to which processors can refer by its name. */
@@ -64,7 +65,7 @@ export class StreamsBuilder {
     options?: Consumed<K, V>,
   ): this
   addGlobalStore(store: StoreBuilder, topic: string, supplier: ProcessorSupplier, options: Consumed = {}): this {
-    globalStore(this.#graph, store, topic, supplier, options)
+    globalStore(this.#graph, store, topic, supplier, checkedOptions('addGlobalStore', options))
     return this
   }
 

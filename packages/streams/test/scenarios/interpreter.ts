@@ -163,7 +163,7 @@ export class Interpreter {
   }
 
   #split(chain: Chain, operation: Operation): Chain {
-    const split = call(chain, 'split', optionsOf(operation))
+    const split = call(chain, 'split', { name: optionsOf(operation).name })
     for (const [condition, name, topic] of operation.filter((part) => Array.isArray(part))) {
       const toTopic = topic && ((target: object) => void this.#apply({ ...chain, target }, ['to', topic]))
       const branched = { name: name ?? undefined, chain: toTopic }

@@ -1,4 +1,8 @@
 // A small application as JSON data. interop/java/streams-driver runs the same data on Java's TopologyTestDriver.
+import { hash } from 'node:crypto'
+
+/** Each line has a seed and the digest of Java's outcome. */
+export const RECORDING = new URL('../../testdata/java-outcomes.txt', import.meta.url)
 
 export interface Options {
   readonly name?: string
@@ -70,6 +74,10 @@ export interface Outcome {
 export function optionsOf(operation: Operation): Options {
   const last = operation.at(-1)
   return typeof last === 'object' && !Array.isArray(last) ? last : {}
+}
+
+export function digestOf(outcome: Outcome): string {
+return hash('sha256', comparable(outcome).join('\n')).slice(0, 12)
 }
 
 /** The parts of an outcome as lines, without the orders and the error texts that may differ. */

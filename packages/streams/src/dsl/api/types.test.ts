@@ -45,7 +45,7 @@ test('sources take their types from their serdes', () => {
   // @ts-expect-error: a type argument is no serde
   builder.stream<string, Order>('b', {})
   // @ts-expect-error: misspelt option
-  builder.stream('c', { values: order })
+  void (() => builder.stream('c', { values: order }))
 })
 
 test('strings need no serde, and known serdes are passed on', () => {

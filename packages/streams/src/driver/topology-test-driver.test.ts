@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+
+import { MockProcessorContext, Serdes, Stores, StreamsBuilder, TopologyTestDriver } from '../index.ts'
+import type { ProcessorSupplier } from '../index.ts'
+
+function counting(step: (value: string) => string | Promise<string> = String): TopologyTestDriver {
+  const builder = new StreamsBuilder()
+  builder.stream('in').mapValues(step).groupByKey().count({ store: 'counts' }).suppress({ untilTimeLimitMs: 0 }).toStream().to('out')
+  return new TopologyTestDriver(builder.build(), {}, 100)
+}
+
+test('an input topic has a clock of its own', () => {
+  using driver = counting()
+  const input = driver.createInputTopic('in', { autoAdvanceMs: 10 })
+  input.pipeKeyValueList(Object.entries({ a: '', b: '' }))
+  input.advanceTime(5)
+  input.pipeRecordList([{ key: 'c', value: '', timestamp: 7 }, { key: 'd', value: '' }])
+  assert.deepEqual(driver.createOutputTopic('out').readRecordsToList().map(({ timestamp }) => timestamp), [100, 110, 7, 125])
+  assert.equal(driver.metrics().find(({ name }) => name === 'suppression-emit-total')?.value, 4)
+})
+
+test('a test can fill and read stores without their timestamps', () => {
+  using driver = counting()
+  const counts = driver.getKeyValueStore<string, number>('counts')
+  counts.put('a', 41)
+  counts.putAll([{ key: 'b', value: 1 }])
+  driver.createInputTopic('in').pipeInput('a', '', 5)
+  assert.deepEqual(Array.from(counts.all(), ({ value }) => value), [42, 1])
+  assert.deepEqual(driver.getTimestampedKeyValueStore('counts').get('a'), { value: 42, timestamp: 5 })
+})
+
+test('input is queued behind an asynchronous step, and settle reports its failure', async () => {
+  using driver = counting(async (value) => value || assert.fail('empty'))
+  const out = driver.createOutputTopic('out', { value: Serdes.long })
+  for (const value of ['1', '2', '', '4']) driver.createInputTopic('in').pipeInput('k', value)
+  assert.throws(() => out.readValue(), /await driver.settle/)
+  await assert.rejects(driver.settle(), /offset 2 of in-0: empty/)
+  assert.deepEqual(out.readKeyValuesToMap(), new Map([['k', 2]]))
+})
+
+test('misuse is reported', () => {
+  using driver = counting()
+  assert.throws(() => driver.createInputTopic('inn').pipeInput('k', 'v'), /no source of the topology reads inn/)
+  assert.throws(() => driver.getKeyValueStore('count'), /no store count. The topology has \[counts,/)
+  assert.throws(() => driver.getWindowStore('counts'), /counts is a key-value store/)
+  assert.throws(() => driver.advanceWallClockTime(-1), RangeError)
+  driver.close()
+  assert.throws(() => driver.advanceWallClockTime(1), /closed/)
+})
+
+test('a mock context records what one processor does', () => {
+  const last = Stores.keyValue('last', { key: Serdes.string, value: Serdes.string })
+  const supplier: ProcessorSupplier<string, string> = (context) => {
+    const store = context.getStateStore(last)
+    const timer = context.schedule(10, 'wall-clock-time', (timestamp) => {
+      for (const row of store.all()) context.forward({ ...row, timestamp, headers: [] }, 'child')
+      context.sensor('rows').record(3)
+      context.commit()
+      timer.cancel()
+    })
+    return { process: ({ key, value }) => store.put(key, value) }
+  }
+  const context = new MockProcessorContext([last])
+  void supplier(context).process({ key: 'k', value: 'v', timestamp: 1, headers: [] })
+  context.punctuators[0]?.punctuate(10)
+  assert.deepEqual(context.forwarded, [{ record: { key: 'k', value: 'v', timestamp: 10, headers: [] }, childName: 'child' }])
+  assert.deepEqual(context.sensors.values(), { 'rows-total': 1, 'rows-avg': 3, 'rows-min': 3, 'rows-max': 3 })
+  assert.ok(context.committed && context.punctuators[0]?.isCancelled)
+})

@@ -1,0 +1,45 @@
+// Node runs TypeScript without checking it, and a misspelt `graceMs` or `store` would silently lose records or state.
+import { nearestName } from '@samsa/stdx'
+
+import type { Branched } from './api/kstream.ts'
+import type * as api from './api/options.ts'
+
+type KeysOf<T> = T extends unknown ? keyof T : never
+type Windows = api.TimeWindows | api.SessionWindows | api.UnlimitedWindows | api.WindowMaterialized<never, never>
+type OptionName = KeysOf<api.Consumed | api.Repartitioned | api.Processed | api.Printed | api.StreamJoined | api.TableJoined | api.Suppressed | Windows | Branched<'', never, never>>
+
+const SERDES: readonly string[] = ['key', 'value', 'thisValue', 'otherValue'] satisfies OptionName[]
+const OPTIONS: readonly string[] = ([
+  ['name', 'timestampExtractor', 'offsetReset', 'partitioner', 'otherPartitioner', 'numberOfPartitions'],
+  ['chain', 'label', 'format', 'write'],
+  ['store', 'stores', 'inMemory', 'caching', 'logging', 'retentionMs', 'historyRetentionMs'],
+  ['sizeMs', 'advanceMs', 'timeDifferenceMs', 'inactivityGapMs', 'startMs', 'beforeMs', 'afterMs', 'graceMs'],
+  ['untilWindowCloses', 'untilTimeLimitMs', 'maxRecords', 'maxBytes', 'whenFull'],
+] satisfies OptionName[][]).flat()
+
+/** Throws a TypeError for an option that no operation of the DSL has, and for a serde that is none. */
+export function checkedOptions<Options extends object>(operation: string, options: Options): Options {
+  for (const [name, value] of Object.entries(options)) {
+    if (SERDES.includes(name)) {
+      if (value !== undefined && typeof value?.serialize !== 'function')
+        throw new TypeError(`The option ${name} of ${operation} must be a serde, such as Serdes.long or Serdes.json()`)
+    } else if (!OPTIONS.includes(name)) {
+      const nearest = OPTIONS.find((known) => known.startsWith(name)) ?? nearestName(name, [...SERDES, ...OPTIONS])
+      throw new TypeError(`${operation} has no option ${name}${nearest === undefined ? '' : `. Did you mean ${nearest}?`}`)
+    }
+  }
+  return options
+}
+
+/** Makes each method check its options, which are its last argument. Only `merge` can end with another kind of object. */
+export function checkingOptions<Methods extends object>(methods: Methods): Methods {
+  for (const [name, method] of Object.entries(methods)) {
+    if (typeof method !== 'function') continue
+    Reflect.set(methods, name, (...args: unknown[]) => {
+      const last = name === 'merge' ? args[1] : args.at(-1)
+      if (typeof last === 'object' && last !== null) checkedOptions(name, last)
+      return method(...args)
+    })
+  }
+  return methods
+}

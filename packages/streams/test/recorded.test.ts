@@ -1,0 +1,29 @@
+// Random scenarios with digests of what Java's TopologyTestDriver produced. The interop suite `streams-scenarios` shows differences in full.
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+
+import { generate } from './scenarios/generator.ts'
+import { run } from './scenarios/run.ts'
+import { digestOf, RECORDING } from './scenarios/scenario.ts'
+import type { Scenario } from './scenarios/scenario.ts'
+
+test("random topologies give Java's names, records, changelogs and stores", () => {
+  const recorded = readFileSync(RECORDING, 'utf8').trim().split('\n').map((line) => line.split(' '))
+  assert.ok(recorded.length > 300)
+  assert.deepEqual(recorded.filter(([seed, digest]) => digestOf(run(generate(Number(seed)))) !== digest), [])
+})
+
+test('final results do not depend on the retention, however long the input pauses', () => {
+  for (const windows of [{ size: 10 }, { size: 10, advance: 3 }, { difference: 8 }, { gap: 4 }]) {
+    for (const store of [{}, { memory: true }, { cache: false }]) {
+      const results = (options: object) => {
+        const input = [20, 23, 60, 200_000, 200_002, 9_000_000].map((ms): Scenario['input'][number] => ['in', 'k', `<${ms}>`, ms])
+        const aggregate = ['aggregate', 'concat', { ...store, ...options }] as const
+        return run({ input, topology: { main: [['stream', 'in'], ['groupByKey'], ['window', windows], ['emit', 'close'], [...aggregate], ['toStream'], ['to', 'out']] } }).output
+      }
+      assert.deepEqual(results({}), results({ retention: 100_000_000 }))
+      assert.match(results({}).join(), /<20><23>.*<60>.*<200000><200002>/)
+    }
+  }
+})

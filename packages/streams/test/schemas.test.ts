@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+
+import { avro, SchemaRegistryClient, schemaSerde, schemaSerializer } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+
+import { KafkaStreams, Serdes, StreamsBuilder, TopologyTestDriver } from '../src/index.ts'
+
+const kafka = await startKafka({ registry: true, topics: ['left', 'right', 'out'] })
+after(() => kafka.close())
+const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+const schema = (name: string) => avro<{ text: string }>({ type: 'record', name, fields: [{ name: 'text', type: 'string' }] })
+const serde = () => schemaSerde(registry, schema('Text'))
+
+function topology() {
+  const builder = new StreamsBuilder()
+  const right = builder.table('right', { value: serde(), store: 'right' })
+  builder
+    .table('left', { value: serde(), store: 'left' })
+    .join(right, ({ text }) => text, (_left, found) => found, { name: 'fk', value: serde() })
+    .groupBy((_key, value) => [value, value], { key: serde(), value: serde() })
+    .reduce((_old, added) => added, (old) => old)
+    .suppress({ untilTimeLimitMs: 0 })
+    .toStream(({ text }) => text)
+    .to('out')
+  return builder.build()
+}
+
+test("schemas work in stores, buffers and repartition topics, under Java's subjects", async () => {
+  using driver = new TopologyTestDriver(topology())
+  const out = driver.createOutputTopic('out', { value: serde() })
+  driver.createInputTopic('right', { value: serde() }).pipeInput('r', { text: 'found' })
+  driver.createInputTopic('left', { value: serde() }).pipeInput('l', { text: 'r' })
+  await driver.settle()
+  assert.deepEqual(out.readKeyValuesToList(), [['found', { text: 'found' }]])
+  const subjects = await registry.subjects()
+  for (const subject of ['test-left-changelog-value', 'test-fk-subscription-registration-topic-vh-value']) assert.ok(subjects.includes(subject), subject)
+})
+
+test('a task loads the schemas of a foreign-key join before its first record', async () => {
+  const producer = kafka.client().producer({ valueSerializer: schemaSerializer(registry, schema('Text')) })
+  await producer.send({ topic: 'left', key: 'l', value: { text: 'r' } })
+  await producer.send({ topic: 'right', key: 'r', value: { text: 'found' } })
+  const config = { applicationId: 'app', bootstrapServers: kafka.bootstrapServers, statestoreCacheMaxBytes: 0, defaultDslStore: 'in_memory' } as const
+  await using streams = new KafkaStreams(topology(), config)
+  await streams.start()
+  const [first] = await kafka.records('out', { atLeast: 1, timeoutMs: 60_000 })
+  assert.equal(first?.key, 'found')
+})
+
+test('a schema id in a header is read, and is not passed on to bytes of another schema', async () => {
+  const builder = new StreamsBuilder()
+  builder.stream('in', { value: serde() }).to('other', { value: schemaSerde(registry, schema('Other')) })
+  using driver = new TopologyTestDriver(builder.build())
+  const context = { topic: 'in', isKey: false, headers: [{ key: 'kept', value: null }] }
+  const bytes = await schemaSerializer(registry, schema('Text'), { schemaIdLocation: 'header' })({ text: 'a' }, context)
+  const out = driver.createOutputTopic('other', { value: schemaSerde(registry, schema('Other')) })
+  driver.createInputTopic('in', { value: Serdes.bytes }).pipeInput('k', bytes, 0, context.headers)
+  await driver.settle()
+  assert.deepEqual(out.readRecord(), { key: 'k', value: { text: 'a' }, timestamp: 0, headers: [{ key: 'kept', value: null }] })
+})

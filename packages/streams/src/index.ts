@@ -10,7 +10,15 @@ export type * from './dsl/api/ktable.ts'
 export type * from './dsl/api/options.ts'
 export { StreamsBuilder } from './dsl/streams-builder.ts'
 export { StreamsError, TopologyError } from './errors.ts'
-export type { Cancellable, Processor, ProcessorContext, ProcessorSupplier, PunctuationType, RecordContext, Sensor } from './processor/processor.ts'
+export type {
+  Cancellable,
+  Processor,
+  ProcessorContext,
+  ProcessorSupplier,
+  PunctuationType,
+  RecordContext,
+  Sensor,
+} from './processor/processor.ts'
 export type { Headers, RecordMetadata, StreamRecord, Windowed } from './processor/record.ts'
 export { SerializationError } from './serdes/serde.ts'
 export type { Serde, SerdeContext } from './serdes/serde.ts'

@@ -44,7 +44,7 @@ export function svgOf({ frames, shapes, lines }: Picture): string {
     '<marker id="arrow" markerWidth="8" markerHeight="8" refX="8" refY="4" orient="auto"><path d="M0 0 8 4 0 8z" fill="#555"/></marker>',
     '<rect width="100%" height="100%" fill="#fff"/>',
     ...frames.map(({ id, label }) => frameOf(graph.node(id), label)),
-    ...lines.map(({ from, to, isStore }) => curve(graph.edge(from, to).points, isStore)),
+    ...lines.map(({ from, to, isStore }) => curve(route(graph.node(from), graph.node(to), graph.edge(from, to).points), isStore)),
     ...shapes.map((shape) => shapeOf(graph.node(shape.id), shape)),
     '</svg>\n',
   ].join('\n')
@@ -76,6 +76,15 @@ function shapeOf(box: Box, { kind, lines }: Shape): string {
     return markup`<text x="${box.x}" y="${baseline + index * LINE_HEIGHT}" text-anchor="middle">${escaped}</text>`
   })
   return (kind === 'store' ? cylinder(box) : rectangle(box, STYLES[kind])) + texts.join('')
+}
+
+/** Lines leave and enter shapes at the top or the bottom. At the sides they would pass behind the neighbours. */
+function route(from: Box, to: Box, points: readonly Point[]): Point[] {
+  const down = Math.sign(to.y - from.y)
+  const [startY, endY] = [from.y + (down * from.height) / 2, to.y - (down * to.height) / 2]
+  const between = points.length > 3 ? points.slice(1, -1) : []
+  const lead = down * 2 * PADDING
+  return [{ x: from.x, y: startY }, { x: from.x, y: startY + lead }, ...between, { x: to.x, y: endY - lead }, { x: to.x, y: endY }]
 }
 
 /** The inner points are control points, which rounds the corners. */

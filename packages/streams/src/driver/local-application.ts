@@ -1,5 +1,6 @@
 import { toolkit } from '@samsa/client'
 import type { Clock } from '@samsa/ports'
+import { inJavaOrder, javaBucketCount, topicPartitionHashCode } from '@samsa/protocol'
 import { Heap, present, Ring } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
@@ -21,6 +22,8 @@ export class ProcessorStateError extends StreamsError {
 /** Work that yields a promise where it has to wait, so that it is synchronous if it never has to. */
 export type Work = Generator<Promise<unknown>, void>
 
+type SentRecord = BytesRecord & { readonly topic: string }
+
 interface LocalTask {
   readonly task: StreamTask
   readonly state: TaskState
@@ -34,7 +37,11 @@ interface LocalTopic {
   readonly written: Ring<BytesRecord>
   readonly unprocessed: Ring<BytesRecord>
   nextOffset: number
+  emptySinceMs?: number | undefined
 }
+
+/** Java's driver skips a record of a global topic that it cannot deserialize, whatever the configuration says. */
+const SKIP_UNREADABLE: Partial<StreamsValues> = { deserializationExceptionHandler: () => ({ result: 'continue', deadLetters: [] }) }
 
 /** Runs a plan in memory with one partition for each topic: one task for the global stores, and one for everything else. */
 export class LocalApplication {
@@ -44,8 +51,13 @@ export class LocalApplication {
   readonly #plan: TopologyPlan
   readonly #topics = new Map<string, LocalTopic>()
   readonly #ready = new Heap<LocalTopic>((one, other) => headTime(one) - headTime(other))
+  readonly #clock: Clock
+  readonly #maxIdleMs: number
+  /** The named topics of the main task, in the order in which Java checks them. */
+  readonly #inputs: readonly LocalTopic[]
+  readonly #uncommitted: SentRecord[] = []
   /** Records on their way to a source. They arrive after the current record has been committed. */
-  readonly #inTransit: (BytesRecord & { readonly topic: string })[] = []
+  readonly #inTransit: SentRecord[] = []
 
   constructor(plan: TopologyPlan, config: StreamsValues, clock: Clock) {
     const thread = new ThreadState({ clock, cacheMaxBytes: config.statestoreCacheMaxBytes })
@@ -53,18 +65,17 @@ export class LocalApplication {
       partitionCount: () => 1,
       send: (topic, _partition, key, value, timestamp, headers) => {
         const record = { topic, key: key && Buffer.from(key), value: value && Buffer.from(value), timestamp, headers }
-        this.producedTopics.add(topic)
-        this.output(topic).push(record)
-        this.#inTransit.push(record)
+        this.#uncommitted.push(record)
+        if (!config.isExactlyOnce) this.#publish()
       },
     }
     const globalStore = (name: string): unknown => this.global.state.store(name)
-    const open = (id: string, nodes: readonly TopologyNode[], stores: readonly PlannedStore[]): LocalTask => {
+    const open = (id: string, nodes: readonly TopologyNode[], stores: readonly PlannedStore[], overrides = {}): LocalTask => {
       const state = new TaskState({ applicationId: config.applicationId, taskId: id, partition: 0, stores, thread, exactlyOnce: false })
       return {
         state,
         sources: sourcesOf({ nodes }),
-        task: new StreamTask({ id, subtopology: { nodes }, config, clock, output, state, globalStore }),
+        task: new StreamTask({ id, subtopology: { nodes }, config: { ...config, ...overrides }, clock, output, state, globalStore }),
       }
     }
     const stores = plan.subtopologies.flatMap((each) => each.stores)
@@ -72,6 +83,7 @@ export class LocalApplication {
       '-1_0',
       plan.globalStores.flatMap(({ source, processor }) => [source, processor]),
       plan.globalStores,
+SKIP_UNREADABLE,
     )
     this.main = open(
       '0_0',
@@ -79,6 +91,10 @@ export class LocalApplication {
       stores,
     )
     this.#plan = plan
+this.#clock = clock
+this.#maxIdleMs = config.maxTaskIdleMs
+const inputs = this.main.sources.flatMap(({ topics }) => (topics instanceof RegExp ? [] : topics.map((name) => this.#topic(name))))
+this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0), javaBucketCount(inputs.length))
   }
 
   output(topic: string): Ring<BytesRecord> {
@@ -86,8 +102,8 @@ export class LocalApplication {
   }
 
   *start(): Work {
-const loading = this.#plan.subtopologies.flatMap(({ nodes }) => prepareRepartitionSerdes(nodes, this.#plan))
-if (loading.length > 0) yield Promise.all(loading)
+    const loading = this.#plan.subtopologies.flatMap(({ nodes }) => prepareRepartitionSerdes(nodes, this.#plan))
+    if (loading.length > 0) yield Promise.all(loading)
     for (const { task, state } of [this.global, this.main]) {
       if (state.stores.values().some((store) => store.needsSchemas)) yield state.prepare()
       task.initialize()
@@ -123,9 +139,25 @@ if (loading.length > 0) yield Promise.all(loading)
     return topic
   }
 
+  #publish(): void {
+for (const record of this.#uncommitted.splice(0)) {
+this.producedTopics.add(record.topic)
+this.output(record.topic).push(record)
+this.#inTransit.push(record)
+}
+}
+
+/** With `max.task.idle.ms`, an empty input holds the others up until the wall clock has advanced that far. */
+#waitsFor(input: LocalTopic): boolean {
+const nowMs = this.#clock.nowMs()
+input.emptySinceMs = input.unprocessed.length > 0 ? undefined : (input.emptySinceMs ?? nowMs)
+return input.emptySinceMs !== undefined && nowMs < input.emptySinceMs + this.#maxIdleMs
+}
+
   /** Processes the oldest record first. Equal timestamps are in the order of a binary heap, as in Java's driver. */
   *#drain(): Work {
     for (;;) {
+this.#publish()
       for (const record of this.#inTransit.splice(0)) {
         const topic = this.#topic(record.topic)
         if (topic.reader === this.global.task) yield* process(topic, record)
@@ -133,6 +165,7 @@ if (loading.length > 0) yield Promise.all(loading)
         topic.unprocessed.push(record)
         if (topic.unprocessed.length === 1) this.#ready.push(topic)
       }
+if (this.#ready.size > 0 && this.#inputs.some((input) => this.#waitsFor(input))) return
       const topic = this.#ready.pop()
       const record = topic?.unprocessed.shift()
       if (topic === undefined || record === undefined) return

@@ -64,8 +64,8 @@ export class MockProcessorContext<K = unknown, V = unknown> implements Processor
   }
 
   sensor(name: string): Sensor {
-return this.sensors.named(name)
-}
+    return this.sensors.named(name)
+  }
 
   commit(): void {
     this.committed = true

@@ -15,8 +15,17 @@ test('an input topic has a clock of its own', () => {
   const input = driver.createInputTopic('in', { autoAdvanceMs: 10 })
   input.pipeKeyValueList(Object.entries({ a: '', b: '' }))
   input.advanceTime(5)
-  input.pipeRecordList([{ key: 'c', value: '', timestamp: 7 }, { key: 'd', value: '' }])
-  assert.deepEqual(driver.createOutputTopic('out').readRecordsToList().map(({ timestamp }) => timestamp), [100, 110, 7, 125])
+  input.pipeRecordList([
+    { key: 'c', value: '', timestamp: 7 },
+    { key: 'd', value: '' },
+  ])
+  assert.deepEqual(
+    driver
+      .createOutputTopic('out')
+      .readRecordsToList()
+      .map(({ timestamp }) => timestamp),
+    [100, 110, 7, 125],
+  )
   assert.equal(driver.metrics().find(({ name }) => name === 'suppression-emit-total')?.value, 4)
 })
 
@@ -26,7 +35,10 @@ test('a test can fill and read stores without their timestamps', () => {
   counts.put('a', 41)
   counts.putAll([{ key: 'b', value: 1 }])
   driver.createInputTopic('in').pipeInput('a', '', 5)
-  assert.deepEqual(Array.from(counts.all(), ({ value }) => value), [42, 1])
+  assert.deepEqual(
+    Array.from(counts.all(), ({ value }) => value),
+    [42, 1],
+  )
   assert.deepEqual(driver.getTimestampedKeyValueStore('counts').get('a'), { value: 42, timestamp: 5 })
 })
 
@@ -37,6 +49,28 @@ test('input is queued behind an asynchronous step, and settle reports its failur
   assert.throws(() => out.readValue(), /await driver.settle/)
   await assert.rejects(driver.settle(), /offset 2 of in-0: empty/)
   assert.deepEqual(out.readKeyValuesToMap(), new Map([['k', 2]]))
+})
+
+test('with max.task.idle.ms an input waits for an empty one, so that the older record comes first', () => {
+  const builder = new StreamsBuilder()
+  builder.stream(['a', 'b']).to('out')
+  using driver = new TopologyTestDriver(builder.build(), { maxTaskIdleMs: 10 })
+  const out = driver.createOutputTopic('out')
+  driver.createInputTopic('a').pipeInput('k', 'newer', 2)
+  driver.createInputTopic('b').pipeInput('k', 'older', 1)
+  driver.advanceWallClockTime(9)
+  assert.deepEqual(out.readValuesToList(), ['older'])
+  driver.advanceWallClockTime(1)
+  assert.deepEqual(out.readValuesToList(), ['newer'])
+})
+
+test('with exactly-once the output of a failed record is not visible', () => {
+  const builder = new StreamsBuilder()
+  builder.stream('in').to('out')
+  builder.stream('in').foreach((_key, value) => assert.equal(value, 'good'))
+  using driver = new TopologyTestDriver(builder.build(), { processingGuarantee: 'exactly_once_v2' })
+  assert.throws(() => driver.createInputTopic('in').pipeValueList(['good', 'bad']))
+  assert.deepEqual(driver.createOutputTopic('out').readValuesToList(), ['good'])
 })
 
 test('misuse is reported', () => {

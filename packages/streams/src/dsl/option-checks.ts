@@ -6,16 +6,28 @@ import type * as api from './api/options.ts'
 
 type KeysOf<T> = T extends unknown ? keyof T : never
 type Windows = api.TimeWindows | api.SessionWindows | api.UnlimitedWindows | api.WindowMaterialized<never, never>
-type OptionName = KeysOf<api.Consumed | api.Repartitioned | api.Processed | api.Printed | api.StreamJoined | api.TableJoined | api.Suppressed | Windows | Branched<'', never, never>>
+type OptionName = KeysOf<
+  | api.Consumed
+  | api.Repartitioned
+  | api.Processed
+  | api.Printed
+  | api.StreamJoined
+  | api.TableJoined
+  | api.Suppressed
+  | Windows
+  | Branched<'', never, never>
+>
 
 const SERDES: readonly string[] = ['key', 'value', 'thisValue', 'otherValue'] satisfies OptionName[]
-const OPTIONS: readonly string[] = ([
-  ['name', 'timestampExtractor', 'offsetReset', 'partitioner', 'otherPartitioner', 'numberOfPartitions'],
-  ['chain', 'label', 'format', 'write'],
-  ['store', 'stores', 'inMemory', 'caching', 'logging', 'retentionMs', 'historyRetentionMs'],
-  ['sizeMs', 'advanceMs', 'timeDifferenceMs', 'inactivityGapMs', 'startMs', 'beforeMs', 'afterMs', 'graceMs'],
-  ['untilWindowCloses', 'untilTimeLimitMs', 'maxRecords', 'maxBytes', 'whenFull'],
-] satisfies OptionName[][]).flat()
+const OPTIONS: readonly string[] = (
+  [
+    ['name', 'timestampExtractor', 'offsetReset', 'partitioner', 'otherPartitioner', 'numberOfPartitions'],
+    ['chain', 'label', 'format', 'write'],
+    ['store', 'stores', 'inMemory', 'caching', 'logging', 'retentionMs', 'historyRetentionMs'],
+    ['sizeMs', 'advanceMs', 'timeDifferenceMs', 'inactivityGapMs', 'startMs', 'beforeMs', 'afterMs', 'graceMs'],
+    ['untilWindowCloses', 'untilTimeLimitMs', 'maxRecords', 'maxBytes', 'whenFull'],
+  ] satisfies OptionName[][]
+).flat()
 
 /** Throws a TypeError for an option that no operation of the DSL has, and for a serde that is none. */
 export function checkedOptions<Options extends object>(operation: string, options: Options): Options {

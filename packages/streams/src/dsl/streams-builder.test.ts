@@ -28,12 +28,19 @@ const pair = (left: unknown, right: unknown): string => `${String(left)}+${Strin
 
 test('count() with options skips a number, as in Java', () => {
   const storeOf = (define: Define) => /STATE-STORE-0*(\d+)/.exec(build(define).describe().toString())?.[1]
-  assert.equal(storeOf((input) => input.groupByKey().count()), '1')
-  assert.equal(storeOf((input) => input.groupByKey().count({ value: Serdes.long })), '2')
+  assert.equal(
+    storeOf((input) => input.groupByKey().count()),
+    '1',
+  )
+  assert.equal(
+    storeOf((input) => input.groupByKey().count({ value: Serdes.long })),
+    '2',
+  )
 })
 
 test('a null key passes a left join with a grace period', async () => {
-  const define: Define = (input, builder) => input.leftJoin(builder.table('t', { store: 't', historyRetentionMs: 50 }), pair, { graceMs: 10 }).to('out')
+  const define: Define = (input, builder) =>
+    input.leftJoin(builder.table('t', { store: 't', historyRetentionMs: 50 }), pair, { graceMs: 10 }).to('out')
   assert.equal(await results(define, ['a', '1', 0], [null, '2', 1], ['b', '3', 10]), ',2+null a,1+null')
 })
 
@@ -56,31 +63,57 @@ test('every step of a stream may return a promise', async () => {
 })
 
 test('undefined is null', async () => {
-  const define: Define = (input) => input.toTable().mapValues((value) => value[1], { store: 's' }).toStream().mapValues(String).to('out')
+  const define: Define = (input) =>
+    input
+      .toTable()
+      .mapValues((value) => value[1], { store: 's' })
+      .toStream()
+      .mapValues(String)
+      .to('out')
   assert.equal(await results(define, ['a', 'xy'], ['a', 'x']), 'a,y a,null')
 })
 
 test('an aggregator that changes its argument does not mix up sliding windows', async () => {
   const withAggregator = (add: (key: string, value: string, list: string[]) => string[]) =>
-    results((input) => {
-      const table = input.groupByKey().windowedBy({ timeDifferenceMs: 10, graceMs: 50 }).aggregate(() => [], add, { value: Serdes.json<string[]>() })
-      table.toStream(({ start }) => String(start)).to('out')
-    }, ['k', 'a', 25], ['k', 'b', 20], ['k', 'c', 28])
-  assert.equal(await withAggregator((_key, value, list) => (list.push(value), list)), await withAggregator((_key, value, list) => [...list, value]))
+    results(
+      (input) => {
+        const table = input
+          .groupByKey()
+          .windowedBy({ timeDifferenceMs: 10, graceMs: 50 })
+          .aggregate(() => [], add, { value: Serdes.json<string[]>() })
+        table.toStream(({ start }) => String(start)).to('out')
+      },
+      ['k', 'a', 25],
+      ['k', 'b', 20],
+      ['k', 'c', 28],
+    )
+  assert.equal(
+    await withAggregator((_key, value, list) => (list.push(value), list)),
+    await withAggregator((_key, value, list) => [...list, value]),
+  )
 })
 
 test('an unlimited window takes all records from its start', async () => {
-  const define: Define = (input) => input.groupByKey().windowedBy({ startMs: 5 }).reduce(pair).toStream(({ start, end }) => `${start}-${end}`).to('out')
+  const define: Define = (input) =>
+    input
+      .groupByKey()
+      .windowedBy({ startMs: 5 })
+      .reduce(pair)
+      .toStream(({ start, end }) => `${start}-${end}`)
+      .to('out')
   assert.equal(await results(define, ['k', 'a', 4], ['k', 'b', 2e12], ['k', 'c', 5]), '5-9007199254740991,b 5-9007199254740991,b+c')
 })
 
 test('transformValues has its stores also where a join reads its table', async () => {
   const calls = Stores.keyValue('calls', { key: Serdes.string, value: Serdes.long })
   const define: Define = (input) => {
-    const table = input.toTable({ caching: false }).transformValues((context) => {
-      const store = context.getStateStore(calls)
-      return { transform: (value, key) => pair(value, store.putIfAbsent(key, 1)) }
-    }, { stores: [calls] })
+    const table = input.toTable({ caching: false }).transformValues(
+      (context) => {
+        const store = context.getStateStore(calls)
+        return { transform: (value, key) => pair(value, store.putIfAbsent(key, 1)) }
+      },
+      { stores: [calls] },
+    )
     table.toStream().merge(input.join(table, pair)).to('out')
   }
   assert.equal(await results(define, ['k', 'a']), 'k,a+null k,a+a+1')
@@ -111,11 +144,21 @@ test('joined topics are copartitioned, also through suppress and merged repartit
     builder.table('c').join(builder.table('d'), (value) => value, pair, { name: 'fk' })
   }
   const { copartitionGroups } = build(define, { topologyOptimization: 'all' }).plan('app', {})
-  assert.deepEqual(copartitionGroups.map((topics) => topics.toSorted().join(' ')).sort(), ['a app-first-repartition b', 'app-fk-subscription-registration-topic d', 'app-fk-subscription-response-topic c'])
+  assert.deepEqual(copartitionGroups.map((topics) => topics.toSorted().join(' ')).sort(), [
+    'a app-first-repartition b',
+    'app-fk-subscription-registration-topic d',
+    'app-fk-subscription-response-topic c',
+  ])
 })
 
 test('a chain of merges is optimized to one repartition topic', () => {
-  const define: Define = (input, builder) => input.selectKey((_key, value) => value).merge(builder.stream('b')).merge(builder.stream('c')).groupByKey().count({ store: 's' })
+  const define: Define = (input, builder) =>
+    input
+      .selectKey((_key, value) => value)
+      .merge(builder.stream('b'))
+      .merge(builder.stream('c'))
+      .groupByKey()
+      .count({ store: 's' })
   using driver = new TopologyTestDriver(build(define, { topologyOptimization: 'all' }))
   for (const topic of ['in', 'b', 'c']) driver.createInputTopic(topic).pipeInput('k', 'k')
   assert.deepEqual([...driver.producedTopicNames()], ['test-s-repartition', 'test-s-changelog'])
@@ -138,7 +181,10 @@ test('mistakes are reported while the topology is built', () => {
     [(input) => input.process(() => ({ process() {} }), { stores: ['absent'] }), /absent is not added yet/],
     [(_input, builder) => builder.stream(/i./), /Topic in has already been registered/],
     [(_input, builder) => builder.stream('in', { offsetReset: 'latest' }), /different values of offsetReset/],
-    [(input) => input.repartition({ numberOfPartitions: 2 }).join(input.repartition({ numberOfPartitions: 3 }).toTable(), pair), /numbers of partitions differ/],
+    [
+      (input) => input.repartition({ numberOfPartitions: 2 }).join(input.repartition({ numberOfPartitions: 3 }).toTable(), pair),
+      /numbers of partitions differ/,
+    ],
     [(input, builder) => (builder.build(), input.to('out')), /cannot be added after build/],
   ]
   for (const [define, message] of cases) assert.throws(() => build(define), message)
@@ -151,7 +197,10 @@ test('mistakes in functions are reported with their cause', async () => {
     [(input) => input.map((key) => key as never), /must return a pair/],
     [(input) => input.flatMapValues((value) => value as never), /must return an array/],
     [(input) => input.mapValues(() => 1 as never).to('out'), /Serdes.string cannot serialize the number 1/],
-    [(input) => input.processValues((context) => ({ process: (record) => context.forward({ ...record, key: 'x' }) })), /cannot choose keys/],
+    [
+      (input) => input.processValues((context) => ({ process: (record) => context.forward({ ...record, key: 'x' }) })),
+      /cannot choose keys/,
+    ],
   ]
   for (const [define, message] of cases) await assert.rejects(results(define, ['ab', 'cd']), message)
 })

@@ -9,7 +9,7 @@ import { copartitionGroups } from '../topology/planning.ts'
 import { Topology } from '../topology/topology.ts'
 import type { KStream } from './api/kstream.ts'
 import type { GlobalKTable, KTable } from './api/ktable.ts'
-import type { Consumed, Materialized, StoreSettings } from './api/options.ts'
+import type { Consumed, Materialized } from './api/options.ts'
 import { globalKTable, kStream, kTable } from './fluent.ts'
 import { Graph } from './graph/graph.ts'
 import { mergeEqualSources, mergeRepartitions } from './graph/rewrites.ts'
@@ -45,7 +45,7 @@ export class StreamsBuilder {
   globalTable(topic: string): GlobalKTable<string, string>
   globalTable<K = string, V = string>(
     topic: string,
-    options: SourceOf<Consumed<K, V> & Pick<StoreSettings, 'store' | 'inMemory'>, K, V>,
+    options: SourceOf<Pick<Materialized<K, V>, 'name' | 'key' | 'value' | 'store' | 'inMemory'>, K, V>,
   ): GlobalKTable<K, V>
   globalTable(topic: string, options: Consumed = {}): unknown {
     return globalKTable(globalTable(this.#graph, topic, checkedOptions('globalTable', options)))

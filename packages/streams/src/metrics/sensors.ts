@@ -23,7 +23,8 @@ export class Sensors {
 
   values(): Record<string, number> {
     const values = {}
-    for (const [name, { total, summary }] of this.#byName) Object.assign(values, { [`${name}-total`]: total }, summary.count > 0 && summary.values(name))
+    for (const [name, { total, summary }] of this.#byName)
+      Object.assign(values, { [`${name}-total`]: total }, summary.count > 0 && summary.values(name))
     return values
   }
 }

@@ -37,7 +37,7 @@ export function taskMetrics(task: StreamTask, threadId: string): Metric[] {
       ofNode(node, { 'process-total': queues.reduce((sum, queue) => sum + queue.traffic.records, 0) }),
     ),
     ...[...task.processors, ...task.sinks].flatMap((step) => ofNode(step.name, { 'process-total': step.received })),
-...task.processors.flatMap((step) => ofNode(step.name, step.sensors.values())),
+    ...task.processors.flatMap((step) => ofNode(step.name, step.sensors.values())),
     ...input.queues.flatMap((queue) => ofTopic(queue.source.name, queue.topic, 'consumed', queue.traffic)),
     ...task.sinks.flatMap((sink) => [...sink.targets].flatMap(([topic, { traffic }]) => ofTopic(sink.name, topic, 'produced', traffic))),
   ]

@@ -91,7 +91,7 @@ export function withForward(context: ProcessorContext, forward: ProcessorContext
     forward,
     getStateStore: context.getStateStore.bind(context),
     schedule: context.schedule.bind(context),
-sensor: context.sensor.bind(context),
+    sensor: context.sensor.bind(context),
     commit: context.commit.bind(context),
     recordMetadata: context.recordMetadata.bind(context),
     currentSystemTimeMs: context.currentSystemTimeMs.bind(context),

@@ -23,12 +23,12 @@ export function suppress({ name, store, isFinal, waitMs, maxRecords, maxBytes, e
   return (context) => {
     const buffer = context.getStateStore<SuppressionBuffer<unknown, unknown>>(store)
     const time = new ObservedTime(context, name)
-const emitted = context.sensor('suppression-emit')
+    const emitted = context.sensor('suppression-emit')
     const isFull = (): boolean => buffer.numRecords > maxRecords || buffer.sizeBytes > maxBytes
     const mustEmit = (): boolean => buffer.minTimeMs + waitMs <= time.ms || (emitsEarly && isFull())
     const emit = (key: unknown, value: unknown, oldValue: unknown, origin: RecordContext): void => {
       if (isFinal && value === null) return
-emitted.record()
+      emitted.record()
       context.forwardFrom(origin, { key, value: change(value, oldValue), timestamp: origin.timestamp, headers: origin.headers })
     }
     return {

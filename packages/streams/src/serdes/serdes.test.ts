@@ -32,11 +32,29 @@ test("values have Java's bytes", () => {
 })
 
 test('a value of another kind is refused', () => {
-  const cases: [Serde<unknown>, unknown][] = [[Serdes.string, 1], [Serdes.short, 2 ** 15], [Serdes.long, 0.5], [Serdes.long, 2 ** 53], [Serdes.bigint, 2n ** 63n], [Serdes.double, '1'], [Serdes.uuid, 'abc'], [Serdes.void, ''], [Serdes.json(), () => {}]]
+  const cases: [Serde<unknown>, unknown][] = [
+    [Serdes.string, 1],
+    [Serdes.short, 2 ** 15],
+    [Serdes.long, 0.5],
+    [Serdes.long, 2 ** 53],
+    [Serdes.bigint, 2n ** 63n],
+    [Serdes.double, '1'],
+    [Serdes.uuid, 'abc'],
+    [Serdes.void, ''],
+    [Serdes.json(), () => {}],
+  ]
   for (const [serde, value] of cases) assert.throws(() => serde.serialize(value, context), { name: 'SerializationError' }, String(value))
 })
 
 test('bytes of another kind are refused', () => {
-  const cases: [Serde<unknown>, string][] = [[Serdes.integer, '00'], [Serdes.long, '0020000000000001'], [Serdes.list(Serdes.string), '01 00000002 00000001 61'], [Serdes.list(Serdes.string), '07'], [Serdes.timeWindowed(Serdes.string, 1), '61'], [changeSerde(Serdes.string), '61 09'], [changeSerde(Serdes.string), '08 61 02']]
+  const cases: [Serde<unknown>, string][] = [
+    [Serdes.integer, '00'],
+    [Serdes.long, '0020000000000001'],
+    [Serdes.list(Serdes.string), '01 00000002 00000001 61'],
+    [Serdes.list(Serdes.string), '07'],
+    [Serdes.timeWindowed(Serdes.string, 1), '61'],
+    [changeSerde(Serdes.string), '61 09'],
+    [changeSerde(Serdes.string), '08 61 02'],
+  ]
   for (const [serde, hex] of cases) assert.throws(() => serde.deserialize(bytesOf(hex), context), { name: 'SerializationError' }, hex)
 })

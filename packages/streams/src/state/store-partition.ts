@@ -115,8 +115,8 @@ export class StorePartition implements StoreContext {
   }
 
   get needsSchemas(): boolean {
-return this.#serdes.some((serde) => serde.needsSchemas)
-}
+    return this.#serdes.some((serde) => serde.needsSchemas)
+  }
 
   async prepare(): Promise<void> {
     for (const serde of this.#serdes) await serde.prepare()

@@ -48,8 +48,8 @@ export class StoreSerde<T> {
   }
 
   get needsSchemas(): boolean {
-return this.#serde.prepareTopic !== undefined
-}
+    return this.#serde.prepareTopic !== undefined
+  }
 
   async prepare(): Promise<void> {
     await this.#serde.prepareTopic?.(this.#context.topic, this.#context.isKey)

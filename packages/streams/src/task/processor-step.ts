@@ -132,8 +132,8 @@ export class ProcessorStep implements Step, OperatorContext {
   }
 
   sensor(name: string): Sensor {
-return this.sensors.named(name)
-}
+    return this.sensors.named(name)
+  }
 
   commit(): void {
     this.#scope.isCommitRequested = true

@@ -144,7 +144,8 @@ export class RecordQueue {
     }
     const isPlain = timestamp >= 0 && this.#extractor === TimestampExtractors.failOnInvalidTimestamp
     const extracted = isPlain ? timestamp : this.#extract(raw, key, value)
-    if (extracted >= 0) return { key, value, timestamp: extracted, headers: headers.length === 0 ? headers : this.#withoutSerdeHeaders(headers) }
+    if (extracted >= 0)
+      return { key, value, timestamp: extracted, headers: headers.length === 0 ? headers : this.#withoutSerdeHeaders(headers) }
     this.#scope.drop(`The timestamp extractor has returned ${extracted}`, this.#contextOf(raw))
     return undefined
   }

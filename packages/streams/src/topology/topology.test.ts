@@ -7,14 +7,22 @@ import type { ProcessorSupplier } from '../index.ts'
 type Supplier = ProcessorSupplier<string, string, string, string>
 
 const store = Stores.keyValue('store', { key: Serdes.string, value: Serdes.string })
-const lookUp: Supplier = (context) => ({ process: (record) => context.forward({ ...record, value: context.getStateStore(store).get(record.key) ?? '' }) })
-const fill: ProcessorSupplier<string, string, never, never> = (context) => ({ process: ({ key, value }) => context.getStateStore(store).put(key, value.toUpperCase()) })
+const lookUp: Supplier = (context) => ({
+  process: (record) => context.forward({ ...record, value: context.getStateStore(store).get(record.key) ?? '' }),
+})
+const fill: ProcessorSupplier<string, string, never, never> = (context) => ({
+  process: ({ key, value }) => context.getStateStore(store).put(key, value.toUpperCase()),
+})
 const feed = { sourceName: 'feed', topic: 'rows', processorName: 'fill', processor: fill }
 
 for (const method of ['addGlobalStore', 'addReadOnlyStateStore'] as const) {
   test(`${method} fills a store from a topic, which is its changelog`, () => {
     const stores = method === 'addGlobalStore' ? [] : ['store']
-    const topology = new Topology()[method](store, feed).addSource('in', /in-\d/).addProcessor('read', ['in'], lookUp, stores).addSink('out', ['read'], 'out')
+    const topology = new Topology()
+      [method](store, feed)
+      .addSource('in', /in-\d/)
+      .addProcessor('read', ['in'], lookUp, stores)
+      .addSink('out', ['read'], 'out')
     const calls: string[] = []
     topology.wrapProcessors((processor, name) => ({ process: (record) => (calls.push(name), processor.process(record)) }))
     using driver = new TopologyTestDriver(topology)
@@ -27,7 +35,11 @@ for (const method of ['addGlobalStore', 'addReadOnlyStateStore'] as const) {
 }
 
 test('a shared store unites sub-topologies', () => {
-  const topology = new Topology().addSource('a', /a.*/).addSource('b', 'b').addProcessor('p', ['a'], lookUp).addProcessor('q', ['b'], lookUp)
+  const topology = new Topology()
+    .addSource('a', /a.*/)
+    .addSource('b', 'b')
+    .addProcessor('p', ['a'], lookUp)
+    .addProcessor('q', ['b'], lookUp)
   assert.equal(topology.describe().subtopologies.length, 2)
   topology.addStateStore(store, 'p').connectProcessorAndStateStores('q', 'store').addSink('s', ['q'], String)
   assert.equal(
@@ -58,6 +70,12 @@ test('invalid graphs are refused', () => {
   assert.throws(() => start().addProcessor('p', ['absent'], lookUp), /absent is unknown/)
   assert.throws(() => start().addProcessor('p', ['out'], lookUp), /out cannot be a parent/)
   assert.throws(() => start().addStateStore(store, 'in'), /cannot be connected to the source/)
-  assert.throws(() => start().addStateStore(store).addStateStore({ ...store }), /different StateStore/)
+  assert.throws(
+    () =>
+      start()
+        .addStateStore(store)
+        .addStateStore({ ...store }),
+    /different StateStore/,
+  )
   assert.throws(() => start().addGlobalStore(store, feed).addProcessor('p', ['in'], lookUp, ['store']), /is global/)
 })

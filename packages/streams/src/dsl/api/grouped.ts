@@ -77,7 +77,10 @@ export interface CogroupedKStream<K, A> {
 }
 
 export interface TimeWindowedCogroupedKStream<K, A> {
-  aggregate(initializer: () => A, ...options: Options<WindowMaterialized<K, A>, SerdeForInferred<A, 'value'>>): KTable<Windowed<K>, A, never>
+  aggregate(
+    initializer: () => A,
+    ...options: Options<WindowMaterialized<K, A>, SerdeForInferred<A, 'value'>>
+  ): KTable<Windowed<K>, A, never>
 }
 
 export interface SessionWindowedCogroupedKStream<K, A> {

@@ -72,7 +72,10 @@ export interface KStream<in out K, in out V, out Lost extends Loss = Loss> {
   processValues<VOut = V>(supplier: ProcessorSupplier<K, V, K, VOut>, options?: Processed): KStream<K, VOut, Lost | 'value'>
 
   /** The records of both streams, with the serdes of this one. */
-  merge<OtherKey extends K | null, Other extends V | null, OtherLost extends Loss>(other: KStream<OtherKey, Other, OtherLost>, options?: Named): KStream<K | OtherKey, V | Other, Lost | (OtherLost & 'partitioning')>
+  merge<OtherKey extends K | null, Other extends V | null, OtherLost extends Loss>(
+    other: KStream<OtherKey, Other, OtherLost>,
+    options?: Named,
+  ): KStream<K | OtherKey, V | Other, Lost | (OtherLost & 'partitioning')>
   /** Sends each record to the first branch that matches it. `name` is the prefix of the names of the branches' nodes. */
   split(options?: Named): BranchedKStream<K, V, Lost>
   /** Sends the records through an internal topic. Those with a null key are dropped, unless a left or outer join follows. */

@@ -50,14 +50,34 @@ test('sources take their types from their serdes', () => {
 
 test('strings need no serde, and known serdes are passed on', () => {
   const { lines, orders, customers } = sources()
-  lines.flatMapValues((line) => line.split(' ')).groupBy((_key, word) => word).count().toStream().to('out')
+  lines
+    .flatMapValues((line) => line.split(' '))
+    .groupBy((_key, word) => word)
+    .count()
+    .toStream()
+    .to('out')
   orders.filter((_key, { cents }) => cents > 0).to('out')
   orders.map(async (key, { cents }) => [key, String(cents)]).to('out')
-  orders.mapValues(({ cents }) => cents).groupByKey().count()
-  orders.groupByKey().windowedBy({ sizeMs: 10 }).reduce((first) => first).toStream().to('out')
+  orders
+    .mapValues(({ cents }) => cents)
+    .groupByKey()
+    .count()
+  orders
+    .groupByKey()
+    .windowedBy({ sizeMs: 10 })
+    .reduce((first) => first)
+    .toStream()
+    .to('out')
   customers.groupBy((_id, { name }) => [name, name]).count()
   customers.mapValues(({ name }) => name, { store: 'names' })
-  lines.groupByKey().aggregate(() => '', (_key, line, all) => all + line).toStream().to('out')
+  lines
+    .groupByKey()
+    .aggregate(
+      () => '',
+      (_key, line, all) => all + line,
+    )
+    .toStream()
+    .to('out')
   lines.join(lines, (left, right) => left + right, { timeDifferenceMs: 1 }).to('out')
 })
 
@@ -104,11 +124,24 @@ test('joins infer their results, and the side that may be absent is nullable', (
   isStream<number, string | null>(left)
   const outer = orders.outerJoin(lines, (one, other) => [one, other] as const, { beforeMs: 0, afterMs: 5 })
   isStream<string, readonly [Order | null, string | null]>(outer)
-  const global = orders.join(builder.globalTable('all', { key: long, value: customer }), (_key, value) => value.customer, (_order, found) => found)
+  const global = orders.join(
+    builder.globalTable('all', { key: long, value: customer }),
+    (_key, value) => value.customer,
+    (_order, found) => found,
+  )
   isStream<string, Customer>(global)
-  const foreign = orders.toTable().join(customers, (value) => value.customer, (_order, found) => found, { value: customer })
+  const foreign = orders.toTable().join(
+    customers,
+    (value) => value.customer,
+    (_order, found) => found,
+    { value: customer },
+  )
   isTable<string, Customer>(foreign)
-  orders.toTable().leftJoin(customers, (value) => value.customer, (_order, found) => found?.name ?? '')
+  orders.toTable().leftJoin(
+    customers,
+    (value) => value.customer,
+    (_order, found) => found?.name ?? '',
+  )
   const both = foreign.join(orders.toTable(), ({ name }, { cents }) => name.length + cents)
   isTable<string, number>(both)
   const stored = both.leftJoin(both, (one, other) => one + (other ?? 0), { store: 'sums', value: long })
@@ -122,13 +155,28 @@ test('joins infer their results, and the side that may be absent is nullable', (
 test('aggregations, windows and branches have their types', () => {
   const { lines, orders, customers } = sources()
   const grouped = orders.groupBy((_key, value) => value.customer, { key: long })
-  const sums = grouped.windowedBy({ inactivityGapMs: 5 }).aggregate(() => 0, (_key, { cents }, sum) => sum + cents, (_key, one, other) => one + other, { value: long })
+  const sums = grouped.windowedBy({ inactivityGapMs: 5 }).aggregate(
+    () => 0,
+    (_key, { cents }, sum) => sum + cents,
+    (_key, one, other) => one + other,
+    { value: long },
+  )
   isTable<Windowed<number>, number>(sums.suppress({ untilWindowCloses: true }))
-  const lists = grouped.aggregate(() => [], (_key, value, list) => [...list, value], { value: Serdes.list(order) })
+  const lists = grouped.aggregate(
+    () => [],
+    (_key, value, list) => [...list, value],
+    { value: Serdes.list(order) },
+  )
   isTable<number, Order[]>(lists)
-  const sizes = orders.groupByKey().cogroup<number>((_key, { cents }, sum) => sum + cents).cogroup(lines.groupByKey(), (_key, line, sum) => sum + line.length)
+  const sizes = orders
+    .groupByKey()
+    .cogroup<number>((_key, { cents }, sum) => sum + cents)
+    .cogroup(lines.groupByKey(), (_key, line, sum) => sum + line.length)
   isTable<string, number>(sizes.aggregate(() => 0, { value: long }))
-  const branches = orders.split().branch((_key, { cents }) => cents > 100, { name: 'large' }).defaultBranch({ name: 'small' })
+  const branches = orders
+    .split()
+    .branch((_key, { cents }) => cents > 100, { name: 'large' })
+    .defaultBranch({ name: 'small' })
   branches.large.merge(branches.small).to('out')
   // @ts-expect-error
   void branches.medium
@@ -140,9 +188,14 @@ test('aggregations, windows and branches have their types', () => {
 
 test('the Processor API passes types from parents to children', () => {
   const totals = Stores.keyValue('totals', { key: Serdes.string, value: long })
-  const topology = new Topology().addSource('orders', 'orders', { value: order }).addProcessor('sum', ['orders'], (context: ProcessorContext<string, number>) => ({
-    process: (record) => context.forward({ ...record, value: record.value.cents + (context.getStateStore(totals).get(record.key) ?? 0) }),
-  }), [totals])
+  const topology = new Topology().addSource('orders', 'orders', { value: order }).addProcessor(
+    'sum',
+    ['orders'],
+    (context: ProcessorContext<string, number>) => ({
+      process: (record) => context.forward({ ...record, value: record.value.cents + (context.getStateStore(totals).get(record.key) ?? 0) }),
+    }),
+    [totals],
+  )
   topology.addSink('a', ['sum'], 'out', { value: long }) satisfies Topology
   // @ts-expect-error
   topology.addSink('b', ['sum'], 'out')

@@ -36,9 +36,9 @@ export function mergeRepartitions(graph: Graph, respectsProcessors: boolean): vo
     for (const repartition of repartitions) {
       const branch = reachable(repartition, 'parents').find((step) => step !== shared && step.parents.has(cause))
       // A second repartition on one branch stays. Java cannot build such a topology.
-if (branch === undefined) continue
-link(shared, branch)
-unlink(cause, branch)
+      if (branch === undefined) continue
+      link(shared, branch)
+      unlink(cause, branch)
       graph.remove(repartition, [...repartition.parents])
     }
   }

@@ -14,6 +14,7 @@ import type { Topics, WithSerdes } from '../../topology/options.ts'
 import type { StreamPartitioner, TopicNameExtractor } from '../../topology/plan.ts'
 import type { Consumed, Grouped, Named, Printed, Processed, Produced, Repartitioned } from '../api/options.ts'
 import type { Graph } from '../graph/graph.ts'
+import { checkedName } from '../graph/names.ts'
 import { addRepartition } from '../graph/repartition.ts'
 import type { Flow, GroupedFlow, Stream } from './flow.ts'
 import { wholeNumber } from './materialization.ts'
@@ -123,7 +124,7 @@ function windowPartitioner(serde: Serde<unknown> | undefined): StreamPartitioner
 }
 
 export function groupByKey(stream: Stream, options: Grouped = {}): GroupedFlow {
-  return { ...stream, ...serdesOf(stream, options), name: options.name }
+  return { ...stream, ...serdesOf(stream, options), name: options.name === undefined ? undefined : checkedName(options.name) }
 }
 
 export function groupBy(stream: Stream, selector: Callback, options: Grouped = {}): GroupedFlow {

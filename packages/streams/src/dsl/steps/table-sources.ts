@@ -70,12 +70,13 @@ export function globalTable(graph: Graph, topic: string, options: Consumed & Any
   if (options.historyRetentionMs !== undefined) throw new TopologyError('A global table cannot be versioned.')
   const store = keyValueStore(graph.names.store(topic, options.store), { ...options, caching: false })
   const feed = { ...sourceNames(graph, options.name), topic, isGlobal: true, reprocess: false }
+  const serdes = { key: options.key, value: options.value }
   const demand = { oldValues: false }
   const step = graph.add([], {
     name: feed.processor,
-    write: (blueprint) => blueprint.addFedStore(store, feed, tableSource(store, demand), options),
+    write: (blueprint) => blueprint.addFedStore(store, feed, tableSource(store, demand), serdes),
   })
-  return storedTable({ graph, step, key: options.key, value: options.value }, store, demand, store.name)
+  return storedTable({ graph, step, ...serdes }, store, demand, store.name)
 }
 
 export function globalStore(graph: Graph, store: StoreBuilder, topic: string, supplier: ProcessorSupplier, options: Consumed): void {

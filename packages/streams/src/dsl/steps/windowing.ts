@@ -91,7 +91,10 @@ function ofOneSize(
       return {
         name,
         resolve: (settings) =>
-          Stores[keepsHeaders(options, settings) ? 'windowWithHeaders' : 'timestampedWindow'](name, { ...storeOptions(options, settings), ...own }),
+          Stores[keepsHeaders(options, settings) ? 'windowWithHeaders' : 'timestampedWindow'](name, {
+            ...storeOptions(options, settings),
+            ...own,
+          }),
       }
     },
     view: ({ name }) => windowView(name),
@@ -109,8 +112,8 @@ function sessions(gapMs: number, graceMs: number): Windowing {
       const own = { retentionMs, timeOrdered, ...(timeOrdered && { caching: false }) }
       return {
         name,
-inMemory: options.inMemory,
-resolve(settings) {
+        inMemory: options.inMemory,
+        resolve(settings) {
           const all = { ...storeOptions(options, settings), ...own }
           return keepsHeaders(options, settings) ? Stores.sessionWithHeaders(name, all) : Stores.session(name, all)
         },

@@ -23,7 +23,7 @@ export function finalResults(
   lagMs: number,
   stepMs = 1,
 ): (trigger: StreamRecord, closeTimeMs: number) => void {
-const emitted = context.sensor('window-aggregate-final-emit')
+  const emitted = context.sensor('window-aggregate-final-emit')
   const isDue = throttle(context, WINDOW_EMIT_INTERVAL)
   const firstOpen = (closeTimeMs: number): number => Math.max(0, Math.ceil((closeTimeMs - lagMs + 1) / stepMs) * stepMs)
   let fromMs = firstOpen(context.processorMetadata.get(windows.name) ?? -1)
@@ -31,9 +31,9 @@ const emitted = context.sensor('window-aggregate-final-emit')
   return (trigger, closeTimeMs) => {
     if (!isDue() || closeTimeMs - lagMs < fromMs) return
     for (const { key, value: row } of windows.fetchRetained(fromMs, closeTimeMs - lagMs)) {
-emitted.record()
+      emitted.record()
       context.forward(derived(trigger, key, change(row.value, null), row.timestamp))
-}
+    }
     context.processorMetadata.set(windows.name, closeTimeMs)
     fromMs = firstOpen(closeTimeMs)
     windows.retainFrom(fromMs)

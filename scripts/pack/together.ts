@@ -8,6 +8,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Consumer, Producer, Kafka } from '@samsa/client'
 import { Kafka as KafkaJs } from '@samsa/kafkajs'
 import { jsonSchema, SchemaRegistryClient, TypedKafka } from '@samsa/serde'
+import { Serdes, StreamsBuilder, TopologyTestDriver } from '@samsa/streams'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 
@@ -28,7 +29,20 @@ async function checkSchemas(): Promise<void> {
   if (!String(refused).includes('must be integer')) throw new Error(`the broker's validation gives ${String(refused)}`)
 }
 
+function checkStreams(): void {
+  const builder = new StreamsBuilder()
+  const lengths = builder.stream('words').join(builder.table('endings'), (word, ending) => (word + ending).length)
+  lengths.to('lengths', { value: Serdes.long })
+  // @ts-expect-error: a number needs a serde
+  void (() => lengths.to('lengths'))
+  const driver = new TopologyTestDriver(builder.build())
+  driver.createInputTopic('endings').pipeInput('k', 's')
+  driver.createInputTopic('words').pipeInput('k', 'lamp')
+  if (driver.createOutputTopic('lengths', { value: Serdes.long }).readValue() !== 5) throw new Error('the join has a wrong result')
+}
+
 async function main(): Promise<void> {
+  checkStreams()
   await checkSchemas()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-together-'))
   const broker: TestKafka = await startKafka({ topics: ['orders'], dataDirectory: folder })

@@ -38,17 +38,20 @@ export const toolHostClassPath = async (): Promise<string> => {
 }
 
 /** The class path of the program `java/FOLDER/MAIN.java` and of the dependencies in the pom beside it. */
-const programClassPath = async (folder: string, main: string, jar: RegExp): Promise<string> => {
+const programClassPath = async (folder: string, main: string, jar: RegExp, more: readonly string[] = []): Promise<string> => {
   const jars = await fetched(`${folder}/pom.xml`, `${folder}-libs`, jar)
   const classes = join(releaseCache(), `${folder}-classes`)
-  const source = join(interopDir, 'java', folder, `${main}.java`)
-  if (olderThan(join(classes, `${main}.class`), source))
-    await mustRun('javac', ['-proc:none', '-cp', `${jars}/*`, '-d', classes, source], { timeoutMs: 300_000 })
+  const sources = [main, ...more].map((name) => join(interopDir, 'java', folder, `${name}.java`))
+  if (sources.some((source) => olderThan(join(classes, `${main}.class`), source)))
+    await mustRun('javac', ['-proc:none', '-cp', `${jars}/*`, '-d', classes, ...sources], { timeoutMs: 300_000 })
   return `${classes}:${jars}/*`
 }
 
 /** Kafka Streams, its tests and our program with them. */
 export const streamsClassPath = (): Promise<string> => programClassPath('streams', 'StreamsExam', /-test\.jar$/)
+
+/** Java's TopologyTestDriver and our program that runs scenarios on it. */
+export const streamsDriverClassPath = (): Promise<string> => programClassPath('streams-driver', 'Scenarios', /^kafka-streams-test-utils-/, ['Interpreter', 'Functions'])
 
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)

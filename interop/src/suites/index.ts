@@ -27,6 +27,7 @@ import { frameworkSuites } from './frameworks.ts'
 import { franzGo } from './franz-go.ts'
 import { fuzz } from './fuzz.ts'
 import { consumerGroupHandover } from './consumer-group-handover.ts'
+import { streamsJudge, streamsScenarios } from './streams-scenarios.ts'
 import { streamsGroupFrames } from './streams-group-frames.ts'
 import { consumerGroupFrames } from './consumer-group-frames.ts'
 import { coordinatorFrames } from './coordinator-frames.ts'
@@ -113,6 +114,8 @@ export const suites: readonly Suite[] = [
   groupFrames,
   consumerGroupFrames,
   streamsGroupFrames,
+  streamsJudge,
+  streamsScenarios,
   consumerGroupHandover,
   coordinatorFrames,
   coordinatorHandover,

@@ -14,7 +14,12 @@ const folder = join(import.meta.dirname, 'guide')
 test('docs/streams.md shows the samples as they are', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/streams.md'), 'utf8')
   const shown = Array.from(page.matchAll(/^```ts\n([^]*?)^```$/gm), ([, code]) => code)
-  assert.deepEqual(shown.sort(), readdirSync(folder).map((file) => `// ${file}\n${readFileSync(join(folder, file), 'utf8')}`).sort())
+  assert.deepEqual(
+    shown.sort(),
+    readdirSync(folder)
+      .map((file) => `// ${file}\n${readFileSync(join(folder, file), 'utf8')}`)
+      .sort(),
+  )
 })
 
 test('app.ts counts words and ends on Ctrl-C', async () => {

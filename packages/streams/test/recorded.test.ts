@@ -9,9 +9,21 @@ import { digestOf, RECORDING } from './scenarios/scenario.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 
 test("random topologies give Java's names, records, changelogs and stores", () => {
-  const recorded = readFileSync(RECORDING, 'utf8').trim().split('\n').map((line) => line.split(' '))
+  const recorded = readFileSync(RECORDING, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => line.split(' '))
   assert.ok(recorded.length > 300)
-  assert.deepEqual(recorded.filter(([seed, digest]) => digestOf(run(generate(Number(seed)))) !== digest), [])
+  assert.deepEqual(
+    recorded.filter(([seed, digest]) => digestOf(run(generate(Number(seed)))) !== digest),
+    [],
+  )
+})
+
+test('a null value does not expire the records of a join window', () => {
+  const topology: Scenario['topology'] = { right: [['stream', 'r']], main: [['stream', 'l'], ['join', 'right', { within: 3 }], ['to', 'out']] }
+  const { output } = run({ topology, input: [['r', 'k', 'b', 10], ['r', 'k', null, 50], ['l', 'k', 'a', 11]] })
+  assert.deepEqual(output, [[2, 'out', 'k', 'a+b', 11]])
 })
 
 test('final results do not depend on the retention, however long the input pauses', () => {
@@ -20,7 +32,12 @@ test('final results do not depend on the retention, however long the input pause
       const results = (options: object) => {
         const input = [20, 23, 60, 200_000, 200_002, 9_000_000].map((ms): Scenario['input'][number] => ['in', 'k', `<${ms}>`, ms])
         const aggregate = ['aggregate', 'concat', { ...store, ...options }] as const
-        return run({ input, topology: { main: [['stream', 'in'], ['groupByKey'], ['window', windows], ['emit', 'close'], [...aggregate], ['toStream'], ['to', 'out']] } }).output
+        return run({
+          input,
+          topology: {
+            main: [['stream', 'in'], ['groupByKey'], ['window', windows], ['emit', 'close'], [...aggregate], ['toStream'], ['to', 'out']],
+          },
+        }).output
       }
       assert.deepEqual(results({}), results({ retention: 100_000_000 }))
       assert.match(results({}).join(), /<20><23>.*<60>.*<200000><200002>/)

@@ -17,9 +17,17 @@ function topology() {
   const right = builder.table('right', { value: serde(), store: 'right' })
   builder
     .table('left', { value: serde(), store: 'left' })
-    .join(right, ({ text }) => text, (_left, found) => found, { name: 'fk', value: serde() })
+    .join(
+      right,
+      ({ text }) => text,
+      (_left, found) => found,
+      { name: 'fk', value: serde() },
+    )
     .groupBy((_key, value) => [value, value], { key: serde(), value: serde() })
-    .reduce((_old, added) => added, (old) => old)
+    .reduce(
+      (_old, added) => added,
+      (old) => old,
+    )
     .suppress({ untilTimeLimitMs: 0 })
     .toStream(({ text }) => text)
     .to('out')
@@ -34,14 +42,20 @@ test("schemas work in stores, buffers and repartition topics, under Java's subje
   await driver.settle()
   assert.deepEqual(out.readKeyValuesToList(), [['found', { text: 'found' }]])
   const subjects = await registry.subjects()
-  for (const subject of ['test-left-changelog-value', 'test-fk-subscription-registration-topic-vh-value']) assert.ok(subjects.includes(subject), subject)
+  for (const subject of ['test-left-changelog-value', 'test-fk-subscription-registration-topic-vh-value'])
+    assert.ok(subjects.includes(subject), subject)
 })
 
 test('a task loads the schemas of a foreign-key join before its first record', async () => {
   const producer = kafka.client().producer({ valueSerializer: schemaSerializer(registry, schema('Text')) })
   await producer.send({ topic: 'left', key: 'l', value: { text: 'r' } })
   await producer.send({ topic: 'right', key: 'r', value: { text: 'found' } })
-  const config = { applicationId: 'app', bootstrapServers: kafka.bootstrapServers, statestoreCacheMaxBytes: 0, defaultDslStore: 'in_memory' } as const
+  const config = {
+    applicationId: 'app',
+    bootstrapServers: kafka.bootstrapServers,
+    statestoreCacheMaxBytes: 0,
+    defaultDslStore: 'in_memory',
+  } as const
   await using streams = new KafkaStreams(topology(), config)
   await streams.start()
   const [first] = await kafka.records('out', { atLeast: 1, timeoutMs: 60_000 })

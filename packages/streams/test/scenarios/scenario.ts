@@ -77,7 +77,7 @@ export function optionsOf(operation: Operation): Options {
 }
 
 export function digestOf(outcome: Outcome): string {
-return hash('sha256', comparable(outcome).join('\n')).slice(0, 12)
+  return hash('sha256', comparable(outcome).join('\n')).slice(0, 12)
 }
 
 /** The parts of an outcome as lines, without the orders and the error texts that may differ. */

@@ -16,9 +16,17 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   ],
   streams: [
     { line: 'takes the same numbers', faults: [{ file: 'dsl/steps/aggregations.ts', code: 'graph.names.skip()', broken: ';' }] },
-    { line: 'stays in its store', faults: [{ file: 'operators/windows/final-results.ts', code: '    windows.retainFrom(fromMs)', broken: 'windows.retainFrom(Infinity)' }] },
+    {
+      line: 'stays in its store',
+      faults: [
+        { file: 'operators/windows/final-results.ts', code: '    windows.retainFrom(fromMs)', broken: 'windows.retainFrom(Infinity)' },
+      ],
+    },
     { line: 'stays closed', faults: [{ file: 'operators/time.ts', code: 'this.#metadata.get(this.#key) ?? ', broken: '' }] },
-    { line: 'cannot change a key', faults: [{ file: 'operators/stateless.ts', code: ' || !Object.is(record[INPUT_KEY], record.key)', broken: '' }] },
+    {
+      line: 'cannot change a key',
+      faults: [{ file: 'operators/stateless.ts', code: ' || !Object.is(record[INPUT_KEY], record.key)', broken: '' }],
+    },
   ],
   ports: [
     { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },

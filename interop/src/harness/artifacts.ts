@@ -51,7 +51,8 @@ const programClassPath = async (folder: string, main: string, jar: RegExp, more:
 export const streamsClassPath = (): Promise<string> => programClassPath('streams', 'StreamsExam', /-test\.jar$/)
 
 /** Java's TopologyTestDriver and our program that runs scenarios on it. */
-export const streamsDriverClassPath = (): Promise<string> => programClassPath('streams-driver', 'Scenarios', /^kafka-streams-test-utils-/, ['Interpreter', 'Functions'])
+export const streamsDriverClassPath = (): Promise<string> =>
+  programClassPath('streams-driver', 'Scenarios', /^kafka-streams-test-utils-/, ['Interpreter', 'Functions'])
 
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)

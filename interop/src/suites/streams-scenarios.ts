@@ -12,7 +12,6 @@ import type { Suite } from '../harness/suite.ts'
 
 const BATCH = 500
 
-
 export const streamsScenarios: Suite = {
   name: 'streams-scenarios',
   title: "Random topologies and inputs: records, changelogs, stores, topics and descriptions equal those of Java's TopologyTestDriver",
@@ -48,7 +47,10 @@ async function javaOutcomes(seeds: readonly number[]): Promise<Outcome[]> {
   writeFileSync(input, seeds.map((seed) => JSON.stringify(generate(seed))).join('\n'))
   const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx400m', '-cp', await streamsDriverClassPath()]
   await mustRun('java', [...flags, 'Scenarios', input, output, folder.path], { timeoutMs: 1_800_000 })
-  return readFileSync(output, 'utf8').trim().split('\n').map((line): Outcome => JSON.parse(line))
+  return readFileSync(output, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line): Outcome => JSON.parse(line))
 }
 
 /** Valid topologies that Java cannot build: its optimizer loses a node, or it takes a windowed cogroup for a versioned table. */

@@ -21,7 +21,7 @@ export function schemaSerde<T = unknown>(
   source: SchemaSource<T, unknown>,
   options: Omit<SerializerOptions, 'schemaIdLocation'> & DeserializerOptions = {},
 ): SchemaSerde<T> {
-  const write = schemaSerializer<unknown>(registry, source, { ...options, schemaIdLocation: 'prefix' })
+  const write = schemaSerializer(registry, source, { ...options, schemaIdLocation: 'prefix' })
   const read = schemaDeserializer(registry, source, options)
   return {
     serialize(value, { topic, isKey }) {

@@ -78,7 +78,10 @@ export function schemaSerializer<T = unknown>(
     return isInHeader ? withHeader(writer.encode(value), writer.identity, context) : writer.encode(value, writer.identity)
   }
   const identityOf = async (topic: string, isKey: boolean): Promise<Buffer> => (await writers(topic, isKey).get()).identity
-return Object.assign(serialize, { identity: identityOf, prepare: async (topic: string, isKey: boolean) => void (await identityOf(topic, isKey)) })
+  return Object.assign(serialize, {
+    identity: identityOf,
+    prepare: async (topic: string, isKey: boolean) => void (await identityOf(topic, isKey)),
+  })
 }
 
 function withHeader(payload: Buffer, identity: Buffer, { isKey, headers }: SerializerContext): Buffer {

@@ -21,8 +21,22 @@ test("random topologies give Java's names, records, changelogs and stores", () =
 })
 
 test('a null value does not expire the records of a join window', () => {
-  const topology: Scenario['topology'] = { right: [['stream', 'r']], main: [['stream', 'l'], ['join', 'right', { within: 3 }], ['to', 'out']] }
-  const { output } = run({ topology, input: [['r', 'k', 'b', 10], ['r', 'k', null, 50], ['l', 'k', 'a', 11]] })
+  const topology: Scenario['topology'] = {
+    right: [['stream', 'r']],
+    main: [
+      ['stream', 'l'],
+      ['join', 'right', { within: 3 }],
+      ['to', 'out'],
+    ],
+  }
+  const { output } = run({
+    topology,
+    input: [
+      ['r', 'k', 'b', 10],
+      ['r', 'k', null, 50],
+      ['l', 'k', 'a', 11],
+    ],
+  })
   assert.deepEqual(output, [[2, 'out', 'k', 'a+b', 11]])
 })
 

@@ -7,7 +7,9 @@ export function streams(root: Command, terminal: Terminal): void {
     .command('streams')
     .description('work with applications of @samsa/streams')
     .command('draw')
-    .description('draw the topology that a module exports or passes to KafkaStreams, as SVG and Mermaid. The module runs, but its KafkaStreams is not started')
+    .description(
+      'draw the topology that a module exports or passes to KafkaStreams, as SVG and Mermaid. The module runs, but its KafkaStreams is not started',
+    )
     .argument('<module>', 'for example app.ts')
     .option('--export <name>', 'the export to draw: a Topology, a StreamsBuilder, or a function that returns one')
     .option('--out <path>', "write PATH.svg and PATH.mmd; by default the module's name in the current folder")

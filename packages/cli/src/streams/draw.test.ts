@@ -41,8 +41,13 @@ test('draws the topology of an application and stops it before it starts', async
   n5 --> n6
 `,
   )
-  const heights = ['/a&#60;b/', 'in', 'count', 'updates', 'end', 'out'].map((label) => Number(new RegExp(`y="(\\d+)"[^>]*>${label}<`).exec(svg)?.[1]))
-  assert.ok(heights.every((y, index) => y > (heights[index - 1] ?? 0)), `records flow downwards: ${heights.join()}`)
+  const heights = ['/a&#60;b/', 'in', 'count', 'updates', 'end', 'out'].map((label) =>
+    Number(new RegExp(`y="(\\d+)"[^>]*>${label}<`).exec(svg)?.[1]),
+  )
+  assert.ok(
+    heights.every((y, index) => y > (heights[index - 1] ?? 0)),
+    `records flow downwards: ${heights.join()}`,
+  )
 })
 
 test('states why there is nothing to draw', async () => {

@@ -32,6 +32,12 @@ function describe(module: string, exportName: string | undefined): Promise<Topol
   return new Promise((resolve, reject) => {
     worker.once('message', resolve)
     worker.once('error', (error: Error) => reject(new CommandError(`Cannot draw ${module}: ${error.message}`)))
-    worker.once('exit', () => reject(new CommandError(`${module} neither exports a topology nor creates a KafkaStreams. If a function builds it, name that with --export`)))
+    worker.once('exit', () =>
+      reject(
+        new CommandError(
+          `${module} neither exports a topology nor creates a KafkaStreams. If a function builds it, name that with --export`,
+        ),
+      ),
+    )
   })
 }

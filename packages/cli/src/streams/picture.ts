@@ -27,7 +27,12 @@ export function pictureOf({ subtopologies }: TopologyDescription): Picture {
   const shapes = new Map<string, Shape>()
   const lines: Line[] = []
   const shape = (kind: Shape['kind'], name: string, frame?: string): string => {
-    const found = shapes.get(`${kind} ${name}`) ?? { id: `n${shapes.size}`, kind, lines: name.match(/.{1,28}(?:$|[-._])|.{28}/gu) ?? [], frame }
+    const found = shapes.get(`${kind} ${name}`) ?? {
+      id: `n${shapes.size}`,
+      kind,
+      lines: name.match(/.{1,28}(?:$|[-._])|.{28}/gu) ?? [],
+      frame,
+    }
     shapes.set(`${kind} ${name}`, found)
     return found.id
   }

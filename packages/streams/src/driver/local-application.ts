@@ -83,7 +83,7 @@ export class LocalApplication {
       '-1_0',
       plan.globalStores.flatMap(({ source, processor }) => [source, processor]),
       plan.globalStores,
-SKIP_UNREADABLE,
+      SKIP_UNREADABLE,
     )
     this.main = open(
       '0_0',
@@ -91,10 +91,10 @@ SKIP_UNREADABLE,
       stores,
     )
     this.#plan = plan
-this.#clock = clock
-this.#maxIdleMs = config.maxTaskIdleMs
-const inputs = this.main.sources.flatMap(({ topics }) => (topics instanceof RegExp ? [] : topics.map((name) => this.#topic(name))))
-this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0), javaBucketCount(inputs.length))
+    this.#clock = clock
+    this.#maxIdleMs = config.maxTaskIdleMs
+    const inputs = this.main.sources.flatMap(({ topics }) => (topics instanceof RegExp ? [] : topics.map((name) => this.#topic(name))))
+    this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0), javaBucketCount(inputs.length))
   }
 
   output(topic: string): Ring<BytesRecord> {
@@ -140,24 +140,24 @@ this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0)
   }
 
   #publish(): void {
-for (const record of this.#uncommitted.splice(0)) {
-this.producedTopics.add(record.topic)
-this.output(record.topic).push(record)
-this.#inTransit.push(record)
-}
-}
+    for (const record of this.#uncommitted.splice(0)) {
+      this.producedTopics.add(record.topic)
+      this.output(record.topic).push(record)
+      this.#inTransit.push(record)
+    }
+  }
 
-/** With `max.task.idle.ms`, an empty input holds the others up until the wall clock has advanced that far. */
-#waitsFor(input: LocalTopic): boolean {
-const nowMs = this.#clock.nowMs()
-input.emptySinceMs = input.unprocessed.length > 0 ? undefined : (input.emptySinceMs ?? nowMs)
-return input.emptySinceMs !== undefined && nowMs < input.emptySinceMs + this.#maxIdleMs
-}
+  /** With `max.task.idle.ms`, an empty input holds the others up until the wall clock has advanced that far. */
+  #waitsFor(input: LocalTopic): boolean {
+    const nowMs = this.#clock.nowMs()
+    input.emptySinceMs = input.unprocessed.length > 0 ? undefined : (input.emptySinceMs ?? nowMs)
+    return input.emptySinceMs !== undefined && nowMs < input.emptySinceMs + this.#maxIdleMs
+  }
 
   /** Processes the oldest record first. Equal timestamps are in the order of a binary heap, as in Java's driver. */
   *#drain(): Work {
     for (;;) {
-this.#publish()
+      this.#publish()
       for (const record of this.#inTransit.splice(0)) {
         const topic = this.#topic(record.topic)
         if (topic.reader === this.global.task) yield* process(topic, record)
@@ -165,7 +165,7 @@ this.#publish()
         topic.unprocessed.push(record)
         if (topic.unprocessed.length === 1) this.#ready.push(topic)
       }
-if (this.#ready.size > 0 && this.#inputs.some((input) => this.#waitsFor(input))) return
+      if (this.#ready.size > 0 && this.#inputs.some((input) => this.#waitsFor(input))) return
       const topic = this.#ready.pop()
       const record = topic?.unprocessed.shift()
       if (topic === undefined || record === undefined) return

@@ -24,8 +24,8 @@ export const WINDOW_EMIT_INTERVAL = '__emit.interval.ms.kstreams.windowed.aggreg
 export const JOIN_EMIT_INTERVAL = '__emit.interval.ms.kstreams.outer.join.spurious.results.fix__'
 
 /** Returns a function that returns true at most once in each interval. */
-export function throttle(context: OperatorContext, setting: string): () => boolean {
-  const intervalMs = Number(context.appConfigs[setting] ?? 1000)
+export function throttle(context: OperatorContext, setting: string, defaultMs = 1000): () => boolean {
+  const intervalMs = Number(context.appConfigs[setting] ?? defaultMs)
   let nextMs = 0
   return () => {
     const nowMs = context.currentSystemTimeMs()

@@ -149,7 +149,7 @@ export const Serdes = {
   uuid,
   void: nothing,
   /** JSON text. `parse` checks or converts what was read, for example with a Zod schema; without it the type is taken on trust. */
-  json<T>(parse?: (json: unknown) => T): Serde<T> {
+  json: <T>(parse?: (json: unknown) => T): Serde<T> => {
     return {
       serialize: (value) => Buffer.from(JSON.stringify(value) ?? refuse('json', value)),
       deserialize: (bytes) => (parse === undefined ? JSON.parse(bytes.toString()) : parse(JSON.parse(bytes.toString()))),

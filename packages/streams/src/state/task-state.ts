@@ -69,17 +69,17 @@ export class TaskState {
     for (let round = 0; round <= this.stores.size; round++) {
       let putsAtFlush = 0
       let puts = 0
-const errors: unknown[] = []
+      const errors: unknown[] = []
       for (const { opened, activity } of this.stores.values()) {
         putsAtFlush += activity.puts
-try {
-opened.flush?.()
-} catch (error) {
-// As in Java, the other stores are still flushed.
-errors.push(error)
-}
-}
-if (errors.length > 0) throw errors[0]
+        try {
+          opened.flush?.()
+        } catch (error) {
+          // As in Java, the other stores are still flushed.
+          errors.push(error)
+        }
+      }
+      if (errors.length > 0) throw errors[0]
       for (const { activity } of this.stores.values()) puts += activity.puts
       if (puts === putsAtFlush) return
     }

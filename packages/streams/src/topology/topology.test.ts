@@ -18,8 +18,8 @@ const feed = { sourceName: 'feed', topic: 'rows', processorName: 'fill', process
 for (const method of ['addGlobalStore', 'addReadOnlyStateStore'] as const) {
   test(`${method} fills a store from a topic, which is its changelog`, () => {
     const stores = method === 'addGlobalStore' ? [] : ['store']
-    const topology = new Topology()
-      [method](store, feed)
+    const empty = new Topology()
+    const topology = empty[method](store, feed)
       .addSource('in', /in-\d/)
       .addProcessor('read', ['in'], lookUp, stores)
       .addSink('out', ['read'], 'out')

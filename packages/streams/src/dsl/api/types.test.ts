@@ -146,6 +146,19 @@ test('joins infer their results, and the side that may be absent is nullable', (
   isTable<string, number>(both)
   const stored = both.leftJoin(both, (one, other) => one + (other ?? 0), { store: 'sums', value: long })
   stored.toStream().to('out')
+  lines
+    .toTable()
+    .join(
+      builder.table('names'),
+      (value) => value,
+      (_line, name) => name,
+    )
+    .toStream()
+    .to('out')
+  lines.join(builder.table('sizes', { value: long }), (line, size) => line.slice(size)).to('out')
+  lines.join(builder.stream('more', { value: order }), (_line, { cents }) => cents, { timeDifferenceMs: 1 }).to('out', { value: long })
+  lines.join(orders.groupByKey().count(), (line, count) => line.repeat(count)).to('out')
+  lines.merge(orders.mapValues(({ cents }) => String(cents))).to('out')
   // @ts-expect-error: the keys differ
   orders.join(customers, () => '')
   // @ts-expect-error: the customer may be null

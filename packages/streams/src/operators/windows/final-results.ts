@@ -24,7 +24,8 @@ export function finalResults(
   stepMs = 1,
 ): (trigger: StreamRecord, closeTimeMs: number) => void {
   const emitted = context.sensor('window-aggregate-final-emit')
-  const isDue = throttle(context, WINDOW_EMIT_INTERVAL)
+  // Windows on a grid need only one scan for each step, so their results are not held back.
+  const isDue = throttle(context, WINDOW_EMIT_INTERVAL, stepMs > 1 ? 0 : undefined)
   const firstOpen = (closeTimeMs: number): number => Math.max(0, Math.ceil((closeTimeMs - lagMs + 1) / stepMs) * stepMs)
   let fromMs = firstOpen(context.processorMetadata.get(windows.name) ?? -1)
   windows.retainFrom(fromMs)

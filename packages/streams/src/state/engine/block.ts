@@ -17,6 +17,7 @@ export class Block {
   count = 0
   /** Where the block is in its file; -1 if none is loaded. */
   position = -1
+  extraAt = 0
   extraEnd = 0
 
   /** Takes the first `length` of `bytes` as a block. Returns false if its checksum is wrong. */
@@ -24,11 +25,8 @@ export class Block {
     if (length < TRAILER_BYTES || crc32c(this.bytes, 0, length - 4) !== readUint32(this.bytes, length - 4)) return false
     this.count = readInt32(this.bytes, length - TRAILER_BYTES)
     this.extraEnd = length - TRAILER_BYTES - this.count * ENDS_BYTES
+    this.extraAt = this.keyAt(this.count)
     return true
-  }
-
-  get extraAt(): number {
-    return this.keyAt(this.count)
   }
 
   keyAt(index: number): number {

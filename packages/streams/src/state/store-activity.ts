@@ -1,10 +1,17 @@
 import type { RecordContext } from '../processor/processor.ts'
 import { InvalidStateStoreError } from './state-errors.ts'
 
+export interface QueryMode {
+  readonly skipsCache: boolean
+  /** Keys and values bypass the serdes: the store's API takes and returns their bytes as Latin-1 text. */
+  readonly isSerialized: boolean
+}
+
 /** Counts the uses of a store in one task, and tracks the input that it reflects. */
 export class StoreActivity {
   isOpen = true
-  reader: 'task' | 'query' | 'query-without-cache' = 'task'
+  /** Set while a query reads the store. */
+  queryMode: QueryMode | undefined = undefined
   gets = 0
   puts = 0
   scans = 0
@@ -14,11 +21,20 @@ export class StoreActivity {
   cacheBytes = 0
   /** For each input partition, the highest offset that has written to the store (KIP-796). */
   readonly position: { readonly topic: string; readonly partition: number; offset: number }[]
-  readonly #name: string
+  readonly name: string
 
   constructor(name: string, position: StoreActivity['position']) {
-    this.#name = name
+    this.name = name
     this.position = position
+  }
+
+  query<T>(mode: QueryMode, read: () => T): T {
+    this.queryMode = mode
+    try {
+      return read()
+    } finally {
+      this.queryMode = undefined
+    }
   }
 
   countGet(): void {
@@ -44,6 +60,6 @@ export class StoreActivity {
   }
 
   checkOpen(): void {
-    if (!this.isOpen) throw new InvalidStateStoreError('migrated', `Store ${this.#name} is closed: its task has ended or moved`)
+    if (!this.isOpen) throw new InvalidStateStoreError('migrated', `Store ${this.name} is closed: its task has ended or moved`)
   }
 }

@@ -102,7 +102,7 @@ export class StorePartition implements StoreContext {
   }
 
   serde<T>(serde: Serde<T>, isKey: boolean): StoreSerde<T> {
-    const bound = new StoreSerde(serde, this.name, this.topic, isKey, this.storage.variables(`schemas-${this.#serdes.length}`, []))
+    const bound = new StoreSerde(serde, this.activity, this.topic, isKey, this.storage.variables(`schemas-${this.#serdes.length}`, []))
     this.#serdes.push(bound)
     return bound
   }

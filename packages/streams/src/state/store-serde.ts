@@ -1,6 +1,7 @@
 import { NO_HEADERS } from '../processor/record.ts'
 import type { Headers } from '../processor/record.ts'
 import type { Serde, SerdeContext } from '../serdes/serde.ts'
+import type { StoreActivity } from './store-activity.ts'
 
 /** By the first byte of a value in a registry's wire format: the length of its schema's id or GUID, with that byte. */
 const SCHEMA_ID_BYTES = [5, 17]
@@ -10,19 +11,20 @@ const MAX_SCHEMAS = 1000
 export class StoreSerde<T> {
   readonly #serde: Serde<T>
   readonly #context: SerdeContext
-  readonly #storeName: string
+  readonly #activity: StoreActivity
   readonly #schemaIds: string[]
 
-  constructor(serde: Serde<T>, storeName: string, topic: string, isKey: boolean, schemaIds: string[]) {
+  constructor(serde: Serde<T>, activity: StoreActivity, topic: string, isKey: boolean, schemaIds: string[]) {
     this.#serde = serde
-    this.#storeName = storeName
+    this.#activity = activity
     this.#context = { topic, isKey, headers: NO_HEADERS }
     this.#schemaIds = schemaIds
   }
 
   write(value: T, headers = NO_HEADERS): Buffer {
     if (value === null || value === undefined)
-      throw new TypeError(`A ${this.#context.isKey ? 'key' : 'value'} of store ${this.#storeName} cannot be ${String(value)}`)
+      throw new TypeError(`A ${this.#context.isKey ? 'key' : 'value'} of store ${this.#activity.name} cannot be ${String(value)}`)
+    if (this.#activity.queryMode?.isSerialized === true) return Buffer.from(value as string, 'latin1')
     const bytes = this.#serde.serialize(value, this.#with(headers))
     this.noteSchema(bytes)
     return bytes
@@ -33,6 +35,7 @@ export class StoreSerde<T> {
   }
 
   read(bytes: Buffer, headers = NO_HEADERS): T {
+    if (this.#activity.queryMode?.isSerialized === true) return bytes.toString('latin1') as T
     return this.#serde.deserialize(bytes, this.#with(headers))
   }
 

@@ -49,9 +49,8 @@ test('a read that evicts returns its own value, and a query evicts nothing', () 
   const { task, forwarded, put } = cached(49)
   for (const value of ['1', '2']) for (const key of ['a', 'b', 'b']) put(key, key === 'a' ? 'x' : value)
   const before = forwarded.length
-  task.partition.activity.reader = 'query'
-  assert.deepEqual([task.store.get('a'), forwarded.length], ['x', before])
-  task.partition.activity.reader = 'task'
+  const queried = task.partition.activity.query({ skipsCache: false, isSerialized: false }, () => task.store.get('a'))
+  assert.deepEqual([queried, forwarded.length], ['x', before])
   assert.deepEqual([task.store.get('a'), forwarded.length], ['x', before + 1])
 })
 

@@ -46,10 +46,10 @@ export class RecordCache implements ByteStore {
 
   get(key: Buffer): Buffer | null {
     const { activity } = this.#context
-    if (activity.reader === 'query-without-cache') return this.#store.get(key)
+    if (activity.queryMode?.skipsCache === true) return this.#store.get(key)
     const id = this.#map.find(key)
     // A query must not evict entries: that would forward records outside the task's turn.
-    if (activity.reader === 'query') return id === NONE ? this.#store.get(key) : this.#map.value(id)
+    if (activity.queryMode !== undefined) return id === NONE ? this.#store.get(key) : this.#map.value(id)
     if (id !== NONE) {
       activity.cacheHits++
       this.#uses.touch(id)
@@ -77,7 +77,7 @@ export class RecordCache implements ByteStore {
 
   read(range: KeyRange, limit: number): Entry<Buffer | null>[] {
     const stored = this.#store.read(range, limit)
-    if (this.#map.size === 0 || this.#context.activity.reader === 'query-without-cache') return stored
+    if (this.#map.size === 0 || this.#context.activity.queryMode?.skipsCache === true) return stored
     const cached = readEntries(this.#map.cursor(range), range, limit, true)
     if (cached.length === 0 || stored.length === 0) return cached.length === 0 ? stored : cached
     // The sort is stable, so the cached entry of a key comes first.

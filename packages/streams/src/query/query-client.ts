@@ -1,0 +1,73 @@
+import type { Agent, IncomingMessage } from 'node:http'
+import type { TlsOptions } from 'node:tls'
+
+import { toolkit } from '@samsa/client'
+
+import type { HostInfo } from '../assignment/user-data.ts'
+import { StreamsError } from '../errors.ts'
+import { InvalidStateStoreError } from '../state/state-errors.ts'
+import type { Answer, QueryRequest } from './query-messages.ts'
+import type { QueryableStore } from './queryable-stores.ts'
+
+/** All instances of an application need the same `token` and matching `tls`. */
+export interface QueryServerOptions {
+  /** The stores that other instances may read. */
+  readonly stores: readonly (QueryableStore | string)[]
+  /** A secret that requests must carry. Without it, every program that can reach the port can read the stores. */
+  readonly token?: string | undefined
+  /** Turns on HTTPS, for requests in both directions. `requestCert` also requires a certificate of the caller. */
+  readonly tls?: Pick<TlsOptions, 'key' | 'cert' | 'ca' | 'pfx' | 'passphrase' | 'requestCert'> | undefined
+  /** The address to listen on, if it is not the host of `application.server`. */
+  readonly listenHost?: string | undefined
+}
+
+export const QUERY_PATH = '/v1/query'
+const MAX_RESPONSE_BYTES = 128 * 1024 * 1024
+const MAX_CONNECTIONS_PER_HOST = 16
+
+/** Sends queries to other instances, over connections that it keeps open. */
+export class QueryClient {
+  readonly #options: Pick<QueryServerOptions, 'token' | 'tls'>
+  #agent: Agent | undefined
+
+  constructor(options: Pick<QueryServerOptions, 'token' | 'tls'>) {
+    this.#options = options
+  }
+
+  /** Rejects with an InvalidStateStoreError if another attempt may succeed, otherwise with a StreamsError. */
+  async send(to: HostInfo, request: QueryRequest, timeoutMs: number): Promise<Answer[]> {
+    const address = `${to.host}:${to.port}`
+    const { status, body } = await this.#post(to, JSON.stringify(request), timeoutMs).catch((cause: unknown) => {
+      throw new InvalidStateStoreError('not-available', `No response from ${address}: ${toolkit.asError(cause).message}`, { cause })
+    })
+    if (status === 200 && body.startsWith('[')) return JSON.parse(body)
+    const message = `${address} has responded to a query with status ${status}: ${body.slice(0, 300)}`
+    throw status === 503 ? new InvalidStateStoreError('not-available', message) : new StreamsError(message)
+  }
+
+  close(): void {
+    this.#agent?.destroy()
+  }
+
+  async #post({ host, port }: HostInfo, body: string, timeoutMs: number): Promise<{ status: number | undefined; body: string }> {
+    const { token, tls } = this.#options
+    const http = tls === undefined ? await import('node:http') : await import('node:https')
+    const options = {
+      host: host.replace(/^\[(.*)\]$/, '$1'),
+      port,
+      method: 'POST',
+      path: QUERY_PATH,
+      headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
+      agent: (this.#agent ??= new http.Agent({ ...tls, keepAlive: true, maxSockets: MAX_CONNECTIONS_PER_HOST })),
+      signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
+    }
+    const response = await new Promise<IncomingMessage>((resolve, reject) => void http.request(options, resolve).on('error', reject).end(body))
+    const chunks: Buffer[] = []
+    let bytes = 0
+    for await (const chunk of response) {
+      if ((bytes += chunk.length) > MAX_RESPONSE_BYTES) throw new RangeError(`the response has more than ${MAX_RESPONSE_BYTES} bytes`)
+      chunks.push(chunk)
+    }
+    return { status: response.statusCode, body: Buffer.concat(chunks).toString() }
+  }
+}

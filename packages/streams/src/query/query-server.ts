@@ -1,0 +1,54 @@
+import { createHash, timingSafeEqual } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
+
+import { toolkit } from '@samsa/client'
+
+import type { HostInfo } from '../assignment/user-data.ts'
+import { InvalidStateStoreError } from '../state/state-errors.ts'
+import { QUERY_PATH } from './query-client.ts'
+import type { QueryServerOptions } from './query-client.ts'
+import { checkedRequest } from './query-messages.ts'
+import type { Answer, QueryRequest } from './query-messages.ts'
+
+const MAX_REQUEST_BYTES = 256 * 1024
+const REQUEST_TIMEOUT_MS = 10_000
+
+type Handler = (request: QueryRequest) => Promise<Answer[]>
+type Reply = readonly [status: number, body: Answer[] | { readonly error: string }]
+
+/** Answers `POST /v1/query` from the local stores. It never forwards a query. */
+export async function listenForQueries({ host, port }: HostInfo, options: QueryServerOptions, handle: Handler): Promise<Server> {
+  const listener = (request: IncomingMessage, response: ServerResponse): void => {
+    void reply(request, options, handle)
+      .catch((error: unknown): Reply => [statusOf(error), { error: toolkit.asError(error).message }])
+      .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)))
+      .catch(() => response.destroy())
+  }
+  const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS }
+  const server = options.tls === undefined ? createServer(limits, listener) : createTlsServer({ ...limits, ...options.tls }, listener)
+  await once(server.listen(port, options.listenHost ?? host.replace(/^\[(.*)\]$/, '$1')), 'listening')
+  return server
+}
+
+async function reply(request: IncomingMessage, { stores, token }: QueryServerOptions, handle: Handler): Promise<Reply> {
+  const { url, method, headers } = request
+  if (token !== undefined && !timingSafeEqual(digest(headers.authorization ?? ''), digest(`Bearer ${token}`))) return [401, { error: 'The token is missing or wrong' }]
+  if (url !== QUERY_PATH || method !== 'POST') return [404, { error: `Only POST ${QUERY_PATH} is served` }]
+  if (!(Number(headers['content-length']) <= MAX_REQUEST_BYTES)) return [413, { error: `A query needs a Content-Length of at most ${MAX_REQUEST_BYTES}` }]
+  const query = checkedRequest(JSON.parse(Buffer.concat(await request.toArray()).toString()))
+  if (!stores.some((store) => (typeof store === 'string' ? store : store.name) === query.store))
+    return [403, { error: `Store ${query.store} is not among the \`stores\` of serveQueries` }]
+  return [200, await handle(query)]
+}
+
+function digest(text: string): Buffer {
+  return createHash('sha256').update(text).digest()
+}
+
+function statusOf(error: unknown): number {
+  if (error instanceof InvalidStateStoreError) return 503
+  return error instanceof TypeError || error instanceof SyntaxError ? 400 : 500
+}

@@ -1,0 +1,86 @@
+import { NO_HEADERS } from '../processor/record.ts'
+import type { Headers } from '../processor/record.ts'
+import type { Serde } from '../serdes/serde.ts'
+import { InvalidStateStoreError } from '../state/state-errors.ts'
+import type { StoreBuilder } from '../state/store-builder.ts'
+import type { Subtopology, TopologyPlan } from '../topology/plan.ts'
+import { checkedRequest } from './query-messages.ts'
+import type { QueryOptions, QueryRequest, Row } from './query-messages.ts'
+import type { Query, QueryableStore } from './queryable-stores.ts'
+
+const FORMATS = ['plain', 'timestamped', 'headers']
+
+/** A store of the topology, as a query reads it. */
+export class StoreView {
+  readonly builder: StoreBuilder
+  /** Undefined for a global store. */
+  readonly subtopology: Subtopology | undefined
+  readonly #topic: string
+  readonly #format: QueryableStore['format']
+
+  /** Throws an InvalidStateStoreError if the topology has no such store. A name alone stands for the store in its own format. */
+  constructor(plan: TopologyPlan, applicationId: string, store: QueryableStore | string) {
+    const name = typeof store === 'string' ? store : store.name
+    const all = [...plan.subtopologies.flatMap((each) => each.stores), ...plan.globalStores]
+    const planned = all.find((each) => each.builder.name === name)
+    if (planned === undefined)
+      throw new InvalidStateStoreError('unknown-store', `The topology has no store ${name}; it has ${all.map((each) => each.builder.name).join(', ') || 'none'}`)
+    const builder = (this.builder = planned.builder)
+    const { kind, format } = typeof store === 'string' ? builder : store
+    if (kind !== builder.kind || FORMATS.indexOf(format) > FORMATS.indexOf(builder.format))
+      throw new InvalidStateStoreError('unknown-store', `Store ${name} is a ${builder.format} ${builder.kind} store, not a ${format} ${kind} store`)
+    this.subtopology = plan.subtopologies.find((each) => each.stores.includes(planned))
+    this.#topic = planned.changelogTopic ?? `${applicationId}-${name}-changelog`
+    this.#format = format
+  }
+
+  keyBytes(key: unknown, topic = this.#topic): Buffer {
+    return this.#serde('key').serialize(key, { topic, isKey: true, headers: NO_HEADERS })
+  }
+
+  async prepareKeys(topic = this.#topic): Promise<void> {
+    await this.#serde('key').prepareTopic?.(topic, true)
+  }
+
+  async request({ selection }: Query, { partitions, requireActive, positionBound, skipCache }: QueryOptions): Promise<QueryRequest> {
+    await this.prepareKeys()
+    const [key, from, to] = [selection.key, selection.from, selection.to].map((each) => (each === undefined || each === null ? undefined : this.keyBytes(each).toString('latin1')))
+    // JSON has no Infinity.
+    const [fromMs, toMs] = [selection.fromMs, selection.toMs].map((timeMs) => timeMs && Math.max(-1, Math.min(timeMs, Number.MAX_SAFE_INTEGER)))
+    return checkedRequest({ ...selection, store: this.builder.name, key, from, to, fromMs, toMs, partitions, requireActive, positionBound, skipCache })
+  }
+
+  async result<R>({ returns }: Query<R>, rows: readonly Row[]): Promise<R> {
+    const results = []
+    for (const { start, end, ...row } of rows) {
+      const headers = row.headers?.map(({ key, value }) => ({ key, value: value === null ? null : Buffer.from(value, 'latin1') })) ?? NO_HEADERS
+      const value = this.#inFormat({ ...row, value: await this.#deserialize('value', row.value, headers), headers })
+      const key = returns === 'rows' ? await this.#deserialize('key', row.key, headers) : undefined
+      results.push(returns === 'rows' ? { key: start === undefined ? key : { key, start, end }, value } : value)
+    }
+    return (returns === 'value' ? (results[0] ?? null) : results) as R
+  }
+
+  /** Converts a value of the store's own format. */
+  convert(stored: unknown): unknown {
+    return this.#format === this.builder.format ? stored : this.#inFormat(stored as Record<string, unknown>)
+  }
+
+  #inFormat({ value, timestamp, validTo, headers }: Record<string, unknown>): unknown {
+    if (this.builder.kind === 'versioned') return { value, timestamp, validTo }
+    if (this.#format !== 'headers') return this.#format === 'plain' ? value : { value, timestamp }
+    return this.builder.kind === 'session' ? { value, headers } : { value, timestamp, headers }
+  }
+
+  async #deserialize(part: 'key' | 'value', text: string, headers: Headers): Promise<unknown> {
+    const [bytes, context] = [Buffer.from(text, 'latin1'), { topic: this.#topic, isKey: part === 'key', headers }]
+    await this.#serde(part).prepareBytes?.(bytes, context)
+    return this.#serde(part).deserialize(bytes, context)
+  }
+
+  #serde(part: 'key' | 'value'): Serde<unknown> {
+    const serde = this.builder[part]
+    if (serde === undefined) throw new InvalidStateStoreError('unknown-store', `Store ${this.builder.name} has no ${part} serde for queries`)
+    return serde
+  }
+}

@@ -1,0 +1,97 @@
+// `npm run bench:streams [--rows name,…] [--sides java,samsa] [--scale 0.1] [--target kafka | --bootstrap host:port] [--unpinned]`:
+// the same applications in Java and in TypeScript, one after the other on the same broker. Each has one core; the broker has another.
+import assert from 'node:assert/strict'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { Kafka } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { streamsClassPath } from '../../interop/src/harness/artifacts.ts'
+import { mustRun } from '../../interop/src/harness/children.ts'
+import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+import { PARTITIONS, fill, inputs } from './streams/inputs.ts'
+import type { Input } from './streams/inputs.ts'
+import { figure } from './table.ts'
+
+/** The records of `counted` make the rate. */
+const rows: Record<string, { readonly counted: readonly Input[]; readonly others?: readonly Input[] }> = {
+  map: { counted: ['restore-s-changelog'] },
+  count: { counted: ['events'] },
+  window: { counted: ['events'] },
+  'table-join': { counted: ['events'], others: ['users'] },
+  'stream-join': { counted: ['left', 'right'] },
+  restore: { counted: ['restore-s-changelog'], others: ['empty'] },
+}
+
+const { values: options } = parseArgs({
+  options: {
+    rows: { type: 'string', default: Object.keys(rows).join() },
+    sides: { type: 'string', default: 'java,samsa' },
+    scale: { type: 'string', default: '1' },
+    target: { type: 'string', default: 'samsa' },
+    bootstrap: { type: 'string' },
+    unpinned: { type: 'boolean', default: false },
+  },
+})
+const scale = Number(options.scale)
+const sides = options.sides.split(',')
+const pin = (core: string): string[] => (options.unpinned ? [] : ['taskset', '-c', core])
+
+async function javaCommand(): Promise<string[]> {
+  const [jars, classes] = [await streamsClassPath(), join(import.meta.dirname, '../.cache/java')]
+  await mustRun('javac', ['-proc:none', '-cp', jars, '-d', classes, join(import.meta.dirname, '../java/StreamsBench.java')])
+  return ['java', '-cp', `${classes}:${jars}`, 'StreamsBench']
+}
+
+/** Returns the figures of the table's columns. */
+async function measure(admin: Admin, command: readonly string[], row: string, records: number): Promise<number[]> {
+  const id = row === 'restore' ? row : `${row}-${Date.now()}`
+  const topic = `${id}-out`
+  const stateDir = mkdtempSync(join(tmpdir(), 'samsa-bench-streams-'))
+  ;(await admin.createTopics([{ name: topic, partitions: PARTITIONS }])).all()
+  try {
+    const [program = '', ...args] = [...pin('1'), ...command, row, bootstrap, id, stateDir, String(records)]
+    const { stdout } = await mustRun(program, args, { timeoutMs: 900_000 })
+    const [first = [], middle = [], last = []] = Array.from(stdout.matchAll(/^mark (.*)$/gm), ([, line = '']) => line.split(' ').map(Number))
+    const since = (mark: number[], column: number): number => Number(last[column]) - Number(mark[column])
+    const ends = await admin.listOffsets(Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, offset: 'latest' as const })))
+    return [
+      since(middle, 0) / since(middle, 1) / 1000,
+      since(first, 0) / since(first, 1) / 1000,
+      (since(middle, 2) / since(middle, 0)) * 1e6,
+      Number(/VmHWM:\s*(\d+)/.exec(stdout)?.[1]) / 1024,
+      [...ends.all().values()].reduce((sum, { offset }) => sum + offset, 0),
+    ]
+  } finally {
+    rmSync(stateDir, { recursive: true, force: true })
+    await admin.deleteTopics((await admin.listTopics()).map(({ name }) => name).filter((name) => name.startsWith(`${id}-`) && !(name in inputs)))
+  }
+}
+
+const java = sides.includes('java') ? await javaCommand() : []
+const samsa = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'streams/application.ts')]
+const settings = { 'log.segment.delete.delay.ms': '500', 'group.initial.rebalance.delay.ms': '0' }
+const node = options.bootstrap === undefined ? await BrokerNode.start(options.target === 'kafka' ? 'kafka' : 'samsa', { heapMb: 1024, prefix: pin('0'), settings }) : undefined
+const bootstrap = options.bootstrap ?? node?.bootstrap ?? ''
+try {
+  const kafka = new Kafka({ bootstrapServers: bootstrap })
+  await using admin = kafka.admin()
+  console.log('| row | side | 1000 records/s, second half | whole run | µs CPU per record | peak MiB | results |\n|---|---|---|---|---|---|---|')
+  for (const row of options.rows.split(',')) {
+    const { counted, others = [] } = rows[row] ?? assert.fail(`--rows takes ${Object.keys(rows).join(', ')}`)
+    for (const name of [...counted, ...others]) {
+      if ((await admin.listTopics()).some((topic) => topic.name === name)) continue
+      ;(await admin.createTopics([{ name, partitions: PARTITIONS }])).all()
+      await fill(kafka, name, scale)
+    }
+    const records = counted.reduce((sum, name) => sum + inputs[name].records * scale, 0)
+    const figures = new Map<string, number[]>()
+    for (const side of sides) figures.set(side, await measure(admin, side === 'java' ? java : samsa, row, records))
+    if (sides.length === 2) figures.set('ratio', figures.get('samsa')?.map((value, at) => value / Number(figures.get('java')?.[at])) ?? [])
+    for (const [side, values] of figures) console.log(`| ${row} | ${side} | ${values.map(figure).join(' | ')} |`)
+  }
+} finally {
+  await node?.kill()
+  node?.remove()
+}

@@ -48,7 +48,7 @@ const programClassPath = async (folder: string, main: string, jar: RegExp, more:
 }
 
 /** Kafka Streams, its tests and our program with them. */
-export const streamsClassPath = (): Promise<string> => programClassPath('streams', 'StreamsExam', /-test\.jar$/)
+export const streamsClassPath = (main = 'StreamsExam'): Promise<string> => programClassPath('streams', main, /-test\.jar$/)
 
 /** Java's TopologyTestDriver and our program that runs scenarios on it. */
 export const streamsDriverClassPath = (): Promise<string> =>

@@ -67,6 +67,8 @@ import { avroValues } from './serializers/avro-values.ts'
 import { serializers } from './serializers/serializers.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
+import { streamsLargeStore } from './streams-large-store.ts'
+import { streamsMigration } from './streams-migration.ts'
 import { tls } from './tls.ts'
 import { transactionClients } from './transaction-clients.ts'
 import { transactionFrames } from './transaction-frames.ts'
@@ -124,6 +126,8 @@ export const suites: readonly Suite[] = [
   transactionClients,
   copier,
   streamsEos,
+  streamsMigration,
+  streamsLargeStore,
   frames,
   tls,
   loginFrames,

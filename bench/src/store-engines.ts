@@ -50,16 +50,19 @@ async function measure(db: Candidate): Promise<number[]> {
     for (let left = BATCH; left > 0; left--) assert.ok(db.get(keyOf(prng.below(keys))))
   })
   const range = await rate(keys / 2, async () => {
-    for (let rows = 0; rows < BATCH; ) rows += await db.range(keyOf(prng.below(keys)), 100)
+    for (let rows = 0; rows < BATCH;) rows += await db.range(keyOf(prng.below(keys)), 100)
   })
   return [restore, update, get, range, peakMib]
 }
 
 if (options.engine === undefined) {
-  if (!existsSync(librariesDir)) await mustRun('npm', ['install', '--ignore-scripts', '--prefix', librariesDir, ...libraries], { timeoutMs: 600_000 })
+  if (!existsSync(librariesDir))
+    await mustRun('npm', ['install', '--ignore-scripts', '--prefix', librariesDir, ...libraries], { timeoutMs: 600_000 })
   console.log('| engine | restore | get and put | get | rows in scans of 100 | private MiB |\n|---|---|---|---|---|---|')
   for (const name of Object.keys(engines)) {
-    const { stdout } = await mustRun(process.execPath, [import.meta.filename, '--keys', options.keys, '--engine', name], { timeoutMs: 900_000 })
+    const { stdout } = await mustRun(process.execPath, [import.meta.filename, '--keys', options.keys, '--engine', name], {
+      timeoutMs: 900_000,
+    })
     console.log(stdout.trim())
   }
 } else {

@@ -53,9 +53,13 @@ async function measure(admin: Admin, command: readonly string[], row: string, re
   try {
     const [program = '', ...args] = [...pin('1'), ...command, row, bootstrap, id, stateDir, String(records)]
     const { stdout } = await mustRun(program, args, { timeoutMs: 900_000 })
-    const [first = [], middle = [], last = []] = Array.from(stdout.matchAll(/^mark (.*)$/gm), ([, line = '']) => line.split(' ').map(Number))
+    const [first = [], middle = [], last = []] = Array.from(stdout.matchAll(/^mark (.*)$/gm), ([, line = '']) =>
+      line.split(' ').map(Number),
+    )
     const since = (mark: number[], column: number): number => Number(last[column]) - Number(mark[column])
-    const ends = await admin.listOffsets(Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, offset: 'latest' as const })))
+    const ends = await admin.listOffsets(
+      Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, offset: 'latest' as const })),
+    )
     return [
       since(middle, 0) / since(middle, 1) / 1000,
       since(first, 0) / since(first, 1) / 1000,
@@ -65,19 +69,26 @@ async function measure(admin: Admin, command: readonly string[], row: string, re
     ]
   } finally {
     rmSync(stateDir, { recursive: true, force: true })
-    await admin.deleteTopics((await admin.listTopics()).map(({ name }) => name).filter((name) => name.startsWith(`${id}-`) && !(name in inputs)))
+    await admin.deleteTopics(
+      (await admin.listTopics()).map(({ name }) => name).filter((name) => name.startsWith(`${id}-`) && !(name in inputs)),
+    )
   }
 }
 
 const java = sides.includes('java') ? await javaCommand() : []
 const samsa = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'streams/application.ts')]
 const settings = { 'log.segment.delete.delay.ms': '500', 'group.initial.rebalance.delay.ms': '0' }
-const node = options.bootstrap === undefined ? await BrokerNode.start(options.target === 'kafka' ? 'kafka' : 'samsa', { heapMb: 1024, prefix: pin('0'), settings }) : undefined
+const node =
+  options.bootstrap === undefined
+    ? await BrokerNode.start(options.target === 'kafka' ? 'kafka' : 'samsa', { heapMb: 1024, prefix: pin('0'), settings })
+    : undefined
 const bootstrap = options.bootstrap ?? node?.bootstrap ?? ''
 try {
   const kafka = new Kafka({ bootstrapServers: bootstrap })
   await using admin = kafka.admin()
-  console.log('| row | side | 1000 records/s, second half | whole run | µs CPU per record | peak MiB | results |\n|---|---|---|---|---|---|---|')
+  console.log(
+    '| row | side | 1000 records/s, second half | whole run | µs CPU per record | peak MiB | results |\n|---|---|---|---|---|---|---|',
+  )
   for (const row of options.rows.split(',')) {
     const { counted, others = [] } = rows[row] ?? assert.fail(`--rows takes ${Object.keys(rows).join(', ')}`)
     for (const name of [...counted, ...others]) {

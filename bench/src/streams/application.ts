@@ -21,11 +21,20 @@ function advance(records: number): void {
 const builder = new StreamsBuilder()
 const counted = (topic: string) => builder.stream(topic).peek(() => advance(1))
 const topologies: Record<string, () => unknown> = {
-  map: () => counted('restore-s-changelog').mapValues((value) => value.toUpperCase()).to(out),
+  map: () =>
+    counted('restore-s-changelog')
+      .mapValues((value) => value.toUpperCase())
+      .to(out),
   count: () => counted('events').groupByKey().count().toStream().to(out),
   window: () => counted('events').groupByKey().windowedBy({ sizeMs: 60_000, graceMs: 10_000 }).count().toStream().to(out),
-  'table-join': () => counted('events').join(builder.table('users'), (a, b) => a + b).to(out),
-  'stream-join': () => counted('left').join(counted('right'), (a, b) => a + b, { timeDifferenceMs: 10_000 }).to(out),
+  'table-join': () =>
+    counted('events')
+      .join(builder.table('users'), (a, b) => a + b)
+      .to(out),
+  'stream-join': () =>
+    counted('left')
+      .join(counted('right'), (a, b) => a + b, { timeDifferenceMs: 10_000 })
+      .to(out),
   restore: () => builder.table('empty', { store: 's' }),
 }
 topologies[row]?.()

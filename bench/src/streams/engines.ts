@@ -56,7 +56,12 @@ export const engines: Record<string, (path: string) => Candidate | Promise<Candi
     }
   },
   async leveldb(path) {
-    const db = new (load('classic-level').ClassicLevel)(path, { ...asBuffers, compression: false, writeBufferSize: 24 << 20, cacheSize: 32 << 20 })
+    const db = new (load('classic-level').ClassicLevel)(path, {
+      ...asBuffers,
+      compression: false,
+      writeBufferSize: 24 << 20,
+      cacheSize: 32 << 20,
+    })
     await db.open()
     return {
       write: (batch) => batch.reduce((chain, { key, value }) => chain.put(key, value), db.batch()).write(),

@@ -33,7 +33,7 @@ public class Migrating {
         KStream<String, String> all = builder.stream("input-" + id);
         var left = all.filter((key, value) -> value.startsWith("L"));
         var right = all.filter((key, value) -> value.startsWith("R"));
-        var grouped = all.groupByKey();
+        var grouped = all.groupByKey(Grouped.with(Serdes.String(), Serdes.String()));
         var tumbling = TimeWindows.ofSizeAndGrace(ofMillis(300), ofMillis(100));
         write("count", grouped.count().toStream());
         write("memory", grouped.count(Materialized.as(Stores.inMemoryKeyValueStore("memory"))).toStream());

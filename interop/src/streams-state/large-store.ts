@@ -15,7 +15,8 @@ const inputs = Math.ceil((Number(gib) * 2 ** 30) / VALUE_BYTES / KEYS_PER_INPUT)
 const noise = randomBytes(1 << 20)
 
 const keyOf = (index: number): string => `${(Math.imul(index, 0x9e3779b1) >>> 0).toString(36)}-${index}`
-const valueOf = (index: number, version: number): Buffer => noise.subarray((index % 999_983) + version, (index % 999_983) + version + VALUE_BYTES)
+const valueOf = (index: number, version: number): Buffer =>
+  noise.subarray((index % 999_983) + version, (index % 999_983) + version + VALUE_BYTES)
 const finalValueOf = (index: number): Buffer => valueOf(index, Math.floor(index / KEYS_PER_INPUT) % UPDATE_EVERY === 0 ? 1 : 0)
 
 const fills = Array.from({ length: inputs }, (_, input) => ({ key: String(input), value: '0' }))
@@ -65,4 +66,6 @@ for (const { key, value } of store.all()) {
 assert.equal(rows, inputs * KEYS_PER_INPUT)
 const metric = (name: string): number => streams.metrics().find((each) => each.name === name)?.value ?? 0
 const { user, system } = process.cpuUsage()
-console.log(`${rows} keys, ${(metric('live-sst-files-size') / 2 ** 30).toFixed(2)} GiB in ${metric('number-open-files')} files, ${Math.round((user + system) / 1e6)} s of CPU`)
+console.log(
+  `${rows} keys, ${(metric('live-sst-files-size') / 2 ** 30).toFixed(2)} GiB in ${metric('number-open-files')} files, ${Math.round((user + system) / 1e6)} s of CPU`,
+)

@@ -17,7 +17,13 @@ export function migratingTopology(id: string): Topology {
   const tumbling = { sizeMs: 300, graceMs: 100 }
   write('count', grouped.count().toStream())
   write('memory', grouped.count({ store: 'memory', inMemory: true }).toStream())
-  write('hopping', grouped.windowedBy({ ...tumbling, advanceMs: 100 }).count().toStream())
+  write(
+    'hopping',
+    grouped
+      .windowedBy({ ...tumbling, advanceMs: 100 })
+      .count()
+      .toStream(),
+  )
   write('sliding', grouped.windowedBy({ timeDifferenceMs: 200 }).count().toStream())
   write('session', grouped.windowedBy({ inactivityGapMs: 150 }).count().toStream())
   write('closed', grouped.windowedBy(tumbling).emitStrategy('on-window-close').count().toStream())
@@ -26,7 +32,13 @@ export function migratingTopology(id: string): Topology {
   const versioned = right.toTable({ store: 'versioned', historyRetentionMs: 60_000 })
   write('delayed', left.join(versioned, both, { name: 'delayed', graceMs: 200 }))
   const table = left.toTable()
-  write('latest-regrouped', table.groupBy((_key, value) => [value.slice(1, 3), value]).count().toStream())
+  write(
+    'latest-regrouped',
+    table
+      .groupBy((_key, value) => [value.slice(1, 3), value])
+      .count()
+      .toStream(),
+  )
   write('latest-foreign', table.join(right.toTable(), (value) => value.slice(1, 3), both).toStream())
   return builder.build()
 }

@@ -69,6 +69,7 @@ import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
 import { streamsLargeStore } from './streams-large-store.ts'
 import { streamsMigration } from './streams-migration.ts'
+import { streamsQueries } from './streams-queries.ts'
 import { tls } from './tls.ts'
 import { transactionClients } from './transaction-clients.ts'
 import { transactionFrames } from './transaction-frames.ts'
@@ -127,6 +128,7 @@ export const suites: readonly Suite[] = [
   copier,
   streamsEos,
   streamsMigration,
+  streamsQueries,
   streamsLargeStore,
   frames,
   tls,

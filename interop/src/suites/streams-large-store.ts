@@ -18,7 +18,12 @@ export const streamsLargeStore: Suite = {
     await node.start()
     const stateDir = mkdtempSync(join(tmpdir(), 'samsa-large-store-'))
     try {
-      const args = [join(import.meta.dirname, '../streams-state/large-store.ts'), node.bootstrap, stateDir, process.env['STORE_GIB'] ?? (nightly ? '10' : '0.5')]
+      const args = [
+        join(import.meta.dirname, '../streams-state/large-store.ts'),
+        node.bootstrap,
+        stateDir,
+        process.env['STORE_GIB'] ?? (nightly ? '10' : '0.5'),
+      ]
       const child = start(process.execPath, args, { timeout: 3_600_000 })
       const output = Promise.all([child.stdout.toArray(), child.stderr.toArray()])
       let peakMib = 0

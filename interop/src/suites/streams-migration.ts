@@ -34,7 +34,9 @@ async function caughtUp(admin: Admin, id: string): Promise<void> {
   await eventually(`${id} has caught up`, async () => {
     const committed = (await admin.listConsumerGroupOffsets({ [id]: null })).one(id).all()
     const topics = [`input-${id}`, ...(await internalTopics(admin, id)).filter((name) => !name.endsWith('-changelog'))]
-    const ends = await admin.listOffsets(topics.flatMap((topic) => PARTITIONS.map((partition) => ({ topic, partition, offset: 'latest' as const }))))
+    const ends = await admin.listOffsets(
+      topics.flatMap((topic) => PARTITIONS.map((partition) => ({ topic, partition, offset: 'latest' as const }))),
+    )
     // A repartition topic ends with the marker of a transaction.
     return [...ends.all()].find(([name, { offset }]) => (committed.get(name)?.offset ?? 0) < offset - (name.startsWith(id) ? 1 : 0))?.[0]
   })
@@ -75,7 +77,12 @@ async function runInTurns(bootstrap: string, id: string, turns: readonly Languag
   const kafka = new Kafka({ bootstrapServers: bootstrap })
   await using admin = kafka.admin()
   await using producer = kafka.producer()
-  ;(await admin.createTopics([{ name: `input-${id}`, partitions: PARTITIONS.length }, { name: `results-${id}`, partitions: 1 }])).all()
+  ;(
+    await admin.createTopics([
+      { name: `input-${id}`, partitions: PARTITIONS.length },
+      { name: `results-${id}`, partitions: 1 },
+    ])
+  ).all()
   const config = {
     'bootstrap.servers': bootstrap,
     'application.id': id,
@@ -110,7 +117,11 @@ export const streamsMigration: Suite = {
     for (const [name, lines] of expected) {
       const found = moved.get(name) ?? []
       log.check(`${name} equals that of Java alone`, found.join() === lines.join(), () =>
-        JSON.stringify({ counts: [lines.length, found.length], missing: lines.filter((line) => !found.includes(line)), extra: found.filter((line) => !lines.includes(line)) }).slice(0, 1000),
+        JSON.stringify({
+          counts: [lines.length, found.length],
+          missing: lines.filter((line) => !found.includes(line)),
+          extra: found.filter((line) => !lines.includes(line)),
+        }).slice(0, 1000),
       )
     }
     log.note(Array.from(expected, ([name, lines]) => `${name} ${lines.length}`).join(', '))

@@ -20,6 +20,12 @@ export type {
   Sensor,
 } from './processor/processor.ts'
 export type { Headers, RecordMetadata, StreamRecord, Windowed } from './processor/record.ts'
+export type { LookUpOptions } from './query/cluster-queries.ts'
+export type { StateQueryResult, StoreQueryOptions } from './query/local-queries.ts'
+export type { QueryServerOptions } from './query/query-client.ts'
+export type { FailureReason, Position, QueryOptions, QueryResult } from './query/query-messages.ts'
+export * from './query/queryable-stores.ts'
+export type { KeyQueryMetadata } from './query/store-hosts.ts'
 export { SerializationError } from './serdes/serde.ts'
 export type { Serde, SerdeContext } from './serdes/serde.ts'
 export { Serdes } from './serdes/serdes.ts'

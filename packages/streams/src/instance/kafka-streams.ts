@@ -6,8 +6,17 @@ import type { Metric } from '@samsa/client'
 
 import { ShutdownRequestedError } from '../assignment/assignment-errors.ts'
 import type { StreamsConfig } from '../config/streams-config.ts'
+import type { KeyPartitioner } from '../dsl/api/options.ts'
 import { StreamsError, TopologyError } from '../errors.ts'
 import { metricsOf } from '../metrics/task-metrics.ts'
+import { ClusterQueries } from '../query/cluster-queries.ts'
+import type { LookUpOptions } from '../query/cluster-queries.ts'
+import { LocalQueries } from '../query/local-queries.ts'
+import type { StateQueryResult, StoreQueryOptions } from '../query/local-queries.ts'
+import type { QueryServerOptions } from '../query/query-client.ts'
+import type { QueryOptions } from '../query/query-messages.ts'
+import type { Query, QueryableStore } from '../query/queryable-stores.ts'
+import type { KeyQueryMetadata } from '../query/store-hosts.ts'
 import { applicationOf, deleteLocalState } from '../runtime/application.ts'
 import type { Application } from '../runtime/application.ts'
 import type { LeaveOperation, RestoreEvent, ThreadMetadata, UncaughtExceptionResponse } from '../runtime/events.ts'
@@ -34,6 +43,8 @@ const CLOSE_TIMEOUT_MS = 60_000
 export class KafkaStreams implements AsyncDisposable {
   readonly #app: Application
   readonly #monitor: Monitor
+  readonly #localQueries: LocalQueries
+  readonly #clusterQueries: ClusterQueries
   readonly #running = Promise.withResolvers<void>()
   readonly #stopped = Promise.withResolvers<void>()
   #pool: ThreadPool | undefined
@@ -57,6 +68,8 @@ export class KafkaStreams implements AsyncDisposable {
     const { plan, logger } = this.#app
     if (plan.subtopologies.length + plan.globalStores.length === 0) throw new TopologyError('It has no source and no global store')
     for (const warning of this.#app.config.warnings) logger.warn(warning)
+    this.#localQueries = new LocalQueries(this.#app, () => ({ state: this.#state, pool: this.#pool }))
+    this.#clusterQueries = new ClusterQueries(this.#app, this.#localQueries, () => this.metadataForAllStreamsClients())
     this.#monitor = new Monitor(this.#app, {
       state: () => this.#state,
       threads: () => this.metadataForLocalThreads(),
@@ -181,6 +194,34 @@ export class KafkaStreams implements AsyncDisposable {
     return storeLags(this.metadataForLocalThreads())
   }
 
+  /** The partitions of a store that this instance has, for synchronous reads (KIP-67). It and its methods throw an InvalidStateStoreError. */
+  store<S>(store: QueryableStore<S>, options: StoreQueryOptions = {}): S {
+    return this.#localQueries.store(store, options)
+  }
+
+  /** Runs a query in each partition that this instance has, also in worker threads (KIP-796). Rejects with an InvalidStateStoreError. */
+  async query<R>(query: Query<R>, options: QueryOptions = {}): Promise<StateQueryResult<R>> {
+    return await this.#localQueries.query(query, options)
+  }
+
+  /**
+   * Runs a query on the instance that has its key, or on all instances for a range, whose rows are sorted by their serialized keys. Other instances
+   * must have called `serveQueries`. Rejects with an InvalidStateStoreError if a partition does not answer in time.
+   */
+  async lookUp<R>(query: Query<R>, options: LookUpOptions = {}): Promise<R> {
+    return await this.#clusterQueries.lookUp(query, options)
+  }
+
+  /** Answers the `lookUp` of other instances over HTTP at `application.server`, until this instance closes. */
+  async serveQueries(options: QueryServerOptions): Promise<void> {
+    await this.#clusterQueries.serve(options)
+  }
+
+  /** The partition of a key, and the instances that have it as of the last rebalance. */
+  async queryMetadataForKey<K>(store: QueryableStore | string, key: K, partitioner?: KeyPartitioner<K>): Promise<KeyQueryMetadata> {
+    return await this.#clusterQueries.metadataForKey(store, key, partitioner)
+  }
+
   get #isActive(): boolean {
     return this.#state === 'REBALANCING' || this.#state === 'RUNNING'
   }
@@ -227,7 +268,7 @@ export class KafkaStreams implements AsyncDisposable {
   async #shutDown(operation: LeaveOperation): Promise<void> {
     const hasFailed = this.#failure !== undefined
     this.#enter(hasFailed ? 'PENDING_ERROR' : 'PENDING_SHUTDOWN')
-    for (const outcome of await Promise.allSettled([this.#pool?.stop(operation), this.#monitor.close()])) {
+    for (const outcome of await Promise.allSettled([this.#pool?.stop(operation), this.#monitor.close(), this.#clusterQueries.close()])) {
       if (outcome.status === 'rejected') this.#app.logger.warn('A step of the shutdown has failed', { error: outcome.reason })
     }
     this.#enter(hasFailed ? 'ERROR' : 'NOT_RUNNING')

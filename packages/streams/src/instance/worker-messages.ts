@@ -2,6 +2,7 @@ import type { Metric } from '@samsa/client'
 import type { LogFields } from '@samsa/ports'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
+import type { Answer, QueryRequest } from '../query/query-messages.ts'
 import type { LeaveOperation, RestoreEvent, ThreadMetadata, UncaughtExceptionResponse } from '../runtime/events.ts'
 
 export interface WorkerStart {
@@ -23,10 +24,12 @@ export type ToWorker =
   | { readonly do: 'configure'; readonly isPaused: boolean; readonly cacheMaxBytes: number }
   | { readonly do: 'stop'; readonly operation: LeaveOperation }
   | { readonly do: 'abandon' }
+  | { readonly do: 'query'; readonly request: QueryRequest }
   | { readonly do: 'respond'; readonly response: UncaughtExceptionResponse }
 
 export type FromWorker =
   | { readonly is: 'snapshot'; readonly snapshot: ThreadSnapshot }
+  | { readonly is: 'answers'; readonly answers: Answer[] }
   | { readonly is: 'restored'; readonly event: RestoreEvent }
   | { readonly is: 'failure'; readonly name: string; readonly message: string; readonly stack: string | undefined; readonly cause: unknown }
   | { readonly is: 'log'; readonly level: 'info' | 'warn' | 'error'; readonly message: string; readonly fields: LogFields | undefined }

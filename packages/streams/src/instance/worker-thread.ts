@@ -6,6 +6,7 @@ import type { Metric } from '@samsa/client'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
+import type { Answer, QueryRequest } from '../query/query-messages.ts'
 import type { Application } from '../runtime/application.ts'
 import type { LeaveOperation, StreamThreadState, ThreadHandle, ThreadListener, ThreadMetadata } from '../runtime/events.ts'
 import { canBeCopied } from './worker-messages.ts'
@@ -19,6 +20,8 @@ export class WorkerThread implements ThreadHandle {
   readonly #app: Application
   readonly #listener: ThreadListener
   readonly #worker: Worker
+  /** The queries that wait for their answers, which come in order. Undefined once the worker has ended. */
+  #queries: ((answers: Answer[]) => void)[] | undefined = []
   #snapshot: ThreadSnapshot
 
   constructor(app: Application, module: string, index: number, name: string, listener: ThreadListener) {
@@ -50,6 +53,8 @@ export class WorkerThread implements ThreadHandle {
     this.#worker.on('message', (message: FromWorker) => this.#receive(message))
     this.#worker.on('error', (error) => (cause = toolkit.asError(error)))
     const code = await new Promise<number>((resolve) => this.#worker.once('exit', resolve))
+    for (const resolve of this.#queries ?? []) resolve([])
+    this.#queries = undefined
     if (this.state === 'DEAD') return
     await this.#listener.failed(
       new StreamsError(`The worker of ${this.name} has ended: ${cause?.message ?? `exit code ${code}`}`, { cause }),
@@ -76,6 +81,13 @@ export class WorkerThread implements ThreadHandle {
     return this.#snapshot.metrics
   }
 
+  async query(request: QueryRequest): Promise<Answer[]> {
+    const queries = this.#queries
+    if (queries === undefined || this.state === 'STARTING') return []
+    this.#send({ do: 'query', request })
+    return await new Promise((resolve) => queries.push(resolve))
+  }
+
   #send(message: ToWorker): void {
     this.#worker.postMessage(message, [])
   }
@@ -85,6 +97,8 @@ export class WorkerThread implements ThreadHandle {
       case 'snapshot':
         this.#snapshot = received.snapshot
         return this.#listener.stateChanged()
+      case 'answers':
+        return this.#queries?.shift()?.(received.answers)
       case 'restored':
         return this.#listener.restored(received.event)
       case 'log':

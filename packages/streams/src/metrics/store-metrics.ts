@@ -15,9 +15,15 @@ export function storeMetrics({ taskId, stores }: TaskState, threadId: string): M
   return [
     ...open.flatMap((store) => metricsOf('stream-state-metrics', { ...tags, [`${scopeOf(store)}-state-id`]: store.name }, valuesOf(store))),
     ...cached.flatMap(({ name, activity: { cacheHits, cacheMisses } }) =>
-      metricsOf('stream-record-cache-metrics', { ...tags, 'record-cache-id': name }, { 'hit-ratio-avg': cacheHits / (cacheHits + cacheMisses) }),
+      metricsOf(
+        'stream-record-cache-metrics',
+        { ...tags, 'record-cache-id': name },
+        { 'hit-ratio-avg': cacheHits / (cacheHits + cacheMisses) },
+      ),
     ),
-    ...metricsOf('stream-task-metrics', tags, { 'cache-size-bytes-total': cached.reduce((sum, { activity }) => sum + activity.cacheBytes, 0) }),
+    ...metricsOf('stream-task-metrics', tags, {
+      'cache-size-bytes-total': cached.reduce((sum, { activity }) => sum + activity.cacheBytes, 0),
+    }),
   ]
 }
 
@@ -33,8 +39,13 @@ function valuesOf({ store: { builder }, activity, opened, storage: { diskTables 
   return {
     'put-total': puts,
     'restore-total': restored,
-    ...(builder.kind === 'window' || builder.kind === 'session' ? { 'fetch-total': gets + scans } : { 'get-total': gets, 'range-total': scans }),
-    ...(opened instanceof SuppressionBuffer && { 'suppression-buffer-count-avg': opened.numRecords, 'suppression-buffer-size-avg': opened.sizeBytes }),
+    ...(builder.kind === 'window' || builder.kind === 'session'
+      ? { 'fetch-total': gets + scans }
+      : { 'get-total': gets, 'range-total': scans }),
+    ...(opened instanceof SuppressionBuffer && {
+      'suppression-buffer-count-avg': opened.numRecords,
+      'suppression-buffer-size-avg': opened.sizeBytes,
+    }),
     ...(opened instanceof KeyValues && !builder.persistent && { 'num-keys': opened.approximateNumEntries() }),
     ...(diskTables.length > 0 && {
       'estimate-num-keys': sum((table) => table.approximateSize),

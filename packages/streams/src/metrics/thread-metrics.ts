@@ -6,6 +6,7 @@ import type { StreamThreadState } from '../runtime/events.ts'
 import type { ThreadContext } from '../runtime/thread-context.ts'
 import type { ThreadTasks } from '../runtime/thread-tasks.ts'
 import { Summary } from './meters.ts'
+import { storeMetrics } from './store-metrics.ts'
 import { metricsOf, taskMetrics } from './task-metrics.ts'
 
 /** In the order of Kafka's numbers (KIP-1091). */
@@ -62,6 +63,7 @@ export function threadMetrics(thread: ThreadContext, tasks: ThreadTasks, meters:
     ...[...tasks.all.values()].flatMap((task) => [
       ...metricsOf('stream-task-metrics', { ...tags, 'task-id': task.id }, restoreValues(task)),
     ]),
+    ...tasks.all.values().flatMap((task) => storeMetrics(task.state, thread.clients.name)),
     ...tasks.running.flatMap(({ task }) => taskMetrics(task, thread.clients.name)),
     ...thread.consumer.metrics(),
     ...thread.reader.consumer.metrics(),

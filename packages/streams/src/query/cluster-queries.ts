@@ -55,7 +55,8 @@ export class ClusterQueries {
   async serve(options: QueryServerOptions): Promise<void> {
     const address = hostOf(this.#app.config.applicationServer)
     if (address === undefined) throw new StreamsError('serveQueries() needs the setting application.server')
-    if (this.#server !== undefined || this.#isClosed) throw new StreamsError('serveQueries() can be called once, before the instance is closed')
+    if (this.#server !== undefined || this.#isClosed)
+      throw new StreamsError('serveQueries() can be called once, before the instance is closed')
     for (const store of options.stores) this.#local.view(store)
     this.#http.close()
     this.#http = new QueryClient(options)
@@ -67,7 +68,11 @@ export class ClusterQueries {
     })
   }
 
-  async metadataForKey(store: QueryableStore | string, key: unknown, partitioner: KeyPartitioner<never> | undefined): Promise<KeyQueryMetadata> {
+  async metadataForKey(
+    store: QueryableStore | string,
+    key: unknown,
+    partitioner: KeyPartitioner<never> | undefined,
+  ): Promise<KeyQueryMetadata> {
     const view = this.#local.view(store)
     const [partition = -1] = await this.#partitions(view, key ?? null, partitioner)
     return hostsOf(view, this.#hosts(), partition)
@@ -79,7 +84,8 @@ export class ClusterQueries {
     const view = this.#local.view(query.store)
     const request = await view.request(query, { positionBound, skipCache, requireActive: !staleStores })
     const partitions = await this.#retry(deadlineMs, async () => await this.#partitions(view, query.selection.key, partitioner))
-    const ask = async (partition: number): Promise<readonly Row[]> => await this.#retry(deadlineMs, async () => await this.#ask(view, request, partition, deadlineMs))
+    const ask = async (partition: number): Promise<readonly Row[]> =>
+      await this.#retry(deadlineMs, async () => await this.#ask(view, request, partition, deadlineMs))
     const rows = (await Promise.all(partitions.map(ask))).flat()
     const direction = request.descending === true ? -1 : 1
     // The sort is stable, so the windows of a key stay in order.
@@ -100,14 +106,19 @@ export class ClusterQueries {
     this.#local.runningPool()
     if (view.subtopology === undefined) return [-1]
     const input = this.#inputs.get(view.subtopology) ?? (await this.#describeInput(view.subtopology))
-    return key === undefined ? Array.from({ length: input.partitionCount }, (_, partition) => partition) : [await partitionOfKey(view, input, key, partitioner)]
+    return key === undefined
+      ? Array.from({ length: input.partitionCount }, (_, partition) => partition)
+      : [await partitionOfKey(view, input, key, partitioner)]
   }
 
   async #describeInput(subtopology: Subtopology): Promise<WidestInput> {
     this.#kafka ??= new ThreadClients(this.#app, this.#app.instanceId, 'queries')
     const topics = await sourceTopics(this.#kafka.admin, { ...this.#app.plan, subtopologies: [subtopology] })
-    const [widest] = Array.from(topics, ([topic, { length }]) => ({ topic, partitionCount: length })).sort((a, b) => b.partitionCount - a.partitionCount)
-    if (widest === undefined) throw new InvalidStateStoreError('rebalancing', `The input of sub-topology ${subtopology.id} does not exist yet`)
+    const [widest] = Array.from(topics, ([topic, { length }]) => ({ topic, partitionCount: length })).sort(
+      (a, b) => b.partitionCount - a.partitionCount,
+    )
+    if (widest === undefined)
+      throw new InvalidStateStoreError('rebalancing', `The input of sub-topology ${subtopology.id} does not exist yet`)
     this.#inputs.set(subtopology, widest)
     return widest
   }
@@ -124,10 +135,14 @@ export class ClusterQueries {
       const timeoutMs = Math.max(MAX_BACKOFF_MS, (deadlineMs - this.#app.world.clock.monotonicMs()) / hosts.length)
       const answer = await this.#send(isOwn ? undefined : host, { ...request, partitions: [partition] }, timeoutMs)
       if (answer.isSuccess) return answer.result
-      if (answer.reason === 'STORE_EXCEPTION' || answer.reason === 'UNKNOWN_QUERY_TYPE') throw new StreamsError(`A query of store ${request.store} has failed: ${answer.message}`)
+      if (answer.reason === 'STORE_EXCEPTION' || answer.reason === 'UNKNOWN_QUERY_TYPE')
+        throw new StreamsError(`A query of store ${request.store} has failed: ${answer.message}`)
       problems.push(answer.message)
     }
-    throw new InvalidStateStoreError('not-available', `Cannot read partition ${partition} of store ${request.store}. ${problems.join('. ')}`)
+    throw new InvalidStateStoreError(
+      'not-available',
+      `Cannot read partition ${partition} of store ${request.store}. ${problems.join('. ')}`,
+    )
   }
 
   async #send(host: HostInfo | undefined, request: QueryRequest, timeoutMs: number): Promise<Answer> {

@@ -11,7 +11,10 @@ const first: Combine = (results, view) => {
   return found === undefined ? null : view.convert(found)
 }
 const rows: Combine = (results, view) =>
-  [...results].values().flatMap((each) => each as Rows<unknown, unknown>).map(({ key, value }) => ({ key, value: view.convert(value) }))
+  [...results]
+    .values()
+    .flatMap((each) => each as Rows<unknown, unknown>)
+    .map(({ key, value }) => ({ key, value: view.convert(value) }))
 const sum: Combine = (results) => results.reduce((total: number, count) => total + Number(count), 0)
 const list: Combine = (results) => [...results].flat()
 
@@ -24,7 +27,15 @@ const methods: {
 } = {
   'key-value': { get: first, range: rows, reverseRange: rows, all: rows, reverseAll: rows, prefixScan: rows, approximateNumEntries: sum },
   window: { ...ranges, get: first, fetchAll: rows, backwardFetchAll: rows, all: rows, backwardAll: rows },
-  session: { ...ranges, fetchSession: first, findSessions: rows, backwardFindSessions: rows, findSessionsInRange: rows, backwardFindSessionsInRange: rows, findSessionsEnding: rows },
+  session: {
+    ...ranges,
+    fetchSession: first,
+    findSessions: rows,
+    backwardFindSessions: rows,
+    findSessionsInRange: rows,
+    backwardFindSessionsInRange: rows,
+    findSessionsEnding: rows,
+  },
   versioned: { get: first, versions: list },
 }
 
@@ -33,15 +44,24 @@ export function compositeStore(view: StoreView, partitions: () => readonly Store
   const { kind, name } = view.builder
   if (kind === 'buffer' || kind === 'custom') {
     const [only, ...others] = partitions()
-    if (others.length > 0) throw new InvalidStateStoreError('invalid-partition', `Store ${name} can only be read with the option \`partition\``)
+    if (others.length > 0)
+      throw new InvalidStateStoreError('invalid-partition', `Store ${name} can only be read with the option \`partition\``)
     return only?.opened.store
   }
   const call = ({ opened, activity }: StorePartition, method: string, args: unknown[]): unknown =>
-    activity.query({ skipsCache: false, isSerialized: false }, () => (opened.store as Record<string, (...all: unknown[]) => unknown>)[method]?.(...args))
+    activity.query({ skipsCache: false, isSerialized: false }, () =>
+      (opened.store as Record<string, (...all: unknown[]) => unknown>)[method]?.(...args),
+    )
   return Object.fromEntries(
     Object.entries(methods[kind]).map(([method, combine]) => [
       method,
-      (...args: unknown[]) => combine(partitions().values().map((partition) => call(partition, method, args)), view),
+      (...args: unknown[]) =>
+        combine(
+          partitions()
+            .values()
+            .map((partition) => call(partition, method, args)),
+          view,
+        ),
     ]),
   )
 }

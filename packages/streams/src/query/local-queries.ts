@@ -48,7 +48,10 @@ export class LocalQueries {
   runningPool(): ThreadPool {
     const { state, pool } = this.#instance()
     if (pool !== undefined && (state === 'RUNNING' || state === 'REBALANCING')) return pool
-    throw new InvalidStateStoreError(state === 'CREATED' ? 'not-started' : 'not-available', `Stores cannot be queried in the state ${state}`)
+    throw new InvalidStateStoreError(
+      state === 'CREATED' ? 'not-started' : 'not-available',
+      `Stores cannot be queried in the state ${state}`,
+    )
   }
 
   store<S>(store: QueryableStore<S>, options: StoreQueryOptions): S {
@@ -62,14 +65,23 @@ export class LocalQueries {
     const partitions: QueryResult<R>[] = []
     for (const answer of await this.answer(await view.request(query, options)))
       partitions.push(answer.isSuccess ? { ...answer, result: await view.result(query, answer.result) } : answer)
-    return { partitions, position: partitions.flatMap((each) => (each.isSuccess ? each.position : [])), onlyResult: () => onlyResult(partitions) }
+    return {
+      partitions,
+      position: partitions.flatMap((each) => (each.isSuccess ? each.position : [])),
+      onlyResult: () => onlyResult(partitions),
+    }
   }
 
   /** One answer for each requested partition. */
   async answer(request: QueryRequest): Promise<Answer[]> {
     const pool = this.runningPool()
     const ofThreads = await Promise.all(pool.threads.map(async (thread) => await thread.query(request)))
-    const answers = new Map<number, Answer>(request.partitions?.map((partition) => [partition, failure(partition, 'NOT_PRESENT', `This instance does not have partition ${partition}`)]))
+    const answers = new Map<number, Answer>(
+      request.partitions?.map((partition) => [
+        partition,
+        failure(partition, 'NOT_PRESENT', `This instance does not have partition ${partition}`),
+      ]),
+    )
     // Two threads may have the same partition, one of them as a standby.
     for (const answer of [...ofThreads.flat(), ...queryTasks(globalTasks(pool), request)]) {
       const known = answers.get(answer.partition)
@@ -83,16 +95,23 @@ export class LocalQueries {
     const isWanted = (candidate: number): boolean => partition === undefined || candidate < 0 || candidate === partition
     const inWorkers = pool.threads.flatMap((thread) => (thread.localTasks === undefined ? thread.metadata().activeTasks : []))
     if (inWorkers.map(({ taskId }) => parseTaskId(taskId)).some((id) => id.subtopology === subtopology?.id && isWanted(id.partition)))
-      throw new InvalidStateStoreError('not-available', `Store ${name} has partitions in worker threads, which only query() and lookUp() can read`)
+      throw new InvalidStateStoreError(
+        'not-available',
+        `Store ${name} has partitions in worker threads, which only query() and lookUp() can read`,
+      )
     const isSettled = subtopology === undefined ? pool.isStarted : this.#instance().state === 'RUNNING'
     const found = new Map<number, StorePartition>()
     for (const { state, isRunning } of [...globalTasks(pool), ...pool.threads.flatMap((thread) => thread.localTasks?.() ?? [])]) {
       const store = state.stores.get(name)
-      if (store !== undefined && isWanted(state.partition) && (isRunning || (staleStores && !found.has(state.partition)))) found.set(state.partition, store)
+      if (store !== undefined && isWanted(state.partition) && (isRunning || (staleStores && !found.has(state.partition))))
+        found.set(state.partition, store)
     }
     // During a rebalance a part of the partitions would look like the whole store.
     if (!isSettled && !staleStores && (partition === undefined || found.size === 0))
-      throw new InvalidStateStoreError('rebalancing', `Store ${name} cannot be read while tasks move or are restored: try again, or set staleStores`)
+      throw new InvalidStateStoreError(
+        'rebalancing',
+        `Store ${name} cannot be read while tasks move or are restored: try again, or set staleStores`,
+      )
     if (found.size > 0) return [...found].sort(([a], [b]) => a - b).map(([, store]) => store)
     if (partition === undefined) throw new InvalidStateStoreError('migrated', `This instance has no partition of store ${name}`)
     throw new InvalidStateStoreError('invalid-partition', `This instance does not have partition ${partition} of store ${name}`)
@@ -104,7 +123,9 @@ function globalTasks({ globals, isStarted }: ThreadPool): LocalTask[] {
 }
 
 function onlyResult<R>(partitions: readonly QueryResult<R>[]): R | null {
-  const found = partitions.filter((each) => each.isSuccess).filter(({ result }) => (Array.isArray(result) ? result.length > 0 : result !== null))
+  const found = partitions
+    .filter((each) => each.isSuccess)
+    .filter(({ result }) => (Array.isArray(result) ? result.length > 0 : result !== null))
   if (found.length > 1) throw new RangeError(`Several partitions have a result: ${found.map((each) => each.partition).join(', ')}`)
   const failed = partitions.find((each) => !each.isSuccess)
   if (found.length === 0 && failed !== undefined) throw new InvalidStateStoreError('not-available', `${failed.reason}: ${failed.message}`)

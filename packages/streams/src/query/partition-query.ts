@@ -1,5 +1,12 @@
 import type { Windowed } from '../processor/record.ts'
-import type { KeyValue, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore, ValueTimestampHeaders } from '../state/store.ts'
+import type {
+  KeyValue,
+  ReadOnlyKeyValueStore,
+  ReadOnlySessionStore,
+  ReadOnlyVersionedStore,
+  ReadOnlyWindowStore,
+  ValueTimestampHeaders,
+} from '../state/store.ts'
 import type { StorePartition } from '../state/store-partition.ts'
 import type { TaskState } from '../state/task-state.ts'
 import { failure } from './query-messages.ts'
@@ -28,15 +35,21 @@ export function queryTasks(tasks: readonly LocalTask[], request: QueryRequest): 
   })
 }
 
-function queryTask({ state: { taskId, partition }, isRunning, committed }: LocalTask, store: StorePartition, request: QueryRequest): Answer {
-  if (request.requireActive === true && !isRunning) return failure(partition, 'NOT_ACTIVE', `Task ${taskId} is a standby or is being restored`)
+function queryTask(
+  { state: { taskId, partition }, isRunning, committed }: LocalTask,
+  store: StorePartition,
+  request: QueryRequest,
+): Answer {
+  if (request.requireActive === true && !isRunning)
+    return failure(partition, 'NOT_ACTIVE', `Task ${taskId} is a standby or is being restored`)
   const { activity, clock } = store
   for (const bound of request.positionBound ?? []) {
     if (partition >= 0 && bound.partition !== partition) continue
     const written = activity.position.find((each) => each.topic === bound.topic && each.partition === bound.partition)?.offset ?? -1
     // The commit also covers records that have not changed the store, and those that an earlier owner has processed.
     const offset = Math.max(request.skipCache === true ? -1 : written, (committed?.get(bound.topic)?.offset ?? 0) - 1)
-    if (offset < bound.offset) return failure(partition, 'NOT_UP_TO_BOUND', `Task ${taskId} is at offset ${offset} of ${bound.topic}, before ${bound.offset}`)
+    if (offset < bound.offset)
+      return failure(partition, 'NOT_UP_TO_BOUND', `Task ${taskId} is at offset ${offset} of ${bound.topic}, before ${bound.offset}`)
   }
   const startedAtMs = clock.monotonicMs()
   try {
@@ -46,13 +59,23 @@ function queryTask({ state: { taskId, partition }, isRunning, committed }: Local
     })
     if (result === undefined) return failure(partition, 'UNKNOWN_QUERY_TYPE', `Store ${store.name} does not support this query`)
     const executionInfo = `Handled by task ${taskId} in ${(clock.monotonicMs() - startedAtMs).toFixed(3)} ms`
-    return { isSuccess: true, partition, result, isActive: isRunning, position: activity.position.map((each) => ({ ...each })), executionInfo }
+    return {
+      isSuccess: true,
+      partition,
+      result,
+      isActive: isRunning,
+      position: activity.position.map((each) => ({ ...each })),
+      executionInfo,
+    }
   } catch (error) {
     return failure(partition, 'STORE_EXCEPTION', error instanceof Error ? error.message : String(error))
   }
 }
 
-function select({ store: { builder }, opened }: StorePartition, selection: Selection<string>): Iterable<KeyValue<string | Windowed<string>, Stored>> | undefined {
+function select(
+  { store: { builder }, opened }: StorePartition,
+  selection: Selection<string>,
+): Iterable<KeyValue<string | Windowed<string>, Stored>> | undefined {
   const { key, from = key ?? null, to = key ?? null, fromMs = 0, toMs = Infinity, descending = false } = selection
   switch (builder.kind) {
     case 'key-value': {
@@ -64,7 +87,12 @@ function select({ store: { builder }, opened }: StorePartition, selection: Selec
     case 'window':
       return (opened.store as ReadOnlyWindowStore<string, Stored>)[descending ? 'backwardFetchRange' : 'fetchRange'](from, to, fromMs, toMs)
     case 'session':
-      return (opened.store as ReadOnlySessionStore<string, Stored>)[descending ? 'backwardFindSessionsInRange' : 'findSessionsInRange'](from, to, fromMs, toMs)
+      return (opened.store as ReadOnlySessionStore<string, Stored>)[descending ? 'backwardFindSessionsInRange' : 'findSessionsInRange'](
+        from,
+        to,
+        fromMs,
+        toMs,
+      )
     case 'versioned': {
       if (key === undefined) return undefined
       const rows = (opened.store as ReadOnlyVersionedStore<string, string>).versions(key, fromMs, toMs).map((value) => ({ key, value }))
@@ -79,7 +107,8 @@ function collect(selected: Iterable<KeyValue<string | Windowed<string>, Stored>>
   const rows: Row[] = []
   let bytes = 0
   for (const { key, value } of selected) {
-    if (bytes > MAX_RESULT_BYTES) throw new RangeError(`The result has more than ${MAX_RESULT_BYTES} bytes: set a \`limit\` of at most ${rows.length}`)
+    if (bytes > MAX_RESULT_BYTES)
+      throw new RangeError(`The result has more than ${MAX_RESULT_BYTES} bytes: set a \`limit\` of at most ${rows.length}`)
     const parts = typeof value === 'string' ? { value } : value
     const headers = parts.headers?.map((header) => ({ key: header.key, value: header.value?.toString('latin1') ?? null }))
     const row = { ...(typeof key === 'string' ? { key } : key), ...parts, headers }

@@ -61,7 +61,9 @@ export class QueryClient {
       agent: (this.#agent ??= new http.Agent({ ...tls, keepAlive: true, maxSockets: MAX_CONNECTIONS_PER_HOST })),
       signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
     }
-    const response = await new Promise<IncomingMessage>((resolve, reject) => void http.request(options, resolve).on('error', reject).end(body))
+    const response = await new Promise<IncomingMessage>(
+      (resolve, reject) => void http.request(options, resolve).on('error', reject).end(body),
+    )
     const chunks: Buffer[] = []
     let bytes = 0
     for await (const chunk of response) {

@@ -89,7 +89,9 @@ const checks: Readonly<Record<keyof QueryRequest, Check>> = {
   partitions: ['a list of integers', (value) => Array.isArray(value) && value.every(Number.isSafeInteger)],
   positionBound: [
     'a list of { topic, partition, offset }',
-    (value) => Array.isArray(value) && value.every((each) => typeof each?.topic === 'string' && [each.partition, each.offset].every(Number.isSafeInteger)),
+    (value) =>
+      Array.isArray(value) &&
+      value.every((each) => typeof each?.topic === 'string' && [each.partition, each.offset].every(Number.isSafeInteger)),
   ],
 }
 

@@ -35,9 +35,11 @@ export async function listenForQueries({ host, port }: HostInfo, options: QueryS
 
 async function reply(request: IncomingMessage, { stores, token }: QueryServerOptions, handle: Handler): Promise<Reply> {
   const { url, method, headers } = request
-  if (token !== undefined && !timingSafeEqual(digest(headers.authorization ?? ''), digest(`Bearer ${token}`))) return [401, { error: 'The token is missing or wrong' }]
+  if (token !== undefined && !timingSafeEqual(digest(headers.authorization ?? ''), digest(`Bearer ${token}`)))
+    return [401, { error: 'The token is missing or wrong' }]
   if (url !== QUERY_PATH || method !== 'POST') return [404, { error: `Only POST ${QUERY_PATH} is served` }]
-  if (!(Number(headers['content-length']) <= MAX_REQUEST_BYTES)) return [413, { error: `A query needs a Content-Length of at most ${MAX_REQUEST_BYTES}` }]
+  if (!(Number(headers['content-length']) <= MAX_REQUEST_BYTES))
+    return [413, { error: `A query needs a Content-Length of at most ${MAX_REQUEST_BYTES}` }]
   const query = checkedRequest(JSON.parse(Buffer.concat(await request.toArray()).toString()))
   if (!stores.some((store) => (typeof store === 'string' ? store : store.name) === query.store))
     return [403, { error: `Store ${query.store} is not among the \`stores\` of serveQueries` }]

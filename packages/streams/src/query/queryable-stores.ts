@@ -1,5 +1,15 @@
 import type { Windowed } from '../processor/record.ts'
-import type { KeyValue, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore, ValueAndHeaders, ValueAndTimestamp, ValueTimestampHeaders, VersionedRecord } from '../state/store.ts'
+import type {
+  KeyValue,
+  ReadOnlyKeyValueStore,
+  ReadOnlySessionStore,
+  ReadOnlyVersionedStore,
+  ReadOnlyWindowStore,
+  ValueAndHeaders,
+  ValueAndTimestamp,
+  ValueTimestampHeaders,
+  VersionedRecord,
+} from '../state/store.ts'
 import type { StoreFormat, StoreKind } from '../state/store-builder.ts'
 import type { Selection } from './query-messages.ts'
 
@@ -76,7 +86,11 @@ function session<K, V>(name: string, format: StoreFormat): QueryableWindowedStor
 }
 
 function windowed<K, V, S>(store: QueryableStore<S>): QueryableWindowedStore<K, V, S> {
-  return { ...store, key: (key, bounds = {}) => ofKey(store, key, bounds, 'rows'), range: (selection = {}) => ({ store, selection, returns: 'rows' }) }
+  return {
+    ...store,
+    key: (key, bounds = {}) => ofKey(store, key, bounds, 'rows'),
+    range: (selection = {}) => ({ store, selection, returns: 'rows' }),
+  }
 }
 
 function versioned<K, V>(name: string): QueryableVersionedStore<K, V> {

@@ -23,7 +23,9 @@ function inputsOf({ subtopology }: StoreView, partitions: readonly TopicPartitio
 
 export function hostsOf(view: StoreView, hosts: readonly HostPartitions[], partition: number): KeyQueryMetadata {
   const withRole = (role: 'active' | 'standby'): HostInfo[] =>
-    hosts.filter((each) => partition < 0 || inputsOf(view, each[role]).some((input) => input.partition === partition)).map(({ host, port }) => ({ host, port }))
+    hosts
+      .filter((each) => partition < 0 || inputsOf(view, each[role]).some((input) => input.partition === partition))
+      .map(({ host, port }) => ({ host, port }))
   return { partition, activeHost: withRole('active')[0], standbyHosts: partition < 0 ? [] : withRole('standby') }
 }
 
@@ -33,7 +35,12 @@ export interface WidestInput {
   readonly partitionCount: number
 }
 
-export async function partitionOfKey(view: StoreView, { topic, partitionCount }: WidestInput, key: unknown, partitioner: KeyPartitioner<never> | undefined): Promise<number> {
+export async function partitionOfKey(
+  view: StoreView,
+  { topic, partitionCount }: WidestInput,
+  key: unknown,
+  partitioner: KeyPartitioner<never> | undefined,
+): Promise<number> {
   await view.prepareKeys(topic)
   const partition = partitioner?.(topic, key as never, partitionCount) ?? partitionForKey(view.keyBytes(key, topic), partitionCount)
   if (Number.isInteger(partition) && partition >= 0 && partition < partitionCount) return partition

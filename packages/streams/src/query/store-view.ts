@@ -24,11 +24,17 @@ export class StoreView {
     const all = [...plan.subtopologies.flatMap((each) => each.stores), ...plan.globalStores]
     const planned = all.find((each) => each.builder.name === name)
     if (planned === undefined)
-      throw new InvalidStateStoreError('unknown-store', `The topology has no store ${name}; it has ${all.map((each) => each.builder.name).join(', ') || 'none'}`)
+      throw new InvalidStateStoreError(
+        'unknown-store',
+        `The topology has no store ${name}; it has ${all.map((each) => each.builder.name).join(', ') || 'none'}`,
+      )
     const builder = (this.builder = planned.builder)
     const { kind, format } = typeof store === 'string' ? builder : store
     if (kind !== builder.kind || FORMATS.indexOf(format) > FORMATS.indexOf(builder.format))
-      throw new InvalidStateStoreError('unknown-store', `Store ${name} is a ${builder.format} ${builder.kind} store, not a ${format} ${kind} store`)
+      throw new InvalidStateStoreError(
+        'unknown-store',
+        `Store ${name} is a ${builder.format} ${builder.kind} store, not a ${format} ${kind} store`,
+      )
     this.subtopology = plan.subtopologies.find((each) => each.stores.includes(planned))
     this.#topic = planned.changelogTopic ?? `${applicationId}-${name}-changelog`
     this.#format = format
@@ -44,16 +50,33 @@ export class StoreView {
 
   async request({ selection }: Query, { partitions, requireActive, positionBound, skipCache }: QueryOptions): Promise<QueryRequest> {
     await this.prepareKeys()
-    const [key, from, to] = [selection.key, selection.from, selection.to].map((each) => (each === undefined || each === null ? undefined : this.keyBytes(each).toString('latin1')))
+    const [key, from, to] = [selection.key, selection.from, selection.to].map((each) =>
+      each === undefined || each === null ? undefined : this.keyBytes(each).toString('latin1'),
+    )
     // JSON has no Infinity.
-    const [fromMs, toMs] = [selection.fromMs, selection.toMs].map((timeMs) => timeMs && Math.max(-1, Math.min(timeMs, Number.MAX_SAFE_INTEGER)))
-    return checkedRequest({ ...selection, store: this.builder.name, key, from, to, fromMs, toMs, partitions, requireActive, positionBound, skipCache })
+    const [fromMs, toMs] = [selection.fromMs, selection.toMs].map(
+      (timeMs) => timeMs && Math.max(-1, Math.min(timeMs, Number.MAX_SAFE_INTEGER)),
+    )
+    return checkedRequest({
+      ...selection,
+      store: this.builder.name,
+      key,
+      from,
+      to,
+      fromMs,
+      toMs,
+      partitions,
+      requireActive,
+      positionBound,
+      skipCache,
+    })
   }
 
   async result<R>({ returns }: Query<R>, rows: readonly Row[]): Promise<R> {
     const results = []
     for (const { start, end, ...row } of rows) {
-      const headers = row.headers?.map(({ key, value }) => ({ key, value: value === null ? null : Buffer.from(value, 'latin1') })) ?? NO_HEADERS
+      const headers =
+        row.headers?.map(({ key, value }) => ({ key, value: value === null ? null : Buffer.from(value, 'latin1') })) ?? NO_HEADERS
       const value = this.#inFormat({ ...row, value: await this.#deserialize('value', row.value, headers), headers })
       const key = returns === 'rows' ? await this.#deserialize('key', row.key, headers) : undefined
       results.push(returns === 'rows' ? { key: start === undefined ? key : { key, start, end }, value } : value)
@@ -80,7 +103,8 @@ export class StoreView {
 
   #serde(part: 'key' | 'value'): Serde<unknown> {
     const serde = this.builder[part]
-    if (serde === undefined) throw new InvalidStateStoreError('unknown-store', `Store ${this.builder.name} has no ${part} serde for queries`)
+    if (serde === undefined)
+      throw new InvalidStateStoreError('unknown-store', `Store ${this.builder.name} has no ${part} serde for queries`)
     return serde
   }
 }

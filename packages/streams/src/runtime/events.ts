@@ -1,6 +1,8 @@
 import type { Metric, TopicPartition } from '@samsa/client'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
+import type { LocalTask } from '../query/partition-query.ts'
+import type { Answer, QueryRequest } from '../query/query-messages.ts'
 import type { TaskId } from '../task/task-id.ts'
 
 /** The progress of one partition of a store: Kafka's StateRestoreListener and StandbyUpdateListener. */
@@ -65,4 +67,7 @@ export interface ThreadHandle {
   abandon(): void
   metadata(): ThreadMetadata
   metrics(): Metric[]
+  query(request: QueryRequest): Answer[] | Promise<Answer[]>
+  /** Missing for a thread in a worker. */
+  localTasks?(): LocalTask[]
 }

@@ -8,6 +8,9 @@ import { ClassicMembership } from '../group/classic-membership.ts'
 import type { Membership, TaskOwner } from '../group/membership.ts'
 import { StreamsMembership } from '../group/streams-membership.ts'
 import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
+import { queryTasks } from '../query/partition-query.ts'
+import type { LocalTask } from '../query/partition-query.ts'
+import type { Answer, QueryRequest } from '../query/query-messages.ts'
 import { ThreadState } from '../state/thread-state.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
@@ -121,6 +124,18 @@ export class StreamThread implements ThreadHandle {
       this.tasks.withRole(role).map((task) => task.metadata()),
     )
     return { name: this.name, state: this.state, activeTasks, standbyTasks }
+  }
+
+  query(request: QueryRequest): Answer[] {
+    return queryTasks(this.localTasks(), request)
+  }
+
+  localTasks(): LocalTask[] {
+    return Array.from(this.tasks.all.values(), ({ state, running }) => ({
+      state,
+      isRunning: running !== undefined,
+      committed: running?.committed,
+    }))
   }
 
   metrics(): Metric[] {

@@ -4,6 +4,7 @@ import { StreamsError } from '../errors.ts'
 import { Summary } from '../metrics/meters.ts'
 import type { PunctuationType } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
+import { readOnlyStore } from '../state/read-only-store.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { SourceNode, Subtopology } from '../topology/plan.ts'
 import { processingFailed } from './failures.ts'
@@ -57,7 +58,7 @@ export class StreamTask {
     this.input = new TaskInput(this.scope, options.lagOf)
     this.#state = state
     this.#sources = sourcesOf(subtopology)
-    const stores = { local: (name: string) => state.store(name), global: globalStore }
+    const stores = { local: (name: string) => state.store(name), global: (name: string) => readOnlyStore(name, globalStore(name)) }
     for (const node of subtopology.nodes.toReversed()) {
       if (node.kind === 'source') continue
       const step =

@@ -51,7 +51,7 @@ async function measure(admin: Admin, command: readonly string[], row: string, re
   const stateDir = mkdtempSync(join(tmpdir(), 'samsa-bench-streams-'))
   ;(await admin.createTopics([{ name: topic, partitions: PARTITIONS }])).all()
   try {
-    const [program = '', ...args] = [...pin('1'), ...command, row, bootstrap, id, stateDir, String(records)]
+    const [program, ...args] = [...pin('1'), ...command, row, bootstrap, id, stateDir, String(records)]
     const { stdout } = await mustRun(program, args, { timeoutMs: 900_000 })
     const [first = [], middle = [], last = []] = Array.from(stdout.matchAll(/^mark (.*)$/gm), ([, line = '']) =>
       line.split(' ').map(Number),

@@ -142,6 +142,23 @@ test("changelogs have Java's formats", () => {
   assert.deepEqual([session.logged, session.changelog[0]?.headers], [['6100000000000000020000000000000001 62 5'], headers])
 })
 
+test('a key with many windows is read in pages, among many other keys', () => {
+  for (const inMemory of [true, false]) {
+    const { store } = new StoreTask(Stores.window('w', { ...texts, inMemory, windowSizeMs: 1, retentionMs: 10_000 }))
+    const starts = Array.from({ length: 300 }, (_, start) => start)
+    for (const value of ['x', null]) {
+      for (const start of new Prng(7).shuffle([...starts])) {
+        for (const key of ['hot', String(start)]) {
+          store.put(key, value, start)
+          assert.equal([...store.fetch(key, start, start)].length, value === null ? 0 : 1)
+        }
+      }
+      const expected = value === null ? [] : starts.map((start) => `${start}=x`)
+      assert.deepEqual([pairs(store.fetch('hot', 0, 300)), pairs(store.backwardFetch('hot', 0, 300)).reverse()], [expected, expected])
+    }
+  }
+})
+
 test('a duplicate after a restore does not replace an earlier one', () => {
   const builder = Stores.window('w', { ...texts, windowSizeMs: 10, retentionMs: 10, retainDuplicates: true })
   const first = new StoreTask(builder)

@@ -19,7 +19,7 @@ export class ByteMap {
   /** Pairs of a hash and an id, with linear probing. */
   #slots = new Int32Array(16)
   #order: KeyOrder | undefined = undefined
-  #changesSinceScan = 0
+  #orderByPrefix: KeyOrder | undefined = undefined
   readonly #key = new Scratch()
   readonly #value = new Scratch()
 
@@ -59,7 +59,7 @@ export class ByteMap {
     id = this.arena.add(key, value)
     this.#slots[slot] = hash
     this.#slots[slot + 1] = id
-    this.#orderToUpdate()?.add(id)
+    this.#updateOrders('add', id)
     if (this.size * 3 > this.#slots.length) this.#grow()
     return id
   }
@@ -79,7 +79,7 @@ export class ByteMap {
       hole = slot
     }
     slots[hole + 1] = NONE
-    this.#orderToUpdate()?.remove(id)
+    this.#updateOrders('remove', id)
     arena.free(id)
   }
 
@@ -95,21 +95,27 @@ export class ByteMap {
 
   /** Starts at the beginning of the range, and does not stop at its end. */
   cursor(range: KeyRange): Cursor {
-    this.#changesSinceScan = 0
-    return (this.#order ??= new KeyOrder(this.arena)).cursor(range)
+    if (range.suffixBytes) return (this.#orderByPrefix ??= new KeyOrder(this.arena, range.suffixBytes)).cursor(range)
+    return (this.#order ??= new KeyOrder(this.arena, 0)).cursor(range)
   }
 
   /** Keeps the memory. */
   clear(): void {
     this.arena.clear()
     this.#slots.fill(NONE)
-    this.#order = undefined
+    this.#order = this.#orderByPrefix = undefined
   }
 
   /** After many changes without a scan, sorting again is cheaper than keeping the order. */
-  #orderToUpdate(): KeyOrder | undefined {
-    if (this.#order !== undefined && ++this.#changesSinceScan > 64 + this.size / 8) this.#order = undefined
-    return this.#order
+  #toUpdate(order: KeyOrder | undefined): KeyOrder | undefined {
+    return order !== undefined && ++order.changesSinceScan <= 64 + this.size / 4 ? order : undefined
+  }
+
+  #updateOrders(change: 'add' | 'remove', id: number): void {
+    this.#order = this.#toUpdate(this.#order)
+    this.#order?.[change](id)
+    this.#orderByPrefix = this.#toUpdate(this.#orderByPrefix)
+    this.#orderByPrefix?.[change](id)
   }
 
   #slotOf(hash: number, key: Buffer): number {

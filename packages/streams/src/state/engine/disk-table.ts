@@ -1,5 +1,5 @@
 import { ByteMap, NONE } from './byte-map.ts'
-import { EMPTY, Scratch, compareBytes, compareKeys, copyOf, hashBytes } from './bytes.ts'
+import { EMPTY, Scratch, compareKeys, copyOf, hashBytes } from './bytes.ts'
 import type { Engine } from './engine.ts'
 import { Merge, runsToMerge } from './merge.ts'
 import { MergedCursor } from './merged-cursor.ts'
@@ -92,9 +92,10 @@ export class DiskTable implements Table {
   }
 
   read(range: KeyRange, limit: number): Entry<Buffer | null>[] {
-    if (compareKeys(range.from, this.#floor) < 0) range = { ...range, from: this.#floor }
+    if (range.to !== null && compareKeys(range.to, this.#floor) <= 0) return []
+    if (compareKeys(range.from, this.#floor) < 0) range = { ...range, from: this.#floor, suffixBytes: 0 }
     this.#countRead()
-    const hash = this.#commonHash(range)
+    const hash = range.suffixBytes ? hashBytes(range.from, 0, range.from.length - range.suffixBytes) : undefined
     const cursors = [this.#buffer.cursor(range)]
     for (const run of this.#runs) if (run.mayHave(range, hash)) cursors.push(run.cursor(range))
     return readEntries(cursors.length === 1 ? (cursors[0] as Cursor) : new MergedCursor(cursors, range.reverse), range, limit, false)
@@ -127,13 +128,6 @@ export class DiskTable implements Table {
   #mayBeInRun(key: Buffer): boolean {
     const hash = hashBytes(key, 0, key.length - this.#suffixBytes)
     return this.#runs.some((run) => run.mayHave({ from: key, to: null, reverse: false }, hash))
-  }
-
-  /** The hash that the filters have for all keys of the range, if its bounds differ only in their suffix. */
-  #commonHash({ from, to }: KeyRange): number | undefined {
-    const end = from.length - this.#suffixBytes
-    if (this.#runs.length === 0 || end <= 0 || to?.length !== from.length || compareBytes(from, 0, end, to, 0, end) !== 0) return undefined
-    return hashBytes(from, 0, end)
   }
 
   #flush(): void {

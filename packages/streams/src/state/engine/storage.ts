@@ -27,7 +27,7 @@ export class Storage {
     return [...this.#diskTables.values()]
   }
 
-  /** Opens a table; once for each name. With `suffixBytes`, a range whose bounds differ only in their last bytes must hold only keys of that length. */
+  /** Opens a table; once for each name. See `KeyRange` for `suffixBytes`. */
   table(name: string, suffixBytes = 0): Table {
     if (this.#home === undefined) {
       const table = new MemoryTable()

@@ -1,10 +1,12 @@
-import { EMPTY, compareBytes, copyOf, keyAfter } from './bytes.ts'
+import { EMPTY, compareBytes, copyOf, keyAfter, keyAfterPrefix } from './bytes.ts'
 
 /** The keys from `from` up to, but without, `to`. Null is the end of the table. */
 export interface KeyRange {
   readonly from: Buffer
   readonly to: Buffer | null
   readonly reverse: boolean
+  /** Set, to the `suffixBytes` of the table, if the bounds and all keys between them differ only in these last bytes. It makes the search faster. */
+  readonly suffixBytes?: number
 }
 
 export const ALL_KEYS: KeyRange = { from: EMPTY, to: null, reverse: false }
@@ -73,7 +75,11 @@ export function* scan(store: ByteStore, range: KeyRange, limit = FIRST_PAGE_ENTR
     }
     if (page.length < limit) return
     const { key } = page[limit - 1] as Entry
-    range = range.reverse ? { ...range, to: key } : { ...range, from: keyAfter(key) }
+    range = range.reverse ? { ...range, to: key } : { ...range, from: range.suffixBytes ? nextOfSameLength(key) : keyAfter(key) }
     if (bytes < PAGE_BYTES) limit *= 2
   }
+}
+
+function nextOfSameLength(key: Buffer): Buffer {
+  return Buffer.concat([keyAfterPrefix(key) ?? key], key.length)
 }

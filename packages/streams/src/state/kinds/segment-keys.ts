@@ -1,6 +1,6 @@
 import { readInt32, readInt64, writeInt16, writeInt32, writeInt64 } from '@samsa/protocol'
 
-import { Scratch, copyBytes } from '../engine/bytes.ts'
+import { Scratch, compareKeys, copyBytes } from '../engine/bytes.ts'
 import { scan } from '../engine/table.ts'
 import type { ByteStore, Entry, KeyRange } from '../engine/table.ts'
 
@@ -102,6 +102,7 @@ export class SegmentKeys {
       from: fromKey === null ? this.startOf(segment) : this.#bound(segment, fromKey, Math.max(0, fromMs)),
       to: toKey === null ? this.startOf(segment + 1) : this.#bound(segment, toKey, toMs + 1),
       reverse,
+      suffixBytes: fromKey !== null && toKey !== null && compareKeys(fromKey, toKey) === 0 ? this.suffixBytes : 0,
     }
   }
 

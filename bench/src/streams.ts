@@ -1,5 +1,6 @@
 // `npm run bench:streams [--rows name,…] [--sides java,samsa] [--scale 0.1] [--target kafka | --bootstrap host:port] [--unpinned]`:
 // the same applications in Java and in TypeScript, one after the other on the same broker. Each has one core; the broker has another.
+// Node's flags are passed on to the application.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +11,7 @@ import type { Admin } from '@samsa/client'
 import { streamsClassPath } from '../../interop/src/harness/artifacts.ts'
 import { mustRun } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+import { runWatchingMemory } from '../../interop/src/harness/private-memory.ts'
 import { PARTITIONS, fill, inputs } from './streams/inputs.ts'
 import type { Input } from './streams/inputs.ts'
 import { figure } from './table.ts'
@@ -52,8 +54,8 @@ async function measure(admin: Admin, command: readonly string[], row: string, re
   ;(await admin.createTopics([{ name: topic, partitions: PARTITIONS }])).all()
   try {
     const [program, ...args] = [...pin('1'), ...command, row, bootstrap, id, stateDir, String(records)]
-    const { stdout } = await mustRun(program, args, { timeoutMs: 900_000 })
-    const [first = [], middle = [], last = []] = Array.from(stdout.matchAll(/^mark (.*)$/gm), ([, line = '']) =>
+    const { output, peakMib } = await runWatchingMemory(program, args)
+    const [first = [], middle = [], last = []] = Array.from(output.matchAll(/^mark (.*)$/gm), ([, line = '']) =>
       line.split(' ').map(Number),
     )
     const since = (mark: number[], column: number): number => Number(last[column]) - Number(mark[column])
@@ -64,7 +66,8 @@ async function measure(admin: Admin, command: readonly string[], row: string, re
       since(middle, 0) / since(middle, 1) / 1000,
       since(first, 0) / since(first, 1) / 1000,
       (since(middle, 2) / since(middle, 0)) * 1e6,
-      Number(/VmHWM:\s*(\d+)/.exec(stdout)?.[1]) / 1024,
+      peakMib,
+      Number(/VmHWM:\s*(\d+)/.exec(output)?.[1]) / 1024,
       [...ends.all().values()].reduce((sum, { offset }) => sum + offset, 0),
     ]
   } finally {
@@ -87,7 +90,7 @@ try {
   const kafka = new Kafka({ bootstrapServers: bootstrap })
   await using admin = kafka.admin()
   console.log(
-    '| row | side | 1000 records/s, second half | whole run | µs CPU per record | peak MiB | results |\n|---|---|---|---|---|---|---|',
+    '| row | side | 1000 records/s, second half | whole run | µs CPU per record | private MiB | resident MiB | results |\n|---|---|---|---|---|---|---|---|',
   )
   for (const row of options.rows.split(',')) {
     const { counted, others = [] } = rows[row] ?? assert.fail(`--rows takes ${Object.keys(rows).join(', ')}`)

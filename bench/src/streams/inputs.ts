@@ -7,9 +7,9 @@ export const PARTITIONS = 4
 export const inputs = {
   'restore-s-changelog': { records: 10_000_000, keys: 10_000_000, startMs: 0 },
   users: { records: 1_000_000, keys: 1_000_000, startMs: 0 },
-  events: { records: 3_000_000, keys: 1_000_000, startMs: 120_000 },
-  left: { records: 750_000, keys: 200_000, startMs: 0 },
-  right: { records: 750_000, keys: 200_000, startMs: 0 },
+  events: { records: 2_000_000, keys: 1_000_000, startMs: 120_000 },
+  left: { records: 600_000, keys: 200_000, startMs: 0 },
+  right: { records: 600_000, keys: 200_000, startMs: 0 },
   empty: { records: 0, keys: 0, startMs: 0 },
 }
 

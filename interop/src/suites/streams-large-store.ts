@@ -2,8 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { sleep, start } from '../harness/children.ts'
-import { privateMib } from '../harness/private-memory.ts'
+import { runWatchingMemory } from '../harness/private-memory.ts'
 import type { Suite } from '../harness/suite.ts'
 
 const MAX_PRIVATE_MIB = 300
@@ -24,14 +23,9 @@ export const streamsLargeStore: Suite = {
         stateDir,
         process.env['STORE_GIB'] ?? (nightly ? '10' : '0.5'),
       ]
-      const child = start(process.execPath, args, { timeout: 3_600_000 })
-      const output = Promise.all([child.stdout.toArray(), child.stderr.toArray()])
-      let peakMib = 0
-      for (; child.exitCode === null && child.signalCode === null; await sleep(50)) peakMib = Math.max(peakMib, privateMib(child.pid))
-      const text = (await output).flat().join('').trim()
-      log.check('every key has its value after a restart', child.exitCode === 0, text)
+      const { output, peakMib } = await runWatchingMemory(process.execPath, args)
       log.check('private memory', peakMib <= MAX_PRIVATE_MIB, `${peakMib} MiB`)
-      log.note(`${text}, at most ${Math.round(peakMib)} MiB of private memory`)
+      log.note(`${output}, at most ${Math.round(peakMib)} MiB of private memory`)
     } finally {
       rmSync(stateDir, { recursive: true, force: true })
     }

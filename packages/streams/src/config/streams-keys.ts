@@ -126,6 +126,18 @@ export const streamsKeys = {
     { min: 0 },
     'The memory of the record caches of all stream threads. With 0 every update is forwarded.',
   ),
+  'statestore.write.buffer.bytes': int(
+    33_554_432,
+    { min: 1024, max: 2 ** 30 },
+    'The memory of each stream thread for changes of stores on disk that are not in files yet.',
+    { isOwn: true },
+  ),
+  'statestore.index.cache.bytes': int(
+    33_554_432,
+    { min: 0 },
+    'The most memory of each stream thread for the indexes and filters of stores on disk. They take about 3 % of the size of the files.',
+    { isOwn: true },
+  ),
   'replication.factor': int(-1, { min: -1 }, "The replication factor of internal topics; -1 for the broker's default."),
   'windowstore.changelog.additional.retention.ms': int(86_400_000, { min: 0 }, 'How much longer than its store a changelog keeps windows.'),
   'repartition.purge.interval.ms': int(30_000, { min: 0 }, 'How often processed records are deleted from repartition topics.'),

@@ -4,6 +4,7 @@ import type { Logger, World } from '@samsa/ports'
 import { readStreamsConfig } from '../config/streams-config.ts'
 import type { StreamsConfig, StreamsValues } from '../config/streams-config.ts'
 import { StateDirectory } from '../state/state-directory.ts'
+import { ThreadState } from '../state/thread-state.ts'
 import type { TopologyPlan } from '../topology/plan.ts'
 import type { Topology } from '../topology/topology.ts'
 
@@ -66,4 +67,9 @@ export function deleteLocalState(app: Application): void {
 export function threadName({ config, instanceId }: Application, index: number | string): string {
   const prefix = config.clientId === '' ? `${config.applicationId}-${instanceId}` : config.clientId
   return `${prefix}-${typeof index === 'number' ? `StreamThread-${index}` : index}`
+}
+
+export function threadStateOf({ config, logger, world: { clock, disk } }: Application, cacheMaxBytes: number): ThreadState {
+  const { statestoreWriteBufferBytes: writeBufferBytes, statestoreIndexCacheBytes: indexCacheBytes } = config
+  return new ThreadState({ clock, disk, logger, cacheMaxBytes, writeBufferBytes, indexCacheBytes })
 }

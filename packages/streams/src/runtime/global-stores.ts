@@ -7,9 +7,9 @@ import { existingTopics } from '../group/topic-setup.ts'
 import { taskMetrics } from '../metrics/task-metrics.ts'
 import type { StateDirectory } from '../state/state-directory.ts'
 import { TaskState } from '../state/task-state.ts'
-import { ThreadState } from '../state/thread-state.ts'
 import type { StreamTask } from '../task/stream-task.ts'
 import type { Application } from './application.ts'
+import { threadStateOf } from './application.ts'
 import { ChangelogReader } from './changelog-reader.ts'
 import type { Reading } from './changelog-reader.ts'
 import type { RestoreEvent } from './events.ts'
@@ -147,13 +147,13 @@ export class GlobalStores {
   }
 
   #open(): TaskState {
-    const { config, plan, world, logger } = this.#app
+    const { config, plan } = this.#app
     return new TaskState({
       applicationId: config.applicationId,
       taskId: ID,
       partition: -1,
       stores: plan.globalStores,
-      thread: new ThreadState({ clock: world.clock, disk: world.disk, logger, cacheMaxBytes: 0 }),
+      thread: threadStateOf(this.#app, 0),
       directory: this.#directory.taskPath(ID),
       exactlyOnce: config.isExactlyOnce,
     })

@@ -11,7 +11,7 @@ import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
 import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { Answer, QueryRequest } from '../query/query-messages.ts'
-import { ThreadState } from '../state/thread-state.ts'
+import { threadStateOf } from './application.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
 import type { LeaveOperation, StreamThreadState, ThreadHandle, ThreadMetadata } from './events.ts'
@@ -58,7 +58,7 @@ export class StreamThread implements ThreadHandle {
       consumer: this.#membership.consumer,
       producer: new ThreadProducer(clients, config.isExactlyOnce),
       reader: new ChangelogReader(clients.restoreConsumer()),
-      stores: new ThreadState({ clock: world.clock, disk: world.disk, logger: app.logger, cacheMaxBytes: config.statestoreCacheMaxBytes }),
+      stores: threadStateOf(app, config.statestoreCacheMaxBytes),
       wake: () => this.#wake(),
     }
     this.tasks = new ThreadTasks(this.#context, this.#membership)

@@ -20,7 +20,7 @@ export interface Serde<T> {
   ownHeader?(isKey: boolean): string
 }
 
-export function toBytes<T>(serde: Serde<T>, value: T | null | undefined, context: SerdeContext): Buffer | null {
+export function toBytes<T>(serde: Pick<Serde<T>, 'serialize'>, value: T | null | undefined, context: SerdeContext): Buffer | null {
   return value === null || value === undefined ? null : serde.serialize(value, context)
 }
 

@@ -1,16 +1,16 @@
 import { toolkit } from '@samsa/client'
 import type { RecordSlice } from '@samsa/client'
-import type { RecordCursor } from '@samsa/protocol'
 import { Ring } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Traffic } from '../metrics/meters.ts'
 import type { RecordContext } from '../processor/processor.ts'
-import { NO_HEADERS } from '../processor/record.ts'
 import type { Headers, StreamRecord } from '../processor/record.ts'
+import { deserializeRange } from '../serdes/direct.ts'
 import { fromBytes } from '../serdes/serde.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/plan.ts'
 import { deserializationFailed } from './failures.ts'
+import { FetchedRecord } from './fetched-record.ts'
 import type { Step } from './processor-step.ts'
 import { SerdeContexts } from './serde-contexts.ts'
 import type { RawInput, TaskScope } from './task-scope.ts'
@@ -42,8 +42,8 @@ export class RecordQueue {
   readonly #contexts: SerdeContexts
   readonly #extractor: TimestampExtractor
   readonly #waiting = new Ring<RecordSlice | RawRecord>()
-  #slice: RecordSlice | undefined
-  #cursor: RecordCursor | undefined
+  readonly #needsSchemas: boolean
+  #fetched: FetchedRecord | undefined
   /** The record that was read last. */
   #raw: RawRecord | undefined
   /** Whether a serde loads, or has loaded, what it needs for `#raw`. */
@@ -56,12 +56,13 @@ export class RecordQueue {
     this.children = children
     this.#scope = scope
     this.#contexts = new SerdeContexts(topic)
+    this.#needsSchemas = source.key.prepareBytes !== undefined || source.value.prepareBytes !== undefined
     const extractor = source.timestampExtractor ?? scope.config.defaultTimestampExtractor
     this.#extractor = extractor === 'wallclock' ? () => scope.clock.nowMs() : extractor
   }
 
   readonly rawInput = ({ topic, offset }: RecordContext): RawInput | undefined =>
-    topic === this.topic && offset === this.#raw?.offset ? this.#raw : undefined
+    topic === this.topic && offset === this.#raw?.offset ? { key: this.#raw.key, value: this.#raw.value } : undefined
 
   add(records: RecordSlice | RawRecord): void {
     this.#waiting.push(records)
@@ -72,7 +73,7 @@ export class RecordQueue {
   peek(): StreamRecord | undefined {
     while (this.head === undefined && this.size > 0 && this.#preparation !== 'pending') {
       const raw = this.#preparation === 'done' && this.#raw !== undefined ? this.#raw : (this.#raw = this.#read())
-      if (this.#mustPrepare(raw)) return undefined
+      if (this.#needsSchemas && this.#mustPrepare(raw)) return undefined
       this.head = this.#decode(raw)
       if (this.head === undefined) this.#pass()
     }
@@ -95,23 +96,15 @@ export class RecordQueue {
 
   #read(): RawRecord {
     for (;;) {
-      const cursor = this.#cursor
-      const slice = this.#slice
-      if (slice !== undefined && cursor?.next() === true) {
-        return {
-          offset: slice.baseOffset + cursor.offsetDelta,
-          timestamp: slice.logAppendTime >= 0 ? slice.logAppendTime : slice.baseTimestamp + cursor.timestampDelta,
-          key: cursor.key(),
-          value: cursor.value(),
-          headers: cursor.headerCount === 0 ? NO_HEADERS : toolkit.headersOf(cursor),
-        }
-      }
-      const next = cursor?.error === undefined ? this.#waiting.shift() : undefined
+      if (this.#fetched?.next() === true) return this.#fetched
+      const error = this.#fetched?.cursor.error
+      const next = error === undefined ? this.#waiting.shift() : undefined
       if (next === undefined)
-        throw new StreamsError(`The batch at offset ${slice?.baseOffset} of ${this.topic}-${this.partition} is corrupt: ${cursor?.error}`)
+        throw new StreamsError(
+          `The batch at offset ${this.#fetched?.slice.baseOffset} of ${this.topic}-${this.partition} is corrupt: ${error}`,
+        )
       if (!('count' in next)) return next
-      this.#slice = next
-      this.#cursor = next.cursor()
+      this.#fetched = new FetchedRecord(next)
     }
   }
 
@@ -132,14 +125,24 @@ export class RecordQueue {
   /** Returns undefined if the record is dropped. */
   #decode(raw: RawRecord): StreamRecord | undefined {
     const { timestamp, headers } = raw
-    this.traffic.bytes += (raw.key?.length ?? 0) + (raw.value?.length ?? 0)
     let key: unknown
     let value: unknown
     try {
-      key = fromBytes(this.source.key, raw.key, this.#contexts.key(headers))
-      value = fromBytes(this.source.value, raw.value, this.#contexts.value(headers))
+      if (raw === this.#fetched) {
+        const { buffer, keyAt, keyLength, valueAt, valueLength } = this.#fetched.cursor
+        this.traffic.bytes += Math.max(0, keyLength) + Math.max(0, valueLength)
+        key = keyLength < 0 ? null : deserializeRange(this.source.key, buffer, keyAt, keyAt + keyLength, this.#contexts.key(headers))
+        value =
+          valueLength < 0
+            ? null
+            : deserializeRange(this.source.value, buffer, valueAt, valueAt + valueLength, this.#contexts.value(headers))
+      } else {
+        this.traffic.bytes += (raw.key?.length ?? 0) + (raw.value?.length ?? 0)
+        key = fromBytes(this.source.key, raw.key, this.#contexts.key(headers))
+        value = fromBytes(this.source.value, raw.value, this.#contexts.value(headers))
+      }
     } catch (error) {
-      deserializationFailed(this.#scope, error, this.source.name, this.#contextOf(raw), raw)
+      deserializationFailed(this.#scope, error, this.source.name, this.#contextOf(raw), { key: raw.key, value: raw.value })
       return undefined
     }
     const isPlain = timestamp >= 0 && this.#extractor === TimestampExtractors.failOnInvalidTimestamp

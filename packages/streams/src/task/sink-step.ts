@@ -2,6 +2,7 @@ import { StreamsError } from '../errors.ts'
 import { Traffic } from '../metrics/meters.ts'
 import type { RecordContext } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
+import { DirectSerializer } from '../serdes/direct.ts'
 import { toBytes } from '../serdes/serde.ts'
 import type { SinkNode } from '../topology/plan.ts'
 import type { UnsentRecord } from './exception-handlers.ts'
@@ -28,12 +29,16 @@ export class SinkStep implements Step {
   unprepared = 0
   readonly #node: SinkNode
   readonly #scope: TaskScope
+  readonly #keys: DirectSerializer<unknown>
+  readonly #values: DirectSerializer<unknown>
   #last: Target | undefined
 
   constructor(node: SinkNode, scope: TaskScope) {
     this.name = node.name
     this.#node = node
     this.#scope = scope
+    this.#keys = new DirectSerializer(node.key)
+    this.#values = new DirectSerializer(node.value)
   }
 
   receive(record: StreamRecord): void {
@@ -79,13 +84,18 @@ export class SinkStep implements Step {
     let key: Buffer | null = null
     let value: Buffer | null = null
     try {
-      key = toBytes(this.#node.key, record.key, contexts.key(headers))
+      key = toBytes(this.#keys, record.key, contexts.key(headers))
       origin = 'value'
-      value = toBytes(this.#node.value, record.value, contexts.value(headers))
+      value = toBytes(this.#values, record.value, contexts.value(headers))
       origin = 'send'
       scope.output.send(topic, partition, key, value, timestamp, headers)
     } catch (error) {
-      const unsent = { ...record, ...(origin === 'send' ? { key, value } : {}), topic, origin }
+      const unsent = {
+        ...record,
+        ...(origin === 'send' ? { key: key && Buffer.from(key), value: value && Buffer.from(value) } : {}),
+        topic,
+        origin,
+      }
       return productionFailed(scope, error, unsent, { node: this.name, input: scope.record, raw: scope.rawInput(scope.record) })
     }
     traffic.bytes += (key?.length ?? 0) + (value?.length ?? 0)

@@ -9,12 +9,15 @@ const SPACE_END = 3
 const FIELDS = 4
 /** The value's end in an entry that is not in use. */
 const FREE = -2
+const BUSY_BYTES = 64 * 1024
 const MAX_BYTES = 2 ** 31 - 1
 
 /** Entries in one buffer outside the JavaScript heap. An entry keeps its id, a small positive integer, until it is freed. */
 export class Arena {
   bytes = EMPTY
   usedBytes = 0
+  /** A busy arena grows to this size in one step, which leaves no garbage. Pages take no memory until they are written. */
+  expectedBytes = 0
   #fields = new Int32Array(4 * FIELDS)
   #lastId = 0
   #freeIds: number[] = []
@@ -107,7 +110,8 @@ export class Arena {
     let needed = extraBytes
     for (let id = 1; id <= this.#lastId; id++) needed += padded(this.#length(id))
     if (needed > MAX_BYTES) throw new StreamsError('A partition of a store cannot keep more than 2 GiB in memory: use a persistent store')
-    const bytes = Buffer.allocUnsafeSlow(Math.min(MAX_BYTES, 2 * needed + 8 * this.#lastId + 1024))
+    const wanted = Math.max(2 * needed + 8 * this.#lastId + 1024, needed < BUSY_BYTES ? 0 : this.expectedBytes)
+    const bytes = Buffer.allocUnsafeSlow(Math.min(MAX_BYTES, wanted))
     const fields = this.#fields
     let at = 0
     for (let id = 1; id <= this.#lastId; id++) {

@@ -52,16 +52,17 @@ export function keyAfterPrefix(prefix: Buffer): Buffer | null {
   return key
 }
 
-const SCRATCH_BYTES = 512
+export const SCRATCH_BYTES = 1024
 
 /** Memory for one short-lived value at a time. It keeps a view for each length, so most uses allocate nothing. */
 export class Scratch {
-  readonly #memory = Buffer.alloc(SCRATCH_BYTES)
-  readonly #views = Array.from<Buffer | undefined>({ length: SCRATCH_BYTES })
+  /** What `take` returns the start of. */
+  readonly memory: Buffer = Buffer.alloc(SCRATCH_BYTES)
+  readonly #views: (Buffer | undefined)[] = []
 
   /** The result is valid until the next call. */
   take(length: number): Buffer {
-    return length < SCRATCH_BYTES ? (this.#views[length] ??= this.#memory.subarray(0, length)) : Buffer.allocUnsafe(length)
+    return length < SCRATCH_BYTES ? (this.#views[length] ??= this.memory.subarray(0, length)) : Buffer.allocUnsafe(length)
   }
 
   /** A range of `bytes`, valid until the next call and while `bytes` is unchanged. */

@@ -85,9 +85,10 @@ export class DiskTable implements Table {
   }
 
   put(key: Buffer, value: Buffer | null): void {
+    const maxBytes = (this.#buffer.arena.expectedBytes = this.#engine.bufferBytesPerTable)
     if (value === null && !this.#mayBeInRun(key)) this.#buffer.delete(key)
     else this.#buffer.set(key, value)
-    if (this.#buffer.sizeBytes >= this.#engine.bufferBytesPerTable) this.#flush()
+    if (this.#buffer.sizeBytes >= maxBytes) this.#flush()
     this.#advanceMerges(MERGED_BYTES_PER_BYTE * (key.length + (value === null ? 0 : value.length)))
   }
 

@@ -20,7 +20,7 @@ export class Engine {
   openTables = 0
   readonly #writeBufferBytes: number
 
-  constructor(disk: Disk, { writeBufferBytes = 48 * MIB, indexCacheBytes = 32 * MIB, blockBytes = 2048 }: EngineOptions = {}) {
+  constructor(disk: Disk, { writeBufferBytes = 32 * MIB, indexCacheBytes = 32 * MIB, blockBytes = 2048 }: EngineOptions = {}) {
     this.disk = disk
     this.indexCache = new IndexCache(indexCacheBytes)
     this.blockBytes = blockBytes
@@ -28,6 +28,6 @@ export class Engine {
   }
 
   get bufferBytesPerTable(): number {
-    return this.#writeBufferBytes / Math.min(64, Math.max(2, this.openTables))
+    return Math.floor(this.#writeBufferBytes / Math.min(64, Math.max(2, this.openTables)))
   }
 }

@@ -48,12 +48,12 @@ export class KeyValues<K, V> implements KeyValueStore<K, V>, Cached<K, V>, OpenS
 
   get(key: K): V | null {
     this.#context.activity.countGet()
-    return this.#values.decodeNullable(this.#bytes.get(this.#keys.write(key)))
+    return this.#values.decodeNullable(this.#bytes.get(this.#keys.writeDirect(key)))
   }
 
   put(key: K, value: V | null): void {
     this.#context.activity.countPut(this.#context.host.record)
-    this.#bytes.put(this.#keys.write(key), this.#values.encode(value))
+    this.#bytes.put(this.#keys.writeDirect(key), this.#values.encode(value))
   }
 
   putIfAbsent(key: K, value: V | null): V | null {

@@ -80,7 +80,7 @@ export class TimedRows<K, V> {
 
   get(key: K, timeMs: number, qualifier: number): V | null {
     this.#context.activity.countGet()
-    return this.values.decodeNullable(this.#bytes.get(this.layout.row(this.#keys.write(key), timeMs, qualifier)))
+    return this.values.decodeNullable(this.#bytes.get(this.layout.row(this.#keys.writeDirect(key), timeMs, qualifier)))
   }
 
   put(key: K, timeMs: number, qualifier: number, value: V | null): void {
@@ -89,7 +89,7 @@ export class TimedRows<K, V> {
         `A time in store ${this.#context.name} must be a non-negative integer, not ${isTime(timeMs) ? qualifier : timeMs}`,
       )
     this.#context.activity.countPut(this.#context.host.record)
-    const row = this.layout.row(this.#keys.write(key), timeMs, qualifier)
+    const row = this.layout.row(this.#keys.writeDirect(key), timeMs, qualifier)
     const stored = this.values.encode(value)
     this.#index(row, timeMs, stored)
     this.#bytes.put(row, stored)

@@ -31,14 +31,15 @@ export class ValueCodec<V> {
   /** The result is valid until the next call. */
   encode(value: V | null | undefined): Buffer | null {
     if (value === null || value === undefined) return null
-    if (!this.#hasTimestamp && !this.#hasHeaders) return this.#serde.write(value)
+    if (!this.#hasTimestamp && !this.#hasHeaders) return this.#serde.writeDirect(value)
     const parts = value as Partial<ValueTimestampHeaders<unknown>>
     if (this.#hasTimestamp ? !Number.isInteger(parts.timestamp) : parts.headers === undefined)
       throw new TypeError(
         `Store ${this.#context.name} expects { value, ${this.#hasTimestamp ? 'timestamp } with an integer timestamp' : 'headers }'}`,
       )
     const headers = this.#hasHeaders ? (parts.headers ?? NO_HEADERS) : NO_HEADERS
-    return this.#join(this.#serde.writeNullable(parts.value, headers), parts.timestamp ?? -1, headers)
+    if (parts.value === null || parts.value === undefined) return null
+    return this.#join(this.#serde.writeDirect(parts.value, headers), parts.timestamp ?? -1, headers)
   }
 
   decode(stored: Buffer): V {

@@ -1,0 +1,52 @@
+// A Buffer for each key and value costs more than most steps. The serdes that topologies use by default can do without one.
+
+import { writeInt64 } from '@samsa/protocol'
+
+import { SCRATCH_BYTES, Scratch } from '../state/engine/bytes.ts'
+import type { Serde, SerdeContext } from './serde.ts'
+import { Serdes } from './serdes.ts'
+
+/** Up to this length a loop is faster than a call into native code. */
+const SHORT_TEXT = 20
+const MAX_BYTES_PER_CHARACTER = 3
+
+/** Node, Deno and Bun all have the methods behind `toString` and `write`, which skip the parsing of arguments. */
+interface TextMethods {
+  utf8Slice(start: number, end: number): string
+  utf8Write(text: string, at: number, length: number): number
+}
+
+/** Deserializes `bytes[at, end)`. */
+export function deserializeRange<T>(serde: Serde<T>, bytes: Buffer, at: number, end: number, context: SerdeContext): T {
+  if (serde === Serdes.string) return (bytes as Buffer & TextMethods).utf8Slice(at, end) as T
+  return serde.deserialize(end - at === bytes.length ? bytes : bytes.subarray(at, end), context)
+}
+
+/** Serializes values whose bytes are copied at once. */
+export class DirectSerializer<T> {
+  readonly #serde: Serde<T>
+  readonly #scratch = new Scratch()
+
+  constructor(serde: Serde<T>) {
+    this.#serde = serde
+  }
+
+  /** The result is valid until the next call. */
+  serialize(value: T, context: SerdeContext): Buffer {
+    if (this.#serde === Serdes.string && typeof value === 'string' && value.length * MAX_BYTES_PER_CHARACTER < SCRATCH_BYTES)
+      return this.#text(value)
+    if (this.#serde !== Serdes.long || !Number.isSafeInteger(value)) return this.#serde.serialize(value, context)
+    writeInt64(this.#scratch.memory, 0, value as number)
+    return this.#scratch.take(8)
+  }
+
+  #text(text: string): Buffer {
+    const { memory } = this.#scratch
+    if (text.length <= SHORT_TEXT) {
+      let bits = 0
+      for (let at = 0; at < text.length; at++) bits |= memory[at] = text.charCodeAt(at)
+      if (bits < 0x80) return this.#scratch.take(text.length)
+    }
+    return this.#scratch.take((memory as Buffer & TextMethods).utf8Write(text, 0, SCRATCH_BYTES))
+  }
+}

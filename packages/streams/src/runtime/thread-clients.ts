@@ -31,7 +31,7 @@ export class ThreadClients {
   readonly #kafka: Kafka
   readonly #abort = new AbortController()
   /** Aborted when the thread must no longer wait for the cluster. */
-  readonly signal = this.#abort.signal
+  readonly signal: AbortSignal = this.#abort.signal
 
   /** `index` is the number of a stream thread; other users of clients give their name. Throws a ConfigError. */
   constructor(app: Application, processId: string, index: number | string) {
@@ -125,7 +125,7 @@ export class ThreadClients {
   }
 
   /** Repeats `work` after transient errors, for up to `task.timeout.ms`. */
-  async persist<T>(action: string, work: () => Promise<T>, signal = this.signal): Promise<T> {
+  async persist<T>(action: string, work: () => Promise<T>, signal: AbortSignal = this.signal): Promise<T> {
     const { config, logger, world } = this.#app
     const untilMs = world.clock.monotonicMs() + config.taskTimeoutMs
     for (let failures = 0; ; failures++) {

@@ -63,8 +63,8 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   recordContext(): RecordContext
   /** Forwards a record that was buffered under another input. */
   forwardFrom(origin: RecordContext, record: StreamRecord<K, V>): void
-  /** Counts the current record in `dropped-records-total` and logs the reason. */
-  drop(reason: string): void
+  /** Counts the current record in `dropped-records-total` and logs the reason. A drop that is part of normal work has none. */
+  drop(reason?: string): void
   /** Numbers that are committed with the task's offsets and are there again after a restart. */
   readonly processorMetadata: Map<string, number>
   /** State that the operators of one task share. */

@@ -156,8 +156,9 @@ export class ProcessorStep implements Step, OperatorContext {
     return this.#scope.streamTimeMs
   }
 
-  drop(reason: string): void {
-    this.#scope.drop(reason)
+  drop(reason?: string): void {
+    if (reason === undefined) this.#scope.dropped++
+    else this.#scope.drop(reason)
   }
 
   #punctuate(punctuator: () => unknown): void {

@@ -148,7 +148,7 @@ export function joinAnswers(join: ForeignKeyJoin, left: TableView): Operator<Ans
         const { hash, foreignValue } = record.value
         const value = valueOf(rows.get(record.key))
         const isCurrent = hash === null ? value === null : hashOf(value)?.equals(hash) === true
-        if (!isCurrent) return context.drop('its left row has changed since')
+        if (!isCurrent) return context.drop()
         const exists = value !== null && (join.isLeft || foreignValue !== null)
         context.forward(derived(record, record.key, exists ? join.joiner(value, foreignValue, record.key) : null))
       },

@@ -58,7 +58,10 @@ export class StreamTask {
     this.input = new TaskInput(this.scope, options.lagOf)
     this.#state = state
     this.#sources = sourcesOf(subtopology)
-    const stores = { local: (name: string) => state.store(name), global: (name: string) => readOnlyStore(name, globalStore(name)) }
+    const stores = {
+      local: (name: string) => state.store(name),
+      global: (name: string) => (state.store(name) === undefined ? readOnlyStore(name, globalStore(name)) : undefined),
+    }
     for (const node of subtopology.nodes.toReversed()) {
       if (node.kind === 'source') continue
       const step =

@@ -12,7 +12,7 @@ import { rebalance } from './rebalance.ts'
 import { groupEpochRecord, memberRecord, memberTombstones, targetEpochRecord } from './records.ts'
 import { asShareGroup, newShareMember, ShareGroup } from './share-group.ts'
 import type { ShareMember } from './share-group.ts'
-import { initializeState, initializingRecord, uninitializedPartitions } from './state-partitions.ts'
+import { initializeOnce, initializingRecord, uninitializedPartitions } from './state-partitions.ts'
 
 export interface ShareHeartbeat {
   readonly request: ShareGroupHeartbeatRequest
@@ -66,7 +66,7 @@ function beat(scope: Scope, { request, clientId, clientHost, to }: ShareHeartbea
   }
   const written = (later: Decision, errorCode: number): void => {
     later.reply(to, errorCode === 0 ? body : { errorCode })
-    if (errorCode === 0) initializeState({ ...scope, decision: later }, groupId, starts, () => {})
+    if (errorCode === 0) initializeOnce({ ...scope, decision: later }, groupId, starts)
   }
   decision.append([...records, initializingRecord(scope, group, starts)], written, { mayTimeOut: true })
   return undefined

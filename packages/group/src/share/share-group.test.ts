@@ -79,6 +79,14 @@ test('members of a share group are fenced, limited and expired, also by the next
   assert.equal(host.shard.group('g')?.state, 'Empty')
 })
 
+test('members that join together initialize the state once', () => {
+  const host = new ShareHost()
+  host.isHolding = true
+  for (const memberId of ['a', 'b']) host.beat(memberId, 0)
+  host.release()
+  assert.deepEqual(host.answer(), ['initialize 0@-1 1@-1'])
+})
+
 test('a share group is deleted only after its state', () => {
   const host = new ShareHost()
   host.beat('a', 0)

@@ -24,25 +24,35 @@ export function uninitializedPartitions(scope: Scope, group: ShareGroup, subscri
     if (topic === undefined) continue
     const topicId = topic.id
     const initialized = group.statePartitions.initialized.get(topicId)
-    if (initialized?.size === topic.partitionCount) continue
-    const initializing = group.statePartitions.initializing.get(topicId)
-    const waitedMs = scope.decision.nowMs - (group.initializingSinceMs.get(topicId) ?? -Infinity)
+    if (initialized?.size === topic.partitionCount || isInitializing(scope, group, topicId)) continue
+    // A partition that was added to a known topic starts at 0, so that its first records are not skipped.
+    const startOffset = initialized === undefined ? NO_START_OFFSET : 0
     for (let partition = 0; partition < topic.partitionCount; partition++) {
-      const isRetry = initializing?.has(partition) === true
-      if (initialized?.has(partition) === true || (isRetry && waitedMs < scope.settings.share.initializeRetryIntervalMs)) continue
-      // A partition that was added to a known topic starts at 0, so that its first records are not skipped.
-      const isAdded = initialized !== undefined || (initializing !== undefined && !isRetry)
-      starts.push({ topicId, partition, startOffset: isAdded ? 0 : NO_START_OFFSET })
+      if (initialized?.has(partition) !== true) starts.push({ topicId, partition, startOffset })
     }
   }
   return starts
 }
 
 /** The record that must be committed before `initializeState`. */
-export function initializingRecord({ decision, topics }: Scope, group: ShareGroup, starts: readonly SharePartitionStart[]): GroupRecord {
-  for (const { topicId } of starts) group.initializingSinceMs.set(topicId, decision.nowMs)
+export function initializingRecord({ topics }: Scope, group: ShareGroup, starts: readonly SharePartitionStart[]): GroupRecord {
   const initializing = changed(group.statePartitions.initializing, 'add', starts)
   return statePartitionsRecord(group, topics, { initializing, deleting: group.statePartitions.deleting.difference(initializing) })
+}
+
+/** Several heartbeats may have found the same partitions before the first record was committed. Only the first one initializes them. */
+export function initializeOnce(scope: Scope, groupId: string, starts: readonly SharePartitionStart[]): void {
+  const group = scope.groups.share(groupId)
+  if (group === undefined) return
+  const { initializing } = group.statePartitions
+  const due = starts.filter(
+    ({ topicId, partition }) => initializing.get(topicId)?.has(partition) === true && !isInitializing(scope, group, topicId),
+  )
+  if (due.length > 0) initializeState(scope, groupId, due, () => {})
+}
+
+function isInitializing({ decision, settings }: Scope, group: ShareGroup, topicId: string): boolean {
+  return decision.nowMs - (group.initializingSinceMs.get(topicId) ?? -Infinity) < settings.share.initializeRetryIntervalMs
 }
 
 /** Gives share partitions a new state with the group epoch as state epoch, and records them as initialized if all have succeeded. */

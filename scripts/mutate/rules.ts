@@ -331,6 +331,26 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'classic/classic-group.ts', code: 'if (count <= bestCount) continue', broken: 'if (count < bestCount) continue' }],
     },
   ],
+  share: [
+    { line: 'Nothing here reads a clock', heldBy: NO_CLOCK },
+    {
+      line: 'one holder at a time',
+      faults: [{ file: 'partition/acknowledgements.ts', code: 'span.memberId !== memberId', broken: 'false' }],
+    },
+    {
+      line: 'passes only complete records',
+      faults: [{ file: 'partition/in-flight-records.ts', code: '!isComplete(span)', broken: 'span.deliveryState === AVAILABLE' }],
+    },
+    {
+      line: 'reached the delivery count limit',
+      faults: [{ file: 'partition/share-partition.ts', code: 'span.deliveryCount < this', broken: 'span.deliveryCount <= this' }],
+    },
+    {
+      line: 'A former leader cannot write',
+      faults: [{ file: 'coordinator/shard.ts', code: 'value.leaderEpoch = leaderEpoch', broken: 'value.leaderEpoch = 0' }],
+    },
+    { line: 'Pruning keeps', faults: [{ file: 'coordinator/shard.ts', code: 'Math.min(least', broken: 'Math.max(least' }] },
+  ],
   txn: [
     { line: 'A shard reads no clock', heldBy: NO_CLOCK },
     {

@@ -39,7 +39,7 @@ export class AutoTopicCreation {
   }
 
   /** As `create`, for topics with sizes and configurations of their own. */
-  createAs(topics: CreateTopicsRequest['topics'], caller: ReturnType<typeof ownCaller>): void {
+  createAs(topics: CreateTopicsRequest['topics'], caller = ownCaller(API_VERSION)): void {
     const fresh = topics.filter(({ name }) => !this.#inFlight.has(name))
     if (fresh.length === 0) return
     if (fresh.length > MOST_TOPICS) {
@@ -83,6 +83,7 @@ export class AutoTopicCreation {
         { name: 'cleanup.policy', value: policy },
         { name: 'segment.bytes', value: String(config.get(segmentKey)) },
         ...(name === '__transaction_state' ? transactionConfigs(config.get('transaction.state.log.min.isr')) : PRODUCER_COMPRESSION),
+        ...(name === '__share_group_state' ? shareStateConfigs(config.get('share.coordinator.state.topic.min.isr')) : []),
       ],
     }
   }
@@ -95,6 +96,14 @@ function transactionConfigs(minInSyncReplicas: number): { readonly name: string;
     { name: 'compression.type', value: 'uncompressed' },
     { name: 'min.insync.replicas', value: String(minInSyncReplicas) },
     { name: 'unclean.leader.election.enable', value: 'false' },
+  ]
+}
+
+/** The share coordinator prunes its log itself. */
+function shareStateConfigs(minInSyncReplicas: number): { readonly name: string; readonly value: string }[] {
+  return [
+    { name: 'min.insync.replicas', value: String(minInSyncReplicas) },
+    { name: 'retention.ms', value: '-1' },
   ]
 }
 

@@ -20,6 +20,7 @@ import type { ProducerIds } from './producer-ids.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { PendingFailovers } from './replication/pending-failovers.ts'
 import type { SchemaValidation } from './schema-validation/schema-validation.ts'
+import type { ShareGroups } from './share/share-groups.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { BrokerTopicMeters } from './topic-meters.ts'
 import type { AutoTopicCreation } from './auto-topic-creation.ts'
@@ -44,6 +45,7 @@ export interface BrokerParts {
   readonly fetchSessions: FetchSessionCache
   readonly waitingFetches: WaitingFetches
   readonly groups: GroupCoordinator
+  readonly shares: ShareGroups
   /** Writes transaction markers to partitions of this node. */
   readonly markers: MarkerWriter
   readonly transactions: TransactionCoordinator

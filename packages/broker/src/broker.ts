@@ -2,7 +2,7 @@ import { securityProtocolId } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { adviceOn, LongWork } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
-import { configKey, emptyImage, randomUuid, ResourceType, supportedFeatures } from '@samsa/metadata'
+import { emptyImage, randomUuid, supportedFeatures } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
@@ -15,6 +15,7 @@ import { NodeSasl } from './authentication/node-sasl.ts'
 import { registeredFeatures } from './authorization/token-groups.ts'
 import { AutoTopicCreation } from './auto-topic-creation.ts'
 import { AwakeClock } from './awake-clock.ts'
+import { applyBrokerConfigs } from './broker-configs.ts'
 import { addBrokerGauges } from './broker-gauges.ts'
 import type { BrokerParts } from './broker-parts.ts'
 import { BrokerServers } from './broker-servers.ts'
@@ -57,6 +58,7 @@ import { reportStrayPartitions } from './partitions/stray-partitions.ts'
 import { TransactionVerification } from './partitions/transaction-verification.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { Replication } from './replication/replication.ts'
+import { ShareGroups } from './share/share-groups.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
 import type { NodeTls } from './tls/node-tls.ts'
 import { BrokerTopicMeters } from './topic-meters.ts'
@@ -90,6 +92,9 @@ const CUSTOMARY_LOGGERS = [
   'kafka.authorizer.logger',
 ]
 
+type SharingPart = 'shares' | 'longWork' | 'autoTopicCreation'
+type LoadedPart = 'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'
+
 /** Receives every new image, in the order of the log. */
 type MetadataFollower = (delta: MetadataDelta, image: MetadataImage) => void
 
@@ -117,6 +122,7 @@ export class Broker implements MetadataPublisher {
   #probes: BrokerProbes | undefined
   #lifecycle: BrokerLifecycle | undefined
   #replication: Replication | undefined
+  #shares: ShareGroups | undefined
   #isServing = false
   #hasFailed = false
   #followers: readonly MetadataFollower[] = []
@@ -133,6 +139,7 @@ export class Broker implements MetadataPublisher {
     this.#waitingFetches = new WaitingFetches(world.clock, this.#turn)
     const closed = (connection: ServerConnection): void => {
       this.#waitingFetches.drop(connection)
+      this.#shares?.sessions.connectionClosed(connection)
       this.#probes?.closed(connection)
     }
     this.sasl = new NodeSasl({ ...options, image: () => this.#metadata.image })
@@ -261,7 +268,7 @@ export class Broker implements MetadataPublisher {
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
     this.#turn.run(() => {
       this.#metadata.replace(image)
-      this.#applyBrokerConfigs(delta, image)
+      applyBrokerConfigs(this.#options.config, this.#log, delta, image)
       for (const follow of this.#followers) follow(delta, image)
       const waiters = this.#imageWaiters
       this.#imageWaiters = waiters.filter((waiter) => !waiter.holds(image))
@@ -367,8 +374,10 @@ export class Broker implements MetadataPublisher {
     reportStrayPartitions(world.disk, store, replicaLog, registry)
     // This stops the servers after the coordinators have answered their pending requests, and before the replicas stop.
     this.#owned.add(() => this.#servers.stopBroker(STOP_GRACE_MS))
+    const sharing = this.#makeShareGroups(channels.forwarding)
+    const { shares } = sharing
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
-    const groups = new GroupCoordinator({ turns: turnParts.turns, ...shared, clock: this.#awake, log: groupLog })
+    const groups = new GroupCoordinator({ turns, shareStates: shares.states, ...shared, clock: this.#awake, log: groupLog })
     this.#owned.add(() => this.#turn.run(() => groups.stop()))
     const markers = new MarkerWriter({ turnParts, log: replicaLog, partitions: this.#partitions, groups })
     const producerIds = new ProducerIds(channels.forwarding, nodeId, brokerEpoch)
@@ -387,6 +396,7 @@ export class Broker implements MetadataPublisher {
     this.#owned.add(() => this.#waitingFetches.completeAll())
     this.#turn.run(() => {
       applier.applyImage(this.#metadata.image)
+      shares.metadataApplied(undefined)
       groups.metadataApplied(undefined)
       transactions.metadataApplied(undefined)
       this.#followers = [
@@ -394,6 +404,7 @@ export class Broker implements MetadataPublisher {
         (delta, image) => replication.metadataApplied(delta, image),
         (delta, image) => lifecycle.metadataApplied(delta, image),
         () => assignments.metadataApplied(),
+        (delta) => shares.metadataApplied(delta),
         (delta) => groups.metadataApplied(delta),
         (delta) => transactions.metadataApplied(delta),
       ]
@@ -405,7 +416,16 @@ export class Broker implements MetadataPublisher {
     const cleaner = startCleaner({ clock: world.clock, store, config, logging, registry })
     if (cleaner !== undefined) this.#owned.own(cleaner)
     const replicaParts = { store, logMoves: moves, failovers: replication.failovers, markers }
-    return this.#partsWith({ ...replicaParts, clusterId, controller: channels.forwarding, groups, transactions, producerIds })
+    return this.#partsWith({ ...replicaParts, ...sharing, clusterId, controller: channels.forwarding, groups, transactions, producerIds })
+  }
+
+  #makeShareGroups(controller: ControllerChannel): Pick<BrokerParts, SharingPart> {
+    const { world, logging, config } = this.#options
+    const autoTopicCreation = new AutoTopicCreation(config, controller, logging.logger('broker.auto-topic-creation'))
+    const parts = { autoTopicCreation, longWork: new LongWork(world.compute), turn: this.#turn, partitions: this.#partitions }
+    const log = logging.logger('kafka.server.share.SharePartitionManager')
+    this.#shares = this.#owned.own(new ShareGroups({ ...this.#options, ...this.#betweenBrokers, ...parts, log }))
+    return { ...parts, shares: this.#shares }
   }
 
   #replicate(turnParts: TurnParts & { readonly world: World }, channels: ControllerChannels, brokerEpoch: () => number): Replication {
@@ -423,12 +443,7 @@ export class Broker implements MetadataPublisher {
     return { link, nodeId, metadata: this.#metadata, listenerName, requestTimeoutMs: config.static.get('request.timeout.ms') }
   }
 
-  #partsWith(
-    made: Pick<
-      BrokerParts,
-      'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'
-    >,
-  ): BrokerParts {
+  #partsWith(made: Pick<BrokerParts, LoadedPart | SharingPart>): BrokerParts {
     const { world, logging, registry, config, turns } = this.#options
     const { random } = world
     const turn = this.#turn
@@ -449,7 +464,6 @@ export class Broker implements MetadataPublisher {
       registry,
       config,
       metadata: this.#metadata,
-      longWork: new LongWork(world.compute),
       schemaValidation: this.#owned.own(new SchemaValidation({ ...this.#options, log: this.#log })),
       partitions: this.#partitions,
       fetchSessions: new FetchSessionCache(
@@ -460,7 +474,6 @@ export class Broker implements MetadataPublisher {
       waitingFetches: this.#waitingFetches,
       verification: new TransactionVerification({ clock: world.clock, turn, config, registry, transactions }),
       topicMeters: this.#topicMeters,
-      autoTopicCreation: new AutoTopicCreation(config, made.controller, logging.logger('broker.auto-topic-creation')),
       telemetry: new ClientTelemetry(world, config, () => this.#metadata.image),
       supportedFeatures: supportedFeatures(config.static.get('unstable.feature.versions.enable')),
       recordBuffers: new RecordBuffers(this.#pool, { turns, turn, world }),
@@ -469,17 +482,6 @@ export class Broker implements MetadataPublisher {
       authorization: this.#options.authorization,
       quotas: this.#options.quotas,
     }
-  }
-
-  /** Applies the dynamic configuration of this broker and of the cluster (KIP-226). */
-  #applyBrokerConfigs(delta: MetadataDelta, image: MetadataImage): void {
-    const { config } = this.#options
-    const own = configKey({ type: ResourceType.BROKER, name: String(config.static.nodeId) })
-    const all = configKey({ type: ResourceType.BROKER, name: '' })
-    const ignored: string[] = []
-    if (delta.changedConfigs.has(all)) ignored.push(...config.setDefaultConfigs(image.configs.get(all)?.values ?? new Map()))
-    if (delta.changedConfigs.has(own)) ignored.push(...config.setBrokerConfigs(image.configs.get(own)?.values ?? new Map()))
-    for (const problem of ignored) this.#log.error('dynamic configuration ignored', { problem })
   }
 
   #fatal(error: Error): void {

@@ -4,8 +4,6 @@ import type { KeyDescription, Pending } from './key.ts'
 export type Effect = 'live' | 'restart' | `none yet: ${string}`
 
 const reasons: Readonly<Record<Pending, string>> = {
-  'share groups': 'share groups are not supported',
-  'streams groups': 'streams groups are not supported',
   quotas: 'quotas are stored but not enforced',
   'tiered storage': 'tiered storage is not supported',
   'client telemetry': 'client telemetry is not supported',

@@ -47,6 +47,8 @@ export interface ReadOptions {
   readonly minOneMessage: boolean
   /** A long read may leave out the batch that `maxBytes` cuts off. Readers discard it and fetch it again. */
   readonly mayEndEarly?: boolean
+  /** The read ends with the first batch that reaches this offset. */
+  readonly lastOffset?: number | undefined
 }
 
 export interface AbortedTransaction {

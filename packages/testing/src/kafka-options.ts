@@ -85,6 +85,7 @@ function defaults({ brokers = 1 }: KafkaOptions): Settings {
     'share.coordinator.state.topic.num.partitions': 4,
     'share.coordinator.state.topic.replication.factor': replicas,
     'share.coordinator.state.topic.min.isr': minIsr,
+    'group.share.assignment.interval.ms': 0,
     'group.initial.rebalance.delay.ms': 0,
     ...(brokers === 1
       ? // A debugger may stop the process for a long time.

@@ -19,6 +19,8 @@ import { consumerGroupSettings, shareGroupSettings, streamsGroupSettings } from 
 import { groupTopics } from './group-topics.ts'
 import { HostedShards } from './hosted-shards.ts'
 import { LoadTimes } from './load-times.ts'
+import { askShareCoordinators } from '../share/group-state.ts'
+import type { StateClient } from '../share/state-client.ts'
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
@@ -34,6 +36,7 @@ export interface GroupCoordinatorOptions {
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
+  readonly shareStates: StateClient
 }
 
 type Question = (shard: GroupShard, nowMs: number) => readonly Effect[]
@@ -118,7 +121,7 @@ export class GroupCoordinator {
   }
 
   #host(partition: Partition): HostedGroupShard {
-    const { clock, log, turn, config, metadata } = this.#options
+    const { clock, log, turn, turns, config, metadata, shareStates } = this.#options
     const settings = {
       ...settingsOf(config.current),
       consumer: consumerGroupSettings(config, metadata),
@@ -137,7 +140,7 @@ export class GroupCoordinator {
       commitTimeoutMs: config.current.get('offsets.commit.timeout.ms'),
       subject: 'groups',
       count: () => shard.groups.size,
-      outside: () => {},
+      outside: (request, perform) => askShareCoordinators({ turn, turns, world: { clock } }, shareStates, request, perform),
       loaded: (durationMs) => this.loadTimes.add(durationMs),
     })
   }

@@ -4,7 +4,10 @@ import { MemoryBudget } from '@samsa/wire'
 import type { BufferPool, MemoryHolder, ServerConnection } from '@samsa/wire'
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
-import type { PartitionRead } from './partition-read.ts'
+
+interface Read {
+  readonly slice: RecordsSlice | undefined
+}
 
 /**
  * Receives the records of each read; undefined if there are none or the disk failed. If `files` contains an array, that array has only the
@@ -75,7 +78,7 @@ export class RecordBuffers {
    * Calls `done` in this turn if all records are in the page cache, later if they must be read or memory is short, and not at all if the
    * connection was closed. `sendsFiles` returns whether file ranges can be sent to the peer.
    */
-  fill(peer: ServerConnection, reads: readonly PartitionRead[], sendsFiles: () => boolean, done: FilledRecords): void {
+  fill(peer: ServerConnection, reads: readonly Read[], sendsFiles: () => boolean, done: FilledRecords): void {
     let heldBytes = 0
     let fileBytes = 0
     for (const { slice } of reads) {
@@ -162,7 +165,7 @@ class Filling {
     this.#done = done
   }
 
-  *steps(reads: readonly PartitionRead[]): Generator<void, void> {
+  *steps(reads: readonly Read[]): Generator<void, void> {
     for (const { slice } of reads) {
       this.add(slice)
       yield

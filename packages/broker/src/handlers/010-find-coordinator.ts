@@ -1,4 +1,3 @@
-import { partitionForId } from '@samsa/coordinator'
 import { errors, FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
 import type { Input, KafkaError } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
@@ -10,6 +9,7 @@ import { OFFSETS_TOPIC } from '../coordinator/group-coordinator.ts'
 import { TRANSACTIONS_TOPIC } from '../coordinator/transaction-coordinator.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
 import type { NodeAddress } from '../metadata-view.ts'
+import { SHARE_STATE_TOPIC } from '../share/share-coordinator.ts'
 
 const GROUP = 0
 const TRANSACTION = 1
@@ -17,7 +17,6 @@ const SHARE = 2
 
 const BATCH_VERSION = 4
 const SHARE_VERSION = 6
-const SHARE_STATE_TOPIC = '__share_group_state'
 /** Group id, topic id and partition (KIP-932). */
 const SHARE_KEY = /^.+:[\w-]{22}:-?\d+$/
 const NO_NODE = { nodeId: -1, host: '', port: -1 }
@@ -84,8 +83,8 @@ function coordinatorOf(
     parts.autoTopicCreation.create([name])
     return errors.COORDINATOR_NOT_AVAILABLE
   }
-  const coordinator = keyType === GROUP ? parts.groups : parts.transactions
-  const partition = keyType === SHARE ? partitionForId(key, topic.partitions.length) : coordinator.partitionOf(key)
+  const coordinator = keyType === GROUP ? parts.groups : keyType === TRANSACTION ? parts.transactions : parts.shares.coordinator
+  const partition = coordinator.partitionOf(key)
   const leader = topic.partitions[partition]?.leader ?? -1
   return parts.metadata.address(leader, call.listenerName) ?? errors.COORDINATOR_NOT_AVAILABLE
 }

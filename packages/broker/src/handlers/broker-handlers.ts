@@ -24,6 +24,7 @@ import { describeTopicPartitions } from './075-describe-topic-partitions.ts'
 import { coordinatorHandlers } from './coordinators.ts'
 import { forwardedHandlers } from './forwarded.ts'
 import { saslHandlers } from './sasl.ts'
+import { shareHandlers } from './share-handlers.ts'
 
 const own: readonly ApiHandler<BrokerParts>[] = [
   produce,
@@ -64,5 +65,6 @@ export const brokerHandlers: readonly ApiHandler<BrokerParts>[] = [
   ...own,
   ...saslHandlers<BrokerParts>(),
   ...coordinatorHandlers,
+  ...shareHandlers,
   ...forwardedHandlers,
 ].sort((a, b) => a.apiKey - b.apiKey)

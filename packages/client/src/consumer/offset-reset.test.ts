@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseDurationMs, parseResetStrategy } from './offset-reset.ts'
+import { parseDurationMs } from '@samsa/stdx'
+import { parseResetStrategy } from './offset-reset.ts'
 
 test('durations are parsed as in Java', () => {
   const read = (text: string): number | undefined => parseDurationMs(text)

@@ -128,7 +128,6 @@ export const groupCoordinatorKeys = {
   ),
   'group.share.session.timeout.ms': int(45000, 'MEDIUM', 'Milliseconds without a heartbeat after which a member leaves a share group.', {
     valid: atLeast(1),
-    pending: 'share groups',
   }),
   'group.share.min.session.timeout.ms': int(
     45000,
@@ -136,7 +135,6 @@ export const groupCoordinatorKeys = {
     'Shortest session timeout in milliseconds that can be configured for a share group.',
     {
       valid: atLeast(1),
-      pending: 'share groups',
     },
   ),
   'group.share.max.session.timeout.ms': int(
@@ -145,51 +143,48 @@ export const groupCoordinatorKeys = {
     'Longest session timeout in milliseconds that can be configured for a share group.',
     {
       valid: atLeast(1),
-      pending: 'share groups',
     },
   ),
   'group.share.heartbeat.interval.ms': int(
     5000,
     'MEDIUM',
     'Interval in milliseconds between the heartbeats of the members of a share group.',
-    { valid: atLeast(1), pending: 'share groups' },
+    { valid: atLeast(1) },
   ),
   'group.share.min.heartbeat.interval.ms': int(
     5000,
     'MEDIUM',
     'Shortest heartbeat interval in milliseconds that can be configured for a share group.',
-    { valid: atLeast(1), pending: 'share groups' },
+    { valid: atLeast(1) },
   ),
   'group.share.max.heartbeat.interval.ms': int(
     15000,
     'MEDIUM',
     'Longest heartbeat interval in milliseconds that can be configured for a share group.',
-    { valid: atLeast(1), pending: 'share groups' },
+    { valid: atLeast(1) },
   ),
   'group.share.max.size': int(200, 'MEDIUM', 'Maximum number of members of a share group.', {
     valid: between(1, 1000),
-    pending: 'share groups',
   }),
   'group.share.assignors': list(['simple'], 'MEDIUM', 'The one assignor of share groups, by name or class.', {
     valid: listOf({ empty: false }),
-    pending: 'share groups',
+    pending: 'Java plugins',
   }),
   'group.share.assignment.interval.ms': int(1000, 'MEDIUM', 'Shortest time in milliseconds between two new assignments of a share group.', {
     valid: atLeast(0),
     update: 'cluster-wide',
-    pending: 'share groups',
   }),
   'group.share.min.assignment.interval.ms': int(
     0,
     'MEDIUM',
     'Lowest assignment interval in milliseconds that can be configured for a share group.',
-    { valid: atLeast(0), pending: 'share groups' },
+    { valid: atLeast(0) },
   ),
   'group.share.max.assignment.interval.ms': int(
     15000,
     'MEDIUM',
     'Highest assignment interval in milliseconds that can be configured for a share group.',
-    { valid: atLeast(0), pending: 'share groups' },
+    { valid: atLeast(0) },
   ),
   'group.share.assignor.offload.enable': boolean(
     true,
@@ -197,7 +192,7 @@ export const groupCoordinatorKeys = {
     'Whether new assignments of share groups are computed in another thread.',
     {
       update: 'cluster-wide',
-      pending: 'share groups',
+      pending: 'Java threads',
       internal: true,
     },
   ),
@@ -205,37 +200,34 @@ export const groupCoordinatorKeys = {
     'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
     'MEDIUM',
     'Class that writes rejected records of share groups to their dead-letter topics.',
-    { pending: 'share groups', internal: true },
+    { pending: 'Java plugins', internal: true },
   ),
   'errors.deadletterqueue.auto.create.topics.enable': boolean(
     false,
     'MEDIUM',
     'Whether the broker creates the dead-letter topic of a share group that does not exist yet.',
-    { update: 'cluster-wide', pending: 'share groups' },
+    { update: 'cluster-wide' },
   ),
   'errors.deadletterqueue.topic.name.prefix': string(
     'dlq.',
     'MEDIUM',
     'Required prefix for the names of the dead-letter topics of share groups; empty allows any name.',
-    { update: 'cluster-wide', pending: 'share groups' },
+    { update: 'cluster-wide' },
   ),
   'group.share.initialize.retry.interval.ms': int(
     30000,
     'LOW',
     'Milliseconds before the coordinator tries again to initialise a share-partition.',
-    { valid: atLeast(1), pending: 'share groups', internal: true },
+    { valid: atLeast(1), internal: true },
   ),
   'group.share.delivery.count.limit': int(5, 'MEDIUM', 'How often a record is delivered to a share group before it is rejected.', {
     valid: between(2, 10),
-    pending: 'share groups',
   }),
   'group.share.min.delivery.count.limit': int(2, 'MEDIUM', 'Lowest limit of deliveries that can be configured for a share group.', {
     valid: between(2, 5),
-    pending: 'share groups',
   }),
   'group.share.max.delivery.count.limit': int(10, 'MEDIUM', 'Highest limit of deliveries that can be configured for a share group.', {
     valid: between(5, 25),
-    pending: 'share groups',
   }),
   'group.share.partition.max.record.locks': int(
     2000,
@@ -243,48 +235,46 @@ export const groupCoordinatorKeys = {
     'Maximum number of records of one share-partition that consumers may lock at a time.',
     {
       valid: between(100, 10000),
-      pending: 'share groups',
     },
   ),
   'group.share.min.partition.max.record.locks': int(
     100,
     'MEDIUM',
     'Lowest number of locked records that can be configured for a share group.',
-    { valid: between(100, 2000), pending: 'share groups' },
+    { valid: between(100, 2000) },
   ),
   'group.share.max.partition.max.record.locks': int(
     4000,
     'MEDIUM',
     'Highest number of locked records that can be configured for a share group.',
-    { valid: between(2000, 10000), pending: 'share groups' },
+    { valid: between(2000, 10000) },
   ),
   'group.share.record.lock.duration.ms': int(
     30000,
     'MEDIUM',
     'Duration in milliseconds for which a consumer of a share group locks a record.',
-    { valid: between(1000, 3600000), pending: 'share groups' },
+    { valid: between(1000, 3600000) },
   ),
   'group.share.min.record.lock.duration.ms': int(
     15000,
     'MEDIUM',
     'Shortest lock duration in milliseconds that can be configured for a share group.',
-    { valid: between(1000, 30000), pending: 'share groups' },
+    { valid: between(1000, 30000) },
   ),
   'group.share.max.record.lock.duration.ms': int(
     60000,
     'MEDIUM',
     'Longest lock duration in milliseconds that can be configured for a share group.',
-    { valid: between(30000, 3600000), pending: 'share groups' },
+    { valid: between(30000, 3600000) },
   ),
   'group.share.max.share.sessions': int(2000, 'MEDIUM', 'Share sessions this broker keeps at a time.', {
     valid: atLeast(1),
-    pending: 'share groups',
   }),
   'group.share.persister.class.name': string(
     'org.apache.kafka.server.share.persister.DefaultStatePersister',
     'MEDIUM',
     'Class that stores the state of share groups.',
-    { pending: 'share groups', internal: true },
+    { pending: 'Java plugins', internal: true },
   ),
   'group.streams.session.timeout.ms': int(
     45000,

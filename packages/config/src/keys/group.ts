@@ -31,41 +31,36 @@ export const groupKeys = {
     false,
     'MEDIUM',
     'Whether records in the dead-letter topic of the share group contain the original key and value.',
-    { pending: 'share groups' },
   ),
   'errors.deadletterqueue.topic.name': string(
     '',
     'MEDIUM',
     'Topic for records that the share group rejects or cannot deliver; empty = none. It must not start with `__`.',
-    { pending: 'share groups' },
   ),
   'share.assignor.offload.enable': boolean(true, 'MEDIUM', 'Whether new assignments of the share group are computed in another thread.', {
-    pending: 'share groups',
+    pending: 'Java threads',
     internal: true,
   }),
   'share.assignment.interval.ms': int(1000, 'MEDIUM', 'Shortest time in milliseconds between two new assignments of the share group.', {
     valid: atLeast(0),
-    pending: 'share groups',
   }),
   'share.auto.offset.reset': string(
     'latest',
     'MEDIUM',
     'The position at which a new share group starts: `earliest`, `latest`, or a duration before now with `by_duration:`.',
-    { valid: shareOffsetReset, pending: 'share groups' },
+    { valid: shareOffsetReset },
   ),
   'share.delivery.count.limit': int(5, 'MEDIUM', 'How often a record is delivered to the share group before it is rejected.', {
     valid: atLeast(2),
-    pending: 'share groups',
   }),
   'share.heartbeat.interval.ms': int(5000, 'MEDIUM', 'Interval in milliseconds between the heartbeats of the members of the share group.', {
     valid: atLeast(1),
-    pending: 'share groups',
   }),
   'share.isolation.level': string(
     'read_uncommitted',
     'MEDIUM',
     'Whether the share group reads records of open and aborted transactions (`read_uncommitted`) or not (`read_committed`).',
-    { valid: oneOf('read_committed', 'read_uncommitted'), pending: 'share groups' },
+    { valid: oneOf('read_committed', 'read_uncommitted') },
   ),
   'share.partition.max.record.locks': int(
     2000,
@@ -73,21 +68,17 @@ export const groupKeys = {
     'Maximum number of records of one share-partition that consumers may lock at a time.',
     {
       valid: atLeast(100),
-      pending: 'share groups',
     },
   ),
   'share.record.lock.duration.ms': int(
     30000,
     'MEDIUM',
     'Duration in milliseconds for which a consumer of the share group locks a record.',
-    { valid: atLeast(1000), pending: 'share groups' },
+    { valid: atLeast(1000) },
   ),
-  'share.renew.acknowledge.enable': boolean(true, 'MEDIUM', 'Whether a consumer of the share group may renew the lock of a record.', {
-    pending: 'share groups',
-  }),
+  'share.renew.acknowledge.enable': boolean(true, 'MEDIUM', 'Whether a consumer of the share group may renew the lock of a record.'),
   'share.session.timeout.ms': int(45000, 'MEDIUM', 'Milliseconds without a heartbeat after which a member leaves the share group.', {
     valid: atLeast(1),
-    pending: 'share groups',
   }),
   'streams.acceptable.recovery.lag': long(
     10000,

@@ -32,7 +32,6 @@ export const topicKeys = {
     false,
     'MEDIUM',
     'Whether share groups may use this topic for records that they reject or cannot deliver.',
-    { pending: 'share groups' },
   ),
   'file.delete.delay.ms': long(60000, 'MEDIUM', 'Milliseconds between the renaming of a deleted segment and the removal of its file.', {
     valid: atLeast(0),

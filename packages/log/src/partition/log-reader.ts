@@ -28,7 +28,7 @@ export function locate(
   offset: number,
   bound: number,
   maxBytes: number,
-  { minOneMessage, mayEndEarly }: ReadOptions,
+  { minOneMessage, mayEndEarly, lastOffset }: ReadOptions,
   onFailed: (error: DiskError) => void,
 ): LocatedRecords | undefined {
   const { segments } = log
@@ -42,7 +42,9 @@ export function locate(
       // Compaction may have left nothing at or above the offset here.
       continue
     }
-    const available = log.boundPosition(segment, index, bound) - position
+    const last = lastOffset === undefined || lastOffset + 1 >= bound ? undefined : segment.find(Math.max(offset, lastOffset))
+    const available =
+      Math.min(log.boundPosition(segment, index, bound), last === undefined ? Infinity : last.position + last.sizeBytes) - position
     if (available <= 0) return NOTHING
     let length = Math.min(available, maxBytes)
     const cutAt = mayEndEarly && length < available && length >= LONG_READ_BYTES ? segment.startOfBatchAt(position + length) : -1

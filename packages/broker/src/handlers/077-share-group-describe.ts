@@ -1,0 +1,22 @@
+import { ShareGroupDescribeRequest, ShareGroupDescribeResponse } from '@samsa/protocol'
+import type { DescribedShareGroup } from '@samsa/group'
+import { apiHandler } from '../api-handler.ts'
+import { eachOf } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { describeEachGroup } from './group-descriptions.ts'
+
+/** 1 KIP-932 */
+export const shareGroupDescribe = apiHandler<BrokerParts, typeof ShareGroupDescribeRequest, typeof ShareGroupDescribeResponse>({
+  request: ShareGroupDescribeRequest,
+  response: ShareGroupDescribeResponse,
+  needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
+  handle: (parts, request, call) =>
+    describeEachGroup<DescribedShareGroup>(parts, request, call, {
+      isEnabled: parts.shares.isEnabled,
+      describe: (shard, nowMs, groupIds, to) => shard.describeShareGroups(nowMs, groupIds, to),
+      topicsOf: ({ members = [] }) =>
+        members.flatMap((member) => member.assignment?.topicPartitions ?? []).map(({ topicName = '' }) => topicName),
+      hiddenMessage: 'The group has described topic(s) that the client is not authorized to describe.',
+      reply: (groups) => call.reply({ groups }),
+    }),
+})

@@ -1,0 +1,84 @@
+import { ShareFetchRequest, ShareFetchResponse } from '@samsa/protocol'
+import { handleInTurns } from '../answer-in-turns.ts'
+import { apiHandler, LATER } from '../api-handler.ts'
+import { eachOf, one } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { code } from '../error-codes.ts'
+import type { Call } from '../call.ts'
+import { ShareFetch } from '../share/share-fetch.ts'
+import type { FetchResult } from '../share/share-fetch.ts'
+import { acknowledge, isMemberId, keyOf, shareResponse } from '../share/share-requests.ts'
+import type { PartitionResult } from '../share/share-requests.ts'
+import { FINAL_EPOCH, FIRST_EPOCH } from '../share/share-sessions.ts'
+import type { ShareSession } from '../share/share-sessions.ts'
+
+const NO_RECORDS = new Uint8Array(0)
+const MAX_REFUSAL_DELAY_MS = 5000
+
+/** 1 KIP-932 · 2 acquire mode (KIP-1206), renewal of locks (KIP-1222) */
+export const shareFetch = apiHandler<BrokerParts, typeof ShareFetchRequest, typeof ShareFetchResponse>({
+  request: ShareFetchRequest,
+  response: ShareFetchResponse,
+  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
+  inPlace: true,
+  handle(parts, request, call) {
+    const { sessions, isEnabled } = parts.shares
+    const { groupId, memberId, shareSessionEpoch: epoch, maxWaitMs, minBytes, maxBytes, maxRecords } = request
+    if (!isEnabled) return { errorCode: code.UNSUPPORTED_VERSION }
+    const hasAcknowledgements = request.topics.some(({ partitions }) => partitions.some((each) => each.acknowledgementBatches.length > 0))
+    const fetchesWhileRenewing = request.isRenewAck && [maxWaitMs, minBytes, maxBytes, maxRecords].some((limit) => limit !== 0)
+    if (groupId === null || !isMemberId(memberId) || fetchesWhileRenewing || (epoch === FIRST_EPOCH && hasAcknowledgements)) {
+      return { errorCode: code.INVALID_REQUEST }
+    }
+    const session = epoch === FIRST_EPOCH ? sessions.open(groupId, memberId, call.connection) : sessions.resume(groupId, memberId, epoch)
+    if (typeof session !== 'number') return handleInTurns(parts, call, serve(parts, call, session, request, hasAcknowledgements))
+    if (session !== code.SHARE_SESSION_LIMIT_REACHED) return { errorCode: session }
+    // Clients repeat this request at once.
+    parts.world.clock.after(Math.max(0, Math.min(maxWaitMs, MAX_REFUSAL_DELAY_MS)), () => call.reply({ errorCode: session }))
+    return LATER
+  },
+})
+
+function* serve(
+  parts: BrokerParts,
+  call: Call<typeof ShareFetchResponse>,
+  session: ShareSession,
+  request: ShareFetchRequest,
+  hasAcknowledgements: boolean,
+): Generator<void, void> {
+  const isFinal = request.shareSessionEpoch === FINAL_EPOCH
+  // Acknowledgements come first, because they make room for more locks.
+  const fetch = (acknowledged: readonly PartitionResult[]): void => {
+    const reply = (results: Map<string, FetchResult>, release?: () => void): void => {
+      for (const each of acknowledged) {
+        const { topicId, partitionIndex, errorCode: acknowledgeErrorCode, errorMessage: acknowledgeErrorMessage } = each
+        const result = { topicId, partitionIndex, errorCode: 0, acknowledgeErrorCode, acknowledgeErrorMessage, ...results.get(keyOf(each)) }
+        results.set(keyOf(each), result)
+      }
+      const withRecords = Array.from(results.values(), (each) => (each.records === undefined ? { ...each, records: NO_RECORDS } : each))
+      call.reply(shareResponse(parts, call, session, withRecords), release)
+    }
+    if (isFinal) parts.shares.sessions.close(session)
+    if (isFinal || request.isRenewAck) reply(new Map())
+    else handleInTurns(parts, call, new ShareFetch(parts, call, session, request, reply).start())
+  }
+  yield* updatePartitions(session, request)
+  if (hasAcknowledgements) yield* acknowledge(parts, call, session, request, fetch)
+  else fetch([])
+}
+
+function* updatePartitions({ partitions }: ShareSession, request: ShareFetchRequest): Generator<void, void> {
+  for (const topic of request.topics) {
+    for (const { partitionIndex } of topic.partitions) {
+      const target = { topicId: topic.topicId, partitionIndex, mustReport: true }
+      if (!partitions.has(keyOf(target))) partitions.set(keyOf(target), target)
+      yield
+    }
+  }
+  for (const topic of request.forgottenTopicsData) {
+    for (const partitionIndex of topic.partitions) {
+      partitions.delete(keyOf({ topicId: topic.topicId, partitionIndex }))
+      yield
+    }
+  }
+}

@@ -1,0 +1,29 @@
+import { ShareAcknowledgeRequest, ShareAcknowledgeResponse } from '@samsa/protocol'
+import { handleInTurns } from '../answer-in-turns.ts'
+import { apiHandler } from '../api-handler.ts'
+import { eachOf, one } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { code } from '../error-codes.ts'
+import { acknowledge, isMemberId, shareResponse } from '../share/share-requests.ts'
+import { FINAL_EPOCH } from '../share/share-sessions.ts'
+
+/** 1 KIP-932 · 2 renewal of locks (KIP-1222) */
+export const shareAcknowledge = apiHandler<BrokerParts, typeof ShareAcknowledgeRequest, typeof ShareAcknowledgeResponse>({
+  request: ShareAcknowledgeRequest,
+  response: ShareAcknowledgeResponse,
+  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
+  inPlace: true,
+  handle(parts, request, call) {
+    const { sessions, isEnabled } = parts.shares
+    const { groupId, memberId, shareSessionEpoch } = request
+    if (!isEnabled) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (groupId === null || !isMemberId(memberId)) return { errorCode: code.INVALID_REQUEST }
+    const session = sessions.resume(groupId, memberId, shareSessionEpoch)
+    if (typeof session === 'number') return { errorCode: session }
+    const steps = acknowledge(parts, call, session, request, (results) => {
+      if (shareSessionEpoch === FINAL_EPOCH) sessions.close(session)
+      call.reply(shareResponse(parts, call, session, results))
+    })
+    return handleInTurns(parts, call, steps)
+  },
+})

@@ -1,0 +1,53 @@
+import { errorByCode } from '@samsa/protocol'
+import type { StateOperation, StateRequest, StateResult } from '@samsa/share'
+import { handleInTurns } from '../answer-in-turns.ts'
+import { apiHandler } from '../api-handler.ts'
+import type { ApiHandler } from '../api-handler.ts'
+import { cluster } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { Gather } from '../gather.ts'
+import { byTopicId, stateApis } from '../share/state-apis.ts'
+import type { StateApi } from '../share/state-apis.ts'
+
+interface Request {
+  readonly groupId: string
+  readonly topics: readonly { readonly topicId: string; readonly partitions: readonly { readonly partition: number }[] }[]
+}
+
+type Result = StateResult & Pick<StateRequest, 'topicId' | 'partition'>
+
+/** The APIs 83 to 87, which brokers send to share coordinators. 0 KIP-932 · 1 of write and summary: delivery complete count (KIP-1226) */
+export const shareGroupStateHandlers = (['initialize', 'read', 'write', 'delete', 'summarize'] as const).map(handlerOf)
+
+function handlerOf(operation: StateOperation): ApiHandler<BrokerParts> {
+  return apiHandler<BrokerParts, StateApi['request'], StateApi['response']>({
+    ...stateApis[operation],
+    needs: [cluster('ClusterAction')],
+    inPlace: true,
+    errorResponse: (request: Request, { errorCode }) => ({
+      results: byTopicId(partitionsOf(request).map((each) => resultOf(each, { errorCode }))),
+    }),
+    handle(parts, request: Request, call) {
+      call.throttle?.exempt()
+      if (request.groupId === '' || request.topics.some(({ partitions }) => partitions.length === 0)) return {}
+      const steps = function* (): Generator<void, void> {
+        const results = new Gather<Result>()
+        for (const each of partitionsOf(request)) {
+          const answer = results.add()
+          parts.shares.coordinator.handle(operation, each, (result) => answer(resultOf(each, result)))
+          yield
+        }
+        results.end((all) => call.reply({ results: byTopicId(all) }))
+      }
+      return handleInTurns(parts, call, steps())
+    },
+  })
+}
+
+function* partitionsOf({ groupId, topics }: Request): Generator<StateRequest, void> {
+  for (const { topicId, partitions } of topics) for (const each of partitions) yield { groupId, topicId, ...each }
+}
+
+function resultOf({ topicId, partition }: StateRequest, result: StateResult): Result {
+  return { topicId, partition, errorMessage: result.errorCode === 0 ? null : errorByCode(result.errorCode).message, ...result }
+}

@@ -1,0 +1,31 @@
+import { AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse } from '@samsa/protocol'
+import { apiHandler, LATER } from '../api-handler.ts'
+import { eachOf, one } from '../authorization/needs.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { code } from '../error-codes.ts'
+import { withMessage } from '../share/share-requests.ts'
+
+/** 0 KIP-932 */
+export const alterShareGroupOffsets = apiHandler<BrokerParts, typeof AlterShareGroupOffsetsRequest, typeof AlterShareGroupOffsetsResponse>({
+  request: AlterShareGroupOffsetsRequest,
+  response: AlterShareGroupOffsetsResponse,
+  needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
+  errorResponse: (_request, { errorCode }) => withMessage(errorCode),
+  handle(parts, { groupId, topics }, call) {
+    if (!parts.shares.isEnabled) return withMessage(code.UNSUPPORTED_VERSION)
+    if (groupId === '') return withMessage(code.INVALID_GROUP_ID)
+    const { allowed = [], denied = [] } = Object.groupBy(topics, ({ topicName }) =>
+      call.access.allows('Read', 'Topic', topicName) ? 'allowed' : 'denied',
+    )
+    const refused = denied.map(({ topicName, partitions }) => ({
+      topicName,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...withMessage(code.TOPIC_AUTHORIZATION_FAILED) })),
+    }))
+    const error = parts.groups.ask(groupId, (shard, nowMs) =>
+      shard.alterShareOffsets(nowMs, { groupId, topics: allowed }, (body) =>
+        call.reply(body.responses === undefined ? body : { responses: [...refused, ...body.responses] }),
+      ),
+    )
+    return error === 0 ? LATER : withMessage(error)
+  },
+})

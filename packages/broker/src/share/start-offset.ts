@@ -1,0 +1,20 @@
+import type { PartitionLog } from '@samsa/log'
+import { Refusal } from '@samsa/protocol'
+import { parseDurationMs } from '@samsa/stdx'
+import type { ShareParts } from './share-parts.ts'
+
+/** Finds the start offset of a new share partition by `share.auto.offset.reset`. `endOffset` is the answer if no record is recent enough. */
+export function findStartOffset(
+  { longWork, world }: ShareParts,
+  log: PartitionLog,
+  strategy: string,
+  endOffset: number,
+  done: (offset: number | Refusal) => void,
+): void {
+  if (strategy === 'earliest') return done(log.logStartOffset)
+  const durationMs = parseDurationMs(strategy.replace(/^by_duration:/i, ''))
+  if (durationMs === undefined) return done(endOffset)
+  longWork.search(log, Math.max(0, world.clock.nowMs() - durationMs), (found) =>
+    done(found instanceof Refusal ? found : Math.min(found?.offset ?? endOffset, endOffset)),
+  )
+}

@@ -1,0 +1,32 @@
+import {
+  DeleteShareGroupStateRequest,
+  DeleteShareGroupStateResponse,
+  InitializeShareGroupStateRequest,
+  InitializeShareGroupStateResponse,
+  ReadShareGroupStateRequest,
+  ReadShareGroupStateResponse,
+  ReadShareGroupStateSummaryRequest,
+  ReadShareGroupStateSummaryResponse,
+  WriteShareGroupStateRequest,
+  WriteShareGroupStateResponse,
+} from '@samsa/protocol'
+import type { StateOperation } from '@samsa/share'
+
+/** The APIs of share coordinators. They differ only in the fields of a partition. */
+export const stateApis = {
+  initialize: { request: InitializeShareGroupStateRequest, response: InitializeShareGroupStateResponse },
+  read: { request: ReadShareGroupStateRequest, response: ReadShareGroupStateResponse },
+  write: { request: WriteShareGroupStateRequest, response: WriteShareGroupStateResponse },
+  delete: { request: DeleteShareGroupStateRequest, response: DeleteShareGroupStateResponse },
+  summarize: { request: ReadShareGroupStateSummaryRequest, response: ReadShareGroupStateSummaryResponse },
+} as const
+
+export type StateApi = (typeof stateApis)[StateOperation]
+
+/** Groups partitions as requests and responses list them. */
+export function byTopicId<Item extends { readonly topicId: string }>(items: Iterable<Item>): { topicId: string; partitions: Item[] }[] {
+  return Array.from(
+    Map.groupBy(items, ({ topicId }) => topicId),
+    ([topicId, partitions]) => ({ topicId, partitions }),
+  )
+}

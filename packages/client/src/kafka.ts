@@ -19,9 +19,12 @@ import { Consumer } from './consumer/consumer.ts'
 import type { Data } from './producer/outgoing-record.ts'
 import { Producer } from './producer/producer.ts'
 import type { ProducerConfig } from './producer/producer-config.ts'
+import { refuseGroupKeys, shareKeys } from './configuration/share-keys.ts'
+import type { ShareConsumerConfig } from './share/share-config.ts'
+import { ShareConsumer } from './share/share-consumer.ts'
 
 /** One properties file may configure all clients: each client uses only its own keys. */
-export const allKeys = { ...adminKeys, ...producerKeys, ...consumerKeys }
+export const allKeys = { ...adminKeys, ...producerKeys, ...shareKeys, ...consumerKeys }
 
 /** The settings that all clients of a `Kafka` share. Keys are in camelCase or have Kafka's names. */
 export interface KafkaConfig extends ConnectionSettings, SecuritySettings {
@@ -84,6 +87,16 @@ export class Kafka {
     )
   }
 
+  /** Creates a member of a share group, which reads topics as a queue. It needs Samsa or Apache Kafka 4.2. */
+  shareConsumer<KD extends DeserializerInput, VD extends DeserializerInput>(
+    config: ShareConsumerConfig<KD, VD>,
+  ): ShareConsumer<OutputOf<KD>, OutputOf<VD>> {
+    refuseGroupKeys(camelConfig(config))
+    const { values, warnings } = readConfig(shareKeys, this.#merge(shareKeys, config))
+    for (const warning of warnings) process.emitWarning(warning, 'SamsaConfigWarning')
+    return this.#client(values, (cluster) => new ShareConsumer(cluster, values, (message) => this.#hooks.warn?.(message)))
+  }
+
   /** Creates an admin. Close it when it is no longer needed. */
   admin(config: AdminConfig = {}): Admin {
     const merged = this.#merge(adminKeys, config)
@@ -98,7 +111,7 @@ export class Kafka {
   /** Closes all clients of this `Kafka`. Consumers are closed first, because their handlers may still send records. */
   async close(): Promise<void> {
     const errors: unknown[] = []
-    for (const kind of [Consumer, Producer, Admin]) {
+    for (const kind of [Consumer, ShareConsumer, Producer, Admin]) {
       const clients = [...this.#clients.values()].filter((client) => client instanceof kind)
       for (const outcome of await Promise.allSettled(clients.map(async (client) => await client.close())))
         if (outcome.status === 'rejected') errors.push(outcome.reason)

@@ -1,4 +1,4 @@
-// Runs the snippets of docs/client.md one after another with a broker, and compares their output with the comments in the page.
+// Runs the snippets of a guide one after another with a broker, and compares their output with the comments in the page.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
@@ -6,12 +6,14 @@ import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import * as client from '../src/index.ts'
 
-const page = readFileSync(new URL('../../../docs/client.md', import.meta.url), 'utf8')
+test('the snippets of docs/client.md print the documented output', () => runGuide('client.md', 9))
+test('the snippets of docs/queues.md print the documented output', () => runGuide('queues.md', 2))
 
-test('the snippets of docs/client.md print the documented output', async () => {
+async function runGuide(name: string, leastSnippets: number): Promise<void> {
+  const page = readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
   await using broker = await startKafka()
   const snippets = [...page.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = '']) => code)
-  assert.ok(snippets.length > 8)
+  assert.ok(snippets.length >= leastSnippets)
   const source = snippets
     .join('\n')
     .replaceAll(/^import \{ (.*) \} from '@samsa\/client'$/gm, 'const { $1 } = client')
@@ -24,4 +26,4 @@ test('the snippets of docs/client.md print the documented output', async () => {
   await guide(client, print)
   const expected = [...snippets.join('\n').matchAll(/\/\/ prints (.*)$/gm)].map(([, text = '']) => text)
   assert.deepEqual(printed, expected)
-})
+}

@@ -26,7 +26,7 @@ const tables: readonly (readonly [string, Definition])[] = [
 for (const [name, keys] of tables) {
   test(`the keys are those of Kafka 4.4's ${name}`, () => {
     const ours = Object.keys(keys).filter((key) => keys[key]?.isOwn === false && !INTERNAL_IN_JAVA.has(key))
-    // The keys of share consumers are not supported yet.
+    // Share consumers have a table of their own.
     assert.deepEqual(
       ours.sort(),
       Object.keys(kafka[name] ?? {})

@@ -4,6 +4,7 @@ import { consumerKeys } from './consumer-keys.ts'
 import type { Definition } from './key.ts'
 import { producerKeys } from './producer-keys.ts'
 import { camelName } from './reading.ts'
+import { shareKeys } from './share-keys.ts'
 
 const GENERATED = 'Generated from `packages/client/src/configuration` by `node packages/client/scripts/write-reference.ts`.'
 
@@ -17,6 +18,7 @@ export function clientConfigReference(): string {
     section('Every client', connectionKeys),
     section('Producer', own(producerKeys)),
     section('Consumer', own(consumerKeys)),
+    section('Share consumer', own(shareKeys)),
     section('Admin', own(adminKeys)),
     section('TLS and SASL', securityKeys),
   ].join('\n')

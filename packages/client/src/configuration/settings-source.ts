@@ -5,11 +5,13 @@ import type { Definition } from './key.ts'
 import { producerKeys } from './producer-keys.ts'
 import { camelName } from './reading.ts'
 import { shownDefault } from './reference.ts'
+import { shareKeys } from './share-keys.ts'
 
 /** Keys whose types depend on the types of the records. `ProducerConfig` and `ConsumerConfig` declare them by hand, in camel case. */
 export const typedKeys: Readonly<Record<string, readonly string[]>> = {
   producer: ['key.serializer', 'value.serializer'],
   consumer: ['key.deserializer', 'value.deserializer', 'interceptor.classes'],
+  share: ['key.deserializer', 'value.deserializer'],
 }
 
 const tables: Readonly<Record<string, { readonly keys: Definition; readonly table: string; readonly file: string }>> = {
@@ -17,6 +19,7 @@ const tables: Readonly<Record<string, { readonly keys: Definition; readonly tabl
   security: { keys: securityKeys, table: 'securityKeys', file: '../common-keys.ts' },
   producer: { keys: own(producerKeys), table: 'producerKeys', file: '../producer-keys.ts' },
   consumer: { keys: own(consumerKeys), table: 'consumerKeys', file: '../consumer-keys.ts' },
+  share: { keys: own(shareKeys), table: 'shareKeys', file: '../share-keys.ts' },
   admin: { keys: own(adminKeys), table: 'adminKeys', file: '../admin-keys.ts' },
 }
 

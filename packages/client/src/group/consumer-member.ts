@@ -284,6 +284,6 @@ export class ConsumerMember implements GroupMember {
 }
 
 /** A Uuid as the Java client formats it: 16 bytes in base64url. It has no dash, which would be inconvenient on a command line (KAFKA-20072). */
-function newMemberId(bytes: Uint8Array): string {
+export function newMemberId(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('base64url').replaceAll('-', '_')
 }

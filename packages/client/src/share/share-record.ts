@@ -1,0 +1,63 @@
+import type { RecordCursor } from '@samsa/protocol'
+import { ConsumerStateError } from '../consumer/consumer-errors.ts'
+import { ConsumerRecord } from '../consumer/consumer-record.ts'
+import type { RecordOrigin } from '../consumer/consumer-record.ts'
+
+export type AcknowledgeType = 'accept' | 'release' | 'reject'
+
+/** The lock that a record shares with the others of its fetch. */
+export interface RecordLock {
+  readonly isHeld: boolean
+  acknowledge(offset: number, type: AcknowledgeType): void
+}
+
+/** A record that is locked for this member of a share group. It can be acknowledged once; a different second acknowledgement throws a ConsumerStateError. */
+export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerRecord<K, V> {
+  /** 1 for the first delivery to the group. A change of the partition's leader may repeat a number. */
+  readonly deliveryCount: number
+  readonly #lock: RecordLock
+  #acknowledgement: AcknowledgeType | undefined = undefined
+
+  /** @internal */
+  constructor(origin: RecordOrigin<K, V>, cursor: RecordCursor, deliveryCount: number, lock: RecordLock) {
+    super(origin, cursor)
+    this.deliveryCount = deliveryCount
+    this.#lock = lock
+  }
+
+  /** Undefined until the record is acknowledged. */
+  get acknowledgement(): AcknowledgeType | undefined {
+    return this.#acknowledgement
+  }
+
+  /** False once the record is acknowledged, or the consumer knows that it has lost the lock, so that another member may get the record. */
+  get isLocked(): boolean {
+    return this.#acknowledgement === undefined && this.#lock.isHeld
+  }
+
+  /** The record is done. */
+  accept(): void {
+    this.#acknowledge('accept')
+  }
+
+  /** The record is delivered again, unless it has reached the group's `share.delivery.count.limit`. */
+  release(): void {
+    this.#acknowledge('release')
+  }
+
+  /** The record cannot be processed. It is not delivered again, and goes to the group's dead-letter topic if there is one. */
+  reject(): void {
+    this.#acknowledge('reject')
+  }
+
+  #acknowledge(type: AcknowledgeType): void {
+    if (this.#acknowledgement === type) return
+    if (this.#acknowledgement !== undefined) {
+      throw new ConsumerStateError(
+        `Offset ${this.offset} of ${this.topic}-${this.partition} was already acknowledged with ${this.#acknowledgement}()`,
+      )
+    }
+    this.#acknowledgement = type
+    this.#lock.acknowledge(this.offset, type)
+  }
+}

@@ -1,0 +1,296 @@
+import { errorCodes, ShareAcknowledgeRequest, ShareAcknowledgeResponse, ShareFetchRequest, ShareFetchResponse } from '@samsa/protocol'
+import { backoffMs } from '../backoff.ts'
+import type { BrokerConnection } from '../broker-connection.ts'
+import type { Cluster } from '../cluster.ts'
+import { Wakeup } from '../consumer/wakeup.ts'
+import { asError, KafkaClientError } from '../kafka-client-error.ts'
+import { Acknowledgements, requestTopics, TYPES } from './acknowledgements.ts'
+import type { SharePartition } from './acknowledgements.ts'
+import { Lease } from './lease.ts'
+import type { Decoding } from './lease.ts'
+import type { Demand } from './record-queue.ts'
+import type { ShareValues } from './share-config.ts'
+
+const FETCH = { request: ShareFetchRequest, response: ShareFetchResponse }
+const ACKNOWLEDGE = { request: ShareAcknowledgeRequest, response: ShareAcknowledgeResponse }
+const RENEW_VERSION = 2
+const FINAL_EPOCH = -1
+const MAX_EPOCH = 0x7fffffff
+/** How long acknowledgements wait for a fetch that takes them along. */
+const LINGER_MS = 5
+/** Acknowledgements and renewals wait behind a fetch. So a fetch waits only this long while records are locked. */
+const BUSY_WAIT_MS = 100
+const IDLE_MS = 60_000
+
+/** The consumer, as its sessions see it. */
+export interface SessionHost<K, V> {
+  readonly cluster: Cluster
+  readonly values: ShareValues
+  readonly decoding: Decoding<K, V>
+  readonly identity: { readonly groupId: string; readonly memberId: string }
+  /** Undefined while the program does not wait for records. */
+  demand(): Demand | undefined
+  fetched(lease: Lease<K, V>, bytes: number): void
+  acknowledged(acknowledgements: Acknowledgements, error: Error | undefined): void
+  failed(error: Error): void
+}
+
+type ByPartition<Value> = Map<string, Value>
+
+/** The share session with one broker. It sends one request at a time, because each has the next epoch. Its locks end with its connection. */
+export class ShareSession<K, V> {
+  /** The assigned partitions that this broker leads. */
+  assigned: ByPartition<SharePartition> = new Map()
+  readonly wakeup: Wakeup
+  readonly #host: SessionHost<K, V>
+  readonly #nodeId: number
+  readonly #leases = new Set<Lease<K, V>>()
+  readonly #running: Promise<void>
+  #connection: BrokerConnection | undefined
+  #epoch = 0
+  /** The partitions that the broker has in the session. */
+  #known: ByPartition<SharePartition> = new Map()
+  #pending: ByPartition<Acknowledgements> = new Map()
+  #sent: ByPartition<Acknowledgements> = new Map()
+  #sendAtMs = Infinity
+  #fetchAtMs = 0
+  #failures = 0
+  readonly #flushes: (() => void)[] = []
+  #isClosing = false
+
+  constructor(host: SessionHost<K, V>, nodeId: number) {
+    this.#host = host
+    this.#nodeId = nodeId
+    this.wakeup = new Wakeup(host.cluster.world.clock)
+    this.#running = this.#run()
+  }
+
+  /** Resolves when all acknowledgements so far have their results. */
+  async flush(): Promise<void> {
+    if (this.#pending.size === 0 && this.#sent.size === 0) return
+    this.wakeup.ring()
+    await new Promise<void>((resolve) => this.#flushes.push(resolve))
+  }
+
+  /** Sends the last acknowledgements. The broker releases the other records. */
+  async close(): Promise<void> {
+    this.#isClosing = true
+    this.wakeup.ring()
+    // This ends a fetch that waits, which would otherwise lock records only to release them.
+    if (this.#pending.size === 0 && this.#sent.size === 0 && (this.#connection?.inFlight ?? 0) > 0) this.#connection?.close()
+    await this.#running
+  }
+
+  get #nowMs(): number {
+    return this.#host.cluster.world.clock.monotonicMs()
+  }
+
+  async #run(): Promise<void> {
+    for (let isLast = false; !isLast;) {
+      isLast = this.#isClosing
+      const flushes = this.#flushes.splice(0)
+      try {
+        if (this.#connection?.isClosed === true) this.#reset(new KafkaClientError(errorCodes.NETWORK_EXCEPTION))
+        if (isLast || (flushes.length > 0 && this.#pending.size > 0)) await this.#sendAcknowledgements(isLast)
+        else if (flushes.length === 0) await this.#step()
+        // A program that commits all the time must not keep its other locks from being renewed.
+        if (!isLast) await this.#renew()
+      } catch (error) {
+        this.#reset(asError(error))
+        this.#backOff(asError(error))
+      }
+      for (const resolve of flushes) resolve()
+    }
+    this.#reset(new KafkaClientError(errorCodes.SHARE_SESSION_NOT_FOUND, 'The share consumer is closed'))
+    for (const resolve of this.#flushes) resolve()
+  }
+
+  async #step(): Promise<void> {
+    const nowMs = this.#nowMs
+    // An acknowledgement in a fetch would add its partition to the session.
+    const mayFetch = this.assigned.size > 0 && this.#pending.keys().every((key) => this.assigned.has(key))
+    const demand = mayFetch ? this.#host.demand() : undefined
+    if (demand !== undefined && nowMs >= this.#fetchAtMs) return await this.#fetch(demand)
+    if (nowMs >= this.#sendAtMs) return await this.#sendAcknowledgements(false)
+    let nextMs = Math.min(this.#sendAtMs, demand === undefined ? nowMs + IDLE_MS : this.#fetchAtMs)
+    for (const { renewalMs, endMs } of this.#leases) nextMs = Math.min(nextMs, renewalMs, endMs)
+    await this.wakeup.wait(Math.max(1, Math.ceil(nextMs - nowMs)))
+  }
+
+  async #fetch({ maxRecords, isExact }: Demand): Promise<void> {
+    const { cluster, values, identity } = this.#host
+    this.#connection ??= await cluster.node(this.#nodeId, 'share')
+    if (this.#isClosing) return
+    const { assigned } = this
+    const listed = new Map(this.#takePending())
+    for (const [key, partition] of assigned) if (!this.#known.has(key) && !listed.has(key)) listed.set(key, new Acknowledgements(partition))
+    const forgotten = [...this.#known.values()].filter(({ key }) => !assigned.has(key))
+    this.#known = assigned
+    const maxWaitMs = Math.min(values.fetchMaxWaitMs, this.#leases.size > 0 ? BUSY_WAIT_MS : Infinity)
+    const request = {
+      ...identity,
+      shareSessionEpoch: this.#nextEpoch(),
+      maxWaitMs,
+      minBytes: values.fetchMinBytes,
+      maxBytes: values.fetchMaxBytes,
+      maxRecords,
+      batchSize: maxRecords,
+      shareAcquireMode: Number(isExact),
+      topics: requestTopics(listed.values()),
+      forgottenTopicsData: forgotten.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })),
+    }
+    const response = await this.#connection.call(FETCH, request, { timeoutMs: cluster.requestTimeoutMs + maxWaitMs })
+    const results = resultsOf(response)
+    this.#confirm((key) => errorOf(results.get(key)?.acknowledgeErrorCode, results.get(key)?.acknowledgeErrorMessage))
+    let failure: Error | undefined
+    for (const [key, result] of results) {
+      const partition = assigned.get(key)
+      if (partition === undefined) continue
+      if (result.acquiredRecords.length > 0) this.#lease(partition, result, response.acquisitionLockTimeoutMs)
+      if (result.errorCode === 0) continue
+      const { message } = new KafkaClientError(result.errorCode, result.errorMessage)
+      failure = new KafkaClientError(result.errorCode, `Cannot fetch from ${partition.topic}-${partition.partition}: ${message}`)
+    }
+    if (failure === undefined) this.#failures = 0
+    else if (results.values().some(({ acquiredRecords }) => acquiredRecords.length > 0)) this.#host.failed(failure)
+    else this.#backOff(failure)
+  }
+
+  #lease(
+    partition: SharePartition,
+    { records, acquiredRecords }: ShareFetchResponse['responses'][number]['partitions'][number],
+    durationMs: number,
+  ): void {
+    // If a record comes again while it seems locked, the broker has lost the earlier lock.
+    const isAcquired = (offset: number): boolean => acquiredRecords.some((each) => each.firstOffset <= offset && offset <= each.lastOffset)
+    for (const earlier of this.#leases)
+      if (earlier.partition.key === partition.key && earlier.lockedOffsets().some(isAcquired)) this.#lose(earlier)
+    const lease: Lease<K, V> = new Lease(partition, this.#nowMs, (first, last, type) => this.#acknowledge(lease, first, last, type))
+    lease.extend(this.#nowMs, durationMs)
+    const damage = lease.read(records ?? new Uint8Array(0), acquiredRecords, this.#host.decoding)
+    if (!lease.isDone) this.#leases.add(lease)
+    this.#host.fetched(lease, records?.length ?? 0)
+    if (damage !== undefined) this.#host.failed(damage)
+  }
+
+  #acknowledge(lease: Lease<K, V>, firstOffset: number, lastOffset: number, type: number): void {
+    const { partition } = lease
+    if (!lease.isHeld) {
+      // It is not sent, because the broker would refuse the partition's other acknowledgements with it.
+      const error = new KafkaClientError(errorCodes.INVALID_RECORD_STATE, 'The lock of the record had ended before its acknowledgement')
+      return this.#host.acknowledged(new Acknowledgements(partition).add(firstOffset, lastOffset, type), error)
+    }
+    if (this.#pending.size === 0) {
+      this.#sendAtMs = this.#nowMs + LINGER_MS
+      this.wakeup.ring()
+    }
+    entryOf(this.#pending, partition).add(firstOffset, lastOffset, type)
+    if (lease.isDone) this.#leases.delete(lease)
+  }
+
+  async #sendAcknowledgements(isFinal: boolean): Promise<void> {
+    if (this.#connection === undefined || this.#epoch === 0) return
+    const request = {
+      ...this.#host.identity,
+      shareSessionEpoch: isFinal ? FINAL_EPOCH : this.#nextEpoch(),
+      topics: requestTopics(this.#takePending().values()),
+    }
+    const results = resultsOf(await this.#connection.call(ACKNOWLEDGE, request))
+    this.#confirm((key) => errorOf(results.get(key)?.errorCode, results.get(key)?.errorMessage))
+  }
+
+  /** Renewals have a request of their own, so that a group that forbids them refuses nothing else. */
+  async #renew(): Promise<void> {
+    const nowMs = this.#nowMs
+    const connection = this.#connection
+    const due: Lease<K, V>[] = []
+    for (const lease of this.#leases) {
+      if (nowMs >= lease.endMs) this.#lose(lease)
+      else if (nowMs >= lease.renewalMs) {
+        lease.renewalMs = Infinity
+        if (nowMs - lease.sinceMs < this.#host.values.maxPollIntervalMs) due.push(lease)
+      }
+    }
+    if (due.length === 0 || connection === undefined || (connection.versionFor(ShareAcknowledgeRequest) ?? 0) < RENEW_VERSION) return
+    const renewals: ByPartition<Acknowledgements> = new Map()
+    for (const lease of due) for (const offset of lease.lockedOffsets()) entryOf(renewals, lease.partition).add(offset, offset, TYPES.renew)
+    const request = {
+      ...this.#host.identity,
+      shareSessionEpoch: this.#nextEpoch(),
+      isRenewAck: true,
+      topics: requestTopics(renewals.values()),
+    }
+    const response = await connection.call(ACKNOWLEDGE, request)
+    const results = resultsOf(response)
+    for (const lease of due) if (results.get(lease.partition.key)?.errorCode === 0) lease.extend(nowMs, response.acquisitionLockTimeoutMs)
+  }
+
+  #nextEpoch(): number {
+    const epoch = this.#epoch
+    this.#epoch = (epoch % MAX_EPOCH) + 1
+    return epoch
+  }
+
+  #takePending(): ByPartition<Acknowledgements> {
+    this.#sent = this.#pending
+    this.#pending = new Map()
+    this.#sendAtMs = Infinity
+    return this.#sent
+  }
+
+  #confirm(errorFor: (key: string) => Error | undefined): void {
+    const sent = this.#sent
+    this.#sent = new Map()
+    for (const [key, acknowledgements] of sent) this.#host.acknowledged(acknowledgements, errorFor(key))
+  }
+
+  #lose(lease: Lease<K, V>): void {
+    lease.isHeld = false
+    this.#leases.delete(lease)
+  }
+
+  /** Gives up the session. Closing the connection makes the broker release its records. */
+  #reset(error: Error): void {
+    this.#connection?.close()
+    this.#connection = undefined
+    this.#epoch = 0
+    this.#known = new Map()
+    for (const lease of this.#leases) this.#lose(lease)
+    this.#confirm(() => error)
+    this.#takePending()
+    this.#confirm(() => error)
+  }
+
+  #backOff(error: Error): void {
+    const { world, retryBackoff } = this.#host.cluster
+    this.#fetchAtMs = this.#nowMs + backoffMs(this.#failures++, world.random, retryBackoff)
+    if (!this.#isClosing) this.#host.failed(error)
+  }
+}
+
+function entryOf(all: ByPartition<Acknowledgements>, partition: SharePartition): Acknowledgements {
+  let entry = all.get(partition.key)
+  if (entry === undefined) all.set(partition.key, (entry = new Acknowledgements(partition)))
+  return entry
+}
+
+interface Response<Result> {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly responses: readonly { readonly topicId: string; readonly partitions: readonly Result[] }[]
+}
+
+/** Throws the error of the whole response. */
+function resultsOf<Result extends { readonly partitionIndex: number }>({
+  errorCode,
+  errorMessage,
+  responses,
+}: Response<Result>): ByPartition<Result> {
+  if (errorCode !== 0) throw new KafkaClientError(errorCode, errorMessage)
+  return new Map(responses.flatMap(({ topicId, partitions }) => partitions.map((each) => [`${topicId}:${each.partitionIndex}`, each])))
+}
+
+/** A partition that is missing in the response is not confirmed. */
+function errorOf(errorCode: number | undefined, message: string | null | undefined): Error | undefined {
+  return errorCode === 0 ? undefined : new KafkaClientError(errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, message)
+}

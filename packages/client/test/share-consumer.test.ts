@@ -1,0 +1,211 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { World } from '@samsa/ports'
+import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { NotRetriableError } from '../src/index.ts'
+import type { Admin, Kafka, ShareConsumer, ShareConsumerConfig, ShareRecord } from '../src/index.ts'
+
+interface Site {
+  readonly kafka: Kafka
+  readonly admin: Admin
+  readonly world: World
+  readonly restart: () => Promise<void>
+  readonly send: (...values: string[]) => Promise<unknown>
+  readonly join: (config?: ShareConsumerConfig) => ShareConsumer
+  readonly lag: () => Promise<number | null | undefined>
+}
+
+function queueTest(name: string, groupConfigs: Record<string, string>, story: (site: Site) => Promise<void>): void {
+  test(name, async () => {
+    const cluster = new ClientCluster(1)
+    await cluster.ready()
+    await cluster.client(async (connect, world) => {
+      await using kafka = connect()
+      const [admin, producer] = [kafka.admin(), kafka.producer()]
+      const dead = { name: 'dlq.jobs', configs: { 'errors.deadletterqueue.group.enable': 'true', 'max.message.bytes': '1000' } }
+      ;(await admin.createTopics([{ name: 'jobs' }, dead, { name: 'dlq.other' }])).all()
+      const entries = Object.entries({ 'share.auto.offset.reset': 'earliest', ...groupConfigs })
+      const configs = entries.map(([key, value]) => ({ name: key, value, operation: 'SET' as const }))
+      ;(await admin.incrementalAlterConfigs([{ type: 'GROUP', name: 'g', configs }])).all()
+      await story({
+        kafka,
+        admin,
+        world,
+        async restart() {
+          cluster.broker.kill()
+          cluster.broker.start()
+          await sleep(world, 15_000)
+        },
+        send: async (...values) => await Promise.all(values.map(async (value) => await producer.send({ topic: 'jobs', value }))),
+        join: (config) => kafka.shareConsumer({ groupId: 'g', fetchMaxWaitMs: 2000, ...config }).subscribe('jobs'),
+        lag: async () => (await admin.listShareGroupOffsets({ g: null })).all().get('g')?.all().get('jobs-0')?.lag,
+      })
+    })
+  })
+}
+
+const shown = (records: readonly ShareRecord[]): string =>
+  records.map(({ value, deliveryCount }) => `${String(value)}${deliveryCount}`).join(' ')
+const next = async (consumer: ShareConsumer, timeoutMs = 5000): Promise<string> => shown(await consumer.poll({ timeoutMs }))
+
+queueTest('a loop accepts the records that it has finished, and releases the one at which it ends', {}, async ({ send, join, lag }) => {
+  await send('a', 'b', 'c')
+  const first = join()
+  for await (const job of first) if (job.offset === 2) break
+  await first.close()
+  assert.equal(await lag(), 1)
+  const second = join()
+  assert.equal(await next(second), 'c2')
+  await second.commit()
+  assert.equal(await lag(), 0)
+})
+
+const DEAD_LETTERS = { 'errors.deadletterqueue.topic.name': 'dlq.jobs', 'errors.deadletterqueue.copy.record.enable': 'true' }
+
+queueTest(
+  'run acknowledges by outcome, and failed records become dead letters',
+  DEAD_LETTERS,
+  async ({ kafka, world, send, join, lag }) => {
+    await send('good', 'flaky', 'failing', 'invalid', 'invalid'.repeat(200))
+    let errors = 0
+    void join().run({
+      eachRecord({ value, deliveryCount }) {
+        if (String(value).startsWith('invalid')) throw new NotRetriableError('invalid')
+        if (String(value) === 'failing' || (String(value) === 'flaky' && deliveryCount < 3)) throw new Error('later')
+      },
+      onError: () => errors++,
+    })
+    await sleep(world, 5000)
+    const reader = kafka.consumer({ autoOffsetReset: 'earliest' })
+    reader.assign([{ topic: 'dlq.jobs', partition: 0 }])
+    const letters = Array.from(await reader.poll({ timeoutMs: 5000 }), (each) =>
+      [...each.headers, each].map(({ value }) => String(value)).join(),
+    )
+    assert.deepEqual(letters.sort(), [
+      'jobs,0,2,g,5,Offset delivery count exceeded the threshold.,failing',
+      'jobs,0,3,g,1,Offset rejected by client.,invalid',
+      'jobs,0,4,g,1,Offset rejected by client.,null',
+    ])
+    assert.deepEqual([errors, await lag()], [9, 0])
+  },
+)
+
+queueTest(
+  'a topic that has not agreed gets no dead letters',
+  { 'errors.deadletterqueue.topic.name': 'dlq.other' },
+  async ({ kafka, send, join, lag }) => {
+    await send('a')
+    for (const record of await join().poll()) record.reject()
+    const reader = kafka.consumer({ autoOffsetReset: 'earliest' })
+    reader.assign([{ topic: 'dlq.other', partition: 0 }])
+    assert.deepEqual([(await reader.poll({ timeoutMs: 2000 })).count, await lag()], [0, 0])
+  },
+)
+
+queueTest('slow handlers keep their locks and share one batch; closing waits for them', {}, async ({ world, send, join, lag }) => {
+  await send('a', 'b', 'c', 'd')
+  const started: ShareRecord[] = []
+  const consumers = [join(), join()]
+  const eachRecord = async (record: ShareRecord): Promise<void> => {
+    started.push(record)
+    await sleep(world, 70_000)
+  }
+  for (const consumer of consumers) void consumer.run({ concurrency: 2, eachRecord })
+  await sleep(world, 60_000)
+  await Promise.all(consumers.map(async (consumer) => await consumer.close()))
+  assert.deepEqual([shown(started), await lag()], ['a1 b1 c1 d1', 0])
+})
+
+for (const [cause, group, config] of [
+  ['max.poll.interval.ms', {}, { maxPollIntervalMs: 15_000 }],
+  ['a group without renewals', { 'share.renew.acknowledge.enable': 'false' }, {}],
+] as const) {
+  queueTest(`${cause} ends a lock, and the late acknowledgement is reported`, group, async ({ send, join }) => {
+    await send('a')
+    const stuck = join(config)
+    const [record] = await stuck.poll()
+    assert.equal(await next(join(), 45_000), 'a2')
+    assert.equal(record?.isLocked, false)
+    await assert.rejects(stuck.commit(), { errorName: 'INVALID_RECORD_STATE' })
+    assert.throws(() => record.reject(), /already acknowledged with accept/)
+  })
+}
+
+queueTest(
+  'the start at the latest offset and acknowledgements survive crashes',
+  { 'share.auto.offset.reset': 'latest' },
+  async ({ send, join, restart }) => {
+    await send('old')
+    const consumer = join({ shareAcknowledgementMode: 'explicit' })
+    assert.equal(await next(consumer), '')
+    await restart()
+    await send('a', 'b', 'c')
+    const [, b, c] = await consumer.poll()
+    b?.accept()
+    c?.release()
+    await consumer.commit()
+    await restart()
+    assert.equal(await next(consumer), 'a1 c2')
+  },
+)
+
+queueTest(
+  'read_committed passes over aborted records and markers',
+  { 'share.isolation.level': 'read_committed' },
+  async ({ kafka, join, lag }) => {
+    const producer = kafka.producer({ transactionalId: 't' })
+    for (const value of ['a', 'aborted', 'b']) {
+      const done = producer.transaction(async (transaction) => {
+        await transaction.send({ topic: 'jobs', value })
+        if (value === 'aborted') throw new Error(value)
+      })
+      await done.catch(() => {})
+    }
+    const consumer = join()
+    assert.deepEqual([await next(consumer), await next(consumer), await lag()], ['a1 b1', '', 0])
+  },
+)
+
+queueTest('the offsets of an empty share group can be reset and deleted', {}, async ({ admin, send, join, lag }) => {
+  await send('a', 'b')
+  const reset = async (): Promise<unknown> => (await admin.alterShareGroupOffsets('g', [{ topic: 'jobs', partition: 0, offset: 1 }])).all()
+  const drain = async (): Promise<string> => {
+    await using consumer = join()
+    const records = await next(consumer)
+    await consumer.commit()
+    await assert.rejects(reset(), { errorName: 'NON_EMPTY_GROUP' })
+    return records
+  }
+  assert.equal(await drain(), 'a1 b1')
+  await reset()
+  assert.equal(await drain(), 'b1')
+  ;(await admin.deleteShareGroupOffsets('g', ['jobs'])).all()
+  assert.equal(await lag(), undefined)
+  assert.equal(await drain(), 'a1 b1')
+  ;(await admin.deleteShareGroups(['g'])).all()
+  assert.equal(await drain(), 'a1 b1')
+})
+
+queueTest(
+  'a share consumer follows a topic that is created again, and waits for its deserializer',
+  {},
+  async ({ admin, world, send, join }) => {
+    let isLoaded = false
+    const prepare = (): Promise<unknown> | undefined => (isLoaded ? undefined : sleep(world, 500).then(() => (isLoaded = true)))
+    const consumer = join({ valueDeserializer: Object.assign((bytes: Buffer | null) => (isLoaded ? bytes : null), { prepare }) })
+    await send('a')
+    assert.equal(await next(consumer), 'a1')
+    ;(await admin.deleteTopics(['jobs'])).all()
+    await send('b')
+    assert.equal(await next(consumer, 20_000), 'b1')
+  },
+)
+
+queueTest('wrong uses of a share consumer are explained', {}, async ({ kafka, admin, join }) => {
+  assert.throws(() => kafka.shareConsumer({}), /needs a groupId/)
+  const config = { groupId: 'g', autoOffsetReset: 'earliest' }
+  assert.throws(() => join(config), /Set share.auto.offset.reset/)
+  await assert.rejects(kafka.shareConsumer({ groupId: 'g' }).poll(), /call subscribe first/)
+  ;(await admin.alterConsumerGroupOffsets('readers', [{ topic: 'jobs', partition: 0, offset: 0 }])).all()
+  await assert.rejects(join({ groupId: 'readers' }).poll(), /not a share group/)
+})

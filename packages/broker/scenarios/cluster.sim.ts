@@ -19,7 +19,7 @@ const FAULTS = 12
 const RECOVERY_MS = 30_000
 /** Clocks are up to 5 % fast or slow. */
 const MAX_DRIFT = 0.05
-const AUDITED: readonly Topic[] = ['ledger', 'transfers', 'copies']
+const AUDITED: readonly Topic[] = ['ledger', 'transfers', 'copies', 'dlq.ledger']
 
 const WORKLOADS: readonly Workload[] = [
   tailingConsumer('ledger'),
@@ -34,14 +34,14 @@ const WORKLOADS: readonly Workload[] = [
 ]
 
 /** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; cluster/README.md lists the choices and the checks. */
-async function run(seed: number, print?: (line: string) => void): Promise<void> {
+export async function runCluster(seed: number, print?: (line: string) => void, choices = WORKLOADS): Promise<void> {
   const prng = new Prng(seed).fork()
   const plan = choosePlan(prng)
   print?.(JSON.stringify(plan))
   const cluster = new WatchedCluster(seed, plan, print)
   const schedule = new FaultSchedule(cluster, prng.fork())
   const clients = new Clients(schedule, prng.fork())
-  const workloads = [idempotentProducer, ...someOf(prng, WORKLOADS, 1, 2), ...(prng.chance(0.6) ? [operator] : [])]
+  const workloads = [idempotentProducer, ...someOf(prng, choices, 1, 2), ...(prng.chance(0.6) ? [operator] : [])]
   const topics = [...new Set(workloads.flatMap((workload) => workload.topics))]
   const faults = faultGroups.flatMap((each) => someOf(prng, Object.entries(each), 1, 3))
   cluster.simulation.network.latencyMs = { min: 0.1, max: prng.pick([2, 2, 20]) }
@@ -55,6 +55,7 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
     const admin = kafka.admin()
     const downgrade = { maxVersionLevel: 1, upgradeType: 'SAFE_DOWNGRADE' } as const
     if (prng.chance(0.2)) (await admin.updateFeatures({ 'transaction.version': downgrade })).all()
+    for (const workload of workloads) if (workload.prepare !== undefined) await workload.prepare(admin)
     const created = await admin.createTopics(topics.map(newTopic))
     created.all()
   })
@@ -95,4 +96,4 @@ async function electAfterLostDisks(cluster: WatchedCluster, clients: Clients): P
   })
 }
 
-export const scenario: Scenario = { name: 'cluster', run }
+export const scenario: Scenario = { name: 'cluster', run: runCluster }

@@ -1,5 +1,5 @@
 import { Kafka } from '@samsa/client'
-import type { ConsumerRecord } from '@samsa/client'
+import type { Admin, ConsumerRecord } from '@samsa/client'
 import { simLogging } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { assert, AssertionFailure } from '@samsa/stdx'
@@ -15,6 +15,8 @@ export type Contents = readonly Map<number, string>[]
 /** Clients of one kind, with the checks of what they were promised. */
 export interface Workload {
   readonly topics: readonly Topic[]
+  /** Runs before the topics are created. */
+  prepare?(admin: Admin): Promise<void>
   /** Starts the clients. Returns the check for the end, which gets the topics as a new `read_committed` consumer reads them. */
   start(clients: Clients): (contentsOf: (topic: Topic) => Contents) => void
 }

@@ -47,6 +47,17 @@ const CONFIG = {
   'group.consumer.session.timeout.ms': 2000,
   'group.consumer.min.heartbeat.interval.ms': 500,
   'group.consumer.heartbeat.interval.ms': 500,
+  'group.share.min.session.timeout.ms': 1000,
+  'group.share.session.timeout.ms': 2000,
+  'group.share.min.heartbeat.interval.ms': 500,
+  'group.share.heartbeat.interval.ms': 500,
+  'group.share.min.record.lock.duration.ms': 1000,
+  'group.share.record.lock.duration.ms': 1000,
+  'share.coordinator.write.timeout.ms': 1000,
+  'share.coordinator.state.topic.num.partitions': 1,
+  'share.coordinator.state.topic.prune.interval.ms': 1500,
+  'share.coordinator.cold.partition.snapshot.interval.ms': 2000,
+  'share.coordinator.snapshot.update.records.per.snapshot': 200,
 }
 
 /** Nodes that fall behind must fetch a snapshot of the metadata, in several pieces. */

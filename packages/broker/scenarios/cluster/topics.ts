@@ -9,6 +9,8 @@ const CONFIGS = {
   transfers: {},
   /** The exactly-once copy of `ledger`. */
   copies: {},
+  /** The dead letters of a share group that reads `ledger`. */
+  'dlq.ledger': { 'errors.deadletterqueue.group.enable': 'true' },
   /** Its start moves by retention and DeleteRecords. It is also deleted and created again. */
   expiring: { 'retention.bytes': '1000', 'internal.segment.bytes': '600' },
   compacted: { 'cleanup.policy': 'compact', 'internal.segment.bytes': '600' },

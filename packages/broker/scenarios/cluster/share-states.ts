@@ -1,0 +1,57 @@
+import { readBatches } from '@samsa/protocol'
+import type { ShareUpdateValue } from '@samsa/protocol'
+import { decodeShareRecord } from '@samsa/share'
+import type { WatchedCluster } from './watched-cluster.ts'
+
+const TOPIC = '__share_group_state'
+const AVAILABLE = 0
+const ARCHIVING = 3
+
+/** The last snapshot of a share partition, and the updates after it. */
+type History = readonly ShareUpdateValue[]
+
+/** Reads the committed state of the only share group from a replica's log, by partition. Undefined if no running replica has all of it, undamaged. */
+export function committedShareStates(cluster: WatchedCluster): ReadonlyMap<number, History> | undefined {
+  const state = cluster.partitions().find(({ topic }) => topic === TOPIC)
+  const endOffset = cluster.committedOffset(TOPIC, 0)
+  const log =
+    state &&
+    cluster.plan.brokers.map((id) => cluster.logOf(id, state)).find((each) => each?.isOffline === false && each.highWatermark >= endOffset)
+  if (log === undefined) return undefined
+  const histories = new Map<number, ShareUpdateValue[]>()
+  for (let offset = log.logStartOffset; offset < endOffset;) {
+    const read = log.read(offset, 1 << 20, { isolation: 'highWatermark', minOneMessage: true })
+    const batches = 'records' in read ? [...readBatches(read.records.bytes())] : []
+    if (batches.length === 0 || batches.some(({ isCrcValid }) => !isCrcValid)) return undefined
+    for (const each of batches.flatMap((batch) => [...batch.records()])) {
+      offset = each.offset + 1
+      const record = each.key === null ? undefined : decodeShareRecord(each.key, each.value)
+      if (record === undefined || record.value === null) continue
+      if (record.type === 'ShareSnapshot') histories.set(record.key.partition, [])
+      histories.get(record.key.partition)?.push(record.value)
+    }
+  }
+  return histories
+}
+
+/** Whether the record will not be delivered again. */
+export function isDecided(history: History | undefined, offset: number): boolean {
+  return statesOf(history, offset)?.some((state) => state !== AVAILABLE) ?? true
+}
+
+/** The first record that still needs a delivery or a dead letter. */
+export function firstOpenOffset(history: History | undefined): number {
+  let offset = 0
+  while (statesOf(history, offset)?.some((state) => state !== AVAILABLE && state !== ARCHIVING) ?? true) offset++
+  return offset
+}
+
+/** Undefined below the start offset. */
+function statesOf(history: History | undefined, offset: number): number[] | undefined {
+  if (history === undefined) return []
+  if (offset < (history.at(-1)?.startOffset ?? 0)) return undefined
+  const batches = history
+    .flatMap(({ stateBatches }) => stateBatches)
+    .filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)
+  return batches.map(({ deliveryState }) => deliveryState)
+}

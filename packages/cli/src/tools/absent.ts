@@ -1,10 +1,5 @@
-const SHARE_CONSUMER = 'it needs a share consumer, which the client does not have yet. kafka-share-groups is available'
-
 /** Kafka's scripts that are missing here, each with the reason. */
 export const absent: { readonly [name: string]: string } = {
-  'kafka-console-share-consumer': SHARE_CONSUMER,
-  'kafka-share-consumer-perf-test': SHARE_CONSUMER,
-  'kafka-verifiable-share-consumer': SHARE_CONSUMER,
   'kafka-jmx': "it needs a Java virtual machine. A node's metrics are at http://…/metrics (docs/reference/metrics.md)",
   'kafka-run-class': 'it runs Java classes. kafka-server-start runs a node',
   'connect-mirror-maker': 'MirrorMaker does not exist yet',

@@ -124,6 +124,18 @@ export const catalogue: { readonly [name: string]: CatalogueEntry } = {
     summary: 'stop the nodes on this machine',
     load: async () => (await import('./server/server-stop.ts')).serverStop,
   },
+  'kafka-console-share-consumer': {
+    summary: 'print the records of a topic as a member of a share group',
+    load: async () => (await import('./share/console-share-consumer.ts')).consoleShareConsumer,
+  },
+  'kafka-verifiable-share-consumer': {
+    summary: 'consume in a share group and print events as JSON',
+    load: async () => (await import('./share/verifiable-share-consumer.ts')).verifiableShareConsumer,
+  },
+  'kafka-share-consumer-perf-test': {
+    summary: 'measure share consumers',
+    load: async () => (await import('./share/share-performance.ts')).sharePerformance,
+  },
   'kafka-share-groups': {
     summary: 'list, describe, reset and delete share groups',
     load: async () => (await import('./groups/share-group-command.ts')).shareGroupCommand,

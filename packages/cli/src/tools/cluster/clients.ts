@@ -1,4 +1,4 @@
-import type { Consumer, ConsumerConfig, Kafka, Producer, ProducerConfig } from '@samsa/client'
+import type { Admin, Consumer, ConsumerConfig, Kafka, Producer, ProducerConfig, ShareConsumer } from '@samsa/client'
 import { clientWarnings } from '../../client-warnings.ts'
 import { JavaError } from '../java/java-error.ts'
 import { validateAddresses } from './addresses.ts'
@@ -44,6 +44,16 @@ export async function producerOf(properties: Properties): Promise<Producer> {
 /** A consumer of bytes with Kafka's properties. */
 export async function consumerOf(properties: Properties): Promise<Consumer> {
   return await made(properties, (kafka, config: ConsumerConfig) => kafka.consumer(config))
+}
+
+export async function shareConsumerOf(properties: Properties): Promise<ShareConsumer> {
+  return await made(properties, (kafka, config) => kafka.shareConsumer(config))
+}
+
+/** An admin with the connection settings among a client's properties. */
+export async function adminOf(properties: Properties): Promise<Admin> {
+  const { Kafka } = await import('@samsa/client')
+  return await made(properties, (_, config) => new Kafka({ ...config, logger: clientWarnings }).admin())
 }
 
 async function made<T>(given: Properties, make: (kafka: Kafka, config: object) => T): Promise<T> {

@@ -1,4 +1,4 @@
-import type { Consumer, ConsumerRecord } from '@samsa/client'
+import type { Consumer, ConsumerRecord, OperationOptions } from '@samsa/client'
 import { asJavaError, kafkaError } from '../cluster/kafka-error.ts'
 import { consumerOf } from '../cluster/clients.ts'
 import { logLine } from '../java/log-line.ts'
@@ -82,7 +82,12 @@ function print(io: ToolIo, record: ConsumerRecord, setup: ConsumerSetup): void {
 }
 
 /** undefined ends the consumer: after its timeout, or after an error, which is logged. */
-async function nextRecords(io: ToolIo, consumer: Consumer, timeoutMs: number): Promise<readonly ConsumerRecord[] | undefined> {
+export async function nextRecords<Item>(
+  io: ToolIo,
+  consumer: { poll(options: OperationOptions): Promise<Iterable<Item>> },
+  timeoutMs: number,
+  logger = LOGGER,
+): Promise<readonly Item[] | undefined> {
   const startMs = io.clock.nowMs()
   try {
     while (!io.interrupted.aborted) {
@@ -93,7 +98,7 @@ async function nextRecords(io: ToolIo, consumer: Consumer, timeoutMs: number): P
   } catch (error) {
     if (io.interrupted.aborted) return undefined
     const failure = asJavaError(error)
-    logLine(io, 'ERROR', LOGGER, `Error processing message, terminating consumer process:  ${stackTrace(failure)}`)
+    logLine(io, 'ERROR', logger, `Error processing message, terminating consumer process:  ${stackTrace(failure)}`)
   }
   return undefined
 }

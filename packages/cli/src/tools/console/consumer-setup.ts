@@ -1,5 +1,5 @@
 import { JavaError } from '../java/java-error.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { keyValues } from '../options/key-values.ts'
 import { readPropertyFile } from '../text/property-file.ts'
@@ -25,27 +25,13 @@ export interface ConsumerSetup {
 
 /** Reads and checks a command line in the order in which Kafka's tool does. */
 export async function consumerSetup(io: ToolIo, args: readonly string[]): Promise<ConsumerSetup> {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, consoleConsumerOptions, args)
   const checks = new JoptChecks(io, consoleConsumerOptions, options)
   checks.helpOrVersion('This tool helps to read data from Kafka topics and outputs it to standard output.')
   const partition = checkPlace(options, checks)
-  for (const [old, current] of [
-    ['consumer-property', 'command-property'],
-    ['consumer.config', 'command-config'],
-  ] as const) {
-    if (options.has(old) && options.has(current)) checks.usage(`Options --${old} and --${current} cannot be specified together.`)
-  }
-  for (const [old, current] of [
-    ['consumer-property', 'command-property'],
-    ['consumer.config', 'command-config'],
-  ] as const) {
-    if (options.has(old)) io.out(`Option --${old} is deprecated and will be removed in a future version. Use --${current} instead.\n`)
-  }
-  const file = ['consumer.config', 'command-config'].find((name) => options.has(name))
-  const fromFile = file === undefined ? new Map<string, string>() : readPropertyFile(options.text(file))
-  const extra = keyValues(options.values(options.has('consumer-property') ? 'consumer-property' : 'command-property'))
-  const group = checkGroup(options, checks, fromFile, extra, partition)
-  const properties = consumerProperties(io, options, new Map([...fromFile, ...extra]), group)
+  const { given, group } = givenProperties(io, options, checks, 'consumer.config')
+  if (group !== undefined && partition !== undefined) checks.usage('Options group and partition cannot be specified together.')
+  const properties = consumerProperties(io, options, given, group)
   const offset = offsetOf(options, checks)
   const timeoutMs = options.has('timeout-ms') ? (options.int('timeout-ms') ?? -1) : -1
   return {
@@ -60,13 +46,29 @@ export async function consumerSetup(io: ToolIo, args: readonly string[]): Promis
   }
 }
 
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(consoleConsumerOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, consoleConsumerOptions, error.message)
-    throw error
+/** The properties and the group that the command line gives. `oldFileOption` is the deprecated name of `--command-config`. */
+export function givenProperties(
+  io: ToolIo,
+  options: JoptOptions,
+  checks: JoptChecks,
+  oldFileOption: string,
+): { given: Map<string, string>; group: string | undefined } {
+  for (const [old, current] of [
+    ['consumer-property', 'command-property'],
+    [oldFileOption, 'command-config'],
+  ] as const) {
+    if (options.has(old) && options.has(current)) checks.usage(`Options --${old} and --${current} cannot be specified together.`)
   }
+  for (const [old, current] of [
+    ['consumer-property', 'command-property'],
+    [oldFileOption, 'command-config'],
+  ] as const) {
+    if (options.has(old)) io.out(`Option --${old} is deprecated and will be removed in a future version. Use --${current} instead.\n`)
+  }
+  const file = [oldFileOption, 'command-config'].find((name) => options.has(name))
+  const fromFile = file === undefined ? new Map<string, string>() : readPropertyFile(options.text(file))
+  const extra = keyValues(options.values(options.has('consumer-property') ? 'consumer-property' : 'command-property'))
+  return { given: new Map([...fromFile, ...extra]), group: checkGroup(options, checks, fromFile, extra, oldFileOption) }
 }
 
 function checkPlace(options: JoptOptions, checks: JoptChecks): number | undefined {
@@ -88,17 +90,16 @@ function checkGroup(
   checks: JoptChecks,
   fromFile: ReadonlyMap<string, string>,
   extra: ReadonlyMap<string, string>,
-  partition: number | undefined,
+  fileOption: string,
 ): string | undefined {
   const given = [options.value('group'), fromFile.get('group.id'), extra.get('group.id')]
   const groups = [...new Set(given.filter((group) => group !== undefined))]
   if (groups.length > 1) {
     checks.usage(
-      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. " +
+      `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--${fileOption}') do not match. ` +
         `Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
     )
   }
-  if (groups.length > 0 && partition !== undefined) checks.usage('Options group and partition cannot be specified together.')
   return groups[0]
 }
 
@@ -140,7 +141,7 @@ function offsetOf(options: JoptOptions, checks: JoptChecks): number | 'earliest'
   return Number(text)
 }
 
-async function buildFormatter(io: ToolIo, options: JoptOptions, checks: JoptChecks): Promise<Formatter> {
+export async function buildFormatter(io: ToolIo, options: JoptOptions, checks: JoptChecks): Promise<Formatter> {
   const className = options.text('formatter')
   const factory = await formatterOf(className)
   if (factory === undefined) return checks.usage(className)

@@ -258,3 +258,13 @@ export class JoptChecks {
 export const KAFKA_VERSION = '4.4.0'
 /** The commit of that version. */
 export const KAFKA_COMMIT = '1156b2752aaa28ea'
+
+/** As `parseJopt`, for tools that answer a wrong command line with their usage. */
+export function parseOrShowUsage(io: ToolIo, specs: readonly JoptSpec[], args: readonly string[]): JoptOptions {
+  try {
+    return parseJopt(specs, args)
+  } catch (error) {
+    if (error instanceof JavaError) return usageAndExit(io, specs, error.message)
+    throw error
+  }
+}

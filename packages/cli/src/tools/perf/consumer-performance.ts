@@ -1,9 +1,9 @@
 import type { Consumer } from '@samsa/client'
 import { consumerOf } from '../cluster/clients.ts'
 import { formatDate } from '../java/date-pattern.ts'
-import { illegalArgument, JavaError } from '../java/java-error.ts'
+import { illegalArgument } from '../java/java-error.ts'
 import { fixed } from '../java/number-text.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { keyValues } from '../options/key-values.ts'
 import { plainTool } from '../plain-tool.ts'
@@ -106,11 +106,7 @@ async function consume(io: ToolIo, consumer: Consumer, options: JoptOptions, sta
       last = { timeMs: nowMs, records, bytes }
     }
   }
-  if (records < wanted) {
-    io.out(
-      `WARNING: Exiting before consuming the expected number of records: timeout (${timeoutMs} ms) exceeded. You can use the --timeout option to increase the timeout.\n`,
-    )
-  }
+  if (records < wanted) warnOfTimeout(io, timeoutMs)
   return { records, bytes, joinMs: joins.totalMs }
 }
 
@@ -132,45 +128,51 @@ function progressLine(
   )
 }
 
-function reportingInterval(options: JoptOptions): number {
+export function reportingInterval(options: JoptOptions): number {
   const value = options.int('reporting-interval') ?? 0
   if (value <= 0) throw illegalArgument('Reporting interval must be greater than 0.')
   return value
 }
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, consumerPerformanceOptions, args)
   const checks = new JoptChecks(io, consumerPerformanceOptions, options)
   checks.helpOrVersion('This tool is used to verify the consumer performance.')
   checks.required('bootstrap-server')
   checks.exactlyOne('topic', 'include')
-  checks.exactlyOne('messages', 'num-records')
-  checks.invalid('consumer.config', ['command-config'])
-  if (options.has('messages')) io.out('Warning: --messages is deprecated. Use --num-records instead.\n')
-  if (options.has('consumer.config')) io.out('Warning: --consumer.config is deprecated. Use --command-config instead.\n')
+  checkRenamedOptions(io, options, checks)
   return options
 }
 
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(consumerPerformanceOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, consumerPerformanceOptions, error.message)
-    throw error
-  }
-}
-
 function propertiesOf(io: ToolIo, options: JoptOptions): Map<string, string> {
-  const file = options.value('consumer.config') ?? options.value('command-config')
-  const properties = new Map([...(file === undefined ? [] : readPropertyFile(file)), ...keyValues(options.values('command-property'))])
-  properties.set('bootstrap.servers', options.text('bootstrap-server'))
+  const properties = commonProperties(options)
   properties.set(
     'group.id',
     options.has('group') ? options.text('group') : `perf-consumer-${Math.floor(pseudoRandom(io.clock.nowMs())() * 100_000)}`,
   )
   properties.set('max.partition.fetch.bytes', options.text('fetch-size'))
   properties.set('auto.offset.reset', options.has('from-latest') ? 'latest' : 'earliest')
-  properties.set('check.crcs', 'false')
   if (!properties.has('client.id')) properties.set('client.id', 'perf-consumer-client')
   return properties
+}
+
+export function warnOfTimeout(io: ToolIo, timeoutMs: number): void {
+  io.out(
+    `WARNING: Exiting before consuming the expected number of records: timeout (${timeoutMs} ms) exceeded. You can use the --timeout option to increase the timeout.\n`,
+  )
+}
+
+export function checkRenamedOptions(io: ToolIo, options: JoptOptions, checks: JoptChecks): void {
+  checks.exactlyOne('messages', 'num-records')
+  checks.invalid('consumer.config', ['command-config'])
+  if (options.has('messages')) io.out('Warning: --messages is deprecated. Use --num-records instead.\n')
+  if (options.has('consumer.config')) io.out('Warning: --consumer.config is deprecated. Use --command-config instead.\n')
+}
+
+/** The properties that consumers and share consumers both get. */
+export function commonProperties(options: JoptOptions): Map<string, string> {
+  const file = options.value('consumer.config') ?? options.value('command-config')
+  const properties = new Map([...(file === undefined ? [] : readPropertyFile(file)), ...keyValues(options.values('command-property'))])
+  properties.set('bootstrap.servers', options.text('bootstrap-server'))
+  return properties.set('check.crcs', 'false')
 }

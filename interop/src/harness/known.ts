@@ -15,16 +15,6 @@ const known: readonly KnownDifference[] = [
     step: /^ApiVersions v\d: controller$/,
     why: 'the APIs between controllers and brokers come with the cluster',
   },
-  {
-    suite: 'protocol-cluster',
-    step: /^ApiVersions v\d: named$/,
-    why: 'StreamsGroupTopologyDescriptionUpdate (93) comes with streams groups',
-  },
-  {
-    suite: 'frames',
-    step: /client id|^a frame byte by byte$/,
-    why: 'StreamsGroupTopologyDescriptionUpdate (93) comes with streams groups',
-  },
   { suite: 'frames', step: /^ApiVersions v(-1|5|99|32767)$/, release: '4.3.1', why: 'ApiVersions 5 is new in Apache Kafka 4.4' },
   { suite: 'protocol-records', step: /null records/, why: 'Apache Kafka never answers; Samsa answers INVALID_RECORD' },
 ]

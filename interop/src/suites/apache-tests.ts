@@ -42,6 +42,7 @@ const runClasses = async (
       '--details=none',
       `--reports-dir=${reports}`,
       ...classes.map((each) => `--select-class=${each}`),
+      `--include-methodname=.*(${process.env['APACHE_METHODS'] ?? ''}).*`,
       ...iterations.map((each) => `--select-iteration=${each}`),
     ],
     { timeoutMs: 3_600_000 },
@@ -85,7 +86,7 @@ const judge = ({ log, target }: SuiteContext, results: readonly TestResult[]): v
 export const apacheTests: Suite = {
   name: 'apache-tests',
   title:
-    'Apache Kafka’s own integration tests (a short selection; all of them nightly or with APACHE_TESTS=all, some with APACHE_TESTS=Class,Class)',
+    'Apache Kafka’s own integration tests (a short selection; all of them nightly or with APACHE_TESTS=all, some with APACHE_TESTS=Class,Class and APACHE_METHODS=regex)',
   ownNode: true,
   async run(context) {
     const asked = process.env['APACHE_TESTS']

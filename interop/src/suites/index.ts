@@ -65,6 +65,7 @@ import { protoc } from './schema-formats/protoc.ts'
 import { securityGuideSuites } from './security-guide.ts'
 import { avroValues } from './serializers/avro-values.ts'
 import { serializers } from './serializers/serializers.ts'
+import { shareSuites } from './share/share-kills.ts'
 import { storageTool } from './storage-tool.ts'
 import { streamsEos } from './streams-eos.ts'
 import { streamsLargeStore } from './streams-large-store.ts'
@@ -156,6 +157,7 @@ export const suites: readonly Suite[] = [
   registryGuide,
   registrySecurity,
   registryPython,
+  ...shareSuites,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

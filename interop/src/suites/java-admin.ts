@@ -109,12 +109,7 @@ export const javaAdmin: Suite = {
       })
     }
     await tool(context, 'BrokerApiVersionsCommand', {
-      name: 'api versions, but those of groups, transactions and shares',
-      clean: (text) =>
-        text.replaceAll(
-          /^\s+\w*(Txn|Group|Share|Offset(Commit|Fetch|Delete)|FindCoordinator|Heartbeat|ListTransactions|DescribeTransactions)\w*\(\d+\).*\n/gm,
-          '',
-        ),
+      name: 'api versions',
     })
     await tool(
       context,

@@ -12,6 +12,7 @@ import { metadataShellLines } from './tool-lines/metadata-shell.ts'
 import { otherGroupLines } from './tool-lines/other-groups.ts'
 import { connectTopicsLines } from './tool-lines/connect-topics.ts'
 import { recordLines } from './tool-lines/records.ts'
+import { shareConsumerLines } from './tool-lines/share-consumers.ts'
 import { streamsResetLines } from './tool-lines/streams-reset.ts'
 import { topicLines } from './tool-lines/topics.ts'
 import { transactionLines } from './tool-lines/transactions.ts'
@@ -40,6 +41,7 @@ export const toolSuites: readonly Suite[] = [
   suite('metadata-shell', metadataShellLines),
   suite('streams-reset', streamsResetLines),
   suite('connect-topics', connectTopicsLines),
+  suite('share-consumers', shareConsumerLines),
   suite('other-groups', otherGroupLines),
   {
     name: 'tools-cluster',

@@ -72,19 +72,12 @@ const volatile = new Set([
 ])
 const plainStates = new Set<unknown>([0, -1, '', null])
 
-/** Samsa does not serve the APIs of share groups and streams groups yet, so the compared lists omit them. */
-const later = new Set([76, 77, 78, 79, 83, 84, 85, 86, 87, 88, 89, 90, 91, 92, 93])
-
 const canonical = (value: unknown, name: string): unknown => {
   if (typeof value === 'bigint') return `${value}n`
   if (value instanceof Uint8Array)
     return name === 'records' ? describeBatches(value) : `bytes ${Buffer.from(value).toString('hex').slice(0, 200)}`
   if (Array.isArray(value)) {
-    const listed =
-      name === 'apiKeys'
-        ? value.filter((each) => !(isObject(each) && typeof each['apiKey'] === 'number' && later.has(each['apiKey'])))
-        : value
-    const items = listed.map((each) => canonical(each, name))
+    const items = value.map((each) => canonical(each, name))
     // Answers list topics, partitions and entries in the order of the broker's own maps.
     return items.every((each) => isObject(each)) || name === 'nodes'
       ? items.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))

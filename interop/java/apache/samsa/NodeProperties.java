@@ -44,6 +44,11 @@ final class NodeProperties {
             if (value != null) given.put(key, text(value));
         });
         replaceTestAuthorizer();
+        // Such tests store no share state in Kafka. Samsa always does, so its topic must fit their cluster.
+        if (given.remove("group.share.persister.class.name", "")) {
+            given.putIfAbsent("share.coordinator.state.topic.replication.factor", "1");
+            given.putIfAbsent("share.coordinator.state.topic.num.partitions", "1");
+        }
         Reasons.toSkip(given).ifPresent(reason -> {
             throw new TestAbortedException(reason);
         });

@@ -45,8 +45,9 @@ public final class Substitution implements LauncherSessionListener {
                 builder.visit(Advice.to(OnLoopback.class).on(named("openServerSocket"))))
             .type(named("org.apache.kafka.test.TestSslUtils")).transform((builder, type, loader, module, domain) ->
                 builder.visit(Advice.to(ReusedKeys.class).on(named("generateKeyPair"))))
-            .type(named("kafka.server.RequestQuotaTest")).transform((builder, type, loader, module, domain) ->
-                builder.visit(Advice.to(ServedApis.class).on(nameMatches("(.*\\$)?check[A-Za-z]*").and(takesArguments(1)))))
+            .type(nameStartsWith("org.apache.kafka.clients.consumer.ShareConsumer")).transform((builder, type, loader, module, domain) -> builder
+                .visit(Advice.to(DeadLetterMeter.class).on(named("dlqMeterCount")))
+                .visit(Advice.to(RenewalMeter.class).on(named("verifyYammerMetricCount"))))
             .installOn(ByteBuddyAgent.install());
     }
 
@@ -91,11 +92,18 @@ public final class Substitution implements LauncherSessionListener {
         }
     }
 
-    /** Tests that go through all APIs leave out those of share and streams groups. */
-    public static final class ServedApis {
-        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-        public static boolean enter(@Advice.Argument(0) Enum<?> api) {
-            return api.name().matches(".*(SHARE|STREAMS)_.*");
+    /** These tests read the meters of share groups from the registry of their own JVM. */
+    public static final class DeadLetterMeter {
+        @Advice.OnMethodEnter
+        public static void enter(@Advice.Argument(0) String name, @Advice.Argument(1) String group) {
+            ShareMeters.mirror(name, "group", group);
+        }
+    }
+
+    public static final class RenewalMeter {
+        @Advice.OnMethodEnter
+        public static void enter() {
+            ShareMeters.mirror("RecordAcknowledgementsPerSec", "ackType", "Renew");
         }
     }
 

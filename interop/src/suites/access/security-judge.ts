@@ -83,10 +83,7 @@ async function checkTable({ node, log }: SuiteContext): Promise<void> {
   const outcome = await run(table, ['check', node.bootstrap, join(folder, 'open/permissions.json')], { timeoutMs: TIMEOUT_MS })
   const lines = outcome.stdout.trim().split('\n')
   const summary = lines.pop() ?? ''
-  const wrong = lines.filter((line) => !/^\d+ \w*(Share|Streams)/.test(line))
   log.check('the table was checked to its end', /^\d+ right/.test(summary), outcome.stderr)
-  log.check('the answers equal the table', wrong.length === 0, wrong.join('\n'))
-  log.note(
-    `permissions: ${summary}, ${lines.length - wrong.length} of them in the APIs of share and streams groups, which Samsa does not have`,
-  )
+  log.check('the answers equal the table', lines.length === 0, lines.join('\n'))
+  log.note(`permissions: ${summary}`)
 }

@@ -1,15 +1,5 @@
 /** Why a test, or a whole class, fails on Samsa: by `Class.method` or `Class`. The glue itself skips tests that load Java classes into a broker or call its objects. */
 const reasons: Readonly<Record<string, string>> = {
-  'share and streams groups': `
-    ApiVersionsRequestTest.testApiVersionsRequest ApiVersionsRequestTest.testApiVersionsRequestIncludesUnreleasedApis
-    ApiVersionsRequestTest.testApiVersionsRequestValidationV0 ApiVersionsRequestTest.testApiVersionsRequestMetadataClusterCheckPass
-    SaslApiVersionsRequestTest.testApiVersionsRequestWithUnsupportedVersion
-    SaslApiVersionsRequestTest.testApiVersionsRequestBeforeSaslHandshakeRequest
-    AuthorizerIntegrationTest.testAuthorizationWithTopicExisting AuthorizerIntegrationTest.testAuthorizationWithTopicNotExisting
-    BrokerApiVersionsCommandTest.testBrokerApiVersionsCommandOutput ClusterToolTest.testApiVersionsCommandOutputUsingBrokerServer
-    GroupsCommandTest.testGroupCommand
-    PlaintextAdminIntegrationTest.testListGroups
-  `,
   'it pauses or counts the threads of a server': `
     KRaftClusterTest.testTimedOutHeartbeats KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
     SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
@@ -33,8 +23,6 @@ const reasons: Readonly<Record<string, string>> = {
   `,
 }
 
-const OF_OTHER_GROUPS = /^((Authorizer|GroupCoordinator|PlaintextAdmin)Integration|RequestQuota)Test\..*(Share|Streams)/
-
 const byTest: ReadonlyMap<string, string> = new Map(
   Object.entries(reasons).flatMap(([reason, tests]) =>
     tests
@@ -45,5 +33,4 @@ const byTest: ReadonlyMap<string, string> = new Map(
 )
 
 /** Why a test is expected to fail; undefined if it must pass. */
-export const expectedFailure = (className: string, test: string): string | undefined =>
-  OF_OTHER_GROUPS.test(test) ? 'share and streams groups' : (byTest.get(test) ?? byTest.get(className))
+export const expectedFailure = (className: string, test: string): string | undefined => byTest.get(test) ?? byTest.get(className)

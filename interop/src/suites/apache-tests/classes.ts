@@ -41,6 +41,17 @@ export const testGroups: readonly TestGroup[] = [
     ),
   },
   {
+    name: 'share group requests',
+    classes: server('ShareGroupHeartbeatRequestTest ShareGroupDescribeRequestTest ShareFetchAcknowledgeRequestTest'),
+  },
+  { name: 'share consumers', classes: clients('consumer.ShareConsumerTest consumer.ShareConsumerRackAwareTest') },
+  {
+    name: 'share deliveries',
+    classes: clients(
+      'consumer.ShareConsumerDeliveryTest consumer.ShareConsumerCallbackTest consumer.ShareConsumerRenewTest consumer.ShareConsumerLagTest consumer.ShareConsumerDLQTest',
+    ),
+  },
+  {
     name: 'streams groups',
     classes: [
       ...server(

@@ -31,6 +31,7 @@ const commands: Readonly<Record<string, (id: number, ...rest: never[]) => unknow
   port: (id, listener: string) => nodes.get(id)?.port(listener),
   output: (id) => nodes.get(id)?.lines.join('\n'),
   appliedOffset: (id) => nodes.get(id)?.appliedOffset ?? -1,
+  count: (id, name: string, labels: Labels) => nodes.get(id)?.registry.meter(name, labels).count ?? 0,
   metrics: (id, prefix: string) => (nodes.get(id)?.registry.expose() ?? '').split('\n').filter((line) => line.startsWith(prefix)),
   maximum: (id, histogram: string, labels: Labels) => nodeOf(id).registry.histogram(histogram, labels).max,
   changedProperties: (id) => {

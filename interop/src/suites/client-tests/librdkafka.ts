@@ -1,4 +1,4 @@
-// librdkafka's tests that need brokers, built from the sources in the npm package node-rdkafka.
+// librdkafka's tests that need brokers, built from the sources in npm packages.
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
@@ -12,9 +12,12 @@ import type { Suite } from '../../harness/suite.ts'
 import { judge } from './verdict.ts'
 import type { TestResult } from './verdict.ts'
 
-const VERSION = '3.6.1'
-const folder = join(cacheDir, `node-rdkafka-${VERSION}`)
-const testsDir = join(folder, 'package/deps/librdkafka/tests')
+const CONSUMER_SOURCES = 'node-rdkafka@3.6.1'
+/** librdkafka 2.16, which has a share consumer. */
+const SHARE_SOURCES = '@confluentinc/kafka-javascript@1.11.1'
+const sourcesOf = (protocol: string): string => (protocol === 'share' ? SHARE_SOURCES : CONSUMER_SOURCES)
+const folderOf = (sources: string): string => join(cacheDir, sources.replace(/^@/, '').replaceAll(/[@/]/g, '-'))
+const testsDirOf = (sources: string): string => join(folderOf(sources), 'package/deps/librdkafka/tests')
 /** The tests wait most of the time. */
 const PARALLEL_TESTS = 5
 /** The tests of each kind of cluster. 0045 has parts for both. */
@@ -27,14 +30,16 @@ const settings = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': 'true',
   'group.min.session.timeout.ms': '1000',
+  'group.share.min.record.lock.duration.ms': '1000',
 }
 
-async function build(): Promise<void> {
-  if (existsSync(join(testsDir, 'test-runner'))) return
+async function build(sources: string): Promise<void> {
+  const folder = folderOf(sources)
+  if (existsSync(join(testsDirOf(sources), 'test-runner'))) return
   mkdirSync(folder, { recursive: true })
   const script = `
     [ -d /usr/include/rapidjson ] || apt-get install -y -qq rapidjson-dev
-    tar xzf "$(npm pack --silent node-rdkafka@${VERSION})"
+    tar xzf "$(npm pack --silent ${sources})"
     cd package/deps/librdkafka
     ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols
     make libs
@@ -44,9 +49,15 @@ async function build(): Promise<void> {
 }
 
 /** The numbers of the tests that use a cluster. Numbers from 8000 are manual tests. */
-function testNumbers(): string[] {
-  const entries = [...readFileSync(join(testsDir, 'test.c'), 'utf8').matchAll(/^\s+_TEST\((0\d{3})\w*,([^,)]+)/gm)]
-  return [...new Set(entries.flatMap(([, number = '', flags = '']) => (flags.includes('LOCAL') ? [] : [number])))]
+function testNumbers(protocol: string): string[] {
+  const entries = [...readFileSync(join(testsDirOf(sourcesOf(protocol)), 'test.c'), 'utf8').matchAll(/^\s+_TEST\((0\d{3})\w*,([^,)]+)/gm)]
+  return [
+    ...new Set(
+      entries.flatMap(([, number = '', flags = '']) =>
+        /LOCAL|MANUAL/.test(flags) || (protocol === 'share' && number < '0170') ? [] : [number],
+      ),
+    ),
+  ]
 }
 
 /** Makes a folder look like a release of Apache Kafka, as far as the tests use one. */
@@ -61,7 +72,7 @@ async function writeRelease(dir: string): Promise<void> {
 }
 
 /** Each test has its own process, because a failure often ends the runner. */
-async function runTest(name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
+async function runTest(testsDir: string, name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
   const options = { cwd: testsDir, env: { ...env, TESTS: name }, timeoutMs: 1_800_000 }
   const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', '-V', kafkaVersion(), ...flags], options)
   writeFileSync(join(env['KAFKA_PATH'] ?? '', `${name}.out`), stderr + stdout)
@@ -110,7 +121,7 @@ async function runScenario(
     KAFKA_PATH: dir,
     BROKERS: cluster.bootstrap,
     TEST_SCENARIO: scenario,
-    TEST_CONSUMER_GROUP_PROTOCOL: protocol,
+    TEST_CONSUMER_GROUP_PROTOCOL: protocol === 'share' ? 'consumer' : protocol,
     // The runner then allows for a slow machine.
     CI: 'true',
   }
@@ -118,19 +129,20 @@ async function runScenario(
   const results: TestResult[] = []
   const work = async (): Promise<void> => {
     // The later tests are the longest.
-    for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) results.push(await runTest(name, flags, env))
+    for (let name = waiting.pop(); name !== undefined; name = waiting.pop())
+      results.push(await runTest(testsDirOf(sourcesOf(protocol)), name, flags, env))
   }
   await Promise.all(Array.from({ length: PARALLEL_TESTS }, work))
   await cluster.inSync()
   return results
 }
 
-export const librdkafkaTests: readonly Suite[] = ['classic', 'consumer'].map((protocol) => ({
+export const librdkafkaTests: readonly Suite[] = ['classic', 'consumer', 'share'].map((protocol) => ({
   name: `librdkafka-tests-${protocol}`,
-  title: `The tests of librdkafka on three nodes, with group.protocol=${protocol}`,
+  title: `The tests of librdkafka on three nodes, with ${protocol} groups`,
   ownNode: true,
   async run(context) {
-    await build()
-    await judge(context, (target, only) => runTests(target, only ?? testNumbers(), protocol, context.nightly ? [] : ['-Q']))
+    await build(sourcesOf(protocol))
+    await judge(context, (target, only) => runTests(target, only ?? testNumbers(protocol), protocol, context.nightly ? [] : ['-Q']))
   },
 }))

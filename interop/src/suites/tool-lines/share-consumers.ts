@@ -1,0 +1,32 @@
+import type { TwinStep } from '../../harness/twin-tools.ts'
+
+const earliest = (group: string): string =>
+  `kafka-configs --alter --entity-type groups --entity-name ${group} --add-config share.auto.offset.reset=earliest`
+const consume = (options: string): string => `kafka-console-share-consumer --topic jobs --formatter-property print.delivery=true ${options}`
+/** The descriptions of the options are our own. */
+const refused = (line: string): TwinStep => [line, { clean: (text) => text.replace(/^Option +Description[^]*/m, '') }]
+/** Java prints `shutdown_requested` when its process ends. */
+const events = (text: string): string => text.replaceAll(/"timestamp":\d+|.*shutdown_requested.*\n?/g, '')
+
+/** The console, verifiable and performance consumers of share groups. */
+export const shareConsumerLines: readonly TwinStep[] = [
+  'kafka-topics --create --topic jobs',
+  ['kafka-console-producer --topic jobs --sync', { stdin: 'one\ntwo\nthree\n' }],
+  earliest('console-share-consumer'),
+  consume('--max-messages 3 --release'),
+  consume('--max-messages 1 --reject'),
+  consume('--max-messages 2 --formatter-property print.offset=true'),
+  'kafka-share-groups --describe --group console-share-consumer',
+  refused(consume('--release --reject')),
+  refused('kafka-console-share-consumer'),
+  [
+    'kafka-verifiable-share-consumer --topic jobs --group-id v --offset-reset-strategy earliest --max-messages 3 --verbose --acknowledgement-mode sync --ack-pattern reject',
+    { clean: events },
+  ],
+  earliest('perf-share-consumer'),
+  [
+    'kafka-share-consumer-perf-test --topic jobs --num-records 3 --timeout 60000 --show-consumer-stats --date-format yyyy',
+    { clean: (text) => text.replaceAll(/\d+\.\d{4}|\d+$/gm, 'N') },
+  ],
+  refused('kafka-share-consumer-perf-test --topic jobs'),
+]

@@ -44,7 +44,9 @@ export class PermissionClient {
     if (api === undefined) throw new Error(`there is no API ${apiName}`)
     const rpc = await this.connection(port, user)
     try {
-      const response = await rpc.request(api, version, requestOf(api.request, version, values, this.topicIds) as Input<MessageSchema>)
+      // Each user has a share session of its own.
+      const own = 'shareSessionEpoch' in values ? { ...values, memberId: user } : values
+      const response = await rpc.request(api, version, requestOf(api.request, version, own, this.topicIds) as Input<MessageSchema>)
       return this.#text(response).replaceAll(`=${user} `, '=me ')
     } catch (error) {
       if (error instanceof RpcError) return error.reason

@@ -33,6 +33,18 @@ const configs = [
 const noCreation = { allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true }
 const noProducer = { producerId: -1, producerEpoch: -1, transactionTimeoutMs: 60_000 }
 
+/** The first heartbeat of a member of a streams group. */
+export const streamsMember: Values = {
+  memberId: 'm',
+  rebalanceTimeoutMs: 60_000,
+  topology: { subtopologies: [{ subtopologyId: '0', sourceTopics: ['yes'] }] },
+  activeTasks: [],
+  standbyTasks: [],
+  warmupTasks: [],
+  ...Object.fromEntries(['userEndpoint', 'clientTags', 'taskOffsets', 'taskEndOffsets'].map((field) => [field, null])),
+  processId: 'p',
+}
+
 /** The requests of the APIs that need more than the common values. */
 export const variants: Readonly<Record<string, readonly Values[]>> = {
   Produce: [
@@ -103,6 +115,24 @@ export const variants: Readonly<Record<string, readonly Values[]>> = {
     memberEpoch: 1,
   })),
   ConsumerGroupDescribe: [{ resources: ['yes-active', 'no-active', 'yes-absent'], includeAuthorizedOperations: true }],
+  ShareGroupHeartbeat: [['yes'], ['yes', 'no']].map((resources) => ({
+    resources,
+    groupId: 'yes-share',
+    memberId: 'other',
+    memberEpoch: 1,
+  })),
+  ShareGroupDescribe: [{ resources: ['yes-share', 'no-share', 'yes-absent'], includeAuthorizedOperations: true }],
+  ShareFetch: [{ shareSessionEpoch: 0, acknowledgementBatches: [], forgottenTopicsData: [] }],
+  ShareAcknowledge: [{ shareSessionEpoch: 1, acknowledgeTypes: [1] }],
+  InitializeShareGroupState: [{ groupId: 'state' }],
+  ReadShareGroupState: [{ groupId: 'state' }],
+  WriteShareGroupState: [{ groupId: 'state' }],
+  DeleteShareGroupState: [{ groupId: 'state' }],
+  ReadShareGroupStateSummary: [{ groupId: 'state' }],
+  StreamsGroupHeartbeat: [{ ...streamsMember, groupId: 'yes-active' }],
+  StreamsGroupDescribe: [{ resources: ['yes-streams', 'no-streams', 'yes-absent'], includeAuthorizedOperations: true }],
+  AlterShareGroupOffsets: [{ groupId: 'yes-reset' }],
+  DeleteShareGroupOffsets: [{ groupId: 'yes-reset', resources: ['yes-absent', 'no-absent'] }],
   ControllerRegistration: [{ listeners: [], features: [] }],
   UnregisterController: [{ controllerId: 78 }],
   DescribeTopicPartitions: [{ cursor: null }, { cursor: null, topics: [] }],

@@ -50,4 +50,8 @@ export const settings: Settings = {
   'log.cleaner.dedupe.buffer.size': '2000000',
   'group.consumer.session.timeout.ms': '3600000',
   'group.consumer.max.session.timeout.ms': '3600000',
+  'group.share.session.timeout.ms': '3600000',
+  'group.share.max.session.timeout.ms': '3600000',
+  'group.streams.session.timeout.ms': '3600000',
+  'group.streams.max.session.timeout.ms': '3600000',
 }

@@ -5,7 +5,7 @@ import { eventually } from '../../harness/eventually.ts'
 import { BrokerNode } from '../../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
 import { PermissionClient } from './permission-client.ts'
-import { variants } from './permission-requests.ts'
+import { streamsMember, variants } from './permission-requests.ts'
 import type { Values } from './permission-requests.ts'
 import { settings, users } from './permission-users.ts'
 
@@ -47,6 +47,11 @@ async function prepare(client: PermissionClient, port: number): Promise<void> {
   for (const { name, topicId } of (await admin.request(apis[3], 12, { topics: null })).topics) client.topicIds.set(name ?? '', topicId)
   for (const keyType of [0, 1, 2])
     await succeed('FindCoordinator', 6, { keyType, coordinatorKeys: [`yes:${client.topicIds.get('yes')}:0`] })
+  await eventually('a share group has an assignment', async () => {
+    const { assignment } = await admin.request(apis[76], 1, { groupId: 'yes-share', memberId: 'm', subscribedTopicNames: ['yes'] })
+    return assignment?.topicPartitions.length === 1 ? undefined : 'it has none'
+  })
+  await succeed('StreamsGroupHeartbeat', 0, { ...streamsMember, groupId: 'yes-streams' })
   for (const name of resources) {
     await succeed('OffsetCommit', 8, { resources, groupId: name })
     await succeed('ConsumerGroupHeartbeat', 1, {

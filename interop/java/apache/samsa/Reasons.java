@@ -7,8 +7,7 @@ import java.util.Optional;
 final class Reasons {
     private static final String JAVA_CLASSES = "(org|kafka|com|integration|unit)\\.[\\w.$,]+";
     /** Classes of Apache Kafka whose function Samsa has under the same name. */
-    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|OAuthBearer(Login|Validator)CallbackHandler|FileConfigProvider|InMemoryTopologyDescriptionPlugin)";
-    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|OAuthBearer(Login|Validator)CallbackHandler|FileConfigProvider|DefaultStatePersister)";
+    private static final String BUILT_IN = ".*\\.(RackAwareReplicaSelector|StandardAuthorizer|OAuthBearer(Login|Validator)CallbackHandler|FileConfigProvider|DefaultStatePersister|InMemoryTopologyDescriptionPlugin)";
 
     private Reasons() { }
 

@@ -28,6 +28,25 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'operators/stateless.ts', code: ' || !Object.is(record[INPUT_KEY], record.key)', broken: '' }],
     },
   ],
+  'connect-cdc': [
+    {
+      line: 'only released up to',
+      faults: [{ file: 'capture/task.ts', code: 'positionOf(this.#stored))', broken: 'positionOf(this.#returned))' }],
+    },
+    { line: 'A gap in the log', faults: [{ file: 'capture/task.ts', code: 'offset && gap === undefined ?', broken: 'offset ?' }] },
+    {
+      line: 'within a transaction',
+      faults: [{ file: 'capture/stream.ts', code: 'change.ordinal <= progress', broken: 'change.ordinal < progress' }],
+    },
+    {
+      line: 'replaces a newer change',
+      faults: [{ file: 'capture/incremental-snapshot.ts', code: 'isOpen = true', broken: 'isOpen = false' }],
+    },
+    {
+      line: 'at that position',
+      faults: [{ file: 'binlog/history.ts', code: '(entry.position, position) <= 0', broken: '(position, position) <= 0' }],
+    },
+  ],
   ports: [
     { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
     { line: '`Disk` is synchronous', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },

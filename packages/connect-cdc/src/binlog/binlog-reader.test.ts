@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import { parseSettings, toJsonText } from '@samsa/connect'
+import type { Properties } from '@samsa/connect'
+import { required, testContext } from '../../test/context.ts'
+import type { LogEvent, RowChange } from '../capture/database.ts'
+import { TableFormats } from '../events/table-format.ts'
+import { BinlogReader } from './binlog-reader.ts'
+import { Definitions } from './ddl/definitions.ts'
+import { packetSplitter } from './format/packets.ts'
+import { binlogSettings } from './settings.ts'
+import type { BinlogConfig } from './settings.ts'
+
+const configWith = (more: Properties = {}): BinlogConfig => ({
+  ...parseSettings(binlogSettings, { ...required, ...more }),
+  flavor: 'mysql',
+})
+
+function eventsOf(server: string): Buffer[] {
+  const file = readFileSync(new URL(`../../testdata/${server}.binlog`, import.meta.url))
+  const events = []
+  for (let at = 4; at < file.length;) events.push(file.subarray(at, (at += file.readUInt32LE(at + 9))))
+  return events
+}
+
+function read(events: Buffer[], properties: Properties = {}, stored: string[] = []): Promise<LogEvent[]> {
+  return new BinlogReader({
+    config: configWith(properties),
+    context: testContext(),
+    position: { file: 'binlog.000002', pos: 4 },
+    definitions: new Definitions(false),
+    history: { append: (_position, statements) => Promise.resolve(void stored.push(...statements.map(({ ddl }) => ddl.slice(0, 5)))) },
+    inbox: { take: () => Promise.resolve(events) },
+    close: () => {},
+  }).read(0)
+}
+
+const rowsOf = (events: LogEvent[]): RowChange[] => events.filter((event) => event.type === 'row')
+
+function jsonOf({ table, before, after, source }: RowChange): string {
+  const value = new TableFormats(configWith(), testContext(), source.schema).of(table).valueOf(after ?? before ?? [])
+  return `${before ? (after ? 'update' : 'delete') : 'insert'} ${toJsonText(value.schema, value).replace('\\uD83D\\uDE00', '😀')}`
+}
+
+for (const server of ['mariadb', 'mysql']) {
+  test(`${server}: rows have the columns of their time`, async () => {
+    const stored: string[] = []
+    const events = await read(eventsOf(server), { 'decimal.handling.mode': 'string' }, stored)
+    const times = '{"a":22464,"b":-3016800250000,"c":253402300799999999,"d":"2038-01-19T03:14:07.500Z"}'
+    const noted = `{"note":"${'n'.repeat(300)}","id":1,"a":-128}`
+    assert.deepEqual(rowsOf(events).map(jsonOf), [
+      'insert {"id":1,"a":-128,"b":16777215,"c":-9223372036854775808,"d":0.1,"e":"-12345678901234567890.0123456789","f":"Awg=","g":2155}',
+      'insert {"id":2,"a":null,"b":0,"c":1,"d":0.0,"e":"0.5000000000","f":"AAA=","g":0}',
+      `insert ${times}`,
+      `insert ${JSON.stringify({ a: '😀', b: 'é€', c: "it's", d: 'r,b', e: 'AQAA', f: '{"a":[1,-70000,2.5,null,true,"s",9007199254740993],"b":{}}' })}`,
+      `delete ${times}`,
+      `update ${noted}`,
+      `delete ${noted}`,
+    ])
+    assert.deepEqual(stored, ['CREAT', 'CREAT', 'CREAT', 'ALTER'])
+    assert.match(events.map(({ type }) => type).join(' '), /schema position begin row row row commit truncate position position$/)
+    assert.deepEqual(events.at(-1), { type: 'position', position: { file: 'binlog.000003', pos: 4 } })
+  })
+
+  test(`${server}: ordinals do not depend on the captured tables`, async () => {
+    const all = rowsOf(await read(eventsOf(server))).filter(({ table }) => table.name === 'numbers')
+    const some = rowsOf(await read(eventsOf(server), { 'table.include.list': 'test.numbers' }))
+    assert.deepEqual(
+      some.map(({ ordinal }) => ordinal),
+      all.map(({ ordinal }) => ordinal),
+    )
+  })
+
+  test(`${server}: a missed DDL statement or a damaged event is an error`, async () => {
+    const events = eventsOf(server)
+    const without = (text: string): Buffer[] => events.filter((event) => !event.includes(text))
+    await assert.rejects(read(without('ALTER TABLE')), /binlog.000002 at position \d+: test.numbers has 3 columns in the binlog and 8/)
+    await assert.rejects(read(without('CREATE TABLE times')), /The columns of test.times are unknown/)
+    events.at(-1)?.write('x', 30)
+    await assert.rejects(read(events), /checksum/)
+  })
+}
+
+test('payloads are joined across chunks and packets', () => {
+  const packet = (length: number): Buffer => Buffer.concat([Buffer.from([length, length >> 8, length >> 16, 0]), Buffer.alloc(length)])
+  const lengths: number[] = []
+  const receive = packetSplitter(({ length }) => lengths.push(length))
+  for (const byte of Buffer.concat([packet(3), packet(300)])) receive(Buffer.from([byte]))
+  receive(Buffer.concat([packet(0xff_ffff), packet(0), packet(1)]))
+  assert.deepEqual(lengths, [3, 300, 0xff_ffff, 1])
+})

@@ -1,0 +1,191 @@
+import { ConnectError } from '@samsa/connect'
+import type { Struct } from '@samsa/connect'
+import type { CaptureContext, ChangeLog, LogEvent, Position } from '../capture/database.ts'
+import type { Inbox } from '../capture/inbox.ts'
+import { tableFilter } from '../capture/table-filter.ts'
+import type { TableFilter } from '../capture/table-filter.ts'
+import { instantOf } from '../events/source.ts'
+import type { Table } from '../table.ts'
+import type { Definitions } from './ddl/definitions.ts'
+import { EventType } from './format/codes.ts'
+import { announcesChecksums, payloadEvents, readEvent, readGtid, readQuery } from './format/events.ts'
+import type { BinlogEvent } from './format/events.ts'
+import { isRowEvent, readRows } from './format/rows.ts'
+import type { SchemaHistory, Statement } from './history.ts'
+import { schemaChangeOf } from './schema-changes.ts'
+import { databaseFilter } from './settings.ts'
+import type { BinlogConfig } from './settings.ts'
+import { originAt, sourceOf } from './source.ts'
+import type { Origin } from './source.ts'
+import { TableMaps } from './table-maps.ts'
+import { tableOf } from './types.ts'
+
+export interface BinlogOptions {
+  readonly config: BinlogConfig
+  readonly context: Pick<CaptureContext, 'warning'>
+  readonly position: Position
+  /** The tables at `position`. */
+  readonly definitions: Definitions
+  readonly history: Pick<SchemaHistory, 'append'>
+  readonly inbox: Pick<Inbox<Buffer>, 'take'>
+  readonly close: () => void
+}
+
+/** Each event has a range of ordinals, so the rows of tables that are not captured need not be counted. */
+const ORDINALS_PER_EVENT = 2 ** 24
+
+/** The stream of a replica. */
+export class BinlogReader implements ChangeLog {
+  readonly close: () => void
+  readonly #options: BinlogOptions
+  readonly #isCaptured: TableFilter
+  readonly #tableMaps: TableMaps
+  readonly #origin: Origin
+  readonly #events: LogEvent[] = []
+  readonly #statements: [Position, Statement][] = []
+  #end: number
+  #hasChecksums = false
+  /** `announced` lasts from a GTID to the statement after it. */
+  #state: 'idle' | 'announced' | 'transaction' = 'idle'
+  #ordinal = 0
+
+  constructor(options: BinlogOptions) {
+    const { config, position, definitions, close } = options
+    this.close = close
+    this.#options = options
+    this.#isCaptured = tableFilter(config, databaseFilter(config))
+    this.#tableMaps = new TableMaps(config, definitions, this.#isCaptured)
+    this.#origin = originAt(position['file'], position['pos'], instantOf(0))
+    this.#end = this.#origin.pos
+  }
+
+  async read(waitMs: number): Promise<LogEvent[]> {
+    const { inbox, history } = this.#options
+    for (const bytes of await inbox.take(waitMs)) {
+      try {
+        const event = readEvent(bytes, this.#hasChecksums)
+        if (event.type === EventType.formatDescription) this.#hasChecksums = announcesChecksums(bytes)
+        if (event.type === EventType.transactionPayload) for (const inner of payloadEvents(event)) this.#translate(inner)
+        else if (event.type !== EventType.heartbeat) this.#translate(event)
+      } catch (cause) {
+        const reason = cause instanceof Error ? cause.message : String(cause)
+        throw new ConnectError(`Cannot read ${this.#origin.file} at position ${this.#origin.pos}: ${reason}`, { cause })
+      }
+    }
+    for (const [position, statement] of this.#statements.splice(0)) await history.append(position, [statement])
+    return this.#events.splice(0)
+  }
+
+  incrementalSource(table: Table): Struct {
+    return sourceOf(this.#options.config, table, { ...this.#origin, query: null }, 'incremental')
+  }
+
+  #translate(event: BinlogEvent): void {
+    const { type, body, size, seconds } = event
+    const origin = this.#origin
+    this.#end = Math.max(this.#end, event.end || (this.#state === 'idle' ? 0 : this.#end + size))
+    origin.pos = this.#end - size
+    origin.serverId = event.serverId
+    if (origin.time.ms !== seconds * 1000) origin.time = instantOf(seconds * 1e6)
+    if (isRowEvent(type)) return this.#rows(event)
+    switch (type) {
+      case EventType.tableMap:
+        return this.#tableMaps.add(body)
+      case EventType.gtid:
+      case EventType.anonymousGtid:
+      case EventType.taggedGtid:
+      case EventType.mariadbGtid: {
+        const { gtid, begins } = readGtid(event)
+        Object.assign(origin, { gtid, thread: null, query: null })
+        this.#state = 'announced'
+        return begins ? this.#begin() : undefined
+      }
+      case EventType.query:
+      case EventType.compressedQuery:
+        return this.#query(event)
+      case EventType.rowsQuery:
+      case EventType.annotateRows:
+        body.skip(type === EventType.rowsQuery ? 1 : 0)
+        if (this.#options.config['include.query']) origin.query = body.text()
+        return undefined
+      case EventType.xid:
+      case EventType.xaPrepare:
+        return this.#finish()
+      case EventType.rotate:
+        this.#end = Number(body.uint64())
+        origin.file = body.text()
+        this.#tableMaps.clear()
+        return this.#finish()
+      case EventType.incident:
+        throw new RangeError('the server reports that the binlog lacks changes; reset the offsets for a new snapshot')
+      default:
+        return this.#state === 'idle' ? this.#finish() : undefined
+    }
+  }
+
+  #position(): Position {
+    return { ...this.#options.position, file: this.#origin.file, pos: this.#end }
+  }
+
+  #begin(): void {
+    const { gtid, file, pos, time } = this.#origin
+    this.#state = 'transaction'
+    this.#events.push({ type: 'begin', ordinal: (this.#ordinal = 1), id: gtid ?? `file=${file},pos=${pos}`, timeMs: time.ms })
+  }
+
+  #finish(): void {
+    this.#events.push({ type: this.#state === 'transaction' ? 'commit' : 'position', position: this.#position() })
+    this.#state = 'idle'
+  }
+
+  #rows(event: BinlogEvent): void {
+    // An offset of Debezium for MariaDB can be after the GTID.
+    if (this.#state !== 'transaction') this.#begin()
+    const first = (this.#ordinal += ORDINALS_PER_EVENT)
+    const mapped = this.#tableMaps.of(event.body)
+    if (!mapped) return
+    const { table, readers } = mapped
+    readRows(event, readers).forEach(({ before, after }, row) => {
+      const source = sourceOf(this.#options.config, table, this.#origin, null, row)
+      this.#events.push({ type: 'row', ordinal: first + row, table, before, after, source })
+    })
+  }
+
+  #query(event: BinlogEvent): void {
+    const { thread, database, sql } = readQuery(event)
+    if (sql === 'BEGIN' || sql.startsWith('XA START')) {
+      this.#origin.thread = thread
+      return this.#begin()
+    }
+    if (sql === 'COMMIT' || sql === 'ROLLBACK') return this.#finish()
+    this.#statement(sql, database)
+    return this.#state === 'transaction' ? undefined : this.#finish()
+  }
+
+  #statement(ddl: string, databaseName: string): void {
+    const { config, context, definitions } = this.#options
+    const origin = this.#origin
+    const where = `${origin.file} at position ${origin.pos}`
+    if (ddl.startsWith('XA ROLLBACK'))
+      context.warning('XA', `A prepared XA transaction was rolled back after its events were written: ${where}.`)
+    const effects = definitions.apply(ddl, databaseName)
+    for (const effect of effects) {
+      const { type, definition } = effect
+      const ordinal = this.#state === 'transaction' ? (this.#ordinal += ORDINALS_PER_EVENT) : 0
+      if (!databaseFilter(config)(effect.database)) continue
+      if (type === 'DML') context.warning('format', `A session wrote without binlog_format=ROW, so its changes have no events: ${where}.`)
+      else if (type !== 'TRUNCATE' && config['include.schema.changes'])
+        this.#events.push({ type: 'schema', ordinal, ...schemaChangeOf(config, ddl, effect, origin, null) })
+      else if (type === 'TRUNCATE' && definition && this.#isCaptured(definition))
+        this.#events.push({
+          type: 'truncate',
+          ordinal,
+          table: tableOf(definition, config),
+          source: sourceOf(config, definition, origin, null),
+        })
+    }
+    if (effects.every(({ type }) => type === 'DML' || type === 'TRUNCATE')) return
+    this.#statements.push([this.#position(), { databaseName, ddl }])
+    this.#tableMaps.clear()
+  }
+}

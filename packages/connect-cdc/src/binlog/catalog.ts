@@ -1,0 +1,75 @@
+import type { Selection, TableReader } from '../capture/database.ts'
+import { quotedTable, selectStatement } from '../capture/sql.ts'
+import { tableFilter } from '../capture/table-filter.ts'
+import { idOf } from '../table.ts'
+import type { Row, Table, TableName } from '../table.ts'
+import { dialect } from './connection.ts'
+import type { Connection } from './connection.ts'
+import { Definitions } from './ddl/definitions.ts'
+import { typeNamed } from './ddl/type-names.ts'
+import { BASELINE } from './history.ts'
+import type { Statement } from './history.ts'
+import { databaseFilter, isUserDatabase } from './settings.ts'
+import type { BinlogConfig } from './settings.ts'
+import { tableOf } from './types.ts'
+
+/** The tables and rows that one connection sees. */
+export class Catalog implements TableReader {
+  readonly #connection: Connection
+  readonly #config: BinlogConfig
+
+  constructor(connection: Connection, config: BinlogConfig) {
+    this.#connection = connection
+    this.#config = config
+  }
+
+  async tables(id?: string): Promise<Table[]> {
+    const isCaptured = tableFilter(this.#config, databaseFilter(this.#config))
+    const definitions = new Definitions(false)
+    const tables = []
+    for (const table of await this.#names('BASE TABLE', 'SYSTEM VERSIONED')) {
+      if (!isCaptured(table) || (id !== undefined && id !== idOf(table))) continue
+      definitions.apply(await this.#createStatement(table), table.namespace)
+      tables.push(tableOf(definitions.get(table), this.#config))
+    }
+    return tables
+  }
+
+  rows(selection: Selection): AsyncIterable<Row[]> {
+    const kinds = selection.table.columns.map(({ sqlType }) => typeNamed(sqlType.name).kind)
+    const encodings = kinds.map((kind) => (/binary|bit|vector|point|geometry/.test(kind) ? 'hex' : 'utf8'))
+    return this.#connection.rows(selectStatement(dialect, selection), encodings)
+  }
+
+  /** Statements that create all tables. Those that are not captured are included, because a rename or a new configuration can capture them. */
+  async baseline(): Promise<Statement[]> {
+    const [[charset, collation] = []] = await this.#connection.query('SELECT @@character_set_server, @@collation_server')
+    const statements = [{ databaseName: '', ddl: `${BASELINE}${charset}, collation_server=${collation}` }]
+    const tables = await this.#names('BASE TABLE', 'SYSTEM VERSIONED')
+    for (const table of tables)
+      statements.push({ databaseName: table.namespace, ddl: `DROP TABLE IF EXISTS ${quotedTable(dialect, table)}` })
+    const sql = 'SELECT schema_name, default_character_set_name, default_collation_name FROM information_schema.schemata ORDER BY 1'
+    for (const [databaseName = '', ...defaults] of await this.#connection.query(sql)) {
+      if (!isUserDatabase(databaseName)) continue
+      const name = dialect.quote(databaseName)
+      for (const ddl of [`DROP DATABASE IF EXISTS ${name}`, `CREATE DATABASE ${name} CHARSET ${defaults.join(' COLLATE ')}`, `USE ${name}`])
+        statements.push({ databaseName, ddl })
+      for (const table of tables)
+        if (table.namespace === databaseName) statements.push({ databaseName, ddl: await this.#createStatement(table) })
+    }
+    for (const sequence of await this.#names('SEQUENCE'))
+      statements.push({ databaseName: sequence.namespace, ddl: `CREATE SEQUENCE ${quotedTable(dialect, sequence)}` })
+    return statements
+  }
+
+  async #names(...types: string[]): Promise<TableName[]> {
+    const sql = `SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('${types.join("', '")}') ORDER BY 1, 2`
+    return (await this.#connection.query(sql)).flatMap(([namespace = '', name = '']) =>
+      isUserDatabase(namespace) ? [{ namespace, name }] : [],
+    )
+  }
+
+  async #createStatement(table: TableName): Promise<string> {
+    return (await this.#connection.query(`SHOW CREATE TABLE ${quotedTable(dialect, table)}`))[0]?.[1] ?? ''
+  }
+}

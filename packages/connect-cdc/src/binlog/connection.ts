@@ -1,0 +1,147 @@
+import { isIP, Socket } from 'node:net'
+import { ConnectError, RetriableError } from '@samsa/connect'
+import type { Clock } from '@samsa/ports'
+import { assert } from '@samsa/stdx'
+import mysql from 'mysql2'
+import { Inbox } from '../capture/inbox.ts'
+import type { Dialect } from '../capture/sql.ts'
+import { tlsFiles } from '../capture/tls-files.ts'
+import type { Row } from '../table.ts'
+import { packetSplitter } from './format/packets.ts'
+import type { BinlogConfig } from './settings.ts'
+
+const quote = (name: string): string => mysql.escapeId(name, true)
+
+export const dialect: Dialect = {
+  quote,
+  literal: (text) => mysql.escape(text),
+  // The server prints only six digits of a FLOAT.
+  output: ({ name, type }) => (type?.schema.type === 'float32' ? `${quote(name)} + 0e0` : quote(name)),
+  comparesRows: false,
+}
+
+/** The server must wait while the task is paused or Kafka is away. */
+const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocommit = 1, sql_quote_show_create = 1, lock_wait_timeout = 10,
+  net_write_timeout = 86400, wait_timeout = 2000000`
+
+/** Too many connections, a shutdown, a lock timeout, a deadlock, an interrupted query, a table newer than the view, a killed connection. */
+const TRANSIENT = new Set([1040, 1053, 1205, 1213, 1317, 1412, 1927])
+
+/** Errors of the network have no positive number. */
+function errorOf(cause: { readonly message: string; readonly errno?: number | undefined; readonly code?: string }): ConnectError {
+  const { errno = 0, message, code } = cause
+  return errno <= 0 || TRANSIENT.has(errno)
+    ? new RetriableError(message || code, { cause })
+    : new ConnectError(`${message} (error ${errno})`, { cause })
+}
+
+/** A connection whose errors are RetriableError if a new connection may succeed, and otherwise ConnectError. */
+export class Connection {
+  readonly #driver: mysql.Connection
+  readonly #signal: AbortSignal
+  readonly #clock: Clock
+  readonly #batchSize: number
+  /** That of the running command. */
+  #inbox: Pick<Inbox<unknown>, 'end'> | undefined
+  #failure: ConnectError | undefined
+
+  private constructor(options: mysql.ConnectionOptions, signal: AbortSignal, clock: Clock, batchSize: number) {
+    signal.throwIfAborted()
+    this.#driver = mysql.createConnection(options).on('error', (error) => this.#fail(errorOf(error)))
+    this.#signal = signal
+    this.#clock = clock
+    this.#batchSize = batchSize
+    signal.addEventListener('abort', this.close)
+  }
+
+  /** The connection ends when `signal` aborts. */
+  static async open(config: BinlogConfig, signal: AbortSignal, clock: Clock): Promise<Connection> {
+    const mode = config['database.ssl.mode']
+    const ssl = { ...(await tlsFiles(config)), rejectUnauthorized: mode.startsWith('verify'), verifyIdentity: /identity|full/.test(mode) }
+    if (ssl.verifyIdentity && isIP(config['database.hostname']))
+      throw new ConnectError(`database.ssl.mode=${mode} needs a host name, not an address`)
+    const options = {
+      host: config['database.hostname'],
+      port: config['database.port'],
+      user: config['database.user'],
+      password: config['database.password'],
+      connectTimeout: 30_000,
+      keepAliveInitialDelay: 30_000,
+      flags: ['-LOCAL_FILES'],
+      rowsAsArray: true,
+      typeCast: false,
+      ...(!mode.startsWith('disable') && { ssl }),
+    }
+    const connection = new Connection(options, signal, clock, config['max.batch.size'])
+    try {
+      await connection.query(SESSION)
+      return connection
+    } catch (error) {
+      connection.close()
+      if (mode !== 'preferred' || !String(error).includes('does not support secure')) throw error
+      return await Connection.open({ ...config, 'database.ssl.mode': 'disabled' }, signal, clock)
+    }
+  }
+
+  /** Null becomes an empty text. */
+  async query(sql: string): Promise<string[][]> {
+    const batches = []
+    for await (const rows of this.rows(sql, [])) batches.push(rows)
+    return batches.flat().map((row) => row.map((text) => text ?? ''))
+  }
+
+  /** `encodings` states how the bytes of each column become text; UTF-8 by default. */
+  rows(sql: string, encodings: readonly BufferEncoding[]): AsyncIterable<Row[]> {
+    const inbox = this.#newInbox<Row>(this.#driver)
+    const receive = (cells: unknown): void => {
+      if (!Array.isArray(cells)) return
+      const row = cells.map((bytes: Buffer | null, index) => bytes?.toString(encodings[index]) ?? null)
+      inbox.push(
+        row,
+        row.reduce((sum, text) => sum + 1 + (text?.length ?? 0), 0),
+      )
+    }
+    this.#driver
+      .query(sql)
+      .on('result', receive)
+      .on('error', (error) => inbox.end(errorOf(error)))
+      .on('end', () => inbox.end())
+    return inbox.batches()
+  }
+
+  /** Sends a request for the binlog and returns its events. The driver has done the login and TLS, and cannot be used afterwards. */
+  dump(request: Buffer): Inbox<Buffer> {
+    const socket = this.#socket()
+    const inbox = this.#newInbox<Buffer>(socket)
+    const receive = (payload: Buffer): void => {
+      if (payload[0] === 0) inbox.push(payload.subarray(1), payload.length)
+      else if (payload[0] === 0xff) this.#fail(errorOf({ errno: payload.readUInt16LE(1), message: payload.toString('utf8', 9) }))
+      else this.close()
+    }
+    socket.removeAllListeners('data').on('data', packetSplitter(receive)).on('close', this.close).resume()
+    socket.write(request)
+    return inbox
+  }
+
+  readonly close = (): void => this.#fail(new RetriableError('The connection to the database has ended'))
+
+  #newInbox<T>(source: Socket | mysql.Connection): Inbox<T> {
+    if (this.#failure) throw this.#failure
+    return (this.#inbox = new Inbox<T>(source, this.#clock, this.#batchSize))
+  }
+
+  #socket(): Socket {
+    const socket: unknown = Reflect.get(this.#driver, 'stream')
+    assert(socket instanceof Socket, 'mysql2 keeps its socket in `stream`')
+    return socket
+  }
+
+  #fail(error: ConnectError): void {
+    if (this.#failure) return
+    this.#failure = error
+    this.#inbox?.end(error)
+    this.#signal.removeEventListener('abort', this.close)
+    this.#driver.destroy()
+    this.#socket().destroy()
+  }
+}

@@ -1,0 +1,26 @@
+import { sourceConnector } from '@samsa/connect'
+import type { SourceConnector } from '@samsa/connect'
+import { validateCapture } from '../validation.ts'
+import { positionOf } from './position.ts'
+import { binlogSettings } from './settings.ts'
+import type { Flavor } from './settings.ts'
+
+function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof binlogSettings> {
+  return sourceConnector({
+    className: `io.debezium.connector.${flavor}.${name}`,
+    settings: binlogSettings,
+    task: async (config, context) => (await import('./task.ts')).startTask({ ...config, flavor }, context),
+    validate: (config, context) =>
+      validateCapture(context.properties, async () => (await import('./task.ts')).checkServer({ ...config, flavor }, context)),
+    exactlyOnce: (config) => flavor === 'mariadb' || config['snapshot.locking.mode'] !== 'none',
+    alterOffsets(_config, offsets) {
+      for (const { offset } of offsets) if (offset) positionOf(offset)
+    },
+  })
+}
+
+/** Captures the changes of a MariaDB server from its binlog. */
+export const mariadbConnector = binlogConnector('mariadb', 'MariaDbConnector')
+
+/** Captures the changes of a MySQL server from its binlog. */
+export const mysqlConnector = binlogConnector('mysql', 'MySqlConnector')

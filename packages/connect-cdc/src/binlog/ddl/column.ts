@@ -1,0 +1,110 @@
+import type { Tokens } from './tokens.ts'
+import { typeNamed, typeNames } from './type-names.ts'
+import type { TypeKind } from './type-names.ts'
+
+export interface ColumnDefinition {
+  name: string
+  kind: TypeKind
+  jdbcType: number
+  /** As written, in capitals: `INT UNSIGNED`. */
+  typeName: string
+  length?: number | undefined
+  scale?: number | undefined
+  /** The values of an ENUM or SET. */
+  labels?: readonly string[] | undefined
+  charset?: string | undefined
+  optional: boolean
+  autoIncremented: boolean
+  /** The text of a constant default. */
+  constant?: string | undefined
+  comment?: string | undefined
+}
+
+/** What a column's clause states beside the column itself. */
+export interface ColumnClause {
+  readonly column: ColumnDefinition
+  key?: 'primary' | 'unique'
+  /** The column that it follows. Null puts it first. */
+  after?: string | null
+}
+
+export const isUnsigned = ({ typeName }: ColumnDefinition): boolean => /UNSIGNED|ZEROFILL/.test(typeName)
+
+export const hasCharset = ({ kind }: ColumnDefinition): boolean => kind === 'text' || kind === 'enum' || kind === 'set'
+
+const CHARSET_OPTIONS = ['CHARACTER SET', 'CHAR SET', 'CHARSET', 'COLLATE']
+
+/** The character set that the remaining options of a table or database state. */
+export function charsetAmong(tokens: Tokens): string | undefined {
+  let charset: string | undefined
+  while (!tokens.isDone) charset = nextCharset(tokens) ?? charset
+  return charset
+}
+
+function nextCharset(tokens: Tokens): string | undefined {
+  const option = tokens.skipPast(...CHARSET_OPTIONS)
+  if (!option || tokens.isDone) return undefined
+  tokens.take('=')
+  const [charset] = tokens.name().toLowerCase().split('_')
+  // These collations apply to any character set.
+  return option === 'COLLATE' && (charset === 'uca1400' || charset === 'default') ? undefined : charset
+}
+
+/** The text of a default. The current time counts as 1970, and other expressions have none. Bits are binary digits. */
+export function readConstant(tokens: Tokens, kind: TypeKind): string | undefined {
+  if (tokens.take('CURRENT_TIMESTAMP', 'NOW', 'LOCALTIME', 'LOCALTIMESTAMP')) return '1970-01-01 00:00:00'
+  const sign = tokens.take('-', '+') === '-' ? '-' : ''
+  const first = tokens.next()
+  if (first.kind === 'string') return first.text
+  if (first.kind !== 'word') return undefined
+  if (tokens.peek()?.kind === 'string')
+    return /^x$/i.test(first.text) || /^b$/i.test(first.text) !== (kind === 'bit') ? undefined : tokens.name()
+  if (/^(true|false)$/i.test(first.text)) return first.text
+  if (Number.isNaN(Number(first.text))) return undefined
+  return kind === 'bit' ? Number(first.text).toString(2) : /^0[xb]/.test(first.text) ? undefined : sign + first.text
+}
+
+function readType(tokens: Tokens, name: string): ColumnDefinition {
+  const typeName = tokens.take(...typeNames) ?? tokens.name().toUpperCase()
+  const column: ColumnDefinition = { name, ...typeNamed(typeName), typeName, optional: true, autoIncremented: false }
+  const parameters = tokens.list()?.map((item) => item.name()) ?? []
+  if (column.kind === 'enum' || column.kind === 'set') {
+    column.labels = parameters.map((label) => label.replace(/ +$/, ''))
+    column.length = column.kind === 'enum' ? 1 : parameters.length * 2 - 1
+  } else [column.length, column.scale] = parameters.map(Number)
+  if (column.kind === 'decimal') [column.length, column.scale] = [column.length ?? 10, column.scale ?? 0]
+  if (column.kind === 'text' && typeName.startsWith('N')) column.charset = 'utf8'
+  return column
+}
+
+function readAttribute(tokens: Tokens, clause: ColumnClause): void {
+  const { column } = clause
+  if (tokens.sees('UNSIGNED', 'ZEROFILL', 'BINARY')) column.typeName += ` ${tokens.name().toUpperCase()}`
+  else if (tokens.sees(...CHARSET_OPTIONS)) column.charset = nextCharset(tokens) ?? column.charset
+  else if (tokens.take('ASCII')) column.charset = 'latin1'
+  else if (tokens.take('UNICODE')) column.charset = 'ucs2'
+  else if (tokens.take('BYTE')) column.charset = 'binary'
+  else if (tokens.take('NOT NULL')) column.optional = false
+  else if (tokens.take('DEFAULT')) column.constant = readConstant(tokens, column.kind)
+  else if (tokens.take('AUTO_INCREMENT', 'SERIAL DEFAULT VALUE')) Object.assign(column, { optional: false, autoIncremented: true })
+  else if (tokens.take('UNIQUE KEY', 'UNIQUE')) clause.key ??= 'unique'
+  else if (tokens.take('PRIMARY KEY', 'KEY')) clause.key = 'primary'
+  else if (tokens.take('COMMENT')) column.comment = tokens.name()
+  else if (tokens.take('FIRST')) clause.after = null
+  else if (tokens.take('AFTER')) clause.after = tokens.name()
+  else {
+    // The word after one of these may look like an attribute.
+    tokens.take('REFERENCES', 'CONSTRAINT', 'SET', 'COLUMN_FORMAT', 'STORAGE', '.')
+    tokens.next()
+  }
+}
+
+/** Reads `name type attributes…` to the end of the clause. Attributes that do not affect events are skipped. */
+export function readColumn(tokens: Tokens): ColumnClause {
+  const name = tokens.name()
+  const clause: ColumnClause = tokens.take('SERIAL')
+    ? { column: { name, ...typeNamed('BIGINT'), typeName: 'BIGINT UNSIGNED', optional: false, autoIncremented: true }, key: 'unique' }
+    : { column: readType(tokens, name) }
+  while (!tokens.isDone) readAttribute(tokens, clause)
+  return clause
+}

@@ -1,0 +1,166 @@
+import { ConnectError } from '@samsa/connect'
+import { idOf } from '../../table.ts'
+import type { TableName } from '../../table.ts'
+import { charsetAmong } from './column.ts'
+import { TableEditor } from './table-editor.ts'
+import type { TableDefinition } from './table-editor.ts'
+import { Tokens } from './tokens.ts'
+
+/** What a statement did. `OTHER` changes no column; `DML` changes rows, which a binlog in row format never shows as a statement. */
+export interface Effect {
+  readonly type: 'CREATE' | 'ALTER' | 'DROP' | 'TRUNCATE' | 'OTHER' | 'DML'
+  readonly database: string
+  readonly table?: TableName
+  readonly definition?: TableDefinition | undefined
+  /** The part for this table of a statement that can name several. */
+  readonly ddl?: string
+}
+
+const quoted = ({ namespace, name }: TableName): string => [namespace, name].map((part) => `\`${part.replaceAll('`', '``')}\``).join('.')
+
+/** The tables of a server at one position of its binlog. Row events have no column names, so these come from the DDL statements before them. */
+export class Definitions {
+  /** By database and name. A text explains why the definition is unknown. */
+  readonly #tables = new Map<string, Map<string, TableDefinition | string>>()
+  readonly #charsets = new Map<string, string>()
+  readonly #lowerCaseNames: boolean
+  #serverCharset = 'utf8mb4'
+  #database = ''
+
+  constructor(lowerCaseNames: boolean) {
+    this.#lowerCaseNames = lowerCaseNames
+  }
+
+  /** Throws a ConnectError if the definition is unknown. */
+  get(table: TableName): TableDefinition {
+    const found = this.#find(table) ?? 'the schema history has no CREATE TABLE for it'
+    if (typeof found !== 'string') return found
+    throw new ConnectError(
+      `The columns of ${idOf(table)} are unknown: ${found}. Exclude the table, or reset the offsets for a new snapshot.`,
+    )
+  }
+
+  /** `database` is the default database of the statement. A statement that cannot be understood only affects its own table. */
+  apply(sql: string, database: string): Effect[] {
+    const tokens = Tokens.of(sql)
+    this.#database = this.#folded(database)
+    if (tokens.take('SET STATEMENT')) tokens.skipPast('FOR')
+    if (tokens.take('SET CHARACTER_SET_SERVER =')) this.#serverCharset = tokens.name()
+    if (tokens.sees('INSERT', 'UPDATE', 'DELETE', 'REPLACE')) return [{ type: 'DML', database }]
+    if (tokens.take('TRUNCATE TABLE', 'TRUNCATE')) return [this.#effect('TRUNCATE', this.#tableName(tokens))]
+    const verb = tokens.take('CREATE OR REPLACE', 'CREATE', 'ALTER', 'DROP', 'RENAME')?.split(' ')[0]
+    while (tokens.sees('ONLINE', 'OFFLINE', 'IGNORE', 'FULLTEXT', 'SPATIAL')) tokens.next()
+    const object = verb && tokens.take('TABLE', 'TABLES', 'DATABASE', 'SCHEMA', 'UNIQUE INDEX', 'INDEX', 'SEQUENCE')
+    if (!verb || !object) return []
+    const condition = tokens.take('IF NOT EXISTS', 'IF EXISTS')
+    const keepsExisting = condition === 'IF NOT EXISTS'
+    if (object === 'DATABASE' || object === 'SCHEMA') return [this.#changeDatabase(verb, tokens, keepsExisting)]
+    if (object.endsWith('INDEX')) return [this.#changeIndex(`${verb} ${object}`, tokens)]
+    if (verb === 'DROP') return tokens.clauses().map((clause) => this.#drop(this.#tableName(clause), condition))
+    if (verb === 'RENAME') return tokens.clauses().flatMap((clause) => this.#rename(this.#tableName(clause), clause))
+    const table = this.#tableName(tokens)
+    if (verb === 'ALTER') return condition && !this.#find(table) ? [] : [this.#alter(table, tokens)]
+    return keepsExisting && this.#find(table) ? [] : [this.#edit('CREATE', table, () => this.#create(table, tokens))]
+  }
+
+  #folded(name: string): string {
+    return this.#lowerCaseNames ? name.toLowerCase() : name
+  }
+
+  #tableName(tokens: Tokens): TableName {
+    const first = this.#folded(tokens.name())
+    return tokens.take('.') ? { namespace: first, name: this.#folded(tokens.name()) } : { namespace: this.#database, name: first }
+  }
+
+  #find({ namespace, name }: TableName): TableDefinition | string | undefined {
+    return this.#tables.get(this.#folded(namespace))?.get(this.#folded(name))
+  }
+
+  #effect(type: Effect['type'], table: TableName): Effect {
+    const found = this.#find(table)
+    return { type, database: table.namespace, table, definition: typeof found === 'string' ? undefined : found }
+  }
+
+  #editor(table: TableName, old?: TableDefinition): TableEditor {
+    const charset = this.#charsets.get(table.namespace) ?? this.#serverCharset
+    return new TableEditor(old ?? { ...table, charset, columns: [], indexes: [] }, charset)
+  }
+
+  #edit(type: Effect['type'], table: TableName, edit: () => TableEditor): Effect {
+    const tables = this.#tables.get(table.namespace) ?? new Map<string, TableDefinition | string>()
+    this.#tables.set(table.namespace, tables)
+    try {
+      tables.set(table.name, edit().finish(table))
+    } catch (error) {
+      if (!(error instanceof SyntaxError || error instanceof ConnectError)) throw error
+      if (typeof tables.get(table.name) !== 'string') tables.set(table.name, `a DDL statement was not understood (${error.message})`)
+    }
+    return this.#effect(type, table)
+  }
+
+  /** A sequence of MariaDB gets no columns. */
+  #create(table: TableName, tokens: Tokens): TableEditor {
+    const items = tokens.list() ?? []
+    const first = items[0] ?? tokens
+    if (first.take('LIKE')) return this.#editor(table, this.get(this.#tableName(first)))
+    const editor = this.#editor(table)
+    for (const item of items) editor.add(item)
+    editor.setOptions(tokens)
+    return editor
+  }
+
+  #alter(table: TableName, tokens: Tokens): Effect {
+    if (tokens.take('NOWAIT', 'WAIT') === 'WAIT') tokens.next()
+    const clauses = tokens.clauses()
+    const renaming = clauses.find(
+      (each) => !each.sees('RENAME COLUMN', 'RENAME INDEX', 'RENAME KEY') && each.take('RENAME TO', 'RENAME AS', 'RENAME =', 'RENAME'),
+    )
+    const target = renaming ? this.#tableName(renaming) : table
+    const effect = this.#edit('ALTER', target, () => {
+      const editor = this.#editor(table, this.get(table))
+      for (const clause of clauses) editor.alter(clause)
+      return editor
+    })
+    if (idOf(target) !== idOf(table)) this.#drop(table)
+    return effect
+  }
+
+  /** The old name is unknown if it is that of a view. */
+  #rename(table: TableName, tokens: Tokens): Effect[] {
+    if (!this.#find(table)) return []
+    tokens.skipPast('TO')
+    const target = this.#tableName(tokens)
+    const effect = this.#edit('ALTER', target, () => this.#editor(table, this.get(table)))
+    this.#drop(table)
+    return [{ ...effect, ddl: `RENAME TABLE ${quoted(table)} TO ${quoted(target)}` }]
+  }
+
+  #drop(table: TableName, condition?: string): Effect {
+    this.#tables.get(table.namespace)?.delete(table.name)
+    return { ...this.#effect('DROP', table), ddl: ['DROP TABLE', condition, quoted(table)].filter(Boolean).join(' ') }
+  }
+
+  #changeIndex(command: string, tokens: Tokens): Effect {
+    const name = tokens.name()
+    tokens.skipPast('ON')
+    const table = this.#tableName(tokens)
+    return this.#edit(command === 'CREATE UNIQUE INDEX' ? 'ALTER' : 'OTHER', table, () => {
+      const editor = this.#editor(table, this.get(table))
+      if (command === 'DROP INDEX') editor.dropIndex(name)
+      if (command === 'CREATE UNIQUE INDEX') editor.addUniqueIndex(name, tokens)
+      return editor
+    })
+  }
+
+  #changeDatabase(verb: string, tokens: Tokens, keepsExisting: boolean): Effect {
+    const database =
+      verb === 'ALTER' && tokens.sees('DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE') ? this.#database : this.#folded(tokens.name())
+    if (keepsExisting && this.#charsets.has(database)) return { type: 'OTHER', database }
+    if (verb !== 'ALTER') this.#tables.delete(database)
+    if (verb === 'DROP') this.#charsets.delete(database)
+    if (verb === 'CREATE') this.#charsets.set(database, this.#serverCharset)
+    const charset = charsetAmong(tokens)
+    if (charset !== undefined) this.#charsets.set(database, charset === 'default' ? this.#serverCharset : charset)
+    return { type: 'OTHER', database }
+  }
+}

@@ -1,0 +1,157 @@
+import type { TableName } from '../../table.ts'
+import { charsetAmong, hasCharset, readColumn, readConstant } from './column.ts'
+import type { ColumnClause, ColumnDefinition } from './column.ts'
+import type { Tokens } from './tokens.ts'
+import { typeNamed } from './type-names.ts'
+
+interface UniqueIndex {
+  /** `PRIMARY` for the primary key. */
+  name: string
+  columns: string[]
+}
+
+export interface TableDefinition extends TableName {
+  readonly charset: string
+  readonly columns: readonly ColumnDefinition[]
+  readonly indexes: readonly UniqueIndex[]
+}
+
+/** The words that begin something other than a column after ADD, DROP or ALTER. */
+const NOT_A_COLUMN =
+  'CONSTRAINT,PRIMARY,UNIQUE,INDEX,KEY,FULLTEXT,SPATIAL,FOREIGN,CHECK,PARTITION,VECTOR INDEX,VECTOR KEY,PERIOD FOR,PERIOD IF,SYSTEM VERSIONING'.split(
+    ',',
+  )
+
+const isNamed =
+  (name: string) =>
+  (item: { readonly name: string }): boolean =>
+    item.name.toLowerCase() === name.toLowerCase()
+
+/** The primary key, or else the first unique index without optional columns. */
+export function keyOf({ columns, indexes }: TableDefinition): string[] {
+  const isRequired = (name: string): boolean => columns.find(isNamed(name))?.optional === false
+  const index = indexes.find(isNamed('PRIMARY')) ?? indexes.find((each) => each.columns.every(isRequired))
+  return index?.columns.flatMap((name) => columns.find(isNamed(name))?.name ?? []) ?? []
+}
+
+/**
+ * Applies the clauses of one CREATE TABLE or ALTER TABLE. As in the server, DROP, CHANGE and RENAME refer to the old names of columns, and
+ * AFTER and indexes to the new ones. Its methods throw a SyntaxError.
+ */
+export class TableEditor {
+  readonly #old: TableDefinition
+  readonly #databaseCharset: string
+  /** The remaining old columns by their old definition. */
+  readonly #kept: Map<ColumnDefinition, ColumnDefinition>
+  /** The clauses that add or move a column. */
+  readonly #placed: ColumnClause[] = []
+  readonly #newIndexes: UniqueIndex[] = []
+  #oldIndexes: UniqueIndex[]
+  #charset: string
+  #convertsColumns = false
+
+  constructor(old: TableDefinition, databaseCharset: string) {
+    this.#old = old
+    this.#databaseCharset = databaseCharset
+    this.#kept = new Map(old.columns.map((column) => [column, { ...column }]))
+    this.#oldIndexes = [...old.indexes]
+    this.#charset = old.charset
+  }
+
+  /** A column or an index. */
+  add(tokens: Tokens, unlessExists = false): void {
+    if (tokens.sees(...NOT_A_COLUMN)) return this.#addIndex(tokens)
+    const clause = readColumn(tokens)
+    const existing = [...this.#old.columns, ...this.#placed.map(({ column }) => column)]
+    if (unlessExists && existing.some(isNamed(clause.column.name))) return
+    this.#placed.push(clause)
+    this.#addKey(clause)
+  }
+
+  alter(tokens: Tokens): void {
+    const verb = tokens.take('ADD', 'DROP', 'CHANGE', 'MODIFY', 'ALTER', 'RENAME')
+    if (!verb) return this.setOptions(tokens)
+    if (verb !== 'ADD' && tokens.sees(...NOT_A_COLUMN)) return this.#alterIndex(verb, tokens)
+    tokens.take('COLUMN')
+    const isConditional = tokens.take('IF EXISTS', 'IF NOT EXISTS') !== undefined
+    if (verb === 'ADD') return (tokens.list() ?? [tokens]).forEach((item) => this.add(item, isConditional))
+    const name = verb === 'MODIFY' ? (tokens.peek()?.text ?? '') : tokens.name()
+    const old = [...this.#kept.keys()].find(isNamed(name))
+    const column = old ? this.#kept.get(old) : this.#placed.map((each) => each.column).find(isNamed(name))
+    if (column && verb === 'ALTER') {
+      if (tokens.take('SET DEFAULT')) column.constant = readConstant(tokens, column.kind)
+      else if (tokens.take('DROP DEFAULT')) column.constant = undefined
+    } else if (!old || !column) {
+      if (!isConditional) throw new SyntaxError(`the table has no column ${name}`)
+    } else if (verb === 'DROP') this.#kept.delete(old)
+    else if (tokens.take('TO')) column.name = tokens.name()
+    else {
+      const clause = readColumn(tokens)
+      this.#kept.set(old, clause.column)
+      if (clause.after !== undefined) this.#placed.push(clause)
+      this.#addKey(clause)
+    }
+  }
+
+  /** Of the table options, only the character set affects events. */
+  setOptions(tokens: Tokens): void {
+    if (tokens.take('CONVERT TO')) this.#convertsColumns = true
+    const charset = charsetAmong(tokens)
+    if (charset !== undefined) this.#charset = charset === 'default' ? this.#databaseCharset : charset
+  }
+
+  /** `tokens` are before the list of columns. An index on an expression is ignored. */
+  addUniqueIndex(name: string | undefined, tokens: Tokens): void {
+    while (!tokens.peek()?.inside) tokens.next()
+    const columns = tokens.list()?.map((part) => part.next().text) ?? []
+    if (!columns.includes('')) this.#newIndexes.push({ name: name ?? columns[0] ?? '', columns })
+  }
+
+  dropIndex(name: string): void {
+    this.#oldIndexes = this.#oldIndexes.filter((index) => !isNamed(name)(index))
+  }
+
+  finish({ namespace, name }: TableName): TableDefinition {
+    let columns = [...this.#kept.values()]
+    for (const { column, after } of this.#placed) {
+      columns = columns.filter((each) => each !== column)
+      const place = after === undefined ? columns.length : after === null ? 0 : columns.findIndex(isNamed(after)) + 1
+      if (after && place === 0) throw new SyntaxError(`the table has no column ${after}`)
+      columns.splice(place, 0, column)
+    }
+    const newName = (old: string): string[] => [...this.#kept].flatMap(([was, is]) => (isNamed(old)(was) ? [is.name] : []))
+    const renamed = this.#oldIndexes.map((index) => ({ ...index, columns: index.columns.flatMap(newName) }))
+    const indexes = [...renamed, ...this.#newIndexes].filter((index) => index.columns.length > 0)
+    const primary = indexes.find(isNamed('PRIMARY'))?.columns ?? []
+    for (const column of columns) {
+      if (hasCharset(column)) column.charset = this.#convertsColumns ? this.#charset : (column.charset ?? this.#charset)
+      if (column.kind === 'text' && column.charset === 'binary') Object.assign(column, typeNamed('VARBINARY'), { typeName: 'VARBINARY' })
+      if (primary.some((each) => isNamed(each)(column))) column.optional = false
+    }
+    return { namespace, name, charset: this.#charset, columns, indexes }
+  }
+
+  #addKey({ key, column }: ColumnClause): void {
+    if (key) this.#newIndexes.push({ name: key === 'primary' ? 'PRIMARY' : column.name, columns: [column.name] })
+  }
+
+  #addIndex(tokens: Tokens): void {
+    const constraint = tokens.take('CONSTRAINT') && !tokens.sees(...NOT_A_COLUMN) ? tokens.name() : undefined
+    if (tokens.take('PRIMARY KEY')) this.addUniqueIndex('PRIMARY', tokens)
+    else if (tokens.take('UNIQUE INDEX', 'UNIQUE KEY', 'UNIQUE')) {
+      tokens.take('IF NOT EXISTS')
+      this.addUniqueIndex(tokens.peek()?.inside || tokens.sees('USING') ? constraint : tokens.name(), tokens)
+    }
+  }
+
+  #alterIndex(verb: string, tokens: Tokens): void {
+    if (tokens.take('PRIMARY KEY')) this.dropIndex('PRIMARY')
+    if (!tokens.take('INDEX', 'KEY', 'CONSTRAINT')) return
+    tokens.take('IF EXISTS')
+    const old = tokens.name()
+    if (verb === 'DROP') this.dropIndex(old)
+    if (!tokens.take('TO')) return
+    const name = tokens.name()
+    this.#oldIndexes = this.#oldIndexes.map((index) => (isNamed(old)(index) ? { ...index, name } : index))
+  }
+}

@@ -1,0 +1,121 @@
+// The values in row events. Each becomes the text that a query would return, and bytes become hexadecimal.
+import { isUnsigned } from '../ddl/column.ts'
+import type { ColumnDefinition } from '../ddl/column.ts'
+import { FieldType } from './codes.ts'
+import type { Cursor } from './cursor.ts'
+import { jsonText } from './json.ts'
+import { decimalReader, readDate, readDateTime, readTime, readTimestamp } from './numbers.ts'
+
+export type CellReader = (input: Cursor) => string
+type ContentReader = (input: Cursor, length: number) => string
+
+/** The character sets that the Encoding Standard names differently. */
+const encodings: Readonly<Record<string, string>> = {
+  ucs2: 'utf-16be',
+  utf16: 'utf-16be',
+  utf16le: 'utf-16le',
+  latin7: 'iso-8859-13',
+  koi8r: 'koi8-r',
+  koi8u: 'koi8-u',
+  cp932: 'shift_jis',
+  ujis: 'euc-jp',
+  eucjpms: 'euc-jp',
+  euckr: 'euc-kr',
+  tis620: 'tis-620',
+  macroman: 'macintosh',
+}
+
+export const uuidText = (hex: string): string => hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+
+/** Throws a RangeError for an unknown character set. */
+function textReader(charset = 'utf8'): ContentReader {
+  if (charset.startsWith('utf8')) return (input, length) => input.text(length)
+  if (charset === 'utf32')
+    return (input, length) => Array.from({ length: length / 4 }, () => String.fromCodePoint(input.bigEndian(4))).join('')
+  const decoder = new TextDecoder(encodings[charset] ?? charset, { ignoreBOM: true })
+  return (input, length) => decoder.decode(input.slice(length))
+}
+
+/** A value after its length. The log omits the zero bytes at the end of a value of `fixedBytes`. */
+function sizedReader({ kind, charset }: ColumnDefinition, lengthBytes: number, fixedBytes = 0): CellReader {
+  if (kind === 'text' || kind === 'json') {
+    const read = textReader(charset)
+    return (input) => read(input, input.uint(lengthBytes))
+  }
+  const hex: CellReader = (input) => input.text(input.uint(lengthBytes), 'hex').padEnd(fixedBytes * 2, '0')
+  return kind === 'uuid' ? (input) => uuidText(hex(input)) : hex
+}
+
+/** CHAR, BINARY, ENUM and SET share a type. Two bits of the real type hold the high bits of the length. */
+function fixedReader(column: ColumnDefinition, realType: number, length: number): CellReader {
+  const { labels = [] } = column
+  if (realType === FieldType.enum) return (input) => labels[input.uint(length) - 1] ?? ''
+  if (realType === FieldType.set) {
+    return (input) => {
+      const start = input.skip(length)
+      return labels.filter((_, index) => hasBit(input.bytes, start, index)).join(',')
+    }
+  }
+  const maxBytes = ((~realType & 0x30) << 4) + length
+  return sizedReader(column, maxBytes > 255 ? 2 : 1, maxBytes)
+}
+
+export const hasBit = (bytes: Buffer, start: number, index: number): boolean =>
+  ((bytes[start + (index >> 3)] ?? 0) & (1 << (index & 7))) !== 0
+
+function integerReader(column: ColumnDefinition, length: number): CellReader {
+  if (isUnsigned(column)) return (input) => `${length === 8 ? input.uint64() : input.uint(length)}`
+  return (input) => `${length === 8 ? input.bytes.readBigInt64LE(input.skip(8)) : input.bytes.readIntLE(input.skip(length), length)}`
+}
+
+/** Takes the parameters of the type from the `metadata` of a table map. Throws a RangeError for a type that it cannot read. */
+export function cellReader(type: number, metadata: Cursor, column: ColumnDefinition): CellReader {
+  const withParameter =
+    (read: ContentReader, parameter = metadata.uint(1)): CellReader =>
+    (input) =>
+      read(input, parameter)
+  switch (type) {
+    case FieldType.tiny:
+      return integerReader(column, 1)
+    case FieldType.short:
+      return integerReader(column, 2)
+    case FieldType.int24:
+      return integerReader(column, 3)
+    case FieldType.long:
+      return integerReader(column, 4)
+    case FieldType.longLong:
+      return integerReader(column, 8)
+    case FieldType.float:
+    case FieldType.double:
+      return withParameter((input, length) => {
+        const value = length === 4 ? input.bytes.readFloatLE(input.skip(4)) : input.bytes.readDoubleLE(input.skip(8))
+        return column.scale === undefined ? `${value}` : value.toFixed(column.scale)
+      })
+    case FieldType.decimal:
+      return decimalReader(metadata.uint(1), metadata.uint(1))
+    case FieldType.year:
+      return (input) => `${1900 + input.uint(1)}`.replace('1900', '0000')
+    case FieldType.date:
+      return readDate
+    case FieldType.time:
+      return withParameter(readTime)
+    case FieldType.dateTime:
+      return withParameter(readDateTime)
+    case FieldType.timestamp:
+      return withParameter(readTimestamp)
+    case FieldType.bit:
+      return withParameter((input, length) => input.text(length, 'hex'), Math.sign(metadata.uint(1)) + metadata.uint(1))
+    case FieldType.string:
+      return fixedReader(column, metadata.uint(1), metadata.uint(1))
+    case FieldType.varchar:
+      return sizedReader(column, metadata.uint(2) > 255 ? 2 : 1)
+    case FieldType.blob:
+    case FieldType.geometry:
+    case FieldType.vector:
+      return sizedReader(column, metadata.uint(1))
+    case FieldType.json:
+      return withParameter((input, lengthBytes) => jsonText(input.slice(input.uint(lengthBytes))))
+    default:
+      throw new RangeError(`the column ${column.name} has the unsupported type ${type}, such as a compressed column or a time of MySQL 5.5`)
+  }
+}

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseSettings } from '@samsa/connect'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { startKafka } from '@samsa/testing'
+import { required, testContext } from '../../test/context.ts'
+import { BASELINE, SchemaHistory } from './history.ts'
+import { binlogSettings } from './settings.ts'
+
+const at = (pos: number) => ({ file: 'binlog.000001', pos })
+const statements = (...all: string[]) => all.map((ddl) => ({ databaseName: 'db', ddl }))
+
+test('the history gives the columns at a position, and ignores statements that are read again', async () => {
+  await using kafka = await startKafka()
+  const context = { ...testContext(), world: createNodeWorld(), kafkaProperties: { 'bootstrap.servers': kafka.bootstrapServers } }
+  const load = async (): Promise<SchemaHistory> => {
+    const history = new SchemaHistory(parseSettings(binlogSettings, required), context)
+    await history.load()
+    return history
+  }
+  const first = await load()
+  assert.equal(first.covers(at(100)), false)
+  await first.append(at(100), statements(`${BASELINE}latin1`, 'CREATE TABLE t (a int)'))
+  await first.append(at(200), statements('ALTER TABLE t ADD b int'))
+  const second = await load()
+  await second.append(at(200), statements('ALTER TABLE t ADD b int'))
+  const columnsAt = (pos: number): number => second.definitionsAt(at(pos), false).get({ namespace: 'db', name: 't' }).columns.length
+  assert.deepEqual([199, 200].map(columnsAt), [1, 2])
+  assert.deepEqual([second.covers(at(99)), second.covers(at(100))], [false, true])
+  await second.append(at(50), statements(`${BASELINE}latin1`, 'CREATE TABLE t (x int, y int, z int)'))
+  assert.equal(columnsAt(200), 3)
+})

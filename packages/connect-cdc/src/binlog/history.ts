@@ -1,0 +1,108 @@
+import { Kafka } from '@samsa/client'
+import { ConnectError, withPrefix } from '@samsa/connect'
+import type { PluginContext } from '@samsa/connect'
+import type { Position } from '../capture/database.ts'
+import { Definitions } from './ddl/definitions.ts'
+import { comparePositions } from './position.ts'
+import type { BinlogConfig } from './settings.ts'
+
+export interface Statement {
+  readonly databaseName: string
+  readonly ddl: string
+}
+
+interface Entry extends Statement {
+  readonly position: Position
+}
+
+/** The first statement of a full description of the server. It makes all earlier entries obsolete. */
+export const BASELINE = 'SET character_set_server='
+
+type Context = Pick<PluginContext, 'properties' | 'kafkaProperties' | 'signal' | 'world'>
+type Config = Pick<BinlogConfig, 'topic.prefix' | (keyof BinlogConfig & `schema.history.${string}`)>
+
+/** The DDL statements since the last snapshot, in a topic with one partition. It also reads the topics that Debezium writes. */
+export class SchemaHistory {
+  readonly topic: string
+  readonly #config: Config
+  readonly #context: Context
+  #entries: Entry[] = []
+
+  constructor(config: Config, context: Context) {
+    this.topic = config['schema.history.internal.kafka.topic'] || `schema-history.${config['topic.prefix']}`
+    this.#config = config
+    this.#context = context
+  }
+
+  /** Creates the topic or reads it. */
+  async load(): Promise<void> {
+    await using admin = this.#kafka('producer').admin()
+    const configs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+    if (!(await admin.listTopics()).some(({ name }) => name === this.topic))
+      (await admin.createTopics([{ name: this.topic, partitions: 1, configs }])).all()
+    await using consumer = this.#kafka('consumer').consumer({ autoOffsetReset: 'earliest', valueDeserializer: 'string' })
+    const partition = { topic: this.topic, partition: 0 }
+    const [end = 0] = (await consumer.endOffsets([partition])).values()
+    consumer.assign([{ ...partition, offset: 0 }])
+    while ((await consumer.position(partition)) < end) {
+      this.#context.signal.throwIfAborted()
+      for (const { value, offset } of await consumer.poll({ timeoutMs: 500 })) this.#restore(value ?? '', offset)
+    }
+  }
+
+  /** Whether it describes the tables at this position. */
+  covers(position: Position): boolean {
+    const [first] = this.#entries
+    return first !== undefined && first.ddl.startsWith(BASELINE) && comparePositions(first.position, position) <= 0
+  }
+
+  definitionsAt(position: Position, lowerCaseNames: boolean): Definitions {
+    const definitions = new Definitions(lowerCaseNames)
+    for (const entry of this.#entries) if (comparePositions(entry.position, position) <= 0) definitions.apply(entry.ddl, entry.databaseName)
+    return definitions
+  }
+
+  /** Returns when the statements are stored, so no offset can get ahead of them. `position` is the one after them. */
+  async append(position: Position, statements: readonly Statement[]): Promise<void> {
+    const entries = statements.map((statement) => ({ position, ...statement })).filter((entry) => this.#add(entry))
+    if (entries.length === 0) return
+    const common = { source: { server: this.#config['topic.prefix'] }, ts_ms: this.#context.world.clock.nowMs() }
+    await using producer = this.#kafka('producer').producer()
+    await producer.sendAll(entries.map((entry) => ({ topic: this.topic, partition: 0, value: JSON.stringify({ ...common, ...entry }) })))
+  }
+
+  #restore(text: string, offset: number): void {
+    try {
+      const {
+        source,
+        position,
+        databaseName = '',
+        ddl = '',
+      }: Partial<Statement> & { source: Position; position: Position } = JSON.parse(text)
+      if (source['server'] === this.#config['topic.prefix']) this.#add({ position, databaseName, ddl })
+    } catch (cause) {
+      throw new ConnectError(`The record at offset ${offset} of ${this.topic} is not an entry of a schema history`, { cause })
+    }
+  }
+
+  /** Returns false for a statement that was read again after a restart. */
+  #add(entry: Entry): boolean {
+    if (entry.ddl.startsWith(BASELINE)) this.#entries = []
+    const isSame = (old: Entry): boolean =>
+      old.ddl === entry.ddl && old.databaseName === entry.databaseName && comparePositions(old.position, entry.position) === 0
+    const last = this.#entries.at(-1)
+    const order = last ? comparePositions(entry.position, last.position) : 1
+    if (order < 0 || (order === 0 && this.#entries.some(isSame))) return false
+    this.#entries.push(entry)
+    return true
+  }
+
+  /** The worker's credentials are only sent to the worker's cluster. */
+  #kafka(client: 'producer' | 'consumer'): Kafka {
+    const { kafkaProperties, properties, world } = this.#context
+    const servers = this.#config['schema.history.internal.kafka.bootstrap.servers']
+    const cluster =
+      servers === '' ? kafkaProperties : { 'bootstrap.servers': servers, ...withPrefix(properties, `schema.history.internal.${client}.`) }
+    return new Kafka({ ...cluster, world })
+  }
+}

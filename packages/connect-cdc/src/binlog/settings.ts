@@ -1,0 +1,56 @@
+import { setting, valid } from '@samsa/connect'
+import type { ConfigOf } from '@samsa/connect'
+import { filterOf } from '../patterns.ts'
+import type { NameFilter } from '../patterns.ts'
+import { captureSettings, patterns, timeModes } from '../settings.ts'
+
+export const binlogSettings = {
+  ...captureSettings,
+  'database.port': setting.int({ default: 3306, valid: valid.between(1, 65_535), doc: 'The port of the server.' }),
+  'database.server.id': setting.long({
+    importance: 'HIGH',
+    valid: valid.between(1, 2 ** 32 - 1),
+    doc: 'The id of the connector as a replica. It must differ from those of all servers and other connectors.',
+  }),
+  'database.ssl.mode': setting.choice(
+    ['disabled', 'preferred', 'required', 'verify_ca', 'verify_identity', 'disable', 'trust', 'verify-ca', 'verify-full'],
+    { default: 'preferred', doc: 'Whether to use TLS, and what to verify, in the words of MySQL or MariaDB.' },
+  ),
+  'database.include.list': patterns('The databases to capture. Empty means all.'),
+  'database.exclude.list': patterns('The databases not to capture.'),
+  'schema.history.internal.kafka.topic': setting.string({
+    default: '',
+    doc: 'The topic with the DDL statements. Empty means `schema-history.` and the topic prefix.',
+  }),
+  'schema.history.internal.kafka.bootstrap.servers': setting.string({
+    default: '',
+    doc: "The cluster of that topic, with logins in `schema.history.internal.producer.*` and `.consumer.*`. Empty means the worker's.",
+  }),
+  'include.schema.changes': setting.boolean({ default: true, doc: 'Whether schema changes go to the topic whose name is the prefix.' }),
+  'include.schema.comments': setting.boolean({ default: false, doc: 'Whether the comments of columns appear in schemas.' }),
+  'include.query': setting.boolean({ default: false, doc: 'Whether events have their SQL statement, if the server logs it.' }),
+  'snapshot.locking.mode': setting.choice(['minimal', 'extended', 'none'], {
+    default: 'minimal',
+    doc: 'Whether writes wait while a snapshot reads the schemas, or also the rows. With `none`, schemas must not change at that time, and MySQL may repeat changes.',
+  }),
+  'bigint.unsigned.handling.mode': setting.choice(['long', 'precise'], {
+    default: 'long',
+    doc: 'BIGINT UNSIGNED as int64, which is negative from 2^63 on, or as a decimal.',
+  }),
+  'time.precision.mode': setting.choice(timeModes, {
+    default: 'adaptive_time_microseconds',
+    doc: captureSettings['time.precision.mode'].doc,
+  }),
+}
+
+export type Flavor = 'mariadb' | 'mysql'
+
+/** `flavor` is the name of the connector in its events. Both connectors read both kinds of server. */
+export type BinlogConfig = ConfigOf<typeof binlogSettings> & { readonly flavor: Flavor }
+
+export const isUserDatabase = (name: string): boolean => !['mysql', 'information_schema', 'performance_schema', 'sys'].includes(name)
+
+export function databaseFilter(config: BinlogConfig): NameFilter {
+  const isListed = filterOf(config['database.include.list'], config['database.exclude.list'])
+  return (name) => isUserDatabase(name) && isListed(name)
+}

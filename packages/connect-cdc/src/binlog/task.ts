@@ -1,0 +1,25 @@
+import type { PluginContext, SourceTask } from '@samsa/connect'
+import type { CaptureContext, Product } from '../capture/database.ts'
+import { CaptureTask } from '../capture/task.ts'
+import { Connection } from './connection.ts'
+import { BinlogDatabase, inspectServer } from './database.ts'
+import { comparePositions, positionOf } from './position.ts'
+import type { BinlogConfig } from './settings.ts'
+import { sourceSchemas } from './source.ts'
+
+export function startTask(config: BinlogConfig, context: CaptureContext): SourceTask {
+  const product: Product = {
+    name: config.flavor,
+    sourceSchema: sourceSchemas[config.flavor],
+    connect: (signal) => BinlogDatabase.connect(config, context, signal),
+    positionOf,
+    compare: comparePositions,
+  }
+  return new CaptureTask(product, config, context)
+}
+
+/** Throws unless the user can log in and the server writes a suitable binlog. */
+export async function checkServer(config: BinlogConfig, { signal, world }: PluginContext): Promise<void> {
+  const connection = await Connection.open(config, signal, world.clock)
+  await inspectServer(connection).finally(connection.close)
+}

@@ -1,0 +1,107 @@
+// What change capture needs from a database. postgres/ and binlog/ implement it.
+import type { SourcePosition, SourceTaskContext, Struct, StructSchema } from '@samsa/connect'
+import type { SnapshotMarker } from '../events/source.ts'
+import type { Row, Table } from '../table.ts'
+
+export type CaptureContext = Pick<
+  SourceTaskContext,
+  'properties' | 'kafkaProperties' | 'log' | 'world' | 'signal' | 'sleep' | 'warning' | 'gauge' | 'offset' | 'exactlyOnce' | 'requestCommit'
+>
+
+/** A point in the log between two transactions, as fields of an offset. */
+export type Position = SourcePosition
+
+interface Ordered {
+  /** Grows within a transaction from 1, and does not depend on which tables are captured. It is 0 outside of transactions. */
+  readonly ordinal: number
+}
+
+export interface RowChange extends Ordered {
+  readonly type: 'row'
+  readonly table: Table
+  /** Undefined for an insert. Null for an update whose old row is not in the log. */
+  readonly before: Row | null | undefined
+  /** Undefined for a delete. */
+  readonly after: Row | undefined
+  readonly source: Struct
+}
+
+export interface SchemaChange {
+  readonly key: Struct
+  readonly value: Struct
+}
+
+export type Change =
+  | RowChange
+  | (Ordered & { readonly type: 'begin'; readonly id: string; readonly timeMs: number })
+  | (Ordered & { readonly type: 'truncate'; readonly table: Table; readonly source: Struct })
+  | (Ordered & { readonly type: 'schema' } & SchemaChange)
+  | (Ordered & { readonly type: 'message'; readonly key: Struct; readonly value: (transaction: Struct | null) => Struct })
+
+/** `position` reports progress between transactions. */
+export type LogEvent = Change | { readonly type: 'commit' | 'position'; readonly position: Position }
+
+export interface ChangeLog {
+  /** The next events of captured tables, or none after `waitMs`. */
+  read(waitMs: number): Promise<readonly LogEvent[]>
+  /** Allows the database to remove its log before this position. */
+  confirm?(position: Position): void
+  /** The `source` block for the rows of an incremental snapshot. */
+  incrementalSource(table: Table): Struct
+  close(): void
+}
+
+/** The rows to read from a table. */
+export interface Selection {
+  readonly table: Table
+  /** The positions of the columns to read. The others are null. */
+  readonly columns: readonly number[]
+  /** A query that replaces the table. */
+  readonly from?: string | undefined
+  /** An SQL condition. */
+  readonly filter?: string | undefined
+  /** The positions of the columns that order the rows. `after` and `upTo` are values of these. */
+  readonly orderBy?: readonly number[] | undefined
+  readonly descending?: boolean
+  readonly after?: Row | undefined
+  readonly upTo?: Row | undefined
+  readonly limit?: number
+}
+
+export interface TableReader {
+  /** The captured tables, or the one with this id. */
+  tables(id?: string): Promise<readonly Table[]>
+  /** Batches that are not empty. The caller must read all. */
+  rows(selection: Selection): AsyncIterable<readonly Row[]>
+}
+
+/** The tables with exactly the transactions before `position`. */
+export interface View extends TableReader {
+  readonly position: Position
+  source(table: Table, marker: SnapshotMarker): Struct
+  close(): void
+}
+
+/** A session with a server. As a TableReader it reads the current state. */
+export interface Database extends TableReader {
+  /** Returns why the log cannot continue at this position, or undefined if it can. */
+  gapAt(position: Position): Promise<string | undefined>
+  /** Prepares the log for a capture without an offset. It starts at `position`, which is that of the view if rows are read. */
+  initialize(readsRows: boolean): Promise<{ readonly view: View; readonly position: Position; readonly schema: readonly SchemaChange[] }>
+  openView(): Promise<View>
+  openLog(position: Position): Promise<ChangeLog>
+  execute(sql: string): Promise<void>
+  /** Inserts a row into the signal table. Unless `keep` is true, it then deletes it. */
+  writeSignal(table: Table, id: string, type: string, keep: boolean): Promise<void>
+}
+
+/** A kind of database with the configuration of one task. */
+export interface Product {
+  readonly name: string
+  readonly sourceSchema: StructSchema
+  /** All connections of the session end when `signal` aborts. */
+  connect(signal: AbortSignal): Promise<Database>
+  /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */
+  readonly positionOf: (offset: SourcePosition) => Position
+  readonly compare: (left: Position, right: Position) => number
+}

@@ -1,0 +1,68 @@
+import type { Clock } from '@samsa/ports'
+
+const MAX_BYTES = 1 << 18
+
+interface Pausable {
+  pause(): unknown
+  resume(): unknown
+}
+
+/** Holds what a connection has received until it is read. It pauses the connection while it is full. */
+export class Inbox<T> {
+  readonly #connection: Pausable
+  readonly #clock: Clock
+  readonly #batchSize: number
+  readonly #items: T[] = []
+  #bytes = 0
+  #end: { readonly error: Error | undefined } | undefined
+  #wake: (() => void) | undefined
+
+  constructor(connection: Pausable, clock: Clock, batchSize: number) {
+    this.#connection = connection
+    this.#clock = clock
+    this.#batchSize = batchSize
+  }
+
+  push(item: T, bytes: number): void {
+    if (this.#end) return
+    this.#items.push(item)
+    this.#bytes += bytes
+    if (this.#bytes > MAX_BYTES) this.#connection.pause()
+    this.#wakeReader()
+  }
+
+  /** Later items and errors are ignored. */
+  end(error?: Error): void {
+    this.#end ??= { error }
+    this.#wakeReader()
+  }
+
+  /** Returns the next items, or none after `waitMs`. Throws the error of `end` after the last item. */
+  async take(waitMs: number): Promise<T[]> {
+    if (this.#items.length === 0 && !this.#end) {
+      const timer = this.#clock.after(waitMs, () => this.#wakeReader())
+      await new Promise<void>((resolve) => (this.#wake = resolve))
+      timer.cancel()
+    }
+    if (this.#items.length === 0 && this.#end?.error) throw this.#end.error
+    const items = this.#items.splice(0, this.#batchSize)
+    if (this.#items.length === 0) {
+      this.#bytes = 0
+      this.#connection.resume()
+    }
+    return items
+  }
+
+  /** All items up to the end, in batches that are not empty. */
+  async *batches(): AsyncGenerator<T[]> {
+    while (this.#items.length > 0 || !this.#end || this.#end.error) {
+      const items = await this.take(60_000)
+      if (items.length > 0) yield items
+    }
+  }
+
+  #wakeReader(): void {
+    this.#wake?.()
+    this.#wake = undefined
+  }
+}

@@ -1,0 +1,59 @@
+// The state of a capture, and its form as an offset. Offsets are flat, so nested state is JSON text.
+import type { SourcePosition } from '@samsa/connect'
+import type { Row } from '../table.ts'
+import type { Position } from './database.ts'
+
+/** A table that a snapshot has not finished. */
+export interface PendingTable {
+  readonly id: string
+  /** An SQL condition from a signal. */
+  readonly filter?: string | undefined
+  /** The column that replaces the key in an incremental snapshot. */
+  readonly surrogateKey?: string | undefined
+  /** The key of the last row that was written. It is empty if the rows had no order. */
+  after?: Row | undefined
+  /** The key at which an incremental snapshot ends. */
+  upTo?: Row | undefined
+}
+
+export interface Progress {
+  position: Position
+  /** The ordinal of the last change that was written of the transaction after `position`, or 0. */
+  ordinal: number
+  /** The tables of the initial or blocking snapshot. */
+  snapshot: PendingTable[]
+  /** Whether the topics have no row that the snapshot has yet to read. Only an exactly-once worker can know that. */
+  exclusive: boolean
+  incremental: PendingTable[]
+  incrementalPaused: boolean
+}
+
+export function offsetOf({ position, ordinal, snapshot, exclusive, incremental, incrementalPaused }: Progress): SourcePosition {
+  return {
+    ...position,
+    ...(ordinal > 0 && { ordinal }),
+    ...(snapshot.length > 0 && { snapshot_tables: JSON.stringify(snapshot), snapshot_exclusive: exclusive }),
+    ...(incremental.length > 0 && { incremental_tables: JSON.stringify(incremental), incremental_paused: incrementalPaused }),
+  }
+}
+
+export function progressOf(position: Position, offset: SourcePosition = {}): Progress {
+  return {
+    position,
+    ordinal: Number(offset['ordinal'] ?? 0),
+    snapshot: JSON.parse(String(offset['snapshot_tables'] ?? '[]')),
+    exclusive: offset['snapshot_exclusive'] === true,
+    incremental: JSON.parse(String(offset['incremental_tables'] ?? '[]')),
+    incrementalPaused: offset['incremental_paused'] === true,
+  }
+}
+
+/** Whether Debezium wrote this offset during a snapshot that it did not finish. */
+export function isInDebeziumSnapshot(offset: SourcePosition): boolean {
+  return Boolean(offset['snapshot']) && offset['snapshot_completed'] !== true && offset['last_snapshot_record'] !== true
+}
+
+/** A stored offset may have a bigint in place of a number. */
+export function sameOffset(left: SourcePosition, right: SourcePosition): boolean {
+  return Object.keys({ ...left, ...right }).every((key) => String(left[key]) === String(right[key]))
+}

@@ -1,0 +1,61 @@
+// The commands that users insert into the signal table, in Debezium's format.
+import { RetriableError } from '@samsa/connect'
+import { patternOf } from '../patterns.ts'
+import { idOf } from '../table.ts'
+import type { PendingTable } from './progress.ts'
+import type { Session } from './session.ts'
+import { selectAll, selectionOf } from './snapshot.ts'
+
+interface SignalData {
+  readonly type?: string
+  readonly message?: string
+  readonly 'data-collections'?: readonly string[]
+  readonly 'additional-conditions'?: readonly { readonly 'data-collection': string; readonly filter: string }[]
+  readonly 'surrogate-key'?: string
+}
+
+/** A collection is a regular expression, or a name whose parts may be quoted. */
+const matches = (collection: string, id: string): boolean => collection.replaceAll('"', '') === id || patternOf(collection).test(id)
+
+async function executeSnapshot(session: Session, data: SignalData): Promise<void> {
+  const { database, progress, config } = session
+  const ids = (await database.tables()).map(idOf).filter((id) => id !== config['signal.data.collection'])
+  const chosen = new Set(data['data-collections']?.flatMap((collection) => ids.filter((id) => matches(collection, id))))
+  if (chosen.size === 0) throw new Error('Its "data-collections" match no captured table.')
+  const tables = Array.from(chosen, (id): PendingTable => {
+    const condition = data['additional-conditions']?.find((each) => matches(each['data-collection'], id))
+    return { id, filter: condition?.filter, surrogateKey: data['surrogate-key'] }
+  })
+  const type = data.type?.toLowerCase() ?? 'incremental'
+  if (type === 'incremental') progress.incremental = [...progress.incremental, ...tables]
+  else if (type === 'blocking') {
+    // An invalid filter would fail the task at each start, so it is tried before it becomes part of the offset.
+    for (const pending of tables) {
+      for (const table of await database.tables(pending.id))
+        await selectAll(database, { ...selectionOf(session, table, pending), limit: 0 })
+    }
+    progress.snapshot = [...progress.snapshot, ...tables]
+    progress.exclusive = false
+  } else throw new Error(`The type of a snapshot is "incremental" or "blocking", not "${type}".`)
+}
+
+/** An invalid signal causes a warning. It must not fail the task, because each restart would read it again. */
+export async function applySignal(session: Session, id: string, type: string, text: string): Promise<void> {
+  const { progress, context } = session
+  try {
+    const data: SignalData = JSON.parse(text || '{}')
+    if (type === 'execute-snapshot') await executeSnapshot(session, data)
+    else if (type === 'pause-snapshot') progress.incrementalPaused = progress.incremental.length > 0
+    else if (type === 'resume-snapshot') progress.incrementalPaused = false
+    else if (type === 'stop-snapshot') {
+      const stopped = data['data-collections']?.length ? data['data-collections'] : ['.*']
+      progress.incremental = progress.incremental.filter((table) => !stopped.some((collection) => matches(collection, table.id)))
+      progress.incrementalPaused &&= progress.incremental.length > 0
+    } else if (type !== 'log') throw new Error(`The type "${type}" is unknown.`)
+    context.log.info('Received a signal', { id, type, text: data.message })
+    context.warning('signal', undefined)
+  } catch (error) {
+    if (error instanceof RetriableError) throw error
+    context.warning('signal', `The signal ${id} was ignored. ${String(error)}`)
+  }
+}

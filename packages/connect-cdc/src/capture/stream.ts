@@ -1,0 +1,102 @@
+import type { SourceRecord } from '@samsa/connect'
+import type { Change, ChangeLog, Position } from './database.ts'
+import { IncrementalSnapshot } from './incremental-snapshot.ts'
+import { offsetOf } from './progress.ts'
+import type { Session } from './session.ts'
+import { applySignal } from './signals.ts'
+import { writtenPart } from './snapshot.ts'
+
+const POLL_MS = 500
+
+/** Writes the events of an open log. */
+export class Stream {
+  /** The time from the commit of the last transaction until it was read. */
+  lagMs = 0
+  readonly log: ChangeLog
+  readonly #session: Session
+  readonly #incremental: IncrementalSnapshot
+  #heartbeatDueMs = 0
+
+  constructor(session: Session, log: ChangeLog) {
+    this.log = log
+    this.#session = session
+    this.#incremental = new IncrementalSnapshot(session)
+  }
+
+  /** Ends at the position `until`. Without one, it ends when a signal asks for a blocking snapshot. */
+  async *run(until?: Position): AsyncGenerator<readonly SourceRecord[]> {
+    const { config, product, progress, writer } = this.#session
+    const { clock } = this.#session.context.world
+    let returnedMs = -Infinity
+    for (let isDone = false; !isDone;) {
+      await this.#heartbeat()
+      if (!until) await this.#incremental.advance()
+      for (const event of await this.log.read(Math.min(POLL_MS, config['heartbeat.interval.ms'] || POLL_MS))) {
+        if ('ordinal' in event) {
+          const signal = this.#write(event)
+          if (signal) await signal
+          continue
+        }
+        if (event.type === 'commit') {
+          writer.commit()
+          progress.ordinal = 0
+        }
+        progress.position = event.position
+        isDone = until ? product.compare(event.position, until) >= 0 : progress.snapshot.length > 0
+        if (isDone) break
+      }
+      // Changes of other tables advance the offset too, but not each of them is worth a commit.
+      if (writer.isEmpty && !isDone && clock.monotonicMs() < returnedMs + POLL_MS) continue
+      yield writer.take(offsetOf(progress))
+      returnedMs = clock.monotonicMs()
+    }
+    this.log.close()
+  }
+
+  /** Returns a promise only for a signal, so that other changes do not wait for a microtask. */
+  #write(change: Change): Promise<void> | undefined {
+    const { config, progress, writer } = this.#session
+    const isReplayed = change.ordinal > 0 && change.ordinal <= progress.ordinal
+    writer.replaying = isReplayed
+    this.#writeEvents(change)
+    writer.replaying = false
+    if (isReplayed) return undefined
+    progress.ordinal = change.ordinal
+    const isInsert = change.type === 'row' && change.before === undefined
+    if (!isInsert || writer.formats.of(change.table).id !== config['signal.data.collection']) return undefined
+    const [id, type, data] = change.after ?? []
+    if (!type?.startsWith('snapshot-window-')) return applySignal(this.#session, id ?? '', type ?? '', data ?? '')
+    this.#incremental.watermark(id ?? '', this.log)
+    return undefined
+  }
+
+  #writeEvents(change: Change): void {
+    const { config, context, progress, writer } = this.#session
+    switch (change.type) {
+      case 'row': {
+        const part = progress.exclusive ? writtenPart(change, progress.snapshot) : change
+        if (part) writer.change(part)
+        return this.#incremental.changed(change)
+      }
+      case 'truncate':
+        if (!config['skipped.operations'].includes('t')) writer.truncate(change.table, change.source)
+        return this.#incremental.truncated(change.table)
+      case 'begin':
+        this.lagMs = context.world.clock.nowMs() - change.timeMs
+        return writer.begin(change.id, change.timeMs)
+      case 'schema':
+        return writer.schemaChange(change.key, change.value)
+      case 'message':
+        return writer.message(change.key, change.value)
+    }
+  }
+
+  async #heartbeat(): Promise<void> {
+    const { config, context, database, writer } = this.#session
+    const nowMs = context.world.clock.monotonicMs()
+    if (config['heartbeat.interval.ms'] === 0 || nowMs < this.#heartbeatDueMs) return
+    this.#heartbeatDueMs = nowMs + config['heartbeat.interval.ms']
+    if (config['heartbeat.action.query'] !== '') await database.execute(config['heartbeat.action.query'])
+    writer.heartbeat()
+  }
+}

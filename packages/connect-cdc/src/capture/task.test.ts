@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseSettings, Struct } from '@samsa/connect'
+import type { Properties, SourcePosition, SourceRecord } from '@samsa/connect'
+import { Prng } from '@samsa/stdx'
+import { required, testContext } from '../../test/context.ts'
+import { MemoryDatabase } from '../../test/memory-database.ts'
+import { captureSettings } from '../settings.ts'
+import { blockOf, envelopeOf } from '../transforms/envelope.ts'
+import { CaptureTask } from './task.ts'
+
+const SEEDS = Array.from({ length: 25 }, (_, seed) => seed)
+const ALL = '{"data-collections": ["db.*"]}'
+const SIGNALS = { 'snapshot.mode': 'no_data', 'signal.data.collection': 'db.signals', 'incremental.snapshot.chunk.size': '5' }
+
+/** Plays the worker. A crash loses the records after the stored offset under exactly-once, and otherwise only some of them. */
+class Capture {
+  readonly database: MemoryDatabase
+  readonly warnings: string[] = []
+  readonly records: SourceRecord[] = []
+  readonly #random: Prng
+  readonly #exactlyOnce: boolean
+  readonly #start: () => CaptureTask
+  #task: CaptureTask
+  #storedCount = 0
+  #offset: SourcePosition | undefined
+
+  constructor(seed: number, exactlyOnce: boolean, properties: Properties = {}) {
+    this.#random = new Prng(seed)
+    this.#exactlyOnce = exactlyOnce
+    this.database = new MemoryDatabase(this.#random)
+    const config = parseSettings(captureSettings, { ...required, ...properties })
+    const offset = () => Promise.resolve(this.#offset)
+    this.#start = () => new CaptureTask(this.database.product, config, { ...testContext(properties, this.warnings), exactlyOnce, offset })
+    this.#task = this.#start()
+  }
+
+  restart(): void {
+    this.records.length = this.#storedCount = this.#exactlyOnce
+      ? this.#storedCount
+      : this.#random.between(this.#storedCount, this.records.length)
+    this.#task = this.#start()
+  }
+
+  /** Polls with writes and faults. */
+  async storm(): Promise<void> {
+    Object.assign(this.database, { writeRate: 0.3, failureRate: 0.04 })
+    for (let step = 0; step < 60; step++) {
+      await this.#poll(this.#random.chance(0.5))
+      if (this.#random.chance(0.15)) this.restart()
+    }
+    Object.assign(this.database, { writeRate: 0, failureRate: 0 })
+    await this.settle()
+  }
+
+  async settle(): Promise<void> {
+    for (let idle = 0; idle < 5;) idle = (await this.#poll(true)) > 0 ? 0 : idle + 1
+  }
+
+  /** Checks that the events add up to the tables. Returns those that are not the next step of their row. */
+  irregularEvents(): string[] {
+    const versions = new Map<string, number>()
+    const irregular = []
+    for (const record of this.records) {
+      const [envelope, table] = [envelopeOf(record), record.topic.slice('shop.db.'.length)]
+      if (!envelope || table === 'signals') continue
+      const op = envelope.get('op')
+      const [id, version = 0] = (blockOf(envelope, 'after') ?? blockOf(envelope, 'before'))?.values.map(Number) ?? []
+      const known = versions.get(`${table} ${id}`)
+      if (known !== (op === 'u' ? version - 1 : op === 'd' ? version : undefined))
+        irregular.push(JSON.stringify({ op, table, id, version, known }))
+      if (op === 't') for (const key of versions.keys().filter((each) => each.startsWith(table))) versions.delete(key)
+      else if (op === 'd') versions.delete(`${table} ${id}`)
+      else versions.set(`${table} ${id}`, version)
+    }
+    assert.deepEqual(versions, this.database.versions)
+    return irregular
+  }
+
+  markers(): unknown[] {
+    return this.records
+      .flatMap((record) => envelopeOf(record) ?? [])
+      .flatMap((envelope) => blockOf(envelope, 'source')?.get('snapshot') ?? [])
+  }
+
+  async #poll(commits: boolean): Promise<number> {
+    const polled = await this.#task.poll()
+    this.records.push(...polled)
+    if (commits && this.records.length > this.#storedCount) {
+      this.#storedCount = this.records.length
+      this.#offset = this.records.at(-1)?.sourceOffset ?? undefined
+      this.#task.commit([{ partition: null, offset: this.#offset ?? null }])
+    } else this.#task.commit([])
+    return polled.length
+  }
+}
+
+test('exactly-once writes each row and each change once, also after crashes within snapshots and transactions', async () => {
+  for (const seed of SEEDS) {
+    const capture = new Capture(seed, true, { 'provide.transaction.metadata': 'true' })
+    await capture.storm()
+    assert.deepEqual(capture.irregularEvents(), [], `seed ${seed}`)
+    const statuses = capture.records.flatMap(({ topic, value }) =>
+      topic === 'shop.transaction' && value instanceof Struct ? value.get('status') : [],
+    )
+    assert.ok(statuses.every((status, index) => status === (index % 2 === 0 ? 'BEGIN' : 'END')))
+  }
+})
+
+test('at-least-once loses no change, and the log is only released up to the stored offset', async () => {
+  for (const seed of SEEDS) {
+    const capture = new Capture(seed, false)
+    await capture.storm()
+    capture.irregularEvents()
+    assert.doesNotMatch(capture.warnings.join(), /missing/)
+    assert.equal(capture.database.logStart, capture.database.transactions.length)
+  }
+})
+
+for (const type of ['incremental', 'blocking']) {
+  test(`a signalled ${type} snapshot never replaces a newer change`, async () => {
+    for (const seed of SEEDS) {
+      const capture = new Capture(seed, seed % 2 === 0, SIGNALS)
+      await capture.settle()
+      capture.database.signal('execute-snapshot', ALL.replace('{', `{"type": "${type}",`))
+      await capture.storm()
+      capture.irregularEvents()
+    }
+  })
+}
+
+test('signals pause, resume and stop a snapshot, and invalid ones cause a warning', async () => {
+  const capture = new Capture(1, true, SIGNALS)
+  await capture.settle()
+  capture.database.signal('execute-snapshot', '{')
+  capture.database.signal('execute-snapshot', '{"data-collections": ["other"]}')
+  capture.database.signal('dance')
+  capture.database.signal('execute-snapshot', ALL)
+  capture.database.signal('pause-snapshot')
+  await capture.settle()
+  assert.match(capture.warnings.join(), /SyntaxError.*match no captured table.*"dance" is unknown/)
+  capture.restart()
+  await capture.settle()
+  assert.ok(capture.markers().length <= 5)
+  capture.database.signal('stop-snapshot', '{"data-collections": ["db.b"]}')
+  capture.database.signal('resume-snapshot')
+  await capture.settle()
+  assert.equal(capture.markers().length, 15)
+})
+
+test('a snapshot marks the first and last rows, and only the mode always repeats it', async () => {
+  for (const [mode, count] of Object.entries({ initial: 30, always: 60 })) {
+    const capture = new Capture(1, false, { 'snapshot.mode': mode })
+    await capture.settle()
+    assert.deepEqual(
+      capture.markers().filter((marker) => marker !== 'true'),
+      ['first', 'last_in_data_collection', 'first_in_data_collection', 'last'],
+    )
+    capture.restart()
+    await capture.settle()
+    assert.equal(capture.markers().length, count)
+  }
+})
+
+async function afterGap(properties: Properties): Promise<Capture> {
+  const capture = new Capture(1, true, properties)
+  await capture.settle()
+  for (let count = 0; count < 5; count++) capture.database.write()
+  capture.database.logStart = 5
+  capture.restart()
+  await capture.settle()
+  return capture
+}
+
+test('a gap in the log causes a new snapshot, or fails a task that takes none', async () => {
+  const capture = await afterGap({ 'snapshot.truncate.after.gap': 'true' })
+  assert.deepEqual(capture.irregularEvents(), [])
+  assert.match(capture.warnings.join(), /Changes are missing: the log is gone/)
+  await assert.rejects(afterGap({ 'snapshot.mode': 'no_data' }), /Changes are missing: the log is gone. Set snapshot.mode/)
+})
+
+test('a task fails after errors.max.retries', async () => {
+  const capture = new Capture(1, false, { 'errors.max.retries': '2' })
+  capture.database.failureRate = 1
+  await assert.rejects(capture.settle(), /not available after 2 retries: lost/)
+})

@@ -1,0 +1,159 @@
+import { ConnectError, RetriableError } from '@samsa/connect'
+import type { SourceOffset, SourcePosition, SourceRecord, SourceTask } from '@samsa/connect'
+import { EventWriter, partitionOf } from '../events/event-writer.ts'
+import type { CaptureConfig } from '../settings.ts'
+import { idOf } from '../table.ts'
+import type { CaptureContext, Database, Position, Product, View } from './database.ts'
+import { isInDebeziumSnapshot, offsetOf, progressOf, sameOffset } from './progress.ts'
+import type { Session } from './session.ts'
+import { initialTables, readSnapshot } from './snapshot.ts'
+import { Stream } from './stream.ts'
+
+type Batches<Result = void> = AsyncGenerator<readonly SourceRecord[], Result>
+
+/** Alternates between snapshots and the log. After a lost connection it continues after the last record that it has returned. */
+export class CaptureTask implements SourceTask {
+  readonly #product: Product
+  readonly #config: CaptureConfig
+  readonly #context: CaptureContext
+  readonly #readsRows: boolean
+  #connections = new AbortController()
+  #batches: Batches | undefined
+  #stream: Stream | undefined
+  /** The offsets of the last record that a poll has returned, and of the last that the worker has stored. */
+  #returned: SourcePosition | undefined
+  #stored: SourcePosition | undefined
+  #failures = 0
+
+  constructor(product: Product, config: CaptureConfig, context: CaptureContext) {
+    this.#product = product
+    this.#config = config
+    this.#context = context
+    this.#readsRows = !['no_data', 'never'].includes(config['snapshot.mode'])
+    context.signal.addEventListener('abort', () => this.stop())
+    context.gauge('milliseconds-behind-source', () => this.#stream?.lagMs ?? 0)
+  }
+
+  async poll(): Promise<readonly SourceRecord[]> {
+    if (this.#context.signal.aborted) return []
+    try {
+      const { value, done } = await (this.#batches ??= this.#run()).next()
+      const records = done ? [] : value
+      if (done) await this.#context.sleep(1000)
+      if (this.#failures > 0) this.#context.warning('connection', undefined)
+      this.#failures = 0
+      this.#returned = records.at(-1)?.sourceOffset ?? this.#returned
+      return records
+    } catch (error) {
+      this.stop()
+      if (!this.#context.signal.aborted) await this.#backOff(error)
+      return []
+    }
+  }
+
+  commit(offsets: readonly SourceOffset[]): void {
+    this.#stored = offsets.at(-1)?.offset ?? this.#stored
+    if (this.#stored) this.#stream?.log.confirm?.(this.#product.positionOf(this.#stored))
+  }
+
+  stop(): void {
+    this.#connections.abort()
+    this.#batches = undefined
+    this.#stream = undefined
+  }
+
+  async #backOff(error: unknown): Promise<void> {
+    if (!(error instanceof RetriableError)) throw error
+    if (this.#failures === this.#config['errors.max.retries'])
+      throw new ConnectError(`The database is not available after ${this.#failures} retries: ${error.message}`, { cause: error })
+    this.#context.warning('connection', `The database is not available, and the task keeps trying: ${error.message}`)
+    await this.#context.sleep(Math.min(100 * 2 ** this.#failures++, this.#config['retriable.restart.connector.wait.ms']))
+  }
+
+  async *#run(): Batches {
+    this.#connections = new AbortController()
+    const database = await this.#product.connect(this.#connections.signal)
+    const { offset, gap } = await this.#findOffset(database)
+    const session = offset && gap === undefined ? await this.#resume(database, offset) : yield* this.#begin(database, gap)
+    for (;;) {
+      if (session.progress.snapshot.length > 0) yield* this.#snapshot(session, await database.openView())
+      if (this.#config['snapshot.mode'] === 'initial_only') return
+      yield* this.#streamLog(session)
+    }
+  }
+
+  async #findOffset(database: Database): Promise<{ offset?: SourcePosition; gap?: string | undefined }> {
+    const read = (): Promise<SourcePosition | undefined> => this.#context.offset(partitionOf(this.#config))
+    const offset = this.#returned ?? (this.#stored = await read())
+    if (!offset) return {}
+    const gap = await database.gapAt(this.#product.positionOf(offset))
+    if (gap === undefined) return { offset }
+    // The previous owner of the task may have stored a newer offset and released the log before it.
+    const newest = await read()
+    if (!newest || (this.#stored && sameOffset(newest, this.#stored))) return { offset, gap }
+    this.#returned = undefined
+    throw new RetriableError('another instance of the task has stored an offset')
+  }
+
+  #session(database: Database, position: Position, offset?: SourcePosition): Session {
+    const [config, context, product] = [this.#config, this.#context, this.#product]
+    const progress = progressOf(position, offset)
+    progress.exclusive &&= context.exactlyOnce
+    return { config, context, product, database, progress, writer: new EventWriter(product, config, context, offset) }
+  }
+
+  async #resume(database: Database, offset: SourcePosition): Promise<Session> {
+    const session = this.#session(database, this.#product.positionOf(offset), offset)
+    const isDue = isInDebeziumSnapshot(offset) || (this.#config['snapshot.mode'] === 'always' && !this.#returned)
+    if (isDue && this.#readsRows && session.progress.snapshot.length === 0)
+      session.progress.snapshot = initialTables(await database.tables(), this.#config)
+    this.#context.log.info('The capture continues at its offset', session.progress.position)
+    return session
+  }
+
+  /** Starts without an offset, or after a gap in the log. */
+  async *#begin(database: Database, gap: string | undefined): Batches<Session> {
+    const context = this.#context
+    if (gap !== undefined) {
+      if (!this.#readsRows)
+        throw new ConnectError(`Changes are missing: ${gap}. Set snapshot.mode=when_needed, or reset the offsets to accept the gap.`)
+      context.warning(
+        'gap',
+        `Changes are missing: ${gap}. A new snapshot replaces them. Rows that were deleted in the gap get no delete event.`,
+      )
+    }
+    const { view, position, schema } = await database.initialize(this.#readsRows)
+    const session = this.#session(database, position)
+    const { progress, writer } = session
+    const tables = await view.tables()
+    if (tables.length === 0) context.log.warn('No table matches the include and exclude lists yet')
+    progress.snapshot = this.#readsRows ? initialTables(tables, this.#config) : []
+    progress.exclusive = context.exactlyOnce && gap === undefined && progress.snapshot.length > 0
+    for (const { key, value } of schema) writer.schemaChange(key, value)
+    if (gap !== undefined && this.#config['snapshot.truncate.after.gap']) {
+      const ids = new Set(progress.snapshot.map(({ id }) => id))
+      for (const table of tables) if (ids.has(idOf(table))) writer.truncate(table, view.source(table, 'true'))
+    }
+    yield writer.take(offsetOf(progress))
+    yield* this.#snapshot(session, view)
+    return session
+  }
+
+  /** The log first reaches the position of the view, so no older change follows a row of the snapshot. */
+  async *#snapshot(session: Session, view: View): Batches {
+    // Without a stored position, a restart would miss the deletion of a row that this run has written.
+    while (this.#returned && !(this.#stored && sameOffset(this.#stored, this.#returned))) {
+      this.#context.requestCommit()
+      await this.#context.sleep(20)
+      yield []
+    }
+    if (this.#product.compare(session.progress.position, view.position) < 0) yield* this.#streamLog(session, view.position)
+    yield* readSnapshot(session, view)
+  }
+
+  async *#streamLog(session: Session, until?: Position): Batches {
+    this.#stream = new Stream(session, await session.database.openLog(session.progress.position))
+    yield* this.#stream.run(until)
+    this.#stream = undefined
+  }
+}

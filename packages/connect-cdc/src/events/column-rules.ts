@@ -1,0 +1,89 @@
+// The settings that mask, hash, truncate or annotate columns. Most have their parameters in the key: `column.mask.with.8.chars`.
+import { createHash } from 'node:crypto'
+import { ConfigException, DataError } from '@samsa/connect'
+import type { Properties, Schema, Value } from '@samsa/connect'
+import { matcherOf } from '../patterns.ts'
+import type { NameFilter } from '../patterns.ts'
+import type { Column, ColumnType, Row } from '../table.ts'
+
+/** The field for a column. */
+export interface FieldFormat {
+  readonly schema: Schema
+  readonly read: (row: Row) => Value
+}
+
+type Rule = (field: FieldFormat, column: Column) => FieldFormat
+
+/** The field without any rule. `id` is the full name of the column. */
+export function plainField(id: string, { optional, defaultValue, doc }: Column, type: ColumnType, index: number): FieldFormat {
+  const missing = optional ? null : (defaultValue ?? type.zero)
+  const read = (row: Row): Value => {
+    const text = row[index]
+    try {
+      return (typeof text === 'string' ? type.parse(text) : text === null ? null : type.unavailable) ?? missing
+    } catch (cause) {
+      throw new DataError(`Cannot convert a value of column ${id}: ${String(cause)}`, { cause })
+    }
+  }
+  return { schema: { ...type.schema, optional, defaultValue, doc: doc ?? type.schema.doc }, read }
+}
+
+function changed({ schema, read }: FieldFormat, parameters: Properties, change?: (value: Value) => Value): FieldFormat {
+  return { schema: { ...schema, parameters: { ...schema.parameters, ...parameters } }, read: change ? (row) => change(read(row)) : read }
+}
+
+function truncation(length: number): Rule {
+  const cut = (value: Value): Value => (typeof value === 'string' || value instanceof Uint8Array ? value.slice(0, length) : value)
+  return (field) => (/string|bytes/.test(field.schema.type) ? changed(field, { truncateLength: `${length}` }, cut) : field)
+}
+
+function mask(replace: (value: Value, column: Column) => Value): Rule {
+  return (field, column) => (field.schema.type === 'string' ? changed(field, { masked: 'true' }, (value) => replace(value, column)) : field)
+}
+
+/** A String as Java's object serialization writes it. The first version of Debezium's hash covers these bytes. */
+function javaSerialized(text: string): Buffer {
+  const bytes = text.split('').flatMap((unit) => {
+    const code = unit.charCodeAt(0)
+    if (code > 0 && code < 0x80) return [code]
+    const last = 0x80 | (code & 63)
+    return code < 0x800 ? [0xc0 | (code >> 6), last] : [0xe0 | (code >> 12), 0x80 | ((code >> 6) & 63), last]
+  })
+  const length = bytes.length.toString(16)
+  const header = bytes.length > 0xffff ? `7c${length.padStart(16, '0')}` : `74${length.padStart(4, '0')}`
+  return Buffer.concat([Buffer.from(`aced0005${header}`, 'hex'), Buffer.from(bytes)])
+}
+
+function ruleOf(key: string): Rule {
+  const [, kind, count] = /^column\.(truncate\.to|mask\.with)\.(\d+)\.chars$/.exec(key) ?? []
+  if (kind !== undefined) return kind === 'truncate.to' ? truncation(Number(count)) : mask(() => '*'.repeat(Number(count)))
+  const [, v2, algorithm, salt = ''] = /^column\.mask\.hash\.(v2\.)?((?:MD|SHA)[^.]+)\.with\.salt\.(.+)$/i.exec(key) ?? []
+  // A misspelled rule must not let the column through unmasked.
+  if (algorithm === undefined) throw new ConfigException(`${key.replace(/salt\..*/, 'salt.…')} is not a rule to mask or truncate columns`)
+  const salted = createHash(algorithm).update(salt)
+  return mask((value, { sqlType }) => {
+    if (typeof value !== 'string') return value
+    const hash = salted.copy().update(v2 ? value : javaSerialized(value))
+    return hash.digest('hex').slice(0, sqlType.length)
+  })
+}
+
+const withSqlType: Rule = (field, { name, sqlType }) => {
+  const facts = Object.entries({ type: sqlType.name, length: sqlType.length, scale: sqlType.scale, name })
+  const known = facts.filter(([, value]) => value !== undefined)
+  return changed(field, Object.fromEntries(known.map(([fact, value]) => [`__debezium.source.column.${fact}`, `${value}`])))
+}
+
+/** Returns a function that applies all rules for a column. Throws a ConfigException for an invalid rule. */
+export function columnRules(properties: Properties): (tableId: string, column: Column, field: FieldFormat) => FieldFormat {
+  const rules = Object.entries(properties)
+    .filter(([key]) => /^column\.(mask|truncate)\./.test(key))
+    .map(([key, list]): [NameFilter, Rule] => [matcherOf(list), ruleOf(key)])
+  const byName = matcherOf(properties['column.propagate.source.type'] ?? '')
+  const byType = matcherOf(properties['datatype.propagate.source.type'] ?? '')
+  return (tableId, column, plain) => {
+    const id = `${tableId}.${column.name}`
+    const field = rules.reduce((before, [matches, rule]) => (matches(id) ? rule(before, column) : before), plain)
+    return byName(id) || byType(`${tableId}.${column.sqlType.name}`) ? withSqlType(field, column) : field
+  }
+}

@@ -1,0 +1,120 @@
+import { ConfigException, Schema, Struct } from '@samsa/connect'
+import type { StructSchema } from '@samsa/connect'
+import type { CaptureContext } from '../capture/database.ts'
+import { filterOf, patternOf, patternsOf } from '../patterns.ts'
+import type { CaptureConfig } from '../settings.ts'
+import { idOf, indexesOf } from '../table.ts'
+import type { Row, Table } from '../table.ts'
+import { columnRules, plainField } from './column-rules.ts'
+import type { FieldFormat } from './column-rules.ts'
+import { optionalInt64 } from './source.ts'
+import { transactionBlockSchema } from './transactions.ts'
+
+/** The topic and the schemas for one version of a table. */
+export interface TableFormat {
+  readonly id: string
+  readonly topic: string
+  readonly envelope: StructSchema
+  /** The positions in a row of the columns that keys and values have. */
+  readonly keyIndexes: readonly number[]
+  readonly valueIndexes: readonly number[]
+  keyOf(row: Row): Struct | null
+  valueOf(row: Row): Struct
+}
+
+function adjusted(name: string, mode: CaptureConfig['field.name.adjustment.mode']): string {
+  if (mode === 'none') return name
+  if (mode === 'avro') return name.replace(/^\d/, '_$&').replaceAll(/\W/g, '_')
+  return name.replaceAll(/^\d|[\W_]/g, (character) => `_u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)
+}
+
+/** The columns of a record's key: those of `message.key.columns`, or the table's key. */
+export function keyColumnsOf(table: Table, config: CaptureConfig): readonly string[] {
+  const chosen = config['message.key.columns'].split(';').flatMap((rule) => {
+    const colon = rule.lastIndexOf(':')
+    if (colon < 0 || !patternOf(rule.slice(0, colon)).test(idOf(table))) return []
+    return patternsOf(rule.slice(colon + 1)).flatMap((pattern) => table.columns.filter(({ name }) => pattern.test(name)))
+  })
+  return chosen.length > 0 ? [...new Set(chosen.map(({ name }) => name))] : table.key
+}
+
+export class TableFormats {
+  readonly #known = new WeakMap<Table, TableFormat>()
+  readonly #config: CaptureConfig
+  readonly #source: StructSchema
+  readonly #warning: CaptureContext['warning']
+  readonly #applyRules: ReturnType<typeof columnRules>
+
+  constructor(config: CaptureConfig, { properties, warning }: CaptureContext, source: StructSchema) {
+    this.#config = config
+    this.#source = source
+    this.#warning = warning
+    this.#applyRules = columnRules(properties)
+  }
+
+  of(table: Table): TableFormat {
+    let format = this.#known.get(table)
+    if (!format) this.#known.set(table, (format = this.#create(table)))
+    return format
+  }
+
+  #create(table: Table): TableFormat {
+    const config = this.#config
+    const id = idOf(table)
+    const topic = [config['topic.prefix'], table.namespace, table.name].join(config['topic.delimiter']).replaceAll(/[^\w.-]/g, '_')
+    const parts = topic.split('.').map((part) => adjusted(part, config['schema.name.adjustment.mode']))
+    const nameOf = (kind: string): string => [...parts, kind].join('.')
+    const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
+    const keyIndexes = indexesOf(table, keyColumnsOf(table, config))
+    const valueIndexes = table.columns.flatMap(({ name, type }, index) => (type && isIncluded(`${id}.${name}`) ? [index] : []))
+    const unmapped = table.columns.flatMap(({ name, type, sqlType }) =>
+      !type && isIncluded(`${id}.${name}`) ? [`${name} ${sqlType.name}`] : [],
+    )
+    this.#warning(
+      `columns of ${id}`,
+      unmapped.length > 0 ? `Events of ${id} omit columns of unknown types: ${unmapped.join(', ')}.` : undefined,
+    )
+    const key = this.#struct(table, keyIndexes, nameOf('Key'), false)
+    const value = this.#struct(table, valueIndexes, nameOf('Value'), true)
+    const envelope = Schema.struct(
+      {
+        before: value.schema,
+        after: value.schema,
+        source: this.#source,
+        transaction: transactionBlockSchema,
+        op: Schema.string(),
+        ts_ms: optionalInt64,
+        ts_us: optionalInt64,
+        ts_ns: optionalInt64,
+      },
+      { name: nameOf('Envelope'), version: 2 },
+    )
+    return { id, topic, envelope, keyIndexes, valueIndexes, keyOf: keyIndexes.length > 0 ? key.read : () => null, valueOf: value.read }
+  }
+
+  #struct(table: Table, indexes: readonly number[], name: string, isValue: boolean): { schema: StructSchema; read: (row: Row) => Struct } {
+    const fields = indexes.map((index): [string, FieldFormat] => {
+      const column = table.columns[index]
+      const id = `${idOf(table)}.${column?.name}`
+      if (!column?.type)
+        throw new ConfigException(`The key column ${id} has an unknown type. Set include.unknown.datatypes or message.key.columns.`)
+      const plain = plainField(id, column, column.type, index)
+      return [
+        adjusted(column.name, this.#config['field.name.adjustment.mode']),
+        isValue ? this.#applyRules(idOf(table), column, plain) : plain,
+      ]
+    })
+    const schema = Schema.struct(new Map(fields.map(([field, format]) => [field, format.schema])), { name, optional: isValue })
+    if (schema.fields.length < fields.length)
+      throw new ConfigException(`field.name.adjustment.mode gives two columns of ${idOf(table)} one name`)
+    const readers = fields.map(([, format]) => format.read)
+    return {
+      schema,
+      read: (row) =>
+        new Struct(
+          schema,
+          readers.map((read) => read(row)),
+        ),
+    }
+  }
+}

@@ -1,0 +1,129 @@
+import type { ConnectionOptions } from 'node:tls'
+import { ConnectError, RetriableError } from '@samsa/connect'
+import type { Clock } from '@samsa/ports'
+import pg from 'pg'
+import { Inbox } from '../capture/inbox.ts'
+import type { Dialect } from '../capture/sql.ts'
+import { tlsFiles } from '../capture/tls-files.ts'
+import type { PostgresConfig } from './settings.ts'
+
+export const dialect: Dialect = {
+  quote: pg.escapeIdentifier,
+  literal: pg.escapeLiteral,
+  output: ({ name }) => pg.escapeIdentifier(name),
+  comparesRows: true,
+}
+
+/** The text of values depends on these, and a snapshot may take hours. */
+const SESSION = `SET TimeZone = UTC; SET DateStyle = ISO; SET IntervalStyle = postgres; SET bytea_output = hex; SET extra_float_digits = 3;
+  SET client_encoding = UTF8; SET standard_conforming_strings = on; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0`
+
+/** SQLSTATE: a lost connection, a shutdown, too many connections, a slot in use. */
+const TRANSIENT = /^(08|57P|53300|55006)/
+
+function errorOf(cause: unknown): ConnectError {
+  const message = `PostgreSQL: ${cause instanceof Error ? cause.message || String(Reflect.get(cause, 'code')) : String(cause)}`
+  if (!(cause instanceof pg.DatabaseError) || TRANSIENT.test(cause.code ?? '')) return new RetriableError(message, { cause })
+  return new ConnectError([message, cause.detail, cause.hint].filter(Boolean).join('. '), { cause })
+}
+
+async function tlsOptions(config: PostgresConfig): Promise<ConnectionOptions | false> {
+  const mode = config['database.sslmode']
+  if (mode === 'disable') return false
+  const files = await tlsFiles(config)
+  if (mode === 'verify-full') return { ...files, host: config['database.hostname'] }
+  return { ...files, rejectUnauthorized: mode === 'verify-ca', checkServerIdentity: () => undefined }
+}
+
+/** A connection whose errors are RetriableError if a new connection may succeed, and otherwise ConnectError. */
+export class Connection {
+  readonly #client: pg.Client
+  readonly #signal: AbortSignal
+  #isClosed = false
+
+  private constructor(options: pg.ClientConfig, signal: AbortSignal) {
+    signal.throwIfAborted()
+    this.#client = new pg.Client(options).on('error', this.close)
+    this.#signal = signal
+    signal.addEventListener('abort', this.close)
+  }
+
+  /** The connection ends when `signal` aborts. */
+  static async open(config: PostgresConfig, signal: AbortSignal, kind: 'sql' | 'replication' = 'sql'): Promise<Connection> {
+    const options = {
+      host: config['database.hostname'],
+      port: config['database.port'],
+      user: config['database.user'],
+      // The driver would replace an empty text with the PGPASSWORD of the worker.
+      password: () => config['database.password'],
+      database: config['database.dbname'],
+      ssl: await tlsOptions(config),
+      application_name: `Samsa ${config['topic.prefix']}`,
+      connectionTimeoutMillis: 30_000,
+      keepAlive: true,
+      keepAliveInitialDelayMillis: 30_000,
+      ...(kind === 'replication' && { replication: 'database' }),
+    }
+    const connection = new Connection(options, signal)
+    try {
+      await connection.#client.connect()
+      await connection.#client.query(SESSION)
+      return connection
+    } catch (error) {
+      connection.close()
+      if (/allow|prefer/.test(config['database.sslmode']) && String(error).includes('does not support SSL'))
+        return await Connection.open({ ...config, 'database.sslmode': 'disable' }, signal, kind)
+      throw errorOf(error)
+    }
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  async query<Result extends pg.QueryResultRow>(sql: string, ...values: unknown[]): Promise<Result[]> {
+    try {
+      return (await this.#client.query<Result>(sql, values)).rows
+    } catch (error) {
+      throw errorOf(error)
+    }
+  }
+
+  /** Runs a command that answers with CopyData messages. `decode` must copy what it keeps, because the driver reuses the bytes. */
+  copyOut<T>(sql: string, clock: Clock, batchSize: number, decode: (bytes: Buffer) => T): Inbox<T> {
+    const { connection } = this.#client
+    const inbox = new Inbox<T>(connection.stream, clock, batchSize)
+    const receive = ({ chunk }: { chunk: Buffer }): void => {
+      try {
+        inbox.push(decode(chunk), chunk.length)
+      } catch (cause) {
+        inbox.end(new ConnectError(`Cannot read a message of PostgreSQL: ${String(cause)}`, { cause }))
+      }
+    }
+    connection.on('copyData', receive)
+    const isReplication = sql.startsWith('START_REPLICATION')
+    // The extended protocol allows only one statement, whatever the filter of a signal contains.
+    const query = { text: sql, ...(!isReplication && { queryMode: 'extended' }) }
+    this.#client.query(query, (error: Error | null) => {
+      connection.off('copyData', receive)
+      inbox.end(error || isReplication ? errorOf(error ?? 'the server has ended the replication') : undefined)
+    })
+    return inbox
+  }
+
+  sendCopyData(bytes: Buffer): void {
+    const header = Buffer.alloc(5, 'd')
+    header.writeUInt32BE(bytes.length + 4, 1)
+    if (!this.#isClosed) this.#client.connection.stream.write(Buffer.concat([header, bytes]))
+  }
+
+  readonly close = (): void => {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#signal.removeEventListener('abort', this.close)
+    const { stream } = this.#client.connection
+    // After a Terminate message, the server logs no error.
+    if (stream.writable) stream.write('X\0\0\0\u0004')
+    stream.destroy()
+  }
+}

@@ -1,0 +1,18 @@
+import { sourceConnector } from '@samsa/connect'
+import { validateCapture } from '../validation.ts'
+import { positionOf } from './lsn.ts'
+import { postgresSettings } from './settings.ts'
+
+/** Captures the changes of a PostgreSQL database (13 or later) through logical replication. */
+export const postgresConnector = sourceConnector({
+  className: 'io.debezium.connector.postgresql.PostgresConnector',
+  settings: postgresSettings,
+  task: async (config, context) => (await import('./task.ts')).startTask(config, context),
+  validate: (config, { properties, signal }) =>
+    validateCapture(properties, async () => (await import('./task.ts')).checkServer(config, signal)),
+  deleted: async (config, { log }) => (await import('./slot.ts')).releaseSlot(config, log, config['slot.drop.on.delete']),
+  exactlyOnce: () => true,
+  alterOffsets(_config, offsets) {
+    for (const { offset } of offsets) if (offset) positionOf(offset)
+  },
+})

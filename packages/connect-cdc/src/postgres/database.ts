@@ -1,0 +1,137 @@
+import { RetriableError } from '@samsa/connect'
+import { present } from '@samsa/stdx'
+import type { CaptureContext, ChangeLog, Database, Position, Selection, View } from '../capture/database.ts'
+import { quotedTable, signalStatements } from '../capture/sql.ts'
+import { instantOf } from '../events/source.ts'
+import type { Row, Table } from '../table.ts'
+import { Catalog } from './catalog.ts'
+import { Connection, dialect } from './connection.ts'
+import { formatLsn, lsnOf, parseLsn } from './lsn.ts'
+import { preparePublication, unpublishedWarning } from './publication.ts'
+import type { PostgresConfig } from './settings.ts'
+import { gapOf, readIdleSlot, readSlot } from './slot.ts'
+import { sourceOf } from './source.ts'
+import type { TypeConfig } from './types.ts'
+import { WalReader } from './wal-reader.ts'
+
+interface Server {
+  readonly version: number
+  readonly moneyDigits: number
+}
+
+const SERVER = `SELECT current_setting('server_version_num')::int AS version, scale(0::money::numeric) AS "moneyDigits"`
+
+export class PostgresDatabase implements Database {
+  readonly #config: TypeConfig & Server
+  readonly #context: CaptureContext
+  readonly #signal: AbortSignal
+  readonly #connection: Connection
+  readonly #catalog: Catalog
+
+  private constructor(config: TypeConfig & Server, context: CaptureContext, signal: AbortSignal, connection: Connection) {
+    this.#config = config
+    this.#context = context
+    this.#signal = signal
+    this.#connection = connection
+    this.#catalog = new Catalog(connection, config, context)
+  }
+
+  static async connect(config: PostgresConfig, context: CaptureContext, signal: AbortSignal): Promise<PostgresDatabase> {
+    const connection = await Connection.open(config, signal)
+    const server = present((await connection.query<Server>(SERVER))[0], 'the settings of the server')
+    const database = new PostgresDatabase({ ...config, ...server }, context, signal, connection)
+    const tables = await database.#catalog.names()
+    await preparePublication(connection, config, tables)
+    context.warning('publication', await unpublishedWarning(connection, config['publication.name'], tables))
+    return database
+  }
+
+  tables(id?: string): Promise<Table[]> {
+    return this.#catalog.tables(id)
+  }
+
+  rows(selection: Selection): AsyncIterable<Row[]> {
+    return this.#catalog.rows(selection)
+  }
+
+  async execute(sql: string): Promise<void> {
+    await this.#connection.query(sql)
+  }
+
+  async writeSignal(table: Table, id: string, type: string, keep: boolean): Promise<void> {
+    for (const sql of signalStatements(dialect, table, id, type, keep)) await this.execute(sql)
+  }
+
+  async gapAt(position: Position): Promise<string | undefined> {
+    return gapOf(this.#config['slot.name'], await readIdleSlot(this.#connection, this.#config), lsnOf(position))
+  }
+
+  /** Without a snapshot, an existing slot delivers the changes that it has kept. */
+  async initialize(readsRows: boolean): ReturnType<Database['initialize']> {
+    const slot = await readIdleSlot(this.#connection, this.#config)
+    const name = this.#config['slot.name']
+    if (slot && !slot.isLost) {
+      const view = await this.openView()
+      return { view, position: readsRows ? view.position : { lsn: slot.confirmedLsn }, schema: [] }
+    }
+    if (slot) await this.#connection.query('SELECT pg_drop_replication_slot($1)', name)
+    const view = await this.#viewOfNewSlot(dialect.quote(name))
+    return { view, position: view.position, schema: [] }
+  }
+
+  openView(): Promise<View> {
+    return this.#viewOfNewSlot(`samsa_${Buffer.from(this.#context.world.random.bytes(8)).toString('hex')} TEMPORARY`)
+  }
+
+  async openLog(position: Position): Promise<ChangeLog> {
+    const [config, lsn] = [this.#config, lsnOf(position)]
+    await readIdleSlot(this.#connection, config)
+    const publication = dialect.quote(config['publication.name']).replaceAll("'", "''")
+    const options = `proto_version '1', publication_names '${publication}'${config.version >= 140_000 ? ", messages 'true'" : ''}`
+    const command = `START_REPLICATION SLOT ${dialect.quote(config['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options})`
+    // The slot can change at any time until this connection holds it.
+    const verify = async (): Promise<void> => {
+      const gap = gapOf(config['slot.name'], await readSlot(this.#connection, config), lsn)
+      if (gap !== undefined) throw new RetriableError(gap)
+    }
+    await verify()
+    const connection = await Connection.open(config, this.#signal, 'replication')
+    const reader = new WalReader({ config, context: this.#context, catalog: this.#catalog, connection, command, lsn, verify })
+    this.#signal.addEventListener('abort', () => reader.close())
+    return reader
+  }
+
+  /** Only the creation of a slot gives a snapshot together with its position in the WAL. */
+  async #viewOfNewSlot(slot: string): Promise<View> {
+    const [config, context] = [this.#config, this.#context]
+    context.log.info('Creating a replication slot. The server first waits for the transactions that are running', { slot })
+    const creator = await Connection.open(config, this.#signal, 'replication')
+    const command = `CREATE_REPLICATION_SLOT ${slot} LOGICAL pgoutput EXPORT_SNAPSHOT`
+    const created = present((await creator.query<{ consistent_point: string; snapshot_name: string }>(command))[0], 'the new slot')
+    const connection = await Connection.open(config, this.#signal)
+    await connection.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT '${created.snapshot_name}'`)
+    creator.close()
+    const [next] = await connection.query<{ xid: number }>('SELECT txid_snapshot_xmax(txid_current_snapshot())::float8 AS xid')
+    const transaction = { time: instantOf(context.world.clock.nowMs() * 1000), xid: next?.xid ?? null }
+    const lsn = parseLsn(created.consistent_point)
+    const catalog = new Catalog(connection, config, context)
+    return {
+      position: { lsn },
+      tables: (id) => catalog.tables(id),
+      async *rows(selection) {
+        await lockUnchanged(connection, quotedTable(dialect, selection.table))
+        yield* catalog.rows(selection)
+      },
+      source: (table, marker) => sourceOf(config, table, transaction, lsn, marker),
+      close: connection.close,
+    }
+  }
+}
+
+/** A table that ALTER TABLE has rewritten looks empty in an older view. The snapshot then continues with a new view. */
+async function lockUnchanged(connection: Connection, table: string): Promise<void> {
+  await connection.query(`SELECT FROM ${table} LIMIT 0`)
+  const sql = `SELECT FROM (SELECT $1::regclass UNION SELECT relid FROM pg_partition_tree($1::regclass)) tree (id)
+    LEFT JOIN pg_class ON oid = id WHERE relfilenode IS DISTINCT FROM coalesce(pg_relation_filenode(id), 0)`
+  if ((await connection.query(sql, table)).length > 0) throw new RetriableError(`the table ${table} was rewritten during the snapshot`)
+}

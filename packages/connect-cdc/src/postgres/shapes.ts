@@ -1,0 +1,45 @@
+// The mappings of PostgreSQL's geometric types, and of those of PostGIS and pgvector.
+import { Schema, Struct } from '@samsa/connect'
+import type { StructSchema } from '@samsa/connect'
+import type { ColumnType } from '../table.ts'
+import { EMPTY_GEOMETRY, geographySchema, geometrySchema, pointOf, pointSchema, wkbOf } from '../types/geometry.ts'
+import { columnType, named } from '../types/scalars.ts'
+import { numbersOf } from './text.ts'
+
+const double = Schema.float64()
+const circle = Schema.struct({ center: pointSchema, radius: double }, named('data.geometry.Circle', { doc: 'Geometry (CIRCLE)' }))
+const line = Schema.struct({ a: double, b: double, c: double }, named('data.geometry.Line', { doc: 'Geometry (LINE)' }))
+
+function shape(type: string, zero: string, encode: (coordinates: number[]) => Buffer): ColumnType {
+  const extensions = (text: string): Record<string, string> => (type === 'path' ? { type, closed: `${text.startsWith('(')}` } : { type })
+  return columnType(geometrySchema, (text) => new Struct(geometrySchema, [encode(numbersOf(text)), null, extensions(text)]), zero)
+}
+
+function ring(coordinates: number[]): Buffer {
+  const isClosed = coordinates[0] === coordinates.at(-2) && coordinates[1] === coordinates.at(-1)
+  return wkbOf('polygon', isClosed ? coordinates : [...coordinates, ...coordinates.slice(0, 2)])
+}
+
+/** PostGIS prints extended WKB, in which a flag announces the reference system. */
+function postgis(schema: StructSchema): ColumnType {
+  const parse = (text: string): Struct => {
+    const wkb = Buffer.from(text, 'hex')
+    const read = (at: number): number => (wkb[0] === 1 ? wkb.readInt32LE(at) : wkb.readInt32BE(at))
+    return Struct.of(schema, { wkb, srid: read(1) & 0x2000_0000 ? read(5) : null })
+  }
+  return columnType(schema, parse, EMPTY_GEOMETRY)
+}
+
+export const shapeTypes: Readonly<Record<string, ColumnType>> = {
+  point: columnType(pointSchema, (text) => pointOf(numbersOf(text))),
+  circle: columnType(circle, (text) => new Struct(circle, [pointOf(numbersOf(text)), numbersOf(text)[2] ?? 0])),
+  line: columnType(line, (text) => new Struct(line, numbersOf(text)), '0,1,0'),
+  box: shape('box', '0,0,1,1', ([x1 = 0, y1 = 0, x2 = 0, y2 = 0]) => wkbOf('polygon', [x1, y1, x1, y2, x2, y2, x2, y1, x1, y1])),
+  lseg: shape('lseg', '0,0,1,0', (coordinates) => wkbOf('line', coordinates)),
+  path: shape('path', '0,0,1,0', (coordinates) => wkbOf('line', coordinates)),
+  polygon: shape('polygon', '0,0,1,0,0,1', ring),
+  geometry: postgis(geometrySchema),
+  geography: postgis(geographySchema),
+  vector: columnType(Schema.array(double, named('data.DoubleVector')), numbersOf, ''),
+  halfvec: columnType(Schema.array(Schema.float32(), named('data.FloatVector')), (text) => numbersOf(text).map(Math.fround), ''),
+}

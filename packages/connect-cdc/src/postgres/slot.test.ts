@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { formatLsn, parseLsn, positionOf } from './lsn.ts'
+import { gapOf, growthWarning } from './slot.ts'
+
+const MIB = 2 ** 20
+const slot = {
+  database: 'd',
+  plugin: 'pgoutput',
+  pid: null,
+  isLost: false,
+  confirmedLsn: 16,
+  currentLsn: 32,
+  retainedBytes: 9 * MIB,
+  safeBytes: null,
+}
+
+test('a slot continues only between its confirmed position and the end of the WAL', () => {
+  assert.deepEqual(
+    [15, 16, 32, 33].map((lsn) => gapOf('s', slot, lsn)),
+    ['the replication slot s is at 0/10, after the offset 0/F', undefined, undefined, 'the WAL ends at 0/20, before the offset 0/21'],
+  )
+  assert.match(gapOf('s', undefined, 16) ?? '', /no longer exists/)
+  assert.match(gapOf('s', { ...slot, isLost: true }, 16) ?? '', /removed WAL/)
+})
+
+test("a slot warns at the configured size, or at half of the server's limit", () => {
+  assert.equal(growthWarning('s', { ...slot, safeBytes: 10 * MIB }, 10 * MIB), undefined)
+  assert.match(growthWarning('s', slot, 9 * MIB) ?? '', /retains 9 MiB.*fill the disk/)
+  assert.match(growthWarning('s', { ...slot, safeBytes: 8 * MIB }, 10 * MIB) ?? '', /After 8 MiB more/)
+})
+
+test('an offset of Debezium continues at its last commit', () => {
+  assert.deepEqual(positionOf({ lsn: 30n, lsn_commit: 20n }), { lsn: 20 })
+  assert.throws(() => positionOf({ lsn: '0/1' }), /needs "lsn"/)
+  assert.equal(formatLsn(parseLsn('1A/F0000001')), '1A/F0000001')
+})

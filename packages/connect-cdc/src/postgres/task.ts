@@ -1,0 +1,37 @@
+import type { SourceTask } from '@samsa/connect'
+import type { CaptureContext, Product } from '../capture/database.ts'
+import { CaptureTask } from '../capture/task.ts'
+import { Connection } from './connection.ts'
+import { PostgresDatabase } from './database.ts'
+import { lsnOf, positionOf } from './lsn.ts'
+import type { PostgresConfig } from './settings.ts'
+import { releaseSlot, watchSlot } from './slot.ts'
+import { sourceSchema } from './source.ts'
+
+export function startTask(config: PostgresConfig, context: CaptureContext): SourceTask {
+  const product: Product = {
+    name: 'postgresql',
+    sourceSchema,
+    connect: (signal) => PostgresDatabase.connect(config, context, signal),
+    positionOf,
+    compare: (left, right) => lsnOf(left) - lsnOf(right),
+  }
+  const task = new CaptureTask(product, config, context)
+  void watchSlot(config, context)
+  return {
+    poll: () => task.poll(),
+    commit: (offsets) => task.commit(offsets),
+    async stop() {
+      task.stop()
+      if (config['slot.drop.on.stop']) await releaseSlot(config, context.log, true)
+      else context.log.info('The replication slot retains WAL until the task runs again', { slot: config['slot.name'] })
+    },
+  }
+}
+
+/** Throws unless the user may replicate from this server. */
+export async function checkServer(config: PostgresConfig, signal: AbortSignal): Promise<void> {
+  const connection = await Connection.open(config, signal, 'replication')
+  const [row] = await connection.query<{ wal_level: string }>('SHOW wal_level').finally(connection.close)
+  if (row?.wal_level !== 'logical') throw new Error(`PostgreSQL needs wal_level=logical, but has ${row?.wal_level}`)
+}

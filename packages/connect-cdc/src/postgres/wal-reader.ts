@@ -1,0 +1,176 @@
+import type { Struct } from '@samsa/connect'
+import type { Timer } from '@samsa/ports'
+import type { CaptureContext, ChangeLog, LogEvent, Position } from '../capture/database.ts'
+import type { Inbox } from '../capture/inbox.ts'
+import { instantOf } from '../events/source.ts'
+import { keyColumnsOf } from '../events/table-format.ts'
+import { idOf } from '../table.ts'
+import type { Table, TableName } from '../table.ts'
+import type { Catalog } from './catalog.ts'
+import type { Connection } from './connection.ts'
+import { messageFormat } from './logical-messages.ts'
+import type { MessageFormat } from './logical-messages.ts'
+import { lsnOf } from './lsn.ts'
+import { decodeMessage, encodeStatus } from './pgoutput.ts'
+import type { Message, Relation } from './pgoutput.ts'
+import type { PostgresConfig } from './settings.ts'
+import { sourceOf } from './source.ts'
+import type { Transaction } from './source.ts'
+
+export interface WalOptions {
+  readonly config: PostgresConfig
+  readonly context: CaptureContext
+  readonly catalog: Catalog
+  readonly connection: Connection
+  /** The START_REPLICATION command and its position. */
+  readonly command: string
+  readonly lsn: number
+  /** Runs once when the server has granted the slot, before any event is returned. */
+  readonly verify: () => Promise<void>
+}
+
+/** The stream of a replication slot. */
+export class WalReader implements ChangeLog {
+  readonly #options: WalOptions
+  readonly #inbox: Inbox<Message>
+  readonly #messageOf: MessageFormat
+  /** The captured tables by OID. */
+  readonly #tables = new Map<number, Table>()
+  #timer: Timer | undefined
+  #isVerified = false
+  #transaction: Transaction | undefined
+  #ordinal = 0
+  #lsn: number
+  #receivedLsn = 0
+  #confirmedLsn = 0
+
+  constructor(options: WalOptions) {
+    const { config, context, connection, command, lsn } = options
+    this.#options = options
+    this.#lsn = lsn
+    this.#messageOf = messageFormat(config)
+    this.#inbox = connection.copyOut(command, context.world.clock, config['max.batch.size'], (bytes) => this.#receive(bytes))
+  }
+
+  async read(waitMs: number): Promise<LogEvent[]> {
+    const events: LogEvent[] = []
+    for (const message of await this.#inbox.take(waitMs)) {
+      if (!this.#isVerified) await this.#options.verify()
+      this.#isVerified = true
+      if (message.type === 'relation') await this.#describe(message.relation)
+      else this.#translate(message, events)
+    }
+    return events
+  }
+
+  confirm(position: Position): void {
+    if (!this.#isVerified || lsnOf(position) <= this.#confirmedLsn) return
+    this.#confirmedLsn = lsnOf(position)
+    this.#report(this.#confirmedLsn)
+  }
+
+  incrementalSource(table: Table): Struct {
+    return sourceOf(this.#options.config, table, this.#noTransaction(), null, 'incremental')
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+    this.#options.connection.close()
+  }
+
+  #receive(bytes: Buffer): Message {
+    const message = decodeMessage(bytes)
+    if (message.type === 'keepalive') this.#receivedLsn = message.lsn
+    // A server that shuts down waits until all is flushed. Without a flushed position, the received one is enough for it.
+    if (!this.#timer || (message.type === 'keepalive' && message.needsReply)) this.#report(0)
+    return message
+  }
+
+  /** Reports continue while the task is paused or Kafka is away. Otherwise the server would end the connection. */
+  #report(flushedLsn: number): void {
+    const { config, context, connection } = this.#options
+    const { clock } = context.world
+    this.#timer?.cancel()
+    if (connection.isClosed) return
+    connection.sendCopyData(encodeStatus(Math.max(this.#receivedLsn, flushedLsn), flushedLsn, clock.nowMs()))
+    this.#timer = clock.after(config['status.update.interval.ms'], () => this.#report(this.#confirmedLsn))
+  }
+
+  async #describe(relation: Relation): Promise<void> {
+    const { catalog, config, context } = this.#options
+    this.#tables.delete(relation.oid)
+    if (!catalog.isCaptured(relation)) return
+    const table = await catalog.tableOf(relation, this.#transaction?.xid ?? 0)
+    this.#tables.set(relation.oid, table)
+    const identity = relation.columns.filter((column) => column.inIdentity).map(({ name }) => name)
+    const lacksKey = identity.length > 0 && keyColumnsOf(table, config).some((name) => !identity.includes(name))
+    const warning = `Delete events of ${idOf(table)} have a wrong key, because its replica identity lacks a key column. Set REPLICA IDENTITY FULL.`
+    context.warning(`identity of ${idOf(table)}`, lacksKey ? warning : undefined)
+  }
+
+  #translate(message: Exclude<Message, { type: 'relation' }>, events: LogEvent[]): void {
+    switch (message.type) {
+      case 'row': {
+        const table = this.#tables.get(message.oid)
+        const ordinal = ++this.#ordinal
+        if (table)
+          events.push({
+            type: 'row',
+            ordinal,
+            table,
+            before: message.before,
+            after: message.after,
+            source: this.#source(table, message.lsn),
+          })
+        break
+      }
+      case 'begin': {
+        const transaction = { time: instantOf(message.timeUs), xid: message.xid, previousLsn: this.#lsn }
+        // A stream that starts at the LSN of a commit begins with that transaction.
+        this.#advance(message.commitLsn, events)
+        this.#transaction = transaction
+        events.push({ type: 'begin', ordinal: (this.#ordinal = 1), id: `${message.xid}:${message.commitLsn}`, timeMs: transaction.time.ms })
+        break
+      }
+      case 'commit':
+        this.#transaction = undefined
+        this.#lsn = message.endLsn
+        events.push({ type: 'commit', position: { lsn: this.#lsn } })
+        break
+      case 'truncate':
+        for (const table of message.oids.map((oid) => this.#tables.get(oid))) {
+          const ordinal = ++this.#ordinal
+          if (table) events.push({ type: 'truncate', ordinal, table, source: this.#source(table, message.lsn) })
+        }
+        break
+      case 'message': {
+        const source = this.#source({ namespace: '', name: '' }, message.lsn)
+        const change = this.#messageOf(message.prefix, message.content, source, this.#transaction ? ++this.#ordinal : 0)
+        if (change) events.push(change)
+        this.#advance(message.lsn, events)
+        break
+      }
+      case 'origin':
+        this.#transaction &&= { ...this.#transaction, origin: message }
+        break
+      case 'keepalive':
+        this.#advance(message.lsn, events)
+        break
+      case 'type':
+    }
+  }
+
+  #advance(lsn: number, events: LogEvent[]): void {
+    if (this.#transaction || lsn <= this.#lsn) return
+    this.#lsn = lsn
+    events.push({ type: 'position', position: { lsn } })
+  }
+
+  #source(table: TableName, lsn: number): Struct {
+    return sourceOf(this.#options.config, table, this.#transaction ?? this.#noTransaction(), lsn, null)
+  }
+
+  #noTransaction(): Transaction {
+    return { time: instantOf(this.#options.context.world.clock.nowMs() * 1000), xid: null, previousLsn: this.#lsn }
+  }
+}

@@ -1,0 +1,56 @@
+// The description of a table, independent of its database.
+import type { Schema, Value } from '@samsa/connect'
+
+/**
+ * The values of a row as text, in the order of the columns. Snapshots and logs use the same text, so both give the same events.
+ * `undefined` is a large value that the log omits because it did not change.
+ */
+export type Row = readonly (string | null | undefined)[]
+
+/** The mapping of an SQL type to Connect's data. */
+export interface ColumnType {
+  /** Neither optional nor with a default. */
+  readonly schema: Schema
+  /** Returns null for a value that the schema cannot hold, such as the date 0000-00-00. */
+  readonly parse: (text: string) => Value
+  /** Replaces null in a required column, as in the old row of a delete that has only its key. */
+  readonly zero: Value
+  /** Replaces a value that the log omits. */
+  readonly unavailable?: Value | undefined
+  /** The SQL for a value, if a string with its text would not compare in the order of the column. */
+  readonly literal?: (text: string) => string
+  /** Present if the order of the database is known. */
+  readonly compare?: (left: string, right: string) => number
+}
+
+export interface Column {
+  readonly name: string
+  /** A column without a mapping is not part of events. */
+  readonly type: ColumnType | undefined
+  readonly optional: boolean
+  readonly defaultValue?: Value | undefined
+  readonly doc?: string | undefined
+  readonly sqlType: { readonly name: string; readonly length?: number | undefined; readonly scale?: number | undefined }
+}
+
+export interface TableName {
+  /** The schema in PostgreSQL, the database in MariaDB and MySQL. */
+  readonly namespace: string
+  readonly name: string
+}
+
+/** A schema change makes a new object, so work can be cached by identity. */
+export interface Table extends TableName {
+  readonly columns: readonly Column[]
+  /** The columns of the primary key, or of a unique index in its place. */
+  readonly key: readonly string[]
+}
+
+export const idOf = ({ namespace, name }: TableName): string => `${namespace}.${name}`
+
+/** The positions of these columns in a row. Unknown names are omitted. */
+export function indexesOf(table: Table, names: readonly string[]): number[] {
+  return names.map((name) => table.columns.findIndex((column) => column.name === name)).filter((index) => index >= 0)
+}
+
+export const columnsAt = (table: Table, indexes: readonly number[]): Column[] => indexes.flatMap((index) => table.columns[index] ?? [])

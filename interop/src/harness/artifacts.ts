@@ -172,3 +172,6 @@ export const goMember = async (): Promise<string> => {
 
 /** The folder with Debezium's connectors for PostgreSQL, MariaDB and MySQL. */
 export const debeziumJars = (): Promise<string> => fetched('debezium/pom.xml', 'debezium-libs', /^debezium-connector-mariadb-/)
+
+/** Flink's SQL, Kafka Streams with Debezium's serdes, and our program that reads change events with both. */
+export const changeReadersClassPath = (): Promise<string> => programClassPath('change-readers', 'ChangeReaders', /^flink-json-/)

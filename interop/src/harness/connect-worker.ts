@@ -58,7 +58,7 @@ export class ConnectWorker implements AsyncDisposable {
     )
     const file = join(worker.dir, 'worker.properties')
     writeFileSync(file, [...topics, ...Object.entries(settings).map((entry) => entry.join('='))].join('\n'))
-    if (target === 'samsa') worker.#command = BrokerNode.samsa(['connect-distributed', file])
+    if (target === 'samsa') worker.#command = BrokerNode.samsa(['tool', 'connect-distributed', file])
     else {
       const classPath = [await kafkaJars(), ...(options.jars ?? [])].map((folder) => `${folder}/*`).join(':')
       const flags = options.jvmFlags ?? [...CHEAP_JVM, '-Xmx768m']

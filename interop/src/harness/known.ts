@@ -9,7 +9,28 @@ interface KnownDifference {
   release?: string
 }
 
+/** Where change events differ from those of Debezium 3.7.1: the suites without `cdc-`, the topic or statement, and what Debezium does. */
+const debezium: readonly (readonly [string, RegExp, string])[] = [
+  ['postgresql-types', /\.names$/, 'streams null for a column of type name'],
+  ['postgresql-types', /^micros.public.numbers$/, 'propagates another length of numeric in the stream than in the snapshot'],
+  ['postgresql-features', /^columns.public.pairs$/, 'has an empty value for an excluded key column in the keys of a snapshot'],
+  ['postgresql-features', /^expanded.user$/, 'names the schema after the route of an earlier record'],
+  ['postgresql-features', /\.brief$/, 'has no key for a table that was dropped after the change'],
+  ['postgresql-features', /\.indexed$/, 'deletes the key 0 when the columns of another replica identity change'],
+  ['postgresql-features', /^rewritten.public.people$/, 'adds the headers of a delete to its tombstone too'],
+  ['mariadb-types', /\.own$/, 'shifts the bytes of a UUID that ends with a zero byte'],
+  [
+    'mariadb-types mysql-types',
+    /forms`?$/,
+    'keeps a doubled quote in a default, and shortens the fraction of a TIMESTAMP only in snapshots',
+  ],
+  ['mariadb-features mysql-features', /: (CREATE INDEX|RENAME TABLE)/, 'has no table or several in source.table, and unqualified names'],
+]
+
 const known: readonly KnownDifference[] = [
+  ...debezium.flatMap(([suites, step, what]) =>
+    suites.split(' ').map((suite) => ({ suite: `cdc-${suite}`, step, why: `Debezium ${what}` })),
+  ),
   {
     suite: 'protocol-cluster',
     step: /^ApiVersions v\d: controller$/,

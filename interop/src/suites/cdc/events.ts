@@ -15,7 +15,8 @@ const stable = (text: string): string =>
   text
     .replaceAll(/"(ts_ms|ts_us|ts_ns|lsn|txId|pos|thread)":\d+/g, '"$1":"~"')
     .replaceAll(/"(version|sequence|gtid)":"(?:[^"\\]|\\.)*"/g, '"$1":"~"')
-    .replaceAll(/"id":"(\d+:\d+|\d+-\d+-\d+|file=[^"]*)"/g, '"id":"~"')
+    .replaceAll(/"id":"(\d+:\d+|\d+-\d+-\d+|file=[^"]*|[\da-f-]{36}:\d+)"/g, '"id":"~"')
+    .replaceAll(/io\.debezium[\w.$]*MessageId@\w+/g, 'message')
     .replaceAll(/(runId",")[^"]*/g, '$1~')
 
 /** A line for each record, and one for each schema before its first use. */
@@ -31,6 +32,14 @@ function linesOf(records: readonly TextRecord[]): string[] {
   for (const { key, value, headers } of records)
     lines.push(`{"key":${side(key)},"value":${side(value)},"headers":${JSON.stringify(headers)}}`)
   return lines.map(stable)
+}
+
+/** Omits what depends on time or on the number of watermarks, which are rows of the signal table and transactions without events. */
+function comparable(topic: string, records: TextRecord[]): TextRecord[] {
+  if (/^(connect|history)-|\.signals$/.test(topic)) return []
+  if (topic.includes('heartbeat')) return records.slice(0, 1)
+  const endsEmpty = (index: number): boolean => records[index]?.value?.includes('"event_count":0') === true
+  return records.filter((_, index) => !endsEmpty(index) && !endsEmpty(index + 1))
 }
 
 async function play(kind: DatabaseKind, workload: string, { target, node, log }: SuiteContext): Promise<void> {
@@ -65,9 +74,10 @@ async function play(kind: DatabaseKind, workload: string, { target, node, log }:
       await database.query(line).catch((error: unknown) => log.check(line, false, String(error)))
   }
   for (const topic of await topicNames(node.bootstrap)) {
-    // Debezium writes its watermarks into the signal table. The number of heartbeats depends on time.
-    if (/^(connect|history)-|\.signals$/.test(topic)) continue
-    await log.step(topic, async () => linesOf((await read(topic)).slice(0, topic.includes('heartbeat') ? 1 : undefined)).join('\n'))
+    const lines = linesOf(comparable(topic, await read(topic)))
+    if (running.has(topic))
+      for (const line of lines) await log.step(`${topic}: ${/"ddl":"(\w+ \w+( `\w+`)?(?= ))/.exec(line)?.[1] ?? 'other'}`, () => line)
+    else if (lines.length > 0) await log.step(topic, () => lines.join('\n'))
   }
 }
 

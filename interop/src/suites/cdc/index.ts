@@ -1,4 +1,7 @@
 import type { Suite } from '../../harness/suite.ts'
 import { eventSuites } from './events.ts'
+import { readers } from './readers.ts'
+import { recoverySuites } from './recovery.ts'
+import { slots } from './slots.ts'
 
-export const cdcSuites: readonly Suite[] = [...eventSuites]
+export const cdcSuites: readonly Suite[] = [...eventSuites, ...recoverySuites, slots, readers]

@@ -4,6 +4,7 @@ import { debeziumJars } from '../../harness/artifacts.ts'
 import { ConnectWorker } from '../../harness/connect-worker.ts'
 import type { Properties } from '../../harness/connect-worker.ts'
 import type { Database } from '../../harness/databases.ts'
+import { eventually } from '../../harness/eventually.ts'
 import type { BrokerNode, Target } from '../../harness/nodes.ts'
 
 const classes = {
@@ -47,6 +48,7 @@ export async function startWorker(target: Target, node: BrokerNode, settings: Pr
 }
 
 export interface TextRecord {
+  readonly offset: number
   readonly key: string | null
   readonly value: string | null
   readonly headers: readonly (readonly [string, string | null])[]
@@ -55,16 +57,16 @@ export interface TextRecord {
 const textOf = (bytes: Uint8Array | string | null): string | null => (bytes === null ? null : Buffer.from(bytes).toString())
 
 /** The committed records of a topic with one partition. */
-async function* recordsOf(bootstrapServers: string, topic: string): AsyncGenerator<TextRecord> {
+export async function* recordsOf(bootstrapServers: string, topic: string, from = 0): AsyncGenerator<TextRecord> {
   await using consumer = new Kafka({ bootstrapServers }).consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: 20 })
-  const place = { topic, partition: 0, offset: 0 }
+  const place = { topic, partition: 0, offset: from }
   const end = (await consumer.endOffsets([place])).get(`${topic}-0`) ?? 0
   consumer.assign([place])
   const deadlineMs = performance.now() + 600_000
   while ((await consumer.position(place)) < end) {
     if (performance.now() > deadlineMs) throw new Error(`could not read ${topic} to its end`)
-    for (const { key, value, headers } of await consumer.poll({ timeoutMs: 100 }))
-      yield { key: textOf(key), value: textOf(value), headers: headers.map((header) => [header.key, textOf(header.value)]) }
+    for (const { offset, key, value, headers } of await consumer.poll({ timeoutMs: 100 }))
+      yield { offset, key: textOf(key), value: textOf(value), headers: headers.map((header) => [header.key, textOf(header.value)]) }
   }
 }
 
@@ -78,3 +80,28 @@ export async function allRecords(bootstrapServers: string, topic: string): Promi
   for await (const record of recordsOf(bootstrapServers, topic)) records.push(record)
   return records
 }
+
+/** Values without schemas, which are ten times smaller. */
+export const PLAIN_JSON = { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter', 'value.converter.schemas.enable': 'false' }
+
+/** A killed worker leaves its group soon. */
+export const EXACTLY_ONCE = { 'exactly.once.source.support': 'enabled', 'session.timeout.ms': '6000', 'heartbeat.interval.ms': '1000' }
+
+export async function endOffset(bootstrapServers: string, topic: string): Promise<number> {
+  await using consumer = new Kafka({ bootstrapServers }).consumer()
+  return (await consumer.endOffsets([{ topic, partition: 0 }])).get(`${topic}-0`) ?? 0
+}
+
+/** Stops a connector, runs `action` and starts the connector again. */
+export async function whileStopped(worker: ConnectWorker, name: string, action: () => Promise<unknown>): Promise<void> {
+  await worker.request('PUT', `/connectors/${name}/stop`)
+  await eventually(`${name} is stopped`, async () => {
+    const states = (await worker.states(name)).map(({ state }) => state).join()
+    return states === 'STOPPED' ? undefined : states
+  })
+  await action()
+  await worker.request('PUT', `/connectors/${name}/resume`)
+}
+
+export const logged = (worker: ConnectWorker, line: RegExp): Promise<void> =>
+  eventually(`the worker logs ${line}`, () => (line.test(worker.output) ? undefined : worker.output.slice(-3000)), 90_000)

@@ -3,7 +3,7 @@ CREATE TABLE signals (id varchar(64) PRIMARY KEY, type varchar(32) NOT NULL, dat
 CREATE TABLE people (id int PRIMARY KEY, name varchar(20) NOT NULL); INSERT INTO people VALUES (1, 'Ann'), (2, 'Bob'), (3, 'Cy');
 CREATE TABLE pairs (a varchar(4), b int, v text, PRIMARY KEY (b, a)); INSERT INTO pairs VALUES ('x', 1, 'p'), ('y', 1, 'q'), ('a', 2, 'r');
 CREATE TABLE only_unique (u int NOT NULL, v int, UNIQUE KEY (u)); CREATE TABLE keyless (v int, UNIQUE KEY (v)) ENGINE=MyISAM;
--- connector plain
+-- connector plain include.schema.comments=true
 -- connector tx table.include.list=test.people,test.marks,test.pairs include.schema.changes=false provide.transaction.metadata=true skipped.operations=none heartbeat.interval.ms=1000 include.query=true
 -- connector signalled table.include.list=test.(people|pairs|marks|signals) include.schema.changes=false signal.data.collection=test.signals incremental.snapshot.chunk.size=2 snapshot.include.collection.list=test.marks
 -- wait
@@ -30,7 +30,7 @@ RENAME TABLE later TO retired, twin TO later;
 INSERT INTO later (id) VALUES (5); DELETE FROM retired WHERE id = 1;
 ALTER TABLE retired RENAME TO gone;
 DROP TABLE gone;
-CREATE TABLE selected AS SELECT * FROM people;
+CREATE TABLE selected AS SELECT * FROM people LIMIT 1;
 CREATE DATABASE other CHARACTER SET latin1;
 CREATE TABLE other.t (id int PRIMARY KEY, v text);
 INSERT INTO other.t VALUES (1, 'é');

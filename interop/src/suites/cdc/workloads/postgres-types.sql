@@ -10,8 +10,9 @@ CREATE TABLE far_times (id int PRIMARY KEY, d date, s timestamp, s3 timestamp(3)
 INSERT INTO far_times SELECT id, v::date, v::timestamp, v::timestamp, v::timestamptz FROM (VALUES (1, '0001-01-01'), (2, '1500-03-01 10:00'), (3, '0044-03-15 12:00 BC'), (4, '20000-01-01'), (5, 'infinity'), (6, '-infinity')) v (id, v);
 CREATE TABLE midnight (id int PRIMARY KEY, t time, t3 time(3), z timetz);
 INSERT INTO midnight VALUES (1, '24:00', '24:00', '24:00+00');
-CREATE TABLE texts (id int PRIMARY KEY, a char(3), b varchar, c text, d "char", e name, f uuid, g json, h jsonb, i xml, j citext, k ltree, l hstore, m tsvector, n size, o isbn, p inet, q macaddr8, r numrange, s tstzrange, t daterange, u int8range, v bytea);
-INSERT INTO texts VALUES (1, 'a', E'tab\t line\n back\\ "q"', '😀 \N', 'c', 'name', '00000000-0000-0000-0000-00000000000A', '[1,  2]', '{"z":null,"a":1.0}', '<p>x</p>', 'MiXed', 'a.b', 'b=>"x\"y", aa=>NULL, zebra=>1', 'a fat cat', 'large', '0-393-04002-X', '::1', '08:00:2b:01:02:03:04:05', '(1.5,)', '[2020-01-01 00:00+02,)', 'empty', '[1,2]', '\xfbff00'); INSERT INTO texts (id, l, v) VALUES (2, '', '');
+CREATE TABLE texts (id int PRIMARY KEY, a char(3), b varchar, c text, d "char", f uuid, g json, h jsonb, i xml, j citext, k ltree, l hstore, m tsvector, n size, o isbn, p inet, q macaddr8, r numrange, s tstzrange, t daterange, u int8range, v bytea);
+INSERT INTO texts VALUES (1, 'a', E'tab\t line\n back\\ "q"', '😀 \N', 'c', '00000000-0000-0000-0000-00000000000A', '[1,  2]', '{"z":null,"a":1.0}', '<p>x</p>', 'MiXed', 'a.b', 'b=>"x\"y", aa=>NULL, zebra=>1', 'a fat cat', 'large', '0-393-04002-X', '::1', '08:00:2b:01:02:03:04:05', '(1.5,)', '[2020-01-01 00:00+02,)', 'empty', '[1,2]', '\xfbff00'); INSERT INTO texts (id, l, v) VALUES (2, '', '');
+CREATE TABLE names (id int PRIMARY KEY, a name); INSERT INTO names VALUES (1, 'name');
 CREATE TABLE bits (id int PRIMARY KEY, a bit, b bit(3), c bit(16), d varbit, e varbit(1), f varbit(20));
 INSERT INTO bits VALUES (1, '0', '011', '1000000000000011', '1100000000', '1', '00000000001'), (2, '1', '000', '0000000000000001', '', '0', '0');
 CREATE TABLE shapes (id int PRIMARY KEY, a point, b box, c lseg, d path, e polygon, f circle, g line);
@@ -35,7 +36,7 @@ INSERT INTO toasted SELECT 1, 1, s, s::bytea, to_jsonb(s), ARRAY[s], array_fill(
 -- connector micros time.precision.mode=microseconds table.include.list=public.(times|marks|numbers|texts) column.propagate.source.type=.*
 -- connector nanos time.precision.mode=nanoseconds table.include.list=public.(defaults|marks)
 -- connector adaptive time.precision.mode=adaptive_time_microseconds table.include.list=public.(times|marks)
-UPDATE numbers SET id = id; UPDATE times SET id = id; UPDATE midnight SET id = id; UPDATE texts SET id = id; UPDATE bits SET id = id; UPDATE shapes SET id = id; UPDATE arrays SET id = id; UPDATE domains SET id = id; UPDATE unknown SET id = id; UPDATE defaults SET id = id;
+UPDATE numbers SET id = id; UPDATE times SET id = id; UPDATE midnight SET id = id; UPDATE texts SET id = id; UPDATE names SET id = id; UPDATE bits SET id = id; UPDATE shapes SET id = id; UPDATE arrays SET id = id; UPDATE domains SET id = id; UPDATE unknown SET id = id; UPDATE defaults SET id = id;
 -- wait
 DELETE FROM required; UPDATE toasted SET n = 2;
 ALTER TABLE toasted REPLICA IDENTITY FULL; UPDATE toasted SET n = 3;

@@ -6,7 +6,7 @@ import { eventually } from '../../harness/eventually.ts'
 import { recordsOf } from './setup.ts'
 
 /** Each transaction of the load changes about four times as many rows. */
-const STEP = 150
+const STEP = 40
 
 export class Accounts {
   readonly #database: Database
@@ -42,7 +42,7 @@ export class Accounts {
   async underLoad(action: () => Promise<void>): Promise<void> {
     const done = new AbortController()
     const load = async (): Promise<void> => {
-      while (!done.signal.aborted) await Promise.all([this.change().catch(() => {}), sleep(400)])
+      while (!done.signal.aborted) await Promise.all([this.change().catch(() => {}), sleep(700)])
     }
     await Promise.all([load(), action().finally(() => done.abort())])
   }

@@ -1,7 +1,8 @@
 import type { Suite } from '../../harness/suite.ts'
 import { eventSuites } from './events.ts'
+import { pipeline } from './pipeline.ts'
 import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
 import { slots } from './slots.ts'
 
-export const cdcSuites: readonly Suite[] = [...eventSuites, ...recoverySuites, slots, readers]
+export const cdcSuites: readonly Suite[] = [...eventSuites, ...recoverySuites, slots, readers, pipeline]

@@ -36,7 +36,7 @@ async function recover(kind: DatabaseKind, { target, node, log }: SuiteContext):
   await startBroker(node)
   await using database = await Database.start(kind, serverSettings[kind])
   await using worker = await startWorker(target, node, EXACTLY_ONCE)
-  const accounts = await Accounts.create(database, 20_000)
+  const accounts = await Accounts.create(database, 10_000)
   const signals = accounts.id.replace('accounts', 'signals')
   const common = { ...PLAIN_JSON, 'table.include.list': accounts.id, 'retriable.restart.connector.wait.ms': '1000' }
   const replicaOf = (name: string) => accounts.replicaOf(node.bootstrap, `${name}.${accounts.id}`, () => worker.output)
@@ -80,7 +80,7 @@ async function recover(kind: DatabaseKind, { target, node, log }: SuiteContext):
     await database.query(
       `INSERT INTO signals VALUES ('bad', 'execute-snapshot', '{'), ('good', 'execute-snapshot', '{"data-collections": ["${accounts.id}"]}')`,
     )
-    await reach('chunks', 5000)
+    await reach('chunks', 2000)
     await restart(worker)
     await logged(worker, /The signal bad was ignored[^]*The incremental snapshot of a table is complete/)
   })

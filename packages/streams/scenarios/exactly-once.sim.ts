@@ -7,7 +7,7 @@ import type { Scenario, SimNode } from '@samsa/sim'
 import type { KafkaStreams, StreamsConfig } from '../src/index.ts'
 import { SHOP_INPUTS, SHOP_TASK_TOPICS, differences, shopOutputs, shopRecords, shopResults, shopTables, shopTopology } from './shop.ts'
 import { SimulatedStreams } from './simulated-streams.ts'
-import { hasNoOpenTransaction, hasProcessedAll } from './topics.ts'
+import { backlogOf, hasNoOpenTransaction } from './topics.ts'
 
 const PARTITIONS = 2
 const FAULTS = 6
@@ -64,7 +64,7 @@ async function story(cluster: SimulatedStreams): Promise<void> {
     { applicationId: 'calm', pollMs: 500 },
   )
   for (const id of ['calm', 'app'])
-    await cluster.until(`${id} to process its input`, async () => await hasProcessedAll(cluster.admin, id, PARTITIONS * SHOP_TASK_TOPICS))
+    await cluster.until(`${id} to process its input`, async () => (await backlogOf(cluster.admin, id, PARTITIONS * SHOP_TASK_TOPICS)) ?? true)
   // A transaction of a killed instance hides the records after it until it times out.
   await cluster.until('transactions to end', async () => await hasNoOpenTransaction(cluster.admin, shopOutputs('app'), PARTITIONS))
   const expected = await shopResults(cluster.kafka, 'calm')

@@ -20,12 +20,13 @@ export async function readTopic(kafka: Kafka, topic: string): Promise<PlainRecor
   return records
 }
 
-/** Whether an application has committed the ends of all partitions that it has offsets for, and these are `partitionCount`. */
-export async function hasProcessedAll(admin: Admin, applicationId: string, partitionCount: number): Promise<boolean> {
+/** Describes what an application with this number of input partitions has not committed yet; undefined if there is nothing. */
+export async function backlogOf(admin: Admin, applicationId: string, partitionCount: number): Promise<string | undefined> {
   const committed = (await admin.listConsumerGroupOffsets({ [applicationId]: null })).one(applicationId).all()
-  if (committed.size < partitionCount) return false
+  if (committed.size < partitionCount) return `only ${committed.size} partitions have offsets`
   const ends = await admin.listOffsets([...committed.keys()].map((key) => ({ ...parsePartitionKey(key), offset: 'latest' })))
-  return [...ends.all()].every(([key, { offset }]) => committed.get(key)?.offset === offset)
+  const behind = [...ends.all()].filter(([key, { offset }]) => committed.get(key)?.offset !== offset)
+  return behind.length === 0 ? undefined : behind.map(([key, { offset }]) => `${key} is at ${committed.get(key)?.offset} of ${offset}`).join(', ')
 }
 
 export async function hasNoOpenTransaction(admin: Admin, topics: readonly string[], partitionCount: number): Promise<boolean> {

@@ -67,6 +67,8 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   drop(reason?: string): void
   /** Numbers that are committed with the task's offsets and are there again after a restart. */
   readonly processorMetadata: Map<string, number>
+  /** False in the test driver. On a cluster, other input is processed while a record passes through a repartition topic. */
+  readonly runsOnCluster: boolean
   /** State that the operators of one task share. */
   readonly shared: Map<string, unknown>
 }

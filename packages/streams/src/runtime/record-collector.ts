@@ -13,6 +13,7 @@ import type { ThreadProducer } from './thread-producer.ts'
 
 /** Sends the records of one task with the producer of its thread, and handles their outcomes. */
 export class RecordCollector implements TaskOutput {
+  readonly isCluster = true
   /** By topic: the offset after the last acknowledged record. It is meaningful for changelogs, of which a task writes one partition. */
   readonly nextOffsets = new Map<string, number>()
   /** Set before the first record. */

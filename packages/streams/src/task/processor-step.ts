@@ -61,6 +61,10 @@ export class ProcessorStep implements Step, OperatorContext {
     this.#stores = stores
   }
 
+  get runsOnCluster(): boolean {
+    return this.#scope.output.isCluster === true
+  }
+
   initialize(): void {
     try {
       this.#processor = this.#node.create(this)

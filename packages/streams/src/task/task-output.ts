@@ -2,6 +2,7 @@ import type { Headers } from '../processor/record.ts'
 
 /** Where a task sends results, changes of its stores and dead letters: a producer, or the queues of the test driver. */
 export interface TaskOutput {
+  readonly isCluster?: boolean
   /** Returns a promise if records cannot be sent to the topic yet. */
   prepare?(topic: string): Promise<void> | undefined
   partitionCount(topic: string): number

@@ -28,6 +28,9 @@ export interface ForeignKeyJoin {
   readonly leftValue: Serde<unknown>
 }
 
+/** Asks for the answer to a left row again. The operator that sends subscriptions shares it under the name of their topic. */
+type AskAgain = (row: StreamRecord) => void
+
 type Store = KeyValueStore<Buffer, ValueTimestampHeaders<Subscription>>
 
 /** The application's serdes get Java's made-up topic names, because a schema's subject is derived from the topic. */
@@ -63,6 +66,10 @@ export function subscriptionTopicSerde({ primaryKey, foreignKey, leftValue }: Fo
 export function sendSubscriptions(join: ForeignKeyJoin, isVersioned: boolean): Operator<Change> {
   return (context) => {
     const { primaryBytes, foreignBytes, hashOf } = openSerdes(context, join)
+    const rowOf = (key: unknown, value: unknown) => ({ hash: hashOf(value), primaryKey: primaryBytes(key), partition: context.recordMetadata()?.partition ?? -1 })
+    const askAgain: AskAgain = (row) =>
+      context.forward(derived(row, join.foreignKeyOf(row.value, row.key), { instruction: Instruction.subscribeAndAnswer, ...rowOf(row.key, row.value) }))
+    context.shared.set(join.subscriptionTopic, askAgain)
     return {
       process(record) {
         const { newValue, oldValue, isLatest } = record.value
@@ -70,7 +77,7 @@ export function sendSubscriptions(join: ForeignKeyJoin, isVersioned: boolean): O
         if (newValue === null && oldValue === null) return
         const from = oldValue === null ? null : join.foreignKeyOf(oldValue, record.key)
         const to = newValue === null ? null : join.foreignKeyOf(newValue, record.key)
-        const row = { hash: hashOf(newValue), primaryKey: primaryBytes(record.key), partition: context.recordMetadata()?.partition ?? -1 }
+        const row = rowOf(record.key, newValue)
         const send = (foreignKey: unknown, instruction: number): void =>
           context.forward(derived(record, foreignKey, { instruction, ...row }))
 
@@ -148,6 +155,11 @@ export function joinAnswers(join: ForeignKeyJoin, left: TableView): Operator<Ans
         const { hash, foreignValue } = record.value
         const value = valueOf(rows.get(record.key))
         const isCurrent = hash === null ? value === null : hashOf(value)?.equals(hash) === true
+        if (!isCurrent && foreignValue === null && !join.isLeft && context.runsOnCluster) {
+          // This answer would have deleted the result, and an inner join only answers the newer row if it has a match. Java then keeps the old result forever.
+          if (value === null || join.foreignKeyOf(value, record.key) === null) return context.forward(derived(record, record.key, null))
+          return (context.shared.get(join.subscriptionTopic) as AskAgain)(derived(record, record.key, value))
+        }
         if (!isCurrent) return context.drop()
         const exists = value !== null && (join.isLeft || foreignValue !== null)
         context.forward(derived(record, record.key, exists ? join.joiner(value, foreignValue, record.key) : null))

@@ -247,3 +247,19 @@ test('an idle partition does not delay the fetches of a busy one', async () => {
     assert.ok(world.clock.monotonicMs() - startedAtMs < 2000)
   })
 })
+
+test('the lag of an idle partition is known after it was assigned again', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make) => {
+    const kafka = make()
+    await withTopic(kafka, 't', 1, [])
+    await using consumer = kafka.consumer()
+    for (let round = 0; round < 2; round++) {
+      consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
+      await consumer.poll({ timeoutMs: 3000 })
+      assert.equal(consumer.currentLag({ topic: 't', partition: 0 }), 0)
+      consumer.assign([])
+    }
+  })
+})

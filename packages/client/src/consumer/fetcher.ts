@@ -252,6 +252,9 @@ export class Fetcher {
     for (const state of states) state.fetchingSinceMs = clock.monotonicMs()
     try {
       const connection = this.#cluster.openNode(nodeId) ?? (await this.#cluster.node(nodeId))
+      // A session does not repeat a high watermark. A partition that was assigned again has forgotten its own, and needs a full fetch.
+      const hasForgotten = (state: PartitionState): boolean => state.highWatermark < 0 && state.lastFailure === undefined && node.session.held(state.key) !== undefined
+      if (states.some(hasForgotten)) node.session.failed()
       const request = node.session.build(states.map((state) => this.#sessionPartition(state, connection)))
       const startedAtMs = clock.monotonicMs()
       const response = await this.#call(connection, request, maxBytes, this.#maxWaitMs(startedAtMs))

@@ -64,7 +64,10 @@ async function story(cluster: SimulatedStreams): Promise<void> {
     { applicationId: 'calm', pollMs: 500 },
   )
   for (const id of ['calm', 'app'])
-    await cluster.until(`${id} to process its input`, async () => (await backlogOf(cluster.admin, id, PARTITIONS * SHOP_TASK_TOPICS)) ?? true)
+    await cluster.until(
+      `${id} to process its input`,
+      async () => (await backlogOf(cluster.admin, id, PARTITIONS * SHOP_TASK_TOPICS)) ?? true,
+    )
   // A transaction of a killed instance hides the records after it until it times out.
   await cluster.until('transactions to end', async () => await hasNoOpenTransaction(cluster.admin, shopOutputs('app'), PARTITIONS))
   const expected = await shopResults(cluster.kafka, 'calm')

@@ -124,8 +124,8 @@ export class SimulatedStreams {
   /** Waits until `check` returns true. Any other result is shown if it never does. */
   async until(what: string, check: () => unknown): Promise<void> {
     for (let attempt = 1; ; attempt++) {
- const result = await check()
- if (result === true) return
+      const result = await check()
+      if (result === true) return
       assert.ok(attempt < 40, `Waited in vain for ${what}: ${String(result)}\n${this.log.slice(-10).join('\n')}`)
       await this.sleep(200 * attempt)
     }

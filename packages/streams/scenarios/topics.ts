@@ -26,7 +26,9 @@ export async function backlogOf(admin: Admin, applicationId: string, partitionCo
   if (committed.size < partitionCount) return `only ${committed.size} partitions have offsets`
   const ends = await admin.listOffsets([...committed.keys()].map((key) => ({ ...parsePartitionKey(key), offset: 'latest' })))
   const behind = [...ends.all()].filter(([key, { offset }]) => committed.get(key)?.offset !== offset)
-  return behind.length === 0 ? undefined : behind.map(([key, { offset }]) => `${key} is at ${committed.get(key)?.offset} of ${offset}`).join(', ')
+  return behind.length === 0
+    ? undefined
+    : behind.map(([key, { offset }]) => `${key} is at ${committed.get(key)?.offset} of ${offset}`).join(', ')
 }
 
 export async function hasNoOpenTransaction(admin: Admin, topics: readonly string[], partitionCount: number): Promise<boolean> {

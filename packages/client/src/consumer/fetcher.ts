@@ -253,7 +253,8 @@ export class Fetcher {
     try {
       const connection = this.#cluster.openNode(nodeId) ?? (await this.#cluster.node(nodeId))
       // A session does not repeat a high watermark. A partition that was assigned again has forgotten its own, and needs a full fetch.
-      const hasForgotten = (state: PartitionState): boolean => state.highWatermark < 0 && state.lastFailure === undefined && node.session.held(state.key) !== undefined
+      const hasForgotten = (state: PartitionState): boolean =>
+        state.highWatermark < 0 && state.lastFailure === undefined && node.session.held(state.key) !== undefined
       if (states.some(hasForgotten)) node.session.failed()
       const request = node.session.build(states.map((state) => this.#sessionPartition(state, connection)))
       const startedAtMs = clock.monotonicMs()

@@ -66,9 +66,15 @@ export function subscriptionTopicSerde({ primaryKey, foreignKey, leftValue }: Fo
 export function sendSubscriptions(join: ForeignKeyJoin, isVersioned: boolean): Operator<Change> {
   return (context) => {
     const { primaryBytes, foreignBytes, hashOf } = openSerdes(context, join)
-    const rowOf = (key: unknown, value: unknown) => ({ hash: hashOf(value), primaryKey: primaryBytes(key), partition: context.recordMetadata()?.partition ?? -1 })
+    const rowOf = (key: unknown, value: unknown) => ({
+      hash: hashOf(value),
+      primaryKey: primaryBytes(key),
+      partition: context.recordMetadata()?.partition ?? -1,
+    })
     const askAgain: AskAgain = (row) =>
-      context.forward(derived(row, join.foreignKeyOf(row.value, row.key), { instruction: Instruction.subscribeAndAnswer, ...rowOf(row.key, row.value) }))
+      context.forward(
+        derived(row, join.foreignKeyOf(row.value, row.key), { instruction: Instruction.subscribeAndAnswer, ...rowOf(row.key, row.value) }),
+      )
     context.shared.set(join.subscriptionTopic, askAgain)
     return {
       process(record) {

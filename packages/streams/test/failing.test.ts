@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict'
+
+import { MissingSourceTopicError, ShutdownRequestedError } from '../src/index.ts'
+import { EXACTLY_ONCE, counting, runningTasks, simulated, topologyOf } from './simulated.ts'
+
+const copying = topologyOf((builder) => builder.stream('in').to('small'))
+
+simulated('a replaced thread repeats the work of its aborted transaction once', async (cluster) => {
+  let failures = 0
+  const streams = cluster.instance(
+    counting((value) => (value === 'bad' && failures++ === 0 ? assert.fail('boom') : value)),
+    EXACTLY_ONCE,
+  )
+  streams.setUncaughtExceptionHandler(() => 'replace-thread')
+  await streams.start()
+  await cluster.send('in', 'a=x')
+  await cluster.read('out', 1)
+  await cluster.send('in', 'a=x', 'a=bad')
+  assert.deepEqual(await cluster.read('out', 3), ['a=1', 'a=2', 'a=3'])
+  assert.equal(streams.metrics().find(({ name }) => name === 'failed-stream-threads')?.value, 1)
+})
+
+simulated('a thread that has lost its membership cannot commit', async (cluster) => {
+  const held = Promise.withResolvers<string>()
+  const config = { ...EXACTLY_ONCE, consumer: { maxPollIntervalMs: 2000, heartbeatIntervalMs: 500 } }
+  const zombie = await cluster.start(
+    counting(async () => await held.promise),
+    config,
+  )
+  await cluster.send('in', 'a=x')
+  await cluster.sleep(1000)
+  await cluster.start(counting(), { ...config, stateDir: '/second' })
+  await cluster.read('out', 1)
+  held.resolve('x')
+  await cluster.until('its return', () => runningTasks(zombie) === 1)
+  assert.deepEqual(await cluster.read('out', 1), ['a=1'])
+})
+
+for (const groupProtocol of ['classic', 'streams'] as const) {
+  simulated(`${groupProtocol}: shutdown-application ends the other instances`, async (cluster) => {
+    const other = await cluster.start(counting(), { groupProtocol, stateDir: '/other' })
+    const failing = await cluster.start(
+      counting(() => assert.fail('boom')),
+      { groupProtocol },
+    )
+    failing.setUncaughtExceptionHandler(() => 'shutdown-application')
+    other.setUncaughtExceptionHandler(() => 'replace-thread')
+    await cluster.until('balance', () => runningTasks(failing) === 1)
+    await cluster.send('in', 'a=x', 'd=x')
+    await assert.rejects(failing.stopped(), /boom/)
+    await assert.rejects(other.stopped(), ShutdownRequestedError)
+    assert.deepEqual([failing.state(), other.state()], ['ERROR', 'ERROR'])
+  })
+
+  simulated(`${groupProtocol}: start() names a missing source and an internal topic of the wrong size`, async (cluster) => {
+    const absent = topologyOf((builder) => builder.stream('absent').to('out'))
+    await assert.rejects(cluster.start(absent, { groupProtocol, applicationId: 'other' }), new MissingSourceTopicError(['absent']))
+    await cluster.createTopics(3, 'app-counts-changelog')
+    await assert.rejects(cluster.start(counting(), { groupProtocol }), /app-counts-changelog/)
+  })
+}
+
+simulated('a result that the broker rejects is skipped with a dead letter, or fails the instance', async (cluster) => {
+  await cluster.admin.createTopics([{ name: 'small', configs: { 'max.message.bytes': '200' } }])
+  const large = `a=${'x'.repeat(300)}`
+  await cluster.send('in', 'a=1', large, 'a=2')
+  const skipping = await cluster.start(copying, { productionExceptionHandler: 'continue', errorsDeadLetterQueueTopicName: 'out' })
+  assert.deepEqual([await cluster.read('small', 2), await cluster.read('out', 1)], [['a=1', 'a=2'], [large]])
+  await skipping.close()
+  for (const processingGuarantee of ['at_least_once', 'exactly_once_v2'] as const) {
+    const streams = await cluster.start(copying, { applicationId: 'strict', processingGuarantee })
+    await assert.rejects(streams.stopped(), /cannot send a record to topic small/)
+  }
+})
+
+simulated('a promise that never settles fails its task, and does not hold up close() beyond its timeout', async (cluster) => {
+  const stuck = counting(async () => await new Promise(() => {}))
+  await cluster.send('in', 'a=x')
+  await assert.rejects((await cluster.start(stuck, { taskTimeoutMs: 2000 })).stopped(), /has not settled within task.timeout.ms/)
+  const streams = await cluster.start(stuck)
+  await cluster.sleep(200)
+  assert.equal(await streams.close({ timeoutMs: 500 }), false)
+  await streams.stopped()
+  await cluster.start(counting())
+  assert.deepEqual(await cluster.read('out', 1), ['a=1'])
+})
+
+simulated('an instance that cannot reach its cluster closes at once', async (cluster) => {
+  const global = topologyOf((builder) => builder.globalTable('in'))
+  for (const [topology, config] of [
+    [counting(), {}],
+    [counting(), EXACTLY_ONCE],
+    [counting(), { groupProtocol: 'streams' }],
+    [global, {}],
+  ] as const) {
+    const streams = cluster.instance(topology, { ...config, bootstrapServers: 'broker:1' })
+    const started = streams.start()
+    await cluster.sleep(500)
+    assert.equal(await streams.close({ timeoutMs: 500 }), true)
+    await started
+  }
+})
+
+simulated('input that was deleted before it was read is skipped, unless the policy is none', async (cluster) => {
+  await (await cluster.start(counting())).close()
+  await cluster.send('in', 'a=x', 'a=x')
+  await cluster.admin.deleteRecords([{ topic: 'in', partition: 0, beforeOffset: 1 }])
+  await assert.rejects((await cluster.start(counting(), { 'auto.offset.reset': 'none' })).stopped(), /in-0 has no valid committed offset/)
+  await cluster.start(counting())
+  assert.deepEqual(await cluster.read('out', 1), ['a=1'])
+})

@@ -54,6 +54,9 @@ export const streamsClassPath = (main = 'StreamsExam'): Promise<string> => progr
 export const streamsDriverClassPath = (): Promise<string> =>
   programClassPath('streams-driver', 'Scenarios', /^kafka-streams-test-utils-/, ['Interpreter', 'Functions'])
 
+/** Kafka Streams and the application that it shares with ours. */
+export const sharedCountClassPath = (): Promise<string> => programClassPath('streams', 'SharedCount', /-test\.jar$/)
+
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)
 

@@ -67,6 +67,9 @@ import { avroValues } from './serializers/avro-values.ts'
 import { serializers } from './serializers/serializers.ts'
 import { shareSuites } from './share/share-kills.ts'
 import { storageTool } from './storage-tool.ts'
+import { streamsRunningGuide } from './streams-running/guide.ts'
+import { streamsKills } from './streams-running/kills.ts'
+import { streamsMixedGroup } from './streams-running/mixed-group.ts'
 import { streamsEos } from './streams-eos.ts'
 import { streamsLargeStore } from './streams-large-store.ts'
 import { streamsMigration } from './streams-migration.ts'
@@ -131,6 +134,9 @@ export const suites: readonly Suite[] = [
   streamsMigration,
   streamsQueries,
   streamsLargeStore,
+  ...streamsKills,
+  streamsMixedGroup,
+  streamsRunningGuide,
   frames,
   tls,
   loginFrames,

@@ -172,6 +172,27 @@ simulated('a foreign-key join deletes a result although the answer that deletes 
   assert.deepEqual(await cluster.read('out', 2), ['order=3', 'order=null'])
 })
 
+simulated('a foreign-key join deletes a result whose right row has only lived in a cache', async (cluster) => {
+  await cluster.createTopics(2, 'products')
+  const topology = topologyOf((builder) =>
+    builder
+      .table('in', { caching: false })
+      .join(
+        builder.table('products'),
+        (order) => order,
+        (_, price) => price,
+      )
+      .toStream()
+      .to('out'),
+  )
+  await cluster.start(topology, { commitIntervalMs: 3000 })
+  await cluster.send('products', 'tea=3')
+  await cluster.send('in', 'order=tea')
+  await cluster.read('out', 1)
+  await cluster.send('products', 'tea')
+  await cluster.until('the deletion', async () => (await cluster.read('out', 1)).at(-1) === 'order=null')
+})
+
 simulated('an instance has metrics, reports its topology with rates, and purges its repartition topics', async (cluster) => {
   const topology = topologyOf((builder) =>
     builder

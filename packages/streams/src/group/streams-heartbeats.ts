@@ -159,6 +159,8 @@ export class StreamsHeartbeats {
   #accept(response: Response): number {
     const { activeTasks, standbyTasks, warmupTasks, partitionsByUserEndpoint, heartbeatIntervalMs } = response
     const nowMs = this.#app.world.clock.monotonicMs()
+    // A new epoch may stand for new partitions of the same tasks, so the thread looks at them again.
+    if (response.memberEpoch !== this.epoch) this.#assigned = { ...this.#assigned }
     this.epoch = response.memberEpoch
     this.#endpointEpoch = response.endpointInformationEpoch
     if (this.#offsetsDueMs <= nowMs) this.#offsetsDueMs = nowMs + response.taskOffsetIntervalMs

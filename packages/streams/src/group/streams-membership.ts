@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
+
 import { CommitFailedError, GroupCoordinator, partitionKey, toolkit } from '@samsa/client'
 import type {
   Cluster,
@@ -18,7 +20,7 @@ import type { ThreadClients } from '../runtime/thread-clients.ts'
 import { taskId } from '../task/task-id.ts'
 import type { TaskId } from '../task/task-id.ts'
 import { holdBack } from './membership.ts'
-import type { Membership, TaskOwner } from './membership.ts'
+import type { Membership, TaskOwner, ThreadAssignment } from './membership.ts'
 import { StreamsHeartbeats } from './streams-heartbeats.ts'
 import type { TaskSets } from './streams-heartbeats.ts'
 import { partitionCounts, sourceTopics } from './topic-setup.ts'
@@ -33,6 +35,7 @@ export class StreamsMembership implements Membership {
   readonly #heartbeats: StreamsHeartbeats
   readonly #offsets: toolkit.GroupOffsets
   #applied: TaskSets | undefined
+  #assignment: ThreadAssignment | undefined
   #shutsDownApplication = false
 
   constructor(app: Application, clients: ThreadClients, owner: TaskOwner) {
@@ -122,13 +125,18 @@ export class StreamsMembership implements Membership {
     const assignment = { active: withInputs(target.activeTasks), standby: withInputs([...target.standbyTasks, ...target.warmupTasks]) }
     // The broker that has described the topics does not know new partitions yet. The next round tries again.
     if ([...assignment.active.keys()].some((id) => !inputs.has(id))) return
+    if (this.#applied === undefined || !isDeepStrictEqual(assignment, this.#assignment)) await this.#apply(assignment)
+    this.#applied = target
+    this.#heartbeats.acknowledge(target)
+  }
+
+  async #apply(assignment: ThreadAssignment): Promise<void> {
     const [before, after] = [this.consumer.assignment(), [...assignment.active.values()].flat()]
     await this.#owner.revoke(without(before, after))
     this.consumer.assign(after)
     holdBack(this.consumer, without(after, before))
     await this.#owner.assign(assignment)
-    this.#applied = target
-    this.#heartbeats.acknowledge(target)
+    this.#assignment = assignment
   }
 
   async #tasks(): Promise<readonly PlannedTask[]> {

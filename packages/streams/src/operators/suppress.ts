@@ -49,6 +49,7 @@ export function suppress({ name, store, isFinal, waitMs, maxRecords, maxBytes, e
 export function suppressedView(store: string, parent: TableView): TableView {
   return {
     stores: [store, ...parent.stores],
+    rowStores: parent.rowStores,
     open(context) {
       const buffer = context.getStateStore<SuppressionBuffer<unknown, unknown>>(store)
       const rows = parent.open(context)

@@ -19,6 +19,8 @@ export interface Lookup {
 /** How another operator reads a table: from the table's store, or computed from stores upstream. */
 export interface TableView {
   readonly stores: readonly string[]
+  /** Those of `stores` that hold rows under the keys of this table. */
+  readonly rowStores: readonly string[]
   /** Undefined unless the table can be read at a time. */
   readonly historyRetentionMs?: number | undefined
   open(context: OperatorContext): Lookup
@@ -61,7 +63,7 @@ export function keepsHeaders({ inMemory }: Pick<TableStore, 'inMemory'>, setting
 }
 
 export function storeView({ name, historyRetentionMs }: TableStore): TableView {
-  return { stores: [name], historyRetentionMs, open: (context) => context.getStateStore<Lookup>(name) }
+  return { stores: [name], rowStores: [name], historyRetentionMs, open: (context) => context.getStateStore<Lookup>(name) }
 }
 
 /** Forwards what leaves the store's record cache. Returns false if the store has none. */

@@ -53,6 +53,7 @@ export function derivedTable(derivation: Derivation, store: TableStore | undefin
 export function derivedView(derivation: Derivation, parent: TableView, ownStores: readonly string[]): TableView {
   return {
     stores: [...parent.stores, ...ownStores],
+    rowStores: parent.rowStores,
     historyRetentionMs: parent.historyRetentionMs,
     open(context) {
       const rows = parent.open(context)

@@ -7,12 +7,12 @@ import type { OffsetReset } from '../topology/plan.ts'
 import { threadName } from './application.ts'
 import type { Application } from './application.ts'
 
-/** Tasks keep fetched batches as they are, so a poll returns everything. They also choose their start offsets themselves. */
+/** Tasks keep fetched batches as they are, so a poll can return many records. They also choose their start offsets themselves. */
 const FIXED = {
   enableAutoCommit: false,
   allowAutoCreateTopics: false,
   autoOffsetReset: 'none',
-  maxPollRecords: 2 ** 31 - 1,
+  maxPollRecords: 20_000,
   groupProtocol: 'classic',
 } as const
 const TRANSACTION_TIMEOUT_MS = 10_000

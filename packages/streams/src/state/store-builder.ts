@@ -79,4 +79,6 @@ export type FlushListener<K, V> = (key: K, value: V | null, oldValue: V | null, 
 export interface Cached<K, V> {
   /** Returns false if the store has no record cache. `oldValue` is null without `sendOldValues`. */
   setFlushListener(listener: FlushListener<K, V>, sendOldValues: boolean): boolean
+  /** Writes and forwards the entry of one key now, if it has changed. Only key-value stores have it. */
+  flushKey?(key: K): void
 }

@@ -6,6 +6,7 @@ import type { StreamRecord } from '../../processor/record.ts'
 import type { Change } from '../../serdes/change.ts'
 import type { Serde } from '../../serdes/serde.ts'
 import { Serdes } from '../../serdes/serdes.ts'
+import type { Cached } from '../../state/store-builder.ts'
 import type { KeyValueStore, ValueTimestampHeaders } from '../../state/store.ts'
 import { latest } from '../aggregates.ts'
 import { derived } from '../operator.ts'
@@ -117,11 +118,16 @@ export function storeSubscriptions(join: ForeignKeyJoin): Operator<Subscription>
 export function answerSubscriptions(join: ForeignKeyJoin, right: TableView): Operator<Subscription> {
   return (context) => {
     const rows = right.open(context)
+    // A cache forwards nothing if a row is added and deleted between two flushes. So a row leaves the cache before a subscriber sees it.
+    const caches = context.runsOnCluster
+      ? right.rowStores.map((name) => context.getStateStore<Partial<Cached<unknown, unknown>>>(name))
+      : []
     const { answer } = openSerdes(context, join)
     return {
       process(record) {
         const { instruction } = record.value
         if (instruction === Instruction.unsubscribe) return
+        if (record.key !== null) for (const cache of caches) cache.flushKey?.(record.key)
         const row = record.key === null ? null : rows.get(record.key)
         if (row === null && instruction === Instruction.subscribeAndAnswerIfFound) return
         context.forward(

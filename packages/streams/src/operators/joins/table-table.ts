@@ -55,6 +55,7 @@ export function storeJoined(store: TableStore, demand: Demand): Operator<Change>
 export function joinedView(join: TableJoin): TableView {
   return {
     stores: [...new Set([...join.left.stores, ...join.right.stores])],
+    rowStores: [...join.left.rowStores, ...join.right.rowStores],
     open(context) {
       const [lefts, rights] = [join.left.open(context), join.right.open(context)]
       return {

@@ -86,6 +86,7 @@ export function aggregateSessions(aggregation: Aggregation, gapMs: number, grace
 export function sessionView(table: TableStore): TableView {
   return {
     stores: [table.name],
+    rowStores: [table.name],
     open(context) {
       const { store, unwrap } = openSessions(context, table)
       return { get: ({ key, start, end }: Session) => rowOf(unwrap(store.fetchSession(key, start, end)), end) }

@@ -76,6 +76,7 @@ export function aggregateTimeWindows(aggregation: Aggregation, { originMs, sizeM
 export function windowView(name: string): TableView {
   return {
     stores: [name],
+    rowStores: [name],
     open(context) {
       const store = context.getStateStore<Store>(name)
       return { get: ({ key, start }: Windowed<unknown>) => store.get(key, start) }

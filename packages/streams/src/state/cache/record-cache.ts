@@ -90,6 +90,11 @@ export class RecordCache implements ByteStore {
     for (let left = this.#dirty.size; left > 0 && this.#dirty.size > 0; left--) this.#writeBack(this.#dirty.first, false)
   }
 
+  flushKey(key: Buffer): void {
+    const id = this.#map.find(key)
+    if (id !== NONE && this.#dirty.has(id)) this.#writeBack(id, false)
+  }
+
   evictExcess(): void {
     while (this.#isOverBudget) {
       const id = this.#uses.first

@@ -115,6 +115,10 @@ export class KeyValues<K, V> implements KeyValueStore<K, V>, Cached<K, V>, OpenS
     this.#lru?.evict()
   }
 
+  flushKey(key: K): void {
+    this.#cache?.flushKey(this.#keys.write(key))
+  }
+
   flush(): void {
     this.#cache?.flush()
   }

@@ -27,6 +27,32 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'cannot change a key',
       faults: [{ file: 'operators/stateless.ts', code: ' || !Object.is(record[INPUT_KEY], record.key)', broken: '' }],
     },
+    {
+      line: 'never overlap',
+      faults: [
+        { file: 'task/async-calls.ts', code: 'call.lane.calls.length === 1', broken: 'true' },
+        {
+          file: 'task/processor-step.ts',
+          code: 'call.forwarded.push([record, childName])',
+          broken: 'this.forwardFrom(call.context, record)',
+        },
+      ],
+    },
+    {
+      line: 'A commit waits',
+      faults: [{ file: 'task/stream-task.ts', code: 'await this.scope.settle()', broken: 'this.scope.inFlight = 0' }],
+    },
+    { line: 'lost its membership', faults: [{ file: 'runtime/thread-producer.ts', code: 'group.generationId <= 0', broken: 'false' }] },
+    {
+      line: 'never contains work',
+      faults: [
+        { file: 'runtime/assigned-task.ts', code: 'else running.task.close()', broken: 'else this.state.checkpoint(undefined, true)' },
+      ],
+    },
+    {
+      line: 'previous owner',
+      faults: [{ file: 'assignment/group-assignment.ts', code: 'other !== share.member && owns(other, task)', broken: 'false' }],
+    },
   ],
   'connect-cdc': [
     {

@@ -2,7 +2,7 @@
 import type { Kafka, ProducerRecord } from '@samsa/client'
 import type { Prng } from '@samsa/stdx'
 
-import { Serdes, StreamsBuilder } from '../src/index.ts'
+import { StreamsBuilder } from '../src/index.ts'
 import type { KTable, Topology, Windowed } from '../src/index.ts'
 import { readTopic } from './topics.ts'
 
@@ -34,7 +34,7 @@ export function shopTopology(prefix: string, lookUp: (value: string) => Promise<
   write(
     clicks
       .mapValues(lookUp)
-      .groupBy((_: string, click: string) => click.slice(-2))
+      .groupBy((_, click) => click.slice(-2))
       .count({ caching: false }),
     'counts',
   )
@@ -43,9 +43,7 @@ export function shopTopology(prefix: string, lookUp: (value: string) => Promise<
   writeWindows(windows, 'windows')
   writeWindows(windows.suppress({ untilWindowCloses: true }), 'finals')
   const both = (left: string, right: string): string => `${left}+${right}`
-  clicks
-    .join(builder.stream('payments', { key: Serdes.nullable(Serdes.string) }), both, { timeDifferenceMs: 1000, graceMs: 3_600_000 })
-    .to(`${prefix}-pairs`)
+  clicks.join(builder.stream('payments'), both, { timeDifferenceMs: 1000, graceMs: 3_600_000 }).to(`${prefix}-pairs`)
   clicks
     .join(builder.table('users'), both)
     .join(builder.globalTable('regions'), (user) => user, both)

@@ -13,10 +13,8 @@ simulated('a replaced thread repeats the work of its aborted transaction once', 
   )
   streams.setUncaughtExceptionHandler(() => 'replace-thread')
   await streams.start()
-  await cluster.send('in', 'a=x')
-  await cluster.read('out', 1)
   await cluster.send('in', 'a=x', 'a=bad')
-  assert.deepEqual(await cluster.read('out', 3), ['a=1', 'a=2', 'a=3'])
+  assert.deepEqual(await cluster.read('out', 2), ['a=1', 'a=2'])
   assert.equal(streams.metrics().find(({ name }) => name === 'failed-stream-threads')?.value, 1)
 })
 

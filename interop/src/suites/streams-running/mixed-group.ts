@@ -40,7 +40,7 @@ async function share(node: BrokerNode, log: Transcript, protocol: string): Promi
   const builder = new StreamsBuilder()
   builder
     .stream(input)
-    .groupBy((_: string, word: string) => word)
+    .groupBy((_, word) => word)
     .count()
     .toStream()
     .mapValues(String)

@@ -58,6 +58,14 @@ for (const groupProtocol of ['classic', 'streams'] as const) {
   })
 }
 
+simulated('a static member starts again as soon as its source exists', async (cluster) => {
+  const config = { consumer: { groupInstanceId: 'one' } }
+  const topology = topologyOf((builder) => builder.stream('late').to('out'))
+  await assert.rejects(cluster.start(topology, config), MissingSourceTopicError)
+  await cluster.createTopics(1, 'late')
+  assert.equal(runningTasks(await cluster.start(topology, config)), 1)
+})
+
 simulated('a result that the broker rejects is skipped with a dead letter, or fails the instance', async (cluster) => {
   await cluster.admin.createTopics([{ name: 'small', configs: { 'max.message.bytes': '200' } }])
   const large = `a=${'x'.repeat(300)}`

@@ -99,7 +99,13 @@ export class ClassicMembership implements Membership {
   }
 
   async attend(): Promise<void> {
-    if (this.#received.errorCode !== GroupError.none) throw await this.#groupError()
+    if (this.#received.errorCode !== GroupError.none) {
+      if (this.#joins > 1 || this.#clients.groupInstanceId === undefined) throw await this.#groupError()
+      // A static member first receives the assignment of its former life, whose error may be over.
+      this.#received = NOTHING
+      this.isRebalancing = true
+      this.consumer.enforceRebalance('the last assignment has failed')
+    }
     if (this.isRebalancing || this.#nextRebalanceMs === Infinity) return
     if (this.#app.world.clock.nowMs() < this.#nextRebalanceMs && !this.#owner.takeCaughtUp()) return
     this.#nextRebalanceMs = Infinity
@@ -143,6 +149,7 @@ export class ClassicMembership implements Membership {
   }
 
   async #lead(members: ReadonlyMap<string, MemberSubscription>): Promise<GroupAssignment> {
+    this.#leaderError = undefined
     try {
       this.#decided = await leadRebalance(this.#app, this.#clients, members)
     } catch (error) {

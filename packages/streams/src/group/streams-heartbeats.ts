@@ -78,7 +78,7 @@ export class StreamsHeartbeats {
         failures = 0
       } catch (error) {
         if (KafkaClientError.is(error, 'FENCED_MEMBER_EPOCH') || KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID')) this.isFenced = true
-        else if (!isTransient(error)) this.failure = toolkit.asError(error)
+        else if (!isTransient(error) && !this.#awaitsFormerSession(error)) this.failure = toolkit.asError(error)
         pauseMs = toolkit.backoffMs(failures++, this.#app.world.random)
       }
       if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)
@@ -108,6 +108,15 @@ export class StreamsHeartbeats {
   async leave(isTemporary: boolean, shutdownApplication: boolean): Promise<void> {
     if (this.epoch === Epoch.join || this.isFenced) return
     await this.#send({ memberEpoch: isTemporary ? Epoch.leaveStatic : Epoch.leave, shutdownApplication }, { timeoutMs: LEAVE_TIMEOUT_MS })
+  }
+
+  /** After a crash, the id of a static member is taken until the session of its former life has ended. */
+  #awaitsFormerSession(error: unknown): boolean {
+    if (!KafkaClientError.is(error, 'UNRELEASED_INSTANCE_ID')) return false
+    const { config, logger, world } = this.#app
+    if (this.#waitingSinceMs === undefined) logger.warn('Waiting until group.instance.id is free', { id: this.#clients.groupInstanceId })
+    this.#waitingSinceMs ??= world.clock.monotonicMs()
+    return world.clock.monotonicMs() - this.#waitingSinceMs < config.taskTimeoutMs
   }
 
   async #send(fields: protocol.Input<typeof HEARTBEAT.request>, options: { timeoutMs?: number } = {}): Promise<Response> {

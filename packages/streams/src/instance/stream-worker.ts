@@ -1,7 +1,6 @@
 // The program of a worker thread: imports the application's topology and runs one stream thread, with its own copy of the global stores.
 import { parentPort, workerData } from 'node:worker_threads'
 
-import type { LogFields, Logger } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 
 import type { StreamsConfig } from '../config/streams-config.ts'
@@ -10,6 +9,7 @@ import { applicationOf, openDirectory } from '../runtime/application.ts'
 import type { Application } from '../runtime/application.ts'
 import type { ThreadListener, UncaughtExceptionResponse } from '../runtime/events.ts'
 import { GlobalStores } from '../runtime/global-stores.ts'
+import { loggerOf } from '../runtime/logger.ts'
 import { StreamThread } from '../runtime/stream-thread.ts'
 import type { Topology } from '../topology/topology.ts'
 import { canBeCopied } from './worker-messages.ts'
@@ -19,16 +19,7 @@ const SNAPSHOT_INTERVAL_MS = 1000
 const port = present(parentPort, 'this module runs in a worker')
 const send = (message: FromWorker): void => port.postMessage(message)
 const ignore = (): void => undefined
-const log = (level: 'info' | 'warn' | 'error') => (message: string, fields?: LogFields) => send({ is: 'log', level, message, fields })
-const logger: Logger = {
-  name: 'streams',
-  enabled: (level) => level !== 'TRACE' && level !== 'DEBUG',
-  trace: ignore,
-  debug: ignore,
-  info: log('info'),
-  warn: log('warn'),
-  error: log('error'),
-}
+const logger = loggerOf('streams', (level, message, fields) => send({ is: 'log', level, message, fields }))
 
 async function load({ moduleUrl, config, uncopied, instanceId }: WorkerStart): Promise<Application> {
   const module: { topology?: Topology; default?: Topology; config?: StreamsConfig } = await import(moduleUrl)

@@ -2,10 +2,12 @@ import { setMaxListeners } from 'node:events'
 
 import { Cluster, ConfigError, Kafka, KafkaTimeoutError, toolkit } from '@samsa/client'
 import type { Admin, CommittedOffset, Consumer, ConsumerConfig, OffsetSpec, Producer, TopicPartition } from '@samsa/client'
+import type { Logger } from '@samsa/ports'
 
 import type { OffsetReset } from '../topology/plan.ts'
 import { threadName } from './application.ts'
 import type { Application } from './application.ts'
+import { loggerOf } from './logger.ts'
 
 /** Tasks keep fetched batches as they are, so a poll can return many records. They also choose their start offsets themselves. */
 const FIXED = {
@@ -19,6 +21,11 @@ const TRANSACTION_TIMEOUT_MS = 10_000
 
 export function isTransient(error: unknown): boolean {
   return error instanceof KafkaTimeoutError || toolkit.isRetriable(error)
+}
+
+/** A consumer warns if its partitions stay paused. Here that is normal: their tasks are restored, busy or paused. */
+function clientLogger(logger: Logger): Logger {
+  return loggerOf(logger.name, (level, message, fields) => logger[message.includes(': resume() for') ? 'debug' : level](message, fields))
 }
 
 /** Creates the clients of one thread with the settings that Streams needs, and looks up offsets. */
@@ -42,7 +49,7 @@ export class ThreadClients {
     setMaxListeners(0, this.signal)
     this.#index = Number(index)
     // A Kafka only loads native codecs if it creates its own world.
-    this.#kafka = new Kafka({ ...config.clients, logger, ...('world' in config.given ? { world } : {}) })
+    this.#kafka = new Kafka({ ...config.clients, logger: clientLogger(logger), ...('world' in config.given ? { world } : {}) })
     this.admin = this.#kafka.admin({ ...config.admin, clientId: `${this.name}-admin` })
   }
 

@@ -1,4 +1,5 @@
 // Instances are killed, paused, cut off, closed and started again, on a broker that crashes too. Their output must be that of one undisturbed instance.
+// A quarter of the seeds run without transactions, and must only lose no record.
 import assert from 'node:assert/strict'
 
 import { toolkit } from '@samsa/client'
@@ -24,7 +25,7 @@ async function story(cluster: SimulatedStreams): Promise<void> {
   await cluster.createTopics(PARTITIONS, ...SHOP_INPUTS, ...shopOutputs('app'), ...shopOutputs('calm'))
   await cluster.producer.sendAll(shopTables(clock.nowMs()))
   const config: StreamsConfig = {
-    processingGuarantee: 'exactly_once_v2',
+    processingGuarantee: random.below(4) === 0 ? 'at_least_once' : 'exactly_once_v2',
     groupProtocol: random.below(2) === 0 ? 'classic' : 'streams',
     numStandbyReplicas: random.below(2),
     acceptableRecoveryLag: random.below(2) === 0 ? 20 : 10_000,
@@ -33,11 +34,13 @@ async function story(cluster: SimulatedStreams): Promise<void> {
     requestTimeoutMs: 3000,
     pollMs: 500,
   }
+  const isStatic = random.below(4) === 0
   const instances = new Map<SimNode, KafkaStreams>()
   const machines = ['a', 'b', 'c'].map((clientId) =>
     cluster.simulation.node(clientId, async (world, machine) => {
       const lookUp = async (value: string): Promise<string> => await toolkit.pause(world.clock, world.random.below(200)).then(() => value)
-      const streams = cluster.instance(shopTopology('app', lookUp), { ...config, clientId, world })
+      const mainConsumer = isStatic ? { groupInstanceId: clientId } : {}
+      const streams = cluster.instance(shopTopology('app', lookUp), { ...config, clientId, world, mainConsumer })
       instances.set(machine, streams)
       await streams.start()
       await streams.stopped()
@@ -72,7 +75,12 @@ async function story(cluster: SimulatedStreams): Promise<void> {
   await cluster.until('transactions to end', async () => await hasNoOpenTransaction(cluster.admin, shopOutputs('app'), PARTITIONS))
   const expected = await shopResults(cluster.kafka, 'calm')
   assert.ok(expected.size > 50)
-  assert.deepEqual(differences(await shopResults(cluster.kafka, 'app'), expected), [])
+  const actual = await shopResults(cluster.kafka, 'app')
+  if (config.processingGuarantee === 'exactly_once_v2') return assert.deepEqual(differences(actual, expected), [])
+  for (const [key, values] of expected) {
+    if (key.startsWith('enriched')) assert.deepEqual(new Set(actual.get(key)), new Set(values), key)
+    if (key.startsWith('counts')) assert.ok((actual.get(key)?.length ?? 0) >= values.length, key)
+  }
 }
 
 async function fault(cluster: SimulatedStreams, machine: SimNode, streams: KafkaStreams | undefined): Promise<void> {

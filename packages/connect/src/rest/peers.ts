@@ -25,9 +25,11 @@ interface PeerRequest {
 /** Requests between the workers of a group, and their signatures (KIP-507). */
 export class Peers {
   readonly #services: Services
+  readonly #pathPrefix: string
   #tls: Network | undefined
 
-  constructor(services: Services) {
+  constructor(services: Services, pathPrefix = '') {
+    this.#pathPrefix = pathPrefix
     this.#services = services
   }
 
@@ -37,7 +39,8 @@ export class Peers {
     const isHttps = protocol === 'https:'
     const network = isHttps ? (this.#tls ??= tlsNetwork(this.#services, 'listeners.https.')) : world.network
     const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || (isHttps ? 443 : 80)) }
-    return await exchange(network, world.clock, address, { timeoutMs: REQUEST_TIMEOUT_MS, ...request }).catch((error: unknown) => {
+    const path = this.#pathPrefix + request.path
+    return await exchange(network, world.clock, address, { timeoutMs: REQUEST_TIMEOUT_MS, ...request, path }).catch((error: unknown) => {
       throw new RestError(500, `IO Error trying to forward REST request to ${url}: ${messageOf(error)}`)
     })
   }

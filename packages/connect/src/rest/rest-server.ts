@@ -16,6 +16,7 @@ import { credentialsIn, REQUEST_TIMEOUT_MS } from './peers.ts'
 import { RestError, WrongWorker } from './rest-error.ts'
 import { flag, json, matchPath } from './route.ts'
 import type { Call, Need, Routes } from './route.ts'
+import type { Serve, SharedListeners } from './shared-listeners.ts'
 import { adminRoutes, workerRoutes } from './worker-routes.ts'
 
 const MAX_BODY_BYTES = 16 * 1024 * 1024
@@ -25,8 +26,8 @@ export interface RestOptions {
   readonly authenticate?: Authenticate<Pick<Access, 'allows'>> | undefined
   /** Whether `authenticate` needs the certificates of clients. */
   readonly needsCertificates?: boolean
-  /** Serves only the signed calls between workers, as a dedicated MirrorMaker does. */
-  readonly internalOnly?: boolean
+  /** Serves only the signed calls between workers, below `path`, as a dedicated MirrorMaker does. */
+  readonly internalOnly?: { readonly listeners: SharedListeners; readonly path: string }
 }
 
 /** The REST API of a worker. */
@@ -41,7 +42,11 @@ export class RestServer {
 
   constructor(services: Services, options: RestOptions) {
     const { 'authentication.method': method, 'rest.extension.classes': extensions } = services.config.values
-    if (options.authenticate === undefined && options.internalOnly !== true && ((method ?? 'NONE') !== 'NONE' || extensions.length > 0))
+    if (
+      options.authenticate === undefined &&
+      options.internalOnly === undefined &&
+      ((method ?? 'NONE') !== 'NONE' || extensions.length > 0)
+    )
       throw new ConfigException('The configuration asks for logins, but the worker was started without the option authenticate')
     this.#services = services
     this.#options = options
@@ -52,14 +57,25 @@ export class RestServer {
   /** Returns the addresses of `listeners`, with the ports that they have got. */
   async listen(): Promise<Endpoint[]> {
     const { listeners, 'admin.listeners': adminListeners } = this.#services.config.values
-    if (this.#options.internalOnly === true)
-      return await Promise.all(listeners.map((text) => this.#listen('listeners', text, internalRoutes)))
+    const { internalOnly } = this.#options
+    const serving = (routes: Routes): Serve => this.#serve.bind(this, routes)
+    const listen = (serve: Serve): Promise<Endpoint[]> => Promise.all(listeners.map((text) => this.#listen('listeners', text, serve)))
+    if (internalOnly !== undefined)
+      return await internalOnly.listeners.join(internalOnly.path, serving(internalRoutes), (serve) => ({
+        endpoints: listen(serve),
+        close: () => this.#closeListeners(),
+      }))
     const routes = { ...workerRoutes, ...connectorRoutes, ...internalRoutes, ...(adminListeners === null && adminRoutes) }
-    for (const text of adminListeners ?? []) await this.#listen('admin.listeners', text, adminRoutes)
-    return await Promise.all(listeners.map((text) => this.#listen('listeners', text, routes)))
+    for (const text of adminListeners ?? []) await this.#listen('admin.listeners', text, serving(adminRoutes))
+    return await listen(serving(routes))
   }
 
   async close(): Promise<void> {
+    const { internalOnly } = this.#options
+    await (internalOnly?.listeners.leave(internalOnly.path) ?? this.#closeListeners())
+  }
+
+  async #closeListeners(): Promise<void> {
     for (const { server, listener } of this.#open.splice(0)) {
       server.close()
       await new Promise<void>((resolve) => listener.close(resolve))
@@ -67,17 +83,17 @@ export class RestServer {
   }
 
   get #isGuarded(): boolean {
-    return this.#logins !== undefined || this.#options.internalOnly === true
+    return this.#logins !== undefined || this.#options.internalOnly !== undefined
   }
 
-  async #listen(key: string, text: string, routes: Routes): Promise<Endpoint> {
+  async #listen(key: string, text: string, serve: Serve): Promise<Endpoint> {
     const { world, config } = this.#services
     const { needsCertificates = false } = this.#options
     const { scheme, host, port } = parseListener(key, text, this.#isGuarded || config.values['authentication.method'] === 'NONE')
     const network = scheme === 'https' ? tlsNetwork(this.#services, `${key}.https.`, { needsCertificates }) : world.network
     const server = new HttpServer(world.clock, async (request, connection) => {
       const origin = `${scheme}://${request.headers.host}`
-      const served = within(world.clock, REQUEST_TIMEOUT_MS, this.#serve(routes, request, connection, origin), 'Request timed out')
+      const served = within(world.clock, REQUEST_TIMEOUT_MS, serve(request.url ?? '', request, connection, origin), 'Request timed out')
       const finish = (reply: Reply): Reply => this.#withHeaders(request, origin, reply)
       return await served.then(finish).catch((error: unknown) => finish(this.#refusal(request, error)))
     })
@@ -91,8 +107,8 @@ export class RestServer {
     return { scheme, host, port: await bound.promise }
   }
 
-  async #serve(routes: Routes, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
-    const { method = '', url = '', headers } = request
+  async #serve(routes: Routes, url: string, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
+    const { method = '', headers } = request
     const [path = ''] = url.split('?')
     const query = new URLSearchParams(url.slice(path.length))
     const refused = refuseAmbiguous(method, origin, path, query)

@@ -39,7 +39,7 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   const clusterId = await clusterIdOf(services)
   await stores.open()
 
-  const worker = assemble(services, url, clusterId)
+  const worker = assemble(services, new Peers(services, options.internalOnly?.path), url, clusterId)
   const { membership, supervisor, leader } = worker
   starting.defer(() => membership.close())
   starting.defer(() => supervisor.close())
@@ -106,9 +106,8 @@ async function clusterIdOf({ kafka, config }: Services): Promise<string> {
   return (await admin.describeCluster()).clusterId ?? ''
 }
 
-function assemble(services: Services, url: string, clusterId: string): WorkerParts {
+function assemble(services: Services, peers: Peers, url: string, clusterId: string): WorkerParts {
   const membership = membershipOf(services, `${url}/`)
-  const peers = new Peers(services)
   const leader = new Leader(services, membership, peers)
   const reporter = new StatusReporter(services, membership, url.replace(/^\w+:\/\//, ''))
   return {

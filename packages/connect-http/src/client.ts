@@ -1,0 +1,135 @@
+import * as http from 'node:http'
+import * as https from 'node:https'
+import { tlsSettingsOf } from '@samsa/auth'
+import { sslConfigOf } from '@samsa/client'
+import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
+import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
+import { NodeTlsContext } from '@samsa/node-runtime'
+
+export interface HttpRequest {
+  readonly method: string
+  readonly url: string
+  readonly headers: Properties
+  readonly body?: string | Uint8Array | undefined
+}
+
+export interface HttpResponse {
+  /** The method and the address, without credentials and query, for messages. */
+  readonly target: string
+  readonly status: number
+  readonly text: string
+}
+
+const MAX_RESPONSE_BYTES = 32 * 2 ** 20
+const MAX_BACKOFF_MS = 60_000
+
+export const basicAuthorization = (user: string, password: string): string =>
+  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
+
+export const statusText = ({ target, status, text }: HttpResponse): string => `${target} returned ${status}: ${text.slice(0, 500)}`
+
+class BusyError extends RetriableError {
+  retryAfterMs = 0
+}
+
+/** Sends requests over connections that stay open. It does not follow redirects, which could take credentials to another host. */
+export class HttpClient {
+  readonly #context: TaskContext
+  readonly #timeoutMs: number
+  readonly #plain = new http.Agent({ keepAlive: true })
+  readonly #secure: https.Agent
+
+  /** Kafka's `ssl.*` keys configure TLS, after `sslPrefix`. */
+  constructor(context: TaskContext, sslPrefix: string, timeoutMs: number) {
+    this.#context = context
+    this.#timeoutMs = timeoutMs
+    const ssl = Object.entries(withPrefix(context.properties, sslPrefix)).filter(([key]) => key.startsWith('ssl.'))
+    const tls = tlsSettingsOf(sslConfigOf(new Map(ssl)), context.world.disk)
+    this.#secure = new https.Agent({
+      keepAlive: true,
+      ...(ssl.length > 0 && { secureContext: new NodeTlsContext(tls).secureContext }),
+      ...(tls.verifiesHostName === false && { checkServerIdentity: () => undefined }),
+    })
+  }
+
+  /** Throws RetriableError without a complete response, and for the statuses 408, 429 and 5xx. */
+  async send({ method, url, headers, body }: HttpRequest): Promise<HttpResponse> {
+    const { protocol, origin, pathname } = new URL(url)
+    const target = `${method} ${origin}${pathname}`
+    const options = { method, headers, signal: this.#context.signal }
+    const request =
+      protocol === 'https:'
+        ? https.request(url, { ...options, agent: this.#secure })
+        : http.request(url, { ...options, agent: this.#plain })
+    const timer = this.#context.world.clock.after(this.#timeoutMs, () =>
+      request.destroy(new Error(`no response within ${this.#timeoutMs} ms`)),
+    )
+    try {
+      const message = await new Promise<http.IncomingMessage>((resolve, reject) =>
+        request.on('response', resolve).on('error', reject).end(body),
+      )
+      const response = { target, status: message.statusCode ?? 0, text: await textOf(message, target) }
+      if (response.status < 500 && response.status !== 408 && response.status !== 429) return response
+      throw Object.assign(new BusyError(statusText(response)), { retryAfterMs: this.#delayMs(message.headers['retry-after']) })
+    } catch (cause) {
+      throw cause instanceof ConnectError ? cause : new RetriableError(`${target} failed: ${String(cause)}`, { cause })
+    } finally {
+      timer.cancel()
+    }
+  }
+
+  close(): void {
+    this.#plain.destroy()
+    this.#secure.destroy()
+  }
+
+  /** Retry-After has seconds or a date (RFC 9110, 10.2.3). */
+  #delayMs(retryAfter = '0'): number {
+    return /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - this.#context.world.clock.nowMs() || 0
+  }
+}
+
+async function textOf(message: http.IncomingMessage, target: string): Promise<string> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of message) {
+    bytes += chunk.length
+    if (bytes > MAX_RESPONSE_BYTES) throw new ConnectError(`${target} returned more than ${MAX_RESPONSE_BYTES} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
+}
+
+export const retrySettings = {
+  'max.retries': setting.int({
+    default: 10,
+    doc: 'The retries of a request while the server is unavailable. Then the task fails.',
+    valid: valid.atLeast(0),
+  }),
+  'retry.backoff.ms': setting.long({
+    default: 100,
+    doc: 'The time before the first retry. It doubles up to a minute.',
+    valid: valid.atLeast(0),
+  }),
+}
+
+/** Repeats `work` after a RetriableError. It passes the error on when the task stops, and throws a ConnectError when no retries are left. */
+export async function retrying<T>(
+  config: ConfigOf<typeof retrySettings>,
+  { signal, sleep, warning }: TaskContext,
+  work: () => Promise<T>,
+): Promise<T> {
+  for (let retries = 0; ; retries++) {
+    try {
+      const result = await work()
+      if (retries > 0) warning('server', undefined)
+      return result
+    } catch (error) {
+      if (!(error instanceof RetriableError) || signal.aborted) throw error
+      if (retries >= config['max.retries']) throw new ConnectError(`${error.message} (after ${retries} retries)`, { cause: error })
+      warning('server', error.message)
+      const backoffMs = config['retry.backoff.ms'] * 2 ** Math.min(retries, 16)
+      await sleep(Math.min(Math.max(backoffMs, error instanceof BusyError ? error.retryAfterMs : 0), MAX_BACKOFF_MS))
+    }
+  }
+}

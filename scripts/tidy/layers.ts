@@ -27,6 +27,7 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   registry: ['serde'],
   streams: ['serde'],
   connect: ['serde'],
+  'connect-elasticsearch': ['connect-http'],
   testing: ['registry', 'serde'],
   samsa: ['cli', 'console'],
 }

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseSettings, Schema } from '@samsa/connect'
+import type { Properties, Value } from '@samsa/connect'
+import { actionOf, missingMapping } from './documents.ts'
+import { settings } from './settings.ts'
+
+const position = { topic: 'Orders', partition: 0, originalTopic: 't', originalPartition: 1, offset: 7 }
+const lines = (more: Properties, key: Value, value: Value) =>
+  actionOf(parseSettings(settings, { 'connection.url': 'http://host', ...more }), {
+    ...position,
+    key,
+    value,
+    keySchema: null,
+    valueSchema: null,
+    headers: [],
+  })?.lines
+
+test('the offset is the version of a keyed document', () => {
+  const target = '{"_index":"orders","_id":"5","version":7,"version_type":"external"}'
+  assert.equal(lines({}, 5n, '{\n"a": 1}'), `{"index":${target}}\n{"a":1}\n`)
+  assert.equal(lines({ 'behavior.on.null.values': 'DELETE' }, '5', null), `{"delete":${target}}\n`)
+  assert.equal(
+    lines({ 'key.ignore': 'true', 'write.method': 'upsert' }, null, {}),
+    '{"update":{"_index":"orders","_id":"t+1+7"}}\n{"doc":{},"doc_as_upsert":true}\n',
+  )
+})
+
+test('a record that would fail its whole request is refused before', () => {
+  assert.throws(() => lines({}, null, {}), /key\.ignore/)
+  assert.throws(() => lines({}, 'é'.repeat(257), {}), /512 bytes/)
+  assert.throws(() => lines({}, 'k', [1]), /JSON object/)
+  assert.throws(() => lines({}, 'k', null), /behavior\.on\.null\.values/)
+})
+
+test('only new fields are mapped', () => {
+  const schema = Schema.struct({ id: Schema.string(), lines: Schema.array(Schema.struct({ a: Schema.int8(), b: Schema.decimal(2) })) })
+  const existing = { properties: { id: { type: 'keyword' }, lines: { type: 'nested', properties: { a: { type: 'long' } } } } }
+  assert.equal(
+    JSON.stringify(missingMapping(schema, existing)),
+    '{"properties":{"lines":{"type":"nested","properties":{"b":{"type":"double"}}}}}',
+  )
+  assert.equal(missingMapping(schema, missingMapping(schema, undefined)), undefined)
+})

@@ -1,0 +1,144 @@
+import { ConnectError, DataError, refuseRecord, RetriableError } from '@samsa/connect'
+import type { Properties, Schema, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
+import { basicAuthorization, HttpClient, retrying, statusText } from '@samsa/connect-http'
+import type { HttpResponse } from '@samsa/connect-http'
+import { actionOf, missingMapping } from './documents.ts'
+import type { Action, Mapping } from './documents.ts'
+import type { Config } from './settings.ts'
+
+interface ItemResult {
+  readonly status: number
+  readonly error?: { readonly type: string; readonly reason: string }
+}
+
+/** The errors that blame a document. Others with status 400, such as a closed index, would refuse every record. */
+const MALFORMED = /parsing|parse|mapper|mapping|illegal_argument/
+
+/** `put` returns when the server has acknowledged its records, so nothing is buffered. */
+export class ElasticsearchTask implements SinkTask {
+  readonly #config: Config
+  readonly #context: SinkTaskContext
+  readonly #client: HttpClient
+  readonly #headers: Properties
+  /** The indexes that have the fields of a schema. */
+  readonly #mapped = new WeakMap<Schema, Set<string>>()
+  #node: number
+
+  constructor(config: Config, context: SinkTaskContext) {
+    const { 'connection.username': user, 'connection.password': password, 'connection.api.key': apiKey } = (this.#config = config)
+    const authorization = apiKey ? `ApiKey ${apiKey}` : user && basicAuthorization(user, password ?? '')
+    this.#context = context
+    this.#client = new HttpClient(context, 'elastic.https.', config['read.timeout.ms'])
+    this.#headers = { 'content-type': 'application/json', ...(authorization && { authorization }) }
+    this.#node = context.taskId
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    const batch: Action[] = []
+    let bytes = 0
+    for (const action of records.flatMap((record) => this.#actionOf(record) ?? [])) {
+      await this.#prepareIndex(action)
+      batch.push(action)
+      bytes += Buffer.byteLength(action.lines)
+      if (batch.length < this.#config['batch.size'] && bytes < this.#config['bulk.size.bytes']) continue
+      await this.#write(batch.splice(0))
+      bytes = 0
+    }
+    if (batch.length > 0) await this.#write(batch)
+  }
+
+  stop(): void {
+    this.#client.close()
+  }
+
+  #actionOf(record: SinkRecord): Action | undefined {
+    try {
+      return actionOf(this.#config, record)
+    } catch (error) {
+      refuseRecord(this.#context, record, error)
+      return undefined
+    }
+  }
+
+  /** Creates the index, so that its templates apply, and then maps the fields that it does not have. */
+  async #prepareIndex({ index, record: { topic, valueSchema: schema } }: Action): Promise<void> {
+    if (
+      schema?.type !== 'struct' ||
+      this.#mapped.get(schema)?.has(index) ||
+      this.#config['schema.ignore'] ||
+      this.#config['topic.schema.ignore'].includes(topic)
+    )
+      return
+    const path = encodeURIComponent(index)
+    await retrying(this.#config, this.#context, async () => {
+      if ((await this.#send('HEAD', path)).status === 404) {
+        const created = await this.#send('PUT', path, '{}')
+        if (!created.text.includes('resource_already_exists_exception')) succeeded(created)
+      }
+      const [existing] = Object.values<{ mappings: Mapping }>(JSON.parse(succeeded(await this.#send('GET', `${path}/_mapping`))))
+      // The owner of an index that is not dynamic decides which fields it has.
+      if ((existing?.mappings['dynamic'] ?? 'true') !== 'true') return
+      const missing = missingMapping(schema, { properties: existing?.mappings.properties ?? {} })
+      const response = missing && (await this.#send('PUT', `${path}/_mapping`, JSON.stringify(missing)))
+      if (response?.status === 400) this.#context.log.warn('The index refuses the mapping of a schema', { reason: statusText(response) })
+      else if (response !== undefined) succeeded(response)
+    })
+    this.#mapped.set(schema, (this.#mapped.get(schema) ?? new Set<string>()).add(index))
+  }
+
+  async #write(actions: readonly Action[]): Promise<void> {
+    let done = 0
+    await retrying(this.#config, this.#context, async () => {
+      // All actions after a rejected one are sent again, so that the last write of a document stays the last.
+      const pending = actions.slice(done)
+      const response = await this.#send(
+        'POST',
+        '_bulk?filter_path=items.*.status,items.*.error',
+        pending.map(({ lines }) => lines).join(''),
+      )
+      const { items }: { items?: Record<string, ItemResult>[] } = JSON.parse(succeeded(response))
+      for (const [position, action] of pending.entries()) {
+        const [result] = Object.values(items?.[position] ?? {})
+        if (result === undefined) throw new ConnectError(`${response.target} did not return a result for each action`)
+        this.#settle(action, result)
+        done++
+      }
+    })
+  }
+
+  #settle({ record, index, isVersioned }: Action, { status, error }: ItemResult): void {
+    if (error === undefined || (status === 409 && isVersioned) || (status === 404 && record.value === null)) return
+    const reason = `The index ${index} returned ${error.type}: ${error.reason}`
+    if (status === 409 || status === 429 || status >= 500) throw new RetriableError(reason)
+    if (status !== 400 || !MALFORMED.test(error.type)) throw new ConnectError(reason)
+    const behavior = this.#config['behavior.on.malformed.documents']
+    if (behavior === 'fail' || this.#context.reportError !== undefined) refuseRecord(this.#context, record, new DataError(reason))
+    else if (behavior === 'warn')
+      this.#context.log.warn('Skipped a document', {
+        topic: record.originalTopic,
+        partition: record.originalPartition,
+        offset: record.offset,
+        reason,
+      })
+  }
+
+  async #send(method: string, path: string, body?: string): Promise<HttpResponse> {
+    const nodes = this.#config['connection.url']
+    try {
+      return await this.#client.send({
+        method,
+        url: `${nodes[this.#node % nodes.length]?.replace(/\/$/, '')}/${path}`,
+        headers: this.#headers,
+        body,
+      })
+    } catch (error) {
+      this.#node++
+      throw error
+    }
+  }
+}
+
+function succeeded(response: HttpResponse): string {
+  if (response.status !== 200) throw new ConnectError(statusText(response))
+  return response.text
+}

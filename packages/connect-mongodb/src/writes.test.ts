@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { DataError, parseSettings } from '@samsa/connect'
+import type { Properties, Value } from '@samsa/connect'
+import { BSON, Decimal128, Double, Int32, Long, ObjectId } from 'mongodb'
+import { documentOf, jsonOf } from './bson.ts'
+import { sinkProblems, sinkSettings } from './settings.ts'
+import { writesOf } from './writes.ts'
+
+const configOf = (more: Properties) => parseSettings(sinkSettings, { 'connection.uri': 'mongodb://host', database: 'd', ...more })
+const writes = (more: Properties, value: Value, key: Value = null, offset = 7) =>
+  writesOf(configOf(more), {
+    topic: 't',
+    partition: 0,
+    originalTopic: 't',
+    originalPartition: 0,
+    offset,
+    key,
+    value,
+    keySchema: null,
+    valueSchema: null,
+    headers: [],
+  })
+const filter = { _id: { $eq: 1 } }
+
+test('both forms of JSON keep the types of BSON', () => {
+  const doubles = [3, -0, 1e21, 1e-7, Number.NaN].map((value) => new Double(value))
+  const document = {
+    id: new ObjectId(),
+    int: new Int32(1),
+    long: Long.MAX_VALUE,
+    doubles,
+    price: Decimal128.fromString('1.50'),
+    at: new Date(-5),
+    text: '{"$numberInt":"1"}',
+  }
+  for (const isCanonical of [true, false])
+    assert.deepEqual(BSON.serialize(documentOf(null, jsonOf(document, isCanonical))), BSON.serialize(document))
+  assert.equal(jsonOf({ a: new Int32(1), b: new Double(2), c: new Date(3) }, false), '{"a":1,"b":2.0,"c":{"$date":3}}')
+})
+
+test('a record without an id gets the same one each time', () => {
+  assert.deepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }))
+  assert.notDeepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }, null, 8))
+})
+
+test('keys address documents', () => {
+  const byKey = {
+    'document.id.strategy': 'com.mongodb.kafka.connect.sink.processor.id.strategy.ProvidedInKeyStrategy',
+    'delete.on.null.values': 'true',
+  }
+  assert.deepEqual(writes(byKey, '{"a":2}', '{"_id":1}'), [{ replaceOne: { filter, replacement: { a: 2 }, upsert: true } }])
+  assert.deepEqual(writes(byKey, null, { _id: 1 }), [{ deleteOne: { filter } }])
+  assert.deepEqual(writes({ 'document.id.strategy': 'FullKeyStrategy', 'writemodel.strategy': 'UpdateOneDefaultStrategy' }, { a: 2 }, 1), [
+    { updateOne: { filter, update: { $set: { a: 2 } }, upsert: true } },
+  ])
+  assert.deepEqual(Object.keys(sinkProblems(configOf({ 'delete.on.null.values': 'true' }))), ['document.id.strategy'])
+})
+
+test('an update event truncates arrays before it sets fields', () => {
+  const updateDescription = { updatedFields: { 'a.0': 5 }, removedFields: ['b'], truncatedArrays: [{ field: 'a', newSize: 1 }] }
+  assert.deepEqual(
+    writes(
+      { 'change.data.capture.handler': 'ChangeStreamHandler' },
+      { operationType: 'update', documentKey: { _id: 1 }, updateDescription },
+    ),
+    [
+      { updateOne: { filter, update: { $push: { a: { $each: [], $slice: 1 } } } } },
+      { updateOne: { filter, update: { $set: { 'a.0': 5 }, $unset: { b: '' } } } },
+    ],
+  )
+})
+
+test('what is not a document is an error of its record', () => {
+  for (const value of ['text', '[1]', 5, Buffer.of(1), { a: { $oid: 'short' } }, { a: 1, $price: 2 }])
+    assert.throws(() => writes({}, value), DataError)
+})

@@ -1,0 +1,78 @@
+// The writes for a record. Repeating them after a crash leads to the same documents.
+import { hash } from 'node:crypto'
+import { DataError } from '@samsa/connect'
+import type { SinkRecord } from '@samsa/connect'
+import { BSON, ObjectId } from 'mongodb'
+import type { AnyBulkWriteOperation as Write, Document } from 'mongodb'
+import { bsonOf, checked, documentOf, isDocument } from './bson.ts'
+import { simpleName } from './settings.ts'
+import type { SinkConfig } from './settings.ts'
+
+const MAX_BYTES = 16 * 2 ** 20
+
+/** Throws DataError for a record that the driver would refuse. */
+export function writesOf(config: SinkConfig, record: SinkRecord): Write[] {
+  return checked(() => {
+    const writes = config['change.data.capture.handler'] === '' ? documentWrites(config, record) : eventWrites(record)
+    if (BSON.serialize({ writes }).length > MAX_BYTES) throw new DataError('The document is larger than 16 MiB')
+    return writes
+  })
+}
+
+/** With `$eq`, data cannot act as an operator or a pattern. */
+const matching = (fields: Document): Document =>
+  Object.fromEntries(Object.entries(withoutOperators(fields)).map(([name, value]) => [name, { $eq: value }]))
+
+function withoutOperators(document: Document): Document {
+  const operator = Object.keys(document).find((name) => name.startsWith('$'))
+  if (operator !== undefined) throw new DataError(`The name of the field ${operator} must not start with $`)
+  return document
+}
+
+function documentWrites(config: SinkConfig, record: SinkRecord): Write[] {
+  const strategy = simpleName(config['document.id.strategy'])
+  if (record.value === null)
+    return config['delete.on.null.values'] ? [{ deleteOne: { filter: matching({ _id: idOf(strategy, record) }) } }] : []
+  const { _id: own, ...fields } = withoutOperators(documentOf(record.valueSchema, record.value))
+  const keepsOwn = own !== undefined && (strategy === 'ProvidedInValueStrategy' || !config['document.id.strategy.overwrite.existing'])
+  const filter = matching({ _id: keepsOwn ? own : idOf(strategy, record) })
+  if (simpleName(config['writemodel.strategy']) === 'UpdateOneDefaultStrategy')
+    return [{ updateOne: { filter, update: { $set: fields }, upsert: true } }]
+  return [{ replaceOne: { filter, replacement: fields, upsert: true } }]
+}
+
+function idOf(strategy: string, { originalTopic, originalPartition, offset, timestamp = 0, keySchema, key }: SinkRecord): unknown {
+  const position = `${originalTopic}#${originalPartition}#${offset}`
+  if (strategy === 'KafkaMetaDataStrategy') return position
+  if (strategy === 'ProvidedInValueStrategy') throw new DataError('The value has no field _id')
+  if (strategy === 'BsonOidStrategy') {
+    // An ObjectId starts with its time in seconds.
+    const bytes = hash('sha256', position, 'buffer').subarray(0, 12)
+    bytes.writeUInt32BE((timestamp / 1000) >>> 0)
+    return new ObjectId(bytes)
+  }
+  if (key === null) throw new DataError(`${strategy} needs a key`)
+  if (strategy === 'FullKeyStrategy')
+    return typeof key === 'string' && key.startsWith('{') ? documentOf(keySchema, key) : bsonOf(keySchema, key)
+  const { _id: id } = documentOf(keySchema, key)
+  if (id === undefined) throw new DataError('The key has no field _id')
+  return id
+}
+
+function eventWrites({ valueSchema, value }: SinkRecord): Write[] {
+  if (value === null) return []
+  const { operationType, documentKey, fullDocument, updateDescription } = documentOf(valueSchema, value)
+  if (typeof operationType !== 'string') throw new DataError('A change event needs the field operationType')
+  if (!['insert', 'replace', 'update', 'delete'].includes(operationType)) return []
+  if (!isDocument(documentKey) || !('_id' in documentKey)) throw new DataError('A change event needs the field documentKey._id')
+  const filter = matching(documentKey)
+  if (operationType === 'delete') return [{ deleteOne: { filter } }]
+  if (isDocument(fullDocument)) return [{ replaceOne: { filter, replacement: withoutOperators(fullDocument), upsert: true } }]
+  if (!isDocument(updateDescription)) throw new DataError('A change event needs the field fullDocument or updateDescription')
+  const { updatedFields = {}, removedFields = [], truncatedArrays = [] } = updateDescription
+  const updates: Document[] = [
+    ...truncatedArrays.map(({ field, newSize }: Document) => ({ $push: { [field]: { $each: [], $slice: newSize } } })),
+    { $set: updatedFields, $unset: Object.fromEntries(removedFields.map((field: string) => [field, ''])) },
+  ]
+  return updates.map((update) => ({ updateOne: { filter, update } }))
+}

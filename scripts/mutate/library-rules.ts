@@ -73,6 +73,20 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'binlog/history.ts', code: '(entry.position, position) <= 0', broken: '(position, position) <= 0' }],
     },
   ],
+  mirror: [
+    {
+      line: 'A checkpoint never',
+      faults: [{ file: 'checkpoints/sync-history.ts', code: '(sync.upstream < upstream ? 1 : 0)', broken: '(upstream - sync.upstream)' }],
+    },
+    {
+      line: 'A failover only passes',
+      faults: [{ file: 'failover/alignment.ts', code: '!haveSameContent(our, their) || !canHaveSameTime(our, their)', broken: 'false' }],
+    },
+    { line: 'A topic is never copied', faults: [{ file: 'flow.ts', code: '!isCycle && ', broken: '' }] },
+  ],
+  'connect-s3': [
+    { line: 'exactly one object', faults: [{ file: 'partition-writer.ts', code: 'this.#journal.from(offset)', broken: 'undefined' }] },
+  ],
   ports: [
     { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
     { line: '`Disk` is synchronous', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },

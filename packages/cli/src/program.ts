@@ -2,6 +2,7 @@ import { Argument, Command, Option } from 'commander'
 import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
+import { mirror } from './mirror/command-line.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
 import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
@@ -36,6 +37,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   groups(root, terminal, exit)
   transactions(root, terminal, exit)
   access(root, terminal)
+  mirror(root, terminal, exit)
   registry(root, terminal)
   schemas(root, terminal, exit)
   connect(root, terminal, exit)

@@ -2,6 +2,5 @@
 export const absent: { readonly [name: string]: string } = {
   'kafka-jmx': "it needs a Java virtual machine. A node's metrics are at http://…/metrics (docs/reference/metrics.md)",
   'kafka-run-class': 'it runs Java classes. kafka-server-start runs a node',
-  'connect-mirror-maker': 'MirrorMaker does not exist yet',
   trogdor: "Kafka's test framework needs Java's clients. kafka-verifiable-producer and kafka-verifiable-consumer are available",
 }

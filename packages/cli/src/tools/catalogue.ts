@@ -16,6 +16,10 @@ export const catalogue: { readonly [name: string]: CatalogueEntry } = {
     summary: 'create the internal topics of a Connect cluster',
     load: async () => (await import('./connect/internal-topics.ts')).internalTopics,
   },
+  'connect-mirror-maker': {
+    summary: 'copy topics and the offsets of groups between clusters',
+    load: async () => (await import('./connect/mirror-maker.ts')).mirrorMaker,
+  },
   'connect-plugin-path': {
     summary: 'list the plugins of Connect',
     load: async () => (await import('./connect/plugin-path.ts')).pluginPath,

@@ -1,0 +1,23 @@
+import { MirrorMaker } from '@samsa/mirror'
+import { stopInOwnTime, unlessInterrupted } from '../interruption.ts'
+import { readProperties } from '../properties-file.ts'
+import type { Terminal } from '../terminal.ts'
+import { messageOf } from '../words.ts'
+
+/** Runs until SIGTERM or a failure, and returns the exit code. */
+export async function runMirrorMaker(
+  io: Pick<Terminal, 'err' | 'interrupted'>,
+  path: string,
+  clusters: readonly string[],
+): Promise<number> {
+  stopInOwnTime()
+  try {
+    await using mirror = new MirrorMaker(Object.fromEntries(readProperties(path)), { clusters: clusters.length > 0 ? clusters : undefined })
+    const failure = await unlessInterrupted(io.interrupted, mirror.failed).catch(() => undefined)
+    if (failure !== undefined) throw failure
+    return 0
+  } catch (error) {
+    io.err(`${messageOf(error)}\n`)
+    return 2
+  }
+}

@@ -1,0 +1,137 @@
+import { KafkaClientError, partitionKey } from '@samsa/client'
+import type { Consumer } from '@samsa/client'
+import { Schema } from '@samsa/connect'
+import type { ConfigOf, SourceRecord, SourceTask, SourceTaskContext } from '@samsa/connect'
+import { flowOf, intervalMsOf, repeat } from '../coordination.ts'
+import type { Flow } from '../flow.ts'
+import { groupOffsets, readCheckpoints, recordsIn, spansOf } from '../reading.ts'
+import { checkpointFormat, offsetSyncFormat } from '../records.ts'
+import type { Checkpoint } from '../records.ts'
+import type { checkpointSettings } from '../settings.ts'
+import { SyncHistory } from './sync-history.ts'
+
+/** The last checkpoints of one group, by `partitionKey` in the target. */
+type Checkpoints = Map<string, Checkpoint>
+
+export class MirrorCheckpointTask implements SourceTask {
+  readonly #context: SourceTaskContext
+  readonly #flow: Flow
+  readonly #syncConsumer: Consumer
+  readonly #histories = new Map<string, SyncHistory>()
+  /** Only the newest checkpoint of a partition waits, however long the connector is paused. */
+  readonly #unsent = new Set<Checkpoint>()
+  #byGroup: Map<string, Checkpoints> | undefined
+  #nextSyncOffset = 0
+  #latencyMs = 0
+
+  constructor(config: ConfigOf<typeof checkpointSettings>, context: SourceTaskContext, groups: readonly string[]) {
+    this.#context = context
+    const { source, target, offsetSyncs } = (this.#flow = flowOf(context))
+    this.#syncConsumer = this.#flow.consumer(offsetSyncs.side)
+    context.gauge('checkpoint-latency-ms', () => this.#latencyMs, { source, target })
+    void repeat(context, 'translate the offsets of groups', intervalMsOf(config, 'emit.checkpoints'), async () => {
+      this.#byGroup ??= await this.#readCheckpoints(groups)
+      await this.#readSyncs()
+      await this.#forEachGroup((group, checkpoints) => this.#translate(group, checkpoints))
+    })
+    const syncMs = intervalMsOf(config, 'sync.group.offsets')
+    if (syncMs !== undefined)
+      void repeat(context, 'commit translated offsets', syncMs, () =>
+        this.#forEachGroup((group, checkpoints) => this.#commit(group, checkpoints)),
+      )
+  }
+
+  async poll(): Promise<SourceRecord[]> {
+    await this.#context.sleep(200)
+    const records = Array.from(this.#unsent, (checkpoint) => ({
+      sourcePartition: { partition: checkpoint.partition, topic: checkpoint.topic, group: checkpoint.group },
+      sourceOffset: { offset: 0 },
+      topic: this.#flow.checkpointsTopic,
+      partition: 0,
+      timestamp: this.#context.world.clock.nowMs(),
+      keySchema: Schema.bytes(),
+      valueSchema: Schema.bytes(),
+      ...checkpointFormat.encode(checkpoint),
+    }))
+    this.#unsent.clear()
+    return records
+  }
+
+  commitRecord({ timestamp = 0 }: SourceRecord): void {
+    this.#latencyMs = this.#context.world.clock.nowMs() - timestamp
+  }
+
+  async stop(): Promise<void> {
+    await this.#flow.close()
+  }
+
+  async #readCheckpoints(groups: readonly string[]): Promise<Map<string, Checkpoints>> {
+    await using consumer = this.#flow.consumer('target')
+    try {
+      return await readCheckpoints(this.#flow.admin('target'), consumer, this.#flow.checkpointsTopic, groups)
+    } catch (error) {
+      if (!KafkaClientError.is(error, 'TOPIC_AUTHORIZATION_FAILED')) throw error
+      this.#context.log.warn('Not authorized to read earlier checkpoints, so new ones may be behind them', {
+        topic: this.#flow.checkpointsTopic,
+      })
+      return new Map(groups.map((group) => [group, new Map()]))
+    }
+  }
+
+  async #readSyncs(): Promise<void> {
+    const { side, topic } = this.#flow.offsetSyncs
+    const [span] = await spansOf(this.#flow.admin(side), topic)
+    if (span === undefined) return
+    const start = this.#nextSyncOffset > span.end ? span.start : Math.max(span.start, this.#nextSyncOffset)
+    for await (const record of recordsIn(this.#syncConsumer, { ...span, start })) {
+      this.#nextSyncOffset = record.offset + 1
+      const sync = offsetSyncFormat.decode(record)
+      if (sync === undefined) continue
+      const key = partitionKey(sync.topic, sync.partition)
+      if (!this.#histories.has(key)) this.#histories.set(key, new SyncHistory())
+      this.#histories.get(key)?.add(sync)
+    }
+  }
+
+  /** A group that fails does not hold up the others. */
+  async #forEachGroup(work: (group: string, checkpoints: Checkpoints) => Promise<void>): Promise<void> {
+    let failure: Error | undefined
+    for (const [group, checkpoints] of this.#byGroup ?? []) {
+      if (this.#context.signal.aborted) return
+      await work(group, checkpoints).catch((cause: unknown) => (failure ??= new Error(`Group ${group}: ${String(cause)}`, { cause })))
+    }
+    if (failure !== undefined) throw failure
+  }
+
+  async #translate(group: string, checkpoints: Checkpoints): Promise<void> {
+    for (const [sourceKey, committed] of await groupOffsets(this.#flow.admin('source'), group)) {
+      const { offset: upstream, partition, metadata } = committed
+      const downstream = this.#histories.get(sourceKey)?.translate(upstream)
+      if (downstream === undefined || !this.#flow.copies(committed.topic)) continue
+      const checkpoint = { group, topic: this.#flow.remoteTopic(committed.topic), partition, upstream, downstream, metadata }
+      const key = partitionKey(checkpoint.topic, partition)
+      const last = checkpoints.get(key)
+      // A checkpoint only goes back if the group did.
+      if (last !== undefined && upstream >= last.upstream && downstream <= last.downstream) continue
+      if (last !== undefined) this.#unsent.delete(last)
+      checkpoints.set(key, checkpoint)
+      this.#unsent.add(checkpoint)
+    }
+  }
+
+  async #commit(group: string, checkpoints: Checkpoints): Promise<void> {
+    const admin = this.#flow.admin('target')
+    const committed = await groupOffsets(admin, group)
+    const ahead = [...checkpoints].flatMap(([key, { topic, partition, downstream: offset, metadata }]) =>
+      offset > (committed.get(key)?.offset ?? -1) ? [{ topic, partition, offset, metadata }] : [],
+    )
+    if (ahead.length === 0) return
+    try {
+      const errors = (await admin.alterConsumerGroupOffsets(group, ahead)).errors().values()
+      for (const error of errors) if (!KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error
+    } catch (error) {
+      // The coordinator refuses the commit while the group has members.
+      if (!KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID')) throw error
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { testConnect } from '@samsa/connect'
+import { createLogging } from '@samsa/node-runtime'
+import { startKafka } from '@samsa/testing'
+import type { TestKafka } from '@samsa/testing'
+import { describeReplication, mirrorCheckpoint, MirrorMaker, mirrorSource, translateOffsets } from './index.ts'
+
+const WAIT = { timeoutMs: 60_000 }
+const each = (keys: readonly string[], suffix: string, value: string) => Object.fromEntries(keys.map((key) => [key + suffix, value]))
+const oneReplica = each(
+  ['', 'checkpoints.topic.', 'heartbeats.topic.', 'offset-syncs.topic.', 'offset.storage.', 'status.storage.', 'config.storage.'],
+  'replication.factor',
+  '1',
+)
+const values = async (kafka: TestKafka, topic: string, atLeast: number) =>
+  (await kafka.records(topic, { ...WAIT, atLeast, isolation: 'read_committed' })).map(({ value }) => value).join('')
+
+test('the connectors copy records, partitions, configurations and offsets', async () => {
+  await using a = await startKafka({ topics: [{ name: 't', configs: { 'retention.ms': -1 } }] })
+  await using b = await startKafka()
+  await using connect = await testConnect(b, {
+    plugins: [mirrorSource, mirrorCheckpoint],
+    properties: each(['key', 'value', 'header'], '.converter', 'ByteArrayConverter'),
+  })
+  const [adminA, adminB] = [a.client().admin(), b.client().admin()]
+  const config = {
+    ...oneReplica,
+    ...each(['refresh.topics', 'sync.topic.configs', 'emit.checkpoints', 'sync.group.offsets'], '.interval.seconds', '0'),
+    'source.cluster.alias': 'A',
+    'source.cluster.bootstrap.servers': a.bootstrapServers,
+    'target.cluster.bootstrap.servers': b.bootstrapServers,
+    'sync.group.offsets.enabled': true,
+    'offset.lag.max': 0,
+  }
+  const first = { key: 'k', value: null, timestampMs: 5, headers: { h: '1.0' } }
+  await a.produce('t', ['deleted', first, 'a', 'b'])
+  await adminA.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }])
+  await connect.run('source', { ...config, 'connector.class': 'MirrorSource' })
+  assert.partialDeepStrictEqual(await b.records('A.t', { ...WAIT, atLeast: 3 }), [first, { value: 'a' }, { value: 'b' }])
+
+  const commit = (offset: number) => adminA.alterConsumerGroupOffsets('g,1', [{ topic: 't', partition: 0, offset, metadata: 'm' }])
+  await commit(3)
+  await connect.run('checkpoints', { ...config, 'connector.class': 'MirrorCheckpoint' })
+  await connect.until(async () => (await b.groups.offsets('g,1'))[0]?.offset === 2)
+  await commit(2)
+  await connect.until(async () => (await translateOffsets(b.client(), 'A', 'g,1'))[0]?.offset === 1)
+  assert.partialDeepStrictEqual(await b.groups.offsets('g,1'), [{ topic: 'A.t', offset: 2, metadata: 'm' }])
+  await connect.stop('checkpoints')
+
+  const retention = async () =>
+    [...(await adminB.describeConfigs([{ type: 'TOPIC', name: 'A.t' }], { configNames: ['retention.ms'] })).all().values()].flat()[0]
+  assert.equal((await retention())?.value, '-1')
+  await adminA.incrementalAlterConfigs([{ type: 'TOPIC', name: 't', configs: [{ name: 'retention.ms', operation: 'DELETE' }] }])
+  await connect.until(async () => (await retention())?.isDefault)
+
+  await connect.stop('source')
+  await a.produce('t', ['deleted', 'c'])
+  await adminA.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 5 }])
+  await connect.resume('source')
+  await adminA.createPartitions({ t: { total: 2 } })
+  await a.produce('t', { value: 'd', partition: 1 })
+  assert.equal(await values(b, 'A.t', 5), 'abcd')
+  assert.match(JSON.stringify(connect.logs), /t-0 no longer has offset 4/)
+})
+
+test('MirrorMaker copies both ways, and no copy comes back', async () => {
+  await using a = await startKafka({ topics: ['t', 'B.t', 'heartbeats'] })
+  await using b = await startKafka({ topics: ['t', 'A.t'] })
+  await Promise.all([a.produce('t', 'a'), b.produce('t', 'b')])
+  const properties = {
+    ...oneReplica,
+    ...each(['A->B', 'B->A'], '.enabled', 'true'),
+    ...each(['offset', 'status'], '.storage.partitions', '1'),
+    clusters: 'A, B',
+    'A.bootstrap.servers': a.bootstrapServers,
+    'B.bootstrap.servers': b.bootstrapServers,
+    'B.exactly.once.source.support': 'enabled',
+    'task.isolation': 'none',
+  }
+  const logging = createLogging({ sink() {} })
+  await using mirror = new MirrorMaker(properties, { logging })
+  assert.deepEqual([await values(b, 'A.t', 1), await values(a, 'B.t', 1)], ['a', 'b'])
+  await b.records('A.heartbeats', { ...WAIT, atLeast: 1 })
+  const { remoteTopics, upstreamClusters } = await describeReplication(b.client())
+  assert.deepEqual([remoteTopics, upstreamClusters], [['A.heartbeats', 'A.t'], new Map([['A', 1]])])
+  await mirror.stop()
+
+  await using invalid = new MirrorMaker({ ...properties, topics: '*' }, { logging, clusters: ['A'] })
+  assert.match(String(await invalid.failed), /B->A: .*configuration topics/s)
+})

@@ -1,0 +1,109 @@
+// What the three connectors have in common.
+import { KafkaClientError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { ConnectError } from '@samsa/connect'
+import type { ConnectorContext, PluginContext, RunningConnector, SourceOffset } from '@samsa/connect'
+import { Flow } from './flow.ts'
+import { partitionCounts } from './reading.ts'
+
+const RETRY_MS = 5000
+const MIN_INTERVAL_MS = 50
+
+export const withoutTasks: RunningConnector = { taskConfigs: () => [] }
+
+export const flowOf = ({ properties, world, log }: PluginContext): Flow => new Flow(properties, { world, logger: log })
+
+/** Reads `JOB.enabled` and `JOB.interval.seconds`. Undefined if the job is disabled. */
+export function intervalMsOf<Job extends string>(
+  config: Readonly<Record<`${NoInfer<Job>}.${'enabled' | 'interval.seconds'}`, boolean | number>>,
+  job: Job,
+): number | undefined {
+  const seconds = Number(config[`${job}.interval.seconds`])
+  return config[`${job}.enabled`] === true && seconds >= 0 ? Math.max(seconds * 1000, MIN_INTERVAL_MS) : undefined
+}
+
+/** Runs `work` now and then every `intervalMs`; without an interval, until it succeeds once. Retries soon after a failure. Never rejects. */
+export async function repeat(
+  { signal, sleep, log }: PluginContext,
+  goal: string,
+  intervalMs: number | undefined,
+  work: () => Promise<void>,
+): Promise<void> {
+  for (let failures = 0; !signal.aborted;) {
+    try {
+      await work()
+      if (intervalMs === undefined) return
+      failures = 0
+      await sleep(intervalMs)
+    } catch (error) {
+      const retryInMs = Math.min(RETRY_MS * Math.min(++failures, 12), intervalMs ?? Infinity)
+      if (!signal.aborted) log.warn(`Cannot ${goal}`, { reason: error instanceof Error ? error.message : error, retryInMs })
+      await sleep(retryInMs)
+    }
+  }
+}
+
+/** Deals names to tasks in turn, as a list under one key. */
+export class Assignment {
+  readonly #context: ConnectorContext
+  readonly #key: string
+  readonly #isKnown = Promise.withResolvers<void>()
+  #names: readonly string[] = []
+
+  constructor(context: ConnectorContext, key: string) {
+    this.#context = context
+    this.#key = key
+  }
+
+  static ofTask({ properties }: PluginContext, key: string): string[] {
+    return (properties[key] ?? '')
+      .split(',')
+      .filter(Boolean)
+      .map((name) => name.replaceAll(/%2[5C]/g, decodeURIComponent))
+  }
+
+  update(names: readonly string[]): void {
+    const before = this.#names
+    this.#names = names.map((name) => name.replaceAll(/[%,]/g, encodeURIComponent)).toSorted()
+    this.#isKnown.resolve()
+    if (before.join() !== this.#names.join()) this.#context.requestTaskReconfiguration()
+  }
+
+  readonly taskConfigs: RunningConnector['taskConfigs'] = async (maxTasks) => {
+    // Until the source has been read, an empty list would stop the tasks that are running.
+    await this.#isKnown.promise
+    const names = this.#names
+    return Array.from({ length: Math.min(maxTasks, names.length) }, (_, task) => ({
+      [this.#key]: names.filter((_name, index) => index % maxTasks === task).join(),
+      'task.index': String(task),
+    }))
+  }
+}
+
+/** Creates a compacted topic with one partition, unless it exists. */
+export async function createInternalTopic(admin: Admin, name: string, replicationFactor: number): Promise<void> {
+  if ((await partitionCounts(admin, [name])).has(name)) return
+  const outcome = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }])).get(
+    name,
+  )
+  if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS'))
+    throw new ConnectError(`Creating the topic ${name} failed: ${outcome.message}`, { cause: outcome })
+}
+
+/** Checks a user's change of offsets (KIP-875). `keys` are those of a source partition. */
+export function checkOffsets(offsets: readonly SourceOffset[], keys: readonly string[], maxOffset: number): void {
+  const isUpTo = (value: unknown, max: number): boolean =>
+    (typeof value === 'bigint' || Number.isInteger(value)) && Number(value) >= 0 && Number(value) <= max
+  for (const { partition, offset } of offsets) {
+    if (offset === null) continue
+    const invalid = keys.find((key) =>
+      key === 'partition' ? !isUpTo(partition?.[key], 2 ** 31 - 1) : typeof partition?.[key] !== 'string',
+    )
+    if (invalid !== undefined)
+      throw new ConnectError(
+        `A source partition needs ${invalid === 'partition' ? 'a partition number' : 'a string'} under the key '${invalid}'`,
+      )
+    if (!isUpTo(offset['offset'], maxOffset))
+      throw new ConnectError(`A source offset needs an integer from 0 to ${maxOffset} under the key 'offset'`)
+  }
+}

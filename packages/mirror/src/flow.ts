@@ -1,0 +1,108 @@
+import { Kafka } from '@samsa/client'
+import type { Admin, Consumer, KafkaConfig, Producer } from '@samsa/client'
+import { parseSettings, withPrefix } from '@samsa/connect'
+import type { Properties } from '@samsa/connect'
+import { Naming } from './naming.ts'
+import { flowSettings, nameFilter } from './settings.ts'
+
+export type Side = 'source' | 'target'
+export type ClientOptions = Pick<KafkaConfig, 'world' | 'logger'>
+
+export const select = (properties: Properties, keys: { test(key: string): boolean }): Properties =>
+  Object.fromEntries(Object.entries(properties).filter(([key]) => keys.test(key)))
+
+/** The keys of a cluster that apply to all of its clients. */
+export const CONNECTION_KEYS = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
+
+/** One direction between two clusters: what it copies, and its clients. */
+export class Flow implements AsyncDisposable {
+  readonly source: string
+  readonly target: string
+  readonly naming: Naming
+  readonly offsetSyncs: { readonly side: Side; readonly topic: string }
+  readonly checkpointsTopic: string
+  readonly #properties: Properties
+  readonly #kafka: Kafka
+  readonly #adminTimeoutMs: number
+  readonly #isSelected: (topic: string) => boolean
+  readonly #admins: Partial<Record<Side, Admin>> = {}
+
+  /** Takes the configuration of one of the three connectors, and throws a ConfigException if it is invalid. Does not connect. */
+  constructor(properties: Properties, options: ClientOptions = {}) {
+    const config = parseSettings(flowSettings, properties)
+    const { 'replication.policy.separator': separator, 'offset-syncs.topic.location': side } = config
+    const matches = nameFilter(config.topics, config['topics.exclude'])
+    this.source = config['source.cluster.alias']
+    this.target = config['target.cluster.alias']
+    this.naming = new Naming({
+      identity: config['replication.policy.class'].endsWith('IdentityReplicationPolicy'),
+      separator,
+      internalSeparator: config['replication.policy.internal.topic.separator.enabled'] ? separator : '.',
+    })
+    this.offsetSyncs = { side, topic: this.naming.offsetSyncsTopic(side === 'source' ? this.target : this.source) }
+    this.checkpointsTopic = this.naming.checkpointsTopic(this.source)
+    this.#properties = properties
+    this.#kafka = new Kafka(options)
+    this.#adminTimeoutMs = config['admin.timeout.ms']
+    this.#isSelected = (topic) => matches(topic) || (config['heartbeats.replication.enabled'] && this.naming.isHeartbeats(topic))
+  }
+
+  /** Whether the flow copies this topic of the source. */
+  copies(topic: string): boolean {
+    const { naming, source, target } = this
+    const isCycle = naming.hasPassed(target, topic) || (!naming.isIdentity && source !== '' && naming.hasPassed(source, topic))
+    return !isCycle && !naming.isInternal(topic) && this.#isSelected(topic)
+  }
+
+  remoteTopic(topic: string): string {
+    return this.naming.remoteTopic(this.source, topic)
+  }
+
+  /** The one admin of a side. */
+  admin(side: Side): Admin {
+    const timeoutMs = this.#adminTimeoutMs
+    return (this.#admins[side] ??= this.#kafka.admin({
+      'default.api.timeout.ms': timeoutMs,
+      'request.timeout.ms': Math.min(timeoutMs, 30_000),
+      ...this.clientProperties(side, 'admin'),
+    }))
+  }
+
+  /** A new consumer without a group. */
+  consumer(side: Side, overrides: Properties = {}): Consumer {
+    const given = select(this.clientProperties(side, 'consumer'), /^(?!group\.)/)
+    return this.#kafka.consumer({
+      ...given,
+      'auto.offset.reset': 'earliest',
+      'enable.auto.commit': false,
+      'allow.auto.create.topics': false,
+      ...overrides,
+    })
+  }
+
+  /** A new producer. */
+  producer(side: Side): Producer {
+    return this.#kafka.producer(this.clientProperties(side, 'producer'))
+  }
+
+  clientProperties(side: Side, client: 'admin' | 'consumer' | 'producer'): Properties {
+    const all = this.#properties
+    const given = {
+      ...select(withPrefix(all, `${side}.cluster.`), CONNECTION_KEYS),
+      // The others are keys of the connector and of the worker.
+      ...select(withPrefix(all, `${client}.`), /^(?!override\.|poll\.timeout\.ms|timeout\.ms)/),
+      ...withPrefix(all, `${side}.${client}.`),
+    }
+    const clientId = [given['client.id'], `${this.source}->${this.target}`, all['name'], `${side}-${client}`].filter(Boolean).join('|')
+    return { ...given, 'client.id': clientId }
+  }
+
+  /** Closes all clients. */
+  async close(): Promise<void> {
+    await this.#kafka.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+}

@@ -57,6 +57,9 @@ export const streamsDriverClassPath = (): Promise<string> =>
 /** Kafka Streams and the application that it shares with ours. */
 export const sharedCountClassPath = (): Promise<string> => programClassPath('streams', 'SharedCount', /-test\.jar$/)
 
+/** The folder of the jars of Apache Kafka's MirrorMaker. */
+export const mirrorMakerJars = (): Promise<string> => fetched('mirror/pom.xml', 'mirror-libs', /^connect-mirror-/)
+
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)
 

@@ -49,6 +49,7 @@ import { loginCluster } from './login-cluster.ts'
 import { loginFrames } from './login-frames.ts'
 import { loginStorm } from './login-storm.ts'
 import { logins } from './logins.ts'
+import { mirrorSuites } from './mirror/index.ts'
 import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformatic } from './platformatic.ts'
@@ -151,6 +152,7 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   realInput,
+  ...mirrorSuites,
   ...connectorSuites,
   serializers,
   avroValues,

@@ -11,8 +11,13 @@ export interface Pipeline {
   readonly log: Transcript
 }
 
-const STRINGS = 'org.apache.kafka.connect.storage.StringConverter'
+export const STRINGS = 'org.apache.kafka.connect.storage.StringConverter'
 export const schemaless = { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter', 'value.converter.schemas.enable': 'false' }
+export const deadLetters = {
+  'errors.tolerance': 'all',
+  'errors.deadletterqueue.topic.name': 'dead',
+  'errors.deadletterqueue.topic.replication.factor': '1',
+}
 
 /** A record for JsonConverter with every type. `payload` is text, so that it can hold a 64-bit integer. */
 export function typedRecord(payload: string): string {

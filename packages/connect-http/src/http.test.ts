@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -16,14 +17,15 @@ test('HTTP connectors', async (context) => {
   const authority = await createAuthority({ subject: 'CN=authority', ...validity })
   const { certificate: cert, key } = await issueCertificate(authority, { subject: 'CN=service', hosts: ['127.0.0.1'], ...validity })
   let handle: Handler
-  await using server = createServer({ cert, key }, async (request, response) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const [status, body] = handle({
       line: `${request.method} ${request.url}`,
       body: await text(request),
       authorization: request.headers.authorization,
     })
     response.writeHead(status).end(JSON.stringify(body))
-  })
+  }
+  await using server = createServer({ cert, key }, (request, response) => void respond(request, response))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`
   await using kafka = await startKafka({ topics: ['numbers', 'keyed', 'count', 'record', 'cursor'] })

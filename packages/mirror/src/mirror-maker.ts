@@ -42,7 +42,7 @@ export class MirrorMaker implements AsyncDisposable {
     this.failed = failure.promise
     for (const direction of directions) {
       const path = `/${encodeURIComponent(direction.source)}/${encodeURIComponent(direction.target)}`
-      const options: WorkerOptions = { mode: 'distributed', properties: file.worker(direction), logging, internalOnly: { listeners, path } }
+      const options: WorkerOptions = { mode: 'distributed', properties: file.worker(direction), logging: loggingOf(direction, logging), internalOnly: { listeners, path } }
       this.#run(direction, options, failure.resolve).catch(failure.resolve)
     }
   }
@@ -91,5 +91,15 @@ export class MirrorMaker implements AsyncDisposable {
         if (!this.#waits.isClosed) this.#log.warn('Cannot configure a connector yet', { ...direction, name, reason: String(error) })
       }
     }
+  }
+}
+
+/** All flows have connectors of the same names, so the names of their loggers end with the flow. */
+function loggingOf({ source, target }: Direction, logging: LoggerLevels): LoggerLevels {
+  return {
+    logger: (name) => logging.logger(`${name}.${source}->${target}`),
+    levels: () => logging.levels(),
+    setLevel: (name, level) => logging.setLevel(name, level),
+    unsetLevel: (name) => logging.unsetLevel(name),
   }
 }

@@ -22,7 +22,7 @@ export const mongodb = connectorSuite(
   'MongoDB to Kafka to MongoDB, while worker and database are killed',
   async (pipeline) => {
     await using server = await new MongoServer(await freePort()).start()
-    await using client = new MongoClient(server.uri, { promoteValues: false, bsonRegExp: true })
+    await using client = new MongoClient(server.uri)
     await refusals(pipeline, server, client)
     await replication(pipeline, server, client)
   },
@@ -43,7 +43,7 @@ async function refusals({ kafka, worker, log }: Pipeline, server: MongoServer, c
     [FULL_PAYLOAD, '{"id":2}', '{"id":2}', '{"id":3}'].map((payload, key) => ({ key: String(key), value: typedRecord(payload) })),
   )
   await worker.put('typed', { ...connector('Sink', server), ...deadLetters, topics: 'typed' })
-  await becomes('the number of documents', async () => Number(await typed.countDocuments()), 3)
+  await becomes('the number of documents', () => typed.countDocuments(), 3)
   await becomes('the list of dead letters', async () => (await kafka.records('dead')).map(({ key }) => key), ['2'])
   const filter = {
     id: EVERY_TYPE.long,
@@ -53,7 +53,7 @@ async function refusals({ kafka, worker, log }: Pipeline, server: MongoServer, c
     'lines.count': 2,
     'tags.a': 1.5,
   }
-  log.equal('documents with the typed values', Number(await typed.countDocuments(filter)), 1)
+  log.equal('documents with the typed values', await typed.countDocuments(filter), 1)
   await worker.request('DELETE', '/connectors/typed')
 }
 
@@ -95,7 +95,7 @@ async function replication({ kafka, worker, log }: Pipeline, server: MongoServer
   await kafka.records('events.shop.orders', { atLeast: 200, timeoutMs: 120_000 })
 
   const contents = async (database: string, name: string) =>
-    new Set((await client.db(database).collection(name).find().toArray()).map((each) => BSON.EJSON.stringify(each, { relaxed: false })))
+    new Set((await client.db(database).collection(name).find({}, { promoteValues: false, bsonRegExp: true }).toArray()).map((each) => BSON.EJSON.stringify(each, { relaxed: false })))
   const change = async (round: number): Promise<void> => {
     const some = (modulus: number) => ({ n: { $mod: [modulus, round] } })
     await insert(300)
@@ -125,7 +125,7 @@ async function replication({ kafka, worker, log }: Pipeline, server: MongoServer
   await orders.insertOne({ afterDrop: true })
   await becomes(
     'the number of documents after a drop',
-    async () => Number(await client.db('copy').collection('events').countDocuments({ afterDrop: true })),
+    () => client.db('copy').collection('events').countDocuments({ afterDrop: true }),
     1,
   )
 }

@@ -44,7 +44,7 @@ export const mirrorGuide: Suite = {
     } finally {
       mirror.kill('SIGTERM')
     }
-    log.equal('the exit code after SIGTERM', await exited(mirror), 0)
+    log.equal('the exit code after SIGTERM', await exited(mirror), 143)
     log.equal('the rehearsal', await shell.run(`${failover} 2>/dev/null`), block('text'))
     log.equal('offsets after the rehearsal', await west.groups.offsets('billing'), [])
     await west

@@ -42,7 +42,12 @@ export class MirrorMaker implements AsyncDisposable {
     this.failed = failure.promise
     for (const direction of directions) {
       const path = `/${encodeURIComponent(direction.source)}/${encodeURIComponent(direction.target)}`
-      const options: WorkerOptions = { mode: 'distributed', properties: file.worker(direction), logging: loggingOf(direction, logging), internalOnly: { listeners, path } }
+      const options: WorkerOptions = {
+        mode: 'distributed',
+        properties: file.worker(direction),
+        logging: loggingOf(direction, logging),
+        internalOnly: { listeners, path },
+      }
       this.#run(direction, options, failure.resolve).catch(failure.resolve)
     }
   }

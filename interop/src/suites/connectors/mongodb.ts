@@ -95,7 +95,11 @@ async function replication({ kafka, worker, log }: Pipeline, server: MongoServer
   await kafka.records('events.shop.orders', { atLeast: 200, timeoutMs: 120_000 })
 
   const contents = async (database: string, name: string) =>
-    new Set((await client.db(database).collection(name).find({}, { promoteValues: false, bsonRegExp: true }).toArray()).map((each) => BSON.EJSON.stringify(each, { relaxed: false })))
+    new Set(
+      (await client.db(database).collection(name).find({}, { promoteValues: false, bsonRegExp: true }).toArray()).map((each) =>
+        BSON.EJSON.stringify(each, { relaxed: false }),
+      ),
+    )
   const change = async (round: number): Promise<void> => {
     const some = (modulus: number) => ({ n: { $mod: [modulus, round] } })
     await insert(300)
@@ -123,9 +127,5 @@ async function replication({ kafka, worker, log }: Pipeline, server: MongoServer
 
   await orders.drop()
   await orders.insertOne({ afterDrop: true })
-  await becomes(
-    'the number of documents after a drop',
-    () => client.db('copy').collection('events').countDocuments({ afterDrop: true }),
-    1,
-  )
+  await becomes('the number of documents after a drop', () => client.db('copy').collection('events').countDocuments({ afterDrop: true }), 1)
 }

@@ -38,9 +38,11 @@ export class MirrorProcess implements AsyncDisposable {
         `${alias}.bootstrap.servers=${nodes[index]?.bootstrap}`,
         `${alias}->${aliases[1 - index]}.enabled=true`,
         `${alias}.scheduled.rebalance.max.delay.ms=0`,
+        `${alias}.plugin.discovery=service_load`,
       ]),
       ...replicated.map((prefix) => `${prefix}replication.factor=1`),
       ...['refresh.groups', 'emit.checkpoints'].map((job) => `${job}.interval.seconds=3`),
+      'plugin.discovery=service_load',
       'offset.storage.partitions=3',
       'status.storage.partitions=1',
       // Two MirrorMakers with different aliases would copy each other's heartbeats.

@@ -63,6 +63,9 @@ export const mirrorMakerJars = (): Promise<string> => fetched('mirror/pom.xml', 
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)
 
+/** Debezium's JDBC sink with its drivers. */
+export const jdbcSinkJars = (): Promise<string> => fetched('debezium-jdbc/pom.xml', 'debezium-jdbc-libs', /^debezium-connector-jdbc-/)
+
 /** Flink, Spark, Spring or Iceberg, and our job for it. */
 export const frameworkClassPath = (name: string): Promise<string> => programClassPath(name, 'Job', /^kafka-clients-/)
 

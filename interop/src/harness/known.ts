@@ -37,6 +37,7 @@ const known: readonly KnownDifference[] = [
     why: 'the APIs between controllers and brokers come with the cluster',
   },
   { suite: 'frames', step: /^ApiVersions v(-1|5|99|32767)$/, release: '4.3.1', why: 'ApiVersions 5 is new in Apache Kafka 4.4' },
+  { suite: 'jdbc-debezium', step: /^whole_decimal$/, why: 'Debezium rounds it to tens: findings/debezium-whole-decimals.sh' },
   { suite: 'protocol-records', step: /null records/, why: 'Apache Kafka never answers; Samsa answers INVALID_RECORD' },
 ]
 

@@ -40,6 +40,7 @@ import { javaGroups } from './java-groups.ts'
 import { javaRecords } from './java-records.ts'
 import { javaTopics } from './java-topics.ts'
 import { connectData } from './connect-data/answers.ts'
+import { connectRegistry } from './connect-data/registry.ts'
 import { jdbcDebezium } from './jdbc/debezium.ts'
 import { jdbcServers } from './jdbc/servers.ts'
 import { kafkaJs } from './kafkajs.ts'
@@ -158,6 +159,7 @@ export const suites: readonly Suite[] = [
   serializers,
   avroValues,
   connectData,
+  connectRegistry,
   ...jdbcServers,
   jdbcDebezium,
   registryJudge,

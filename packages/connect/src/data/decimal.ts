@@ -2,6 +2,7 @@ import { DataError } from './errors.ts'
 
 /** Bounds the powers of ten that a record can ask for. PostgreSQL's numbers have at most 131,072 digits. */
 const MAX_SHIFT = 150_000
+const PLAIN = /^-?\d+(?:\.\d+)?$/
 
 function powerOfTen(exponent: number): bigint {
   if (exponent > MAX_SHIFT) throw new DataError(`A decimal with ${exponent} digits is too long`)
@@ -20,6 +21,12 @@ export class Decimal {
 
   /** Reads `-1.50` or `15e-1`, and keeps the scale as written. Returns undefined for other text. */
   static tryParse(text: string): Decimal | undefined {
+    if (text.length <= 15 && PLAIN.test(text)) {
+      const point = text.indexOf('.')
+      const places = point < 0 ? 0 : text.length - point - 1
+      // With at most 14 digits beside a point, the error of the double is far below one half.
+      return new Decimal(BigInt(Math.round(Number(text) * 10 ** places)), places)
+    }
     const [, sign, whole = '', fraction = '', exponent = 0] = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/.exec(text) ?? []
     const scale = fraction.length - Number(exponent)
     if ((whole === '' && fraction === '') || scale !== (scale | 0)) return undefined
@@ -84,6 +91,7 @@ export class Decimal {
 
   /** Text from which `parse` restores the scale. Like Java's BigDecimal, it has an exponent for a negative scale or an amount below 1e-6. */
   toString(): string {
+    if (this.scale >= 0 && this.scale <= 6) return this.toPlainString()
     const digits = this.#digits()
     const exponent = digits.length - 1 - this.scale
     if (this.scale >= 0 && exponent >= -6) return this.toPlainString()

@@ -7,6 +7,7 @@ import { fieldOf, logicalNames } from '../../data/schema.ts'
 import type { MapSchema, NumberType, Schema, StructSchema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
+import { smallFromBase64 } from './base64-decimal.ts'
 import { ARRAY_END, JsonCursor, OBJECT_END } from './cursor.ts'
 import type { JsonKind } from './cursor.ts'
 
@@ -83,10 +84,17 @@ function base64(text: string, problem: string): Buffer {
 }
 
 function decimalReader(schema: Schema): ReadPresent {
+  let scale: number | undefined
   return (cursor, kind) => {
     if (kind === 'NUMBER') return Decimal.parse(String(cursor.number()))
-    if (kind === 'STRING') return Decimal.fromBytes(base64(cursor.string(), 'Invalid bytes for Decimal field'), scaleOf(schema))
-    throw new DataError(`Invalid type for Decimal, underlying representation should be numeric or bytes but was ${kind}`)
+    if (kind !== 'STRING')
+      throw new DataError(`Invalid type for Decimal, underlying representation should be numeric or bytes but was ${kind}`)
+    const text = cursor.string()
+    const small = smallFromBase64(text)
+    scale ??= scaleOf(schema)
+    return small === undefined
+      ? Decimal.fromBytes(base64(text, 'Invalid bytes for Decimal field'), scale)
+      : new Decimal(BigInt(small), scale)
   }
 }
 

@@ -1,4 +1,4 @@
-import { classOf, decimalBytes, fits, misfit } from '../../data/checks.ts'
+import { classOf, decimalBytes, fits, misfit, scaleOf } from '../../data/checks.ts'
 import { dateToNumber, isTemporal } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
 import { DataError } from '../../data/errors.ts'
@@ -7,6 +7,7 @@ import type { Schema, StructSchema } from '../../data/schema.ts'
 import { asBuffer, asMap, isList, SizedNumber, Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
 import { floatText } from '../../text/float-text.ts'
+import { smallToBase64 } from './base64-decimal.ts'
 
 export interface JsonOptions {
   /** Default: BASE64, the bytes of the unscaled number. */
@@ -58,7 +59,12 @@ function typedWriter(schema: Schema, options: JsonOptions, otherwise: JsonWriter
   if (isTemporal(schema)) return (value) => (value instanceof Date ? `${dateToNumber(schema, value)}` : otherwise(value))
   if (schema.name === logicalNames.decimal) {
     if (options.decimalFormat === 'NUMERIC') return (value) => (value instanceof Decimal ? value.toString() : otherwise(value))
-    return (value) => (value instanceof Decimal ? writeBytes(decimalBytes(schema, value)) : otherwise(value))
+    let scale: number | undefined
+    return (value) => {
+      if (!(value instanceof Decimal)) return otherwise(value)
+      const small = value.scale === (scale ??= scaleOf(schema)) ? smallToBase64(Number(value.unscaled)) : undefined
+      return small === undefined ? writeBytes(decimalBytes(schema, value)) : `"${small}"`
+    }
   }
   const { type } = schema
   switch (type) {

@@ -4,7 +4,8 @@ import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { parseSettings } from '@samsa/connect'
+import { parseSettings, testConnect } from '@samsa/connect'
+import { startKafka } from '@samsa/testing'
 import { Rig } from '../test/rig.ts'
 import { sinkChecks } from '../test/sink-checks.ts'
 import { sourceChecks } from '../test/source-checks.ts'
@@ -50,4 +51,31 @@ test('validation names the keys that do not fit together', async () => {
     'timestamp.column.name',
     'incrementing.column.name',
   ])
+})
+
+test('a sink that fails in the background commits what it has written, and no more', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))
+  await using rig = new Rig(`jdbc:sqlite:${folder.path}/test.db`)
+  await using kafka = await startKafka({ topics: ['rows'] })
+  await using connect = await testConnect(kafka, { plugins: [jdbcSink], properties: { 'offset.flush.interval.ms': '600000' } })
+  await rig.sql('CREATE TABLE $t (id INT CHECK (id <> 1400))')
+  const schema = { type: 'struct', fields: [{ field: 'id', type: 'int32' }] }
+  const config = {
+    'connector.class': 'JdbcSink',
+    'connection.url': rig.url,
+    topics: 'rows',
+    'collection.name.format': rig.table,
+    'batch.size': 300,
+    'value.converter': 'JsonConverter',
+    'consumer.override.max.poll.records': 500,
+  }
+  await connect.run('copy', config)
+  await kafka.produce(
+    'rows',
+    Array.from({ length: 2000 }, (_, id) => ({ value: JSON.stringify({ schema, payload: { id } }) })),
+  )
+  assert.match(await connect.failure('copy'), /rows-0 at offset 1400/)
+  await connect.run('copy', { ...config, 'errors.tolerance': 'all', 'errors.log.enable': true })
+  await connect.until(async () => (await rig.sql('SELECT max(id) FROM $t')).includes('1999'))
+  assert.deepEqual(await rig.sql('SELECT count(*), count(DISTINCT id) FROM $t'), ['1999|1999'])
 })

@@ -6,15 +6,23 @@ export const INFINITY = 9_223_372_036_825_200_000n
 export const MINUS_INFINITY = -9_223_372_036_832_400_000n
 
 const TIMESTAMP = /^([+-]?\d{4,6})-(\d\d)-(\d\d)(?:[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)?(?:Z|([+-])(\d\d):?(\d\d)?)?( BC)?$/
+/** Its parts have fixed positions, so they can be read without creating strings. */
+const USUAL_TIMESTAMP = /^[1-9]\d{3}-\d\d-\d\d(?:[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|\+00)?)?$/
 const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
+
+/** Neighbouring rows often have the same day. */
+let latest = { day: 0, text: '1970-01-01' }
 
 /** `2024-02-29`, then `time`, then the era of a year before 1. */
 export function dateText(day: number, time = ''): string {
+  if (day === latest.day) return latest.text + time
   const date = new Date(day * DAY_MS)
   const year = date.getUTCFullYear()
   if (Number.isNaN(year)) return day > 0 ? 'infinity' : '-infinity'
-  const text = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}${time}`
-  return year > 0 ? text : `${text} BC`
+  const text = `${String(year > 0 ? year : 1 - year).padStart(4, '0')}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}`
+  if (year < 1) return `${text}${time} BC`
+  latest = { day, text }
+  return text + time
 }
 
 /** `12:34:56.789000`. It also spells durations, which can be negative or longer than a day. */
@@ -34,12 +42,34 @@ export function timestampText(ms: number, micros = 0): string {
 
 /** Reads a date or a timestamp as milliseconds. Without an offset it counts as UTC. Throws DataError. */
 export function parseTimestamp(text: string): number {
+  if (USUAL_TIMESTAMP.test(text)) {
+    const ms = text[19] === '.' ? digitsAt(text, 20, 3) : 0
+    return Date.UTC(
+      digitsAt(text, 0, 4),
+      digitsAt(text, 5) - 1,
+      digitsAt(text, 8),
+      digitsAt(text, 11),
+      digitsAt(text, 14),
+      digitsAt(text, 17),
+      ms,
+    )
+  }
   const match = TIMESTAMP.exec(text)
   if (match === null) throw new DataError(`"${text}" is not a date or timestamp`)
   const part = (index: number): number => Number(match[index] ?? 0)
   const midnight = new Date(0).setUTCFullYear(match[11] === undefined ? part(1) : 1 - part(1), part(2) - 1, part(3))
   const offsetMinutes = (match[8] === '-' ? -1 : 1) * (part(9) * 60 + part(10))
   return midnight + ((part(4) * 60 + part(5) - offsetMinutes) * 60 + part(6)) * 1000 + Number(`${match[7] ?? ''}000`.slice(0, 3))
+}
+
+/** Other characters, and those beyond the end, count as 0. */
+function digitsAt(text: string, start: number, length = 2): number {
+  let value = 0
+  for (let at = start; at < start + length; at++) {
+    const digit = at < text.length ? text.charCodeAt(at) - 0x30 : 0
+    value = value * 10 + (digit >= 0 && digit <= 9 ? digit : 0)
+  }
+  return value
 }
 
 /** The fraction of the second in a timestamp's text. */

@@ -86,7 +86,7 @@ export class Rig implements AsyncDisposable {
     }
     return async (entries, more) => {
       await task.put(entries.map((entry, offset) => ({ ...recordOf(entry, offset), ...more })))
-      await task.flush?.()
+      await task.put([])
     }
   }
 

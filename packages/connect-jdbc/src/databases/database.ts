@@ -66,8 +66,8 @@ export interface Page {
 export interface Database {
   /** Whether a table's name without quotes means its lower case. */
   readonly foldsNames: boolean
-  /** Whether one write may only have one row for each key. Otherwise it applies its rows in order. */
-  readonly needsDistinctKeys: boolean
+  /** Whether a write is one atomic statement, which may only have one row for each key. Otherwise it applies its rows in order. */
+  readonly writesAsSet: boolean
   /** An expression for the server's time, as an instant. */
   readonly now: string
   readonly quote: (name: string) => string

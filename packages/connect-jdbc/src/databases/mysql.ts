@@ -67,7 +67,7 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
   const query = async (sql: string) => (await run(sql)) as Row[]
   return {
     foldsNames: false,
-    needsDistinctKeys: false,
+    writesAsSet: false,
     now: 'UTC_TIMESTAMP()',
     quote,
     literal: (cell, type) => `(${literalOf(cell, typeName(type, false).split('(')[0]!)})`,

@@ -1,3 +1,4 @@
+import { Decimal } from '@samsa/connect'
 import pg from 'pg'
 import type { ServerAddress } from './address.ts'
 import { DatabaseError } from './database.ts'
@@ -6,6 +7,7 @@ import { columnList, doubleQuoted, hexOf, onConflict, singleQuoted, tableText } 
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 const BYTEA = 17
+const NEEDS_ESCAPE = /["\\]/
 const SESSION =
   "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET bytea_output = 'hex'; SET extra_float_digits = 3; SET standard_conforming_strings = on"
 const COLUMNS = `
@@ -51,7 +53,7 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
   const run = (text: string, values: string[] = []) => client.query<Cell[]>({ text, values, rowMode: 'array' }).catch(rethrow)
   return {
     foldsNames: true,
-    needsDistinctKeys: true,
+    writesAsSet: true,
     now: 'now()',
     quote: doubleQuoted,
     literal: (cell) => (typeof cell === 'bigint' || Number.isFinite(cell) ? String(cell) : singleQuoted(textOf(cell))),
@@ -74,7 +76,7 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
       await next
     },
     async write(write) {
-      const arrays = [...write.keys, ...write.values].map((_column, index) => arrayText(write.rows.map((row) => row[index] ?? null)))
+      const arrays = [...write.keys, ...write.values].map((_column, index) => columnText(write.rows, index))
       return (await run(statementOf(write), arrays)).rowCount ?? 0
     },
     async columns(table) {
@@ -170,13 +172,17 @@ function textOf(cell: Cell): string {
     : String(cell)
 }
 
-function arrayText(cells: Row): string {
+function columnText(rows: readonly Row[], index: number): string {
+  const cells = rows.map((row) => row[index] ?? null)
+  // Joining is much faster than quoting each cell, and is enough for most columns.
+  if (cells.every((cell) => typeof cell === 'string' && !NEEDS_ESCAPE.test(cell))) return `{"${cells.join('","')}"}`
   return `{${cells.map(elementOf).join(',')}}`
 }
 
 function elementOf(cell: Cell): string {
   if (cell === null) return 'NULL'
   if (typeof cell !== 'string' && typeof cell !== 'object') return String(cell)
+  if (cell instanceof Decimal) return cell.toString()
   const text = textOf(cell)
-  return `"${/["\\]/.test(text) ? text.replace(/["\\]/g, '\\$&') : text}"`
+  return `"${NEEDS_ESCAPE.test(text) ? text.replace(/["\\]/g, '\\$&') : text}"`
 }

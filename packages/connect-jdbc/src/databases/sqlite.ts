@@ -41,7 +41,7 @@ export function openSqlite(file: string, readOnly: boolean): Database {
   const query = async (sql: string): Promise<Row[]> => guarded(() => [...rowsOf(database.prepare(sql))])
   return {
     foldsNames: false,
-    needsDistinctKeys: false,
+    writesAsSet: false,
     now: 'CURRENT_TIMESTAMP',
     quote: doubleQuoted,
     literal: (cell) => (cell instanceof Uint8Array ? `x'${hexOf(cell)}'` : singleQuoted(String(parameterOf(cell)))),

@@ -41,7 +41,7 @@ export async function applyChanges(
       await flush()
       if ((await write(partialUpdate(target, row, unchanged))) > 0) continue
     }
-    if (kind === 'delete' || (database.needsDistinctKeys && operation !== 'insert')) validFrom.set(key, written.length)
+    if (kind === 'delete' || (database.writesAsSet && operation !== 'insert')) validFrom.set(key, written.length)
     if (kind === 'delete') deleted.set(key, row)
     else written.push({ key, row })
   }

@@ -99,15 +99,16 @@ export class ChangeReader {
   #change(kind: Change['kind'], record: SinkRecord, topic: Topic, table: string, struct: Struct | null): Change {
     const layout = this.#layout(topic, record, struct?.schema)
     const { fields, keyCount } = layout
-    const row: Cell[] = []
+    // An array that grows reserves room for 17 items.
+    const row = (kind === 'delete' ? fields.slice(0, keyCount) : fields).map((): Cell => null)
     let unchanged: number[] | undefined
-    for (let index = 0; index < (kind === 'delete' ? keyCount : fields.length); index++) {
+    for (let index = 0; index < row.length; index++) {
       const { name, read, type } = fields[index]!
       const value = read(record, struct)
       if (index < keyCount && value === null) throw new DataError(`The field ${name} of the primary key is null`)
       const isUnknown = index >= keyCount && this.#options.operation !== 'insert' && this.#isPlaceholder(value)
       if (isUnknown) (unchanged ??= []).push(index)
-      row.push(isUnknown ? null : cellOf(type, value))
+      else row[index] = cellOf(type, value)
     }
     return { kind, record, table, layout, row, unchanged }
   }

@@ -45,7 +45,7 @@ export const sinkSettings = {
     importance: 'LOW',
     valid: valid.nonEmpty,
   }),
-  'batch.size': setting.int({ default: 3000, doc: 'The most records in one transaction.', valid: valid.atLeast(0) }),
+  'batch.size': setting.int({ default: 3000, doc: 'The most records in one statement.', valid: valid.atLeast(0) }),
   'flush.max.retries': setting.int({
     default: 10,
     doc: 'How often a batch is repeated after a lost connection or a deadlock, before the task fails.',
@@ -103,6 +103,7 @@ export function sinkOptionsOf(config: ConfigOf<typeof sinkSettings>, properties:
     included: config['fields.whitelist'] ?? config['field.include.list'],
     excluded: config['field.exclude.list'],
     placeholder: config['unavailable.value.placeholder'],
+    tolerant: properties['errors.tolerance']?.trim().toLowerCase() === 'all',
     batchSize: config['batch.size'],
     tableOf: (topic: string): string => mapping.get(topic) ?? format.replaceAll('${topic}', () => nameOf(topic)),
   } as const

@@ -19,19 +19,21 @@ export function rowReader(name: string | undefined, given: readonly SourceColumn
   const columns = given.map((column) => ({ ...column, kind: kindOf(column, config['numeric.mapping']) }))
   const fields = columns.map((column) => [column.name, schemaOf(column)] as const)
   const schema = Schema.struct(fields, { name })
+  const nulls = columns.map((): Value => null)
   const zone = timeZoneOf(config['db.timezone'])
   const parsers = columns.map((column) => parserOf(column, zone))
   return {
     schema,
     read(row) {
-      const values: Value[] = []
+      const values = nulls.slice()
+      let index = 0
       try {
-        for (const parse of parsers) {
-          const cell = row[values.length] ?? null
-          values.push(cell === null ? null : parse(cell))
+        for (; index < values.length; index++) {
+          const cell = row[index] ?? null
+          if (cell !== null) values[index] = parsers[index]!(cell)
         }
       } catch (cause) {
-        throw new DataError(`Cannot read the column ${columns[values.length]?.name} of ${name ?? 'the query'}: ${String(cause)}`, { cause })
+        throw new DataError(`Cannot read the column ${columns[index]?.name} of ${name ?? 'the query'}: ${String(cause)}`, { cause })
       }
       return new Struct(schema, values)
     },

@@ -38,6 +38,8 @@ export interface SinkTask {
   flush?(): Awaitable<void>
   /** Replaces `flush`: receives the offsets after the delivered records, and returns those that are safe to commit. */
   preCommit?(offsets: readonly SinkOffset[]): Awaitable<readonly SinkOffset[]>
+  /** Whether `preCommit` is also right after the task has failed. Otherwise a task that buffers repeats all records since its last commit. */
+  readonly commitsAfterFailure?: boolean
   /** Runs after the last commit for partitions that the task loses. Drop what is buffered for them. */
   close?(partitions: readonly TopicPartition[]): Awaitable<void>
   /** Runs last, also after a failure. */

@@ -95,7 +95,8 @@ class SinkRunner implements Runner, SinkCalls {
   async preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[]> {
     const task = this.#task
     // A sink that has failed may have lost what it had buffered.
-    if (this.#parts.state.hasFailed && (task.flush !== undefined || task.preCommit !== undefined)) return []
+    if (this.#parts.state.hasFailed && task.commitsAfterFailure !== true && (task.flush !== undefined || task.preCommit !== undefined))
+      return []
     if (task.preCommit === undefined) await this.#orFail(() => task.flush?.())
     const safe = await this.#orFail(() => task.preCommit?.(offsets) ?? offsets)
     await this.#pipeline.flush()

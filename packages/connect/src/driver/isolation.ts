@@ -5,13 +5,13 @@ import type { World } from '@samsa/ports'
 import type { Supervision } from '../config/worker-config.ts'
 import type { LinkToDriver, LinkToTask } from '../task/calls.ts'
 import { errorOf } from '../task/failure.ts'
-import { Link } from '../task/link.ts'
+import { Link, transfersOf } from '../task/link.ts'
 import { TaskHost } from '../task/task-host.ts'
 import { sleep } from '../task/waiting.ts'
 
 const ENTRY = new URL(import.meta.resolve('../task/connect-task.ts'))
 const NODE_FLAGS = ['--disable-warning=ExperimentalWarning']
-const YOUNG_GENERATION_MB = 24
+const YOUNG_GENERATION_MB = 48
 const MEMORY_CHECK_MS = 100
 
 /** Where the plugins of one task run. */
@@ -45,7 +45,7 @@ function inThisThread(world: World): Isolate {
 function inThread(heapMb: number, ended: (reason: string) => void): Isolate {
   const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
   const thread = new Worker(ENTRY, { resourceLimits, execArgv: NODE_FLAGS })
-  const link: LinkToTask = new Link((message) => thread.postMessage(message))
+  const link: LinkToTask = new Link((message) => thread.postMessage(message, transfersOf(message)))
   thread.on('message', link.receive)
   thread.on('error', (error: NodeJS.ErrnoException) =>
     ended(

@@ -2,10 +2,10 @@
 import { parentPort } from 'node:worker_threads'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { LinkToDriver } from './calls.ts'
-import { Link } from './link.ts'
+import { Link, transfersOf } from './link.ts'
 import { TaskHost } from './task-host.ts'
 
-const link: LinkToDriver = new Link((message) => (parentPort === null ? process.send?.(message) : parentPort.postMessage(message)))
+const link: LinkToDriver = new Link((message) => (parentPort === null ? process.send?.(message) : parentPort.postMessage(message, transfersOf(message))))
 const host = new TaskHost(link, createNodeWorld())
 link.serve(host)
 process.on('uncaughtException', host.fail)

@@ -1,9 +1,17 @@
 import { errorOf, failureOf } from './failure.ts'
 import type { Failure } from './failure.ts'
+import type { PackedRecords } from './packed-records.ts'
 
 export type LinkMessage =
   | { readonly id?: number; readonly method: string; readonly args: readonly unknown[] }
   | { readonly id: number; readonly result?: unknown; readonly failure?: Failure }
+
+/** The memory of packed records moves to the other thread, which saves two copies. The sender has no further use for it. */
+export function transfersOf(message: LinkMessage): ArrayBuffer[] {
+  if (!('method' in message) || (message.method !== 'put' && message.method !== 'produce')) return []
+  const { bytes, numbers } = message.args[0] as PackedRecords
+  return [bytes.buffer, numbers.buffer]
+}
 
 type Methods<Remote> = { readonly [K in keyof Remote]: (...args: never[]) => unknown }
 

@@ -8,9 +8,9 @@ export interface PackedRecords {
    * For each record: the index of its topic, partition, offset, timestamp, the lengths of key and value, the number of headers, and two
    * lengths for each header. NaN is a missing number, and a length of -1 is null.
    */
-  readonly numbers: Float64Array
+  readonly numbers: Float64Array<ArrayBuffer>
   /** Keys, values and headers, one after another. */
-  readonly bytes: Uint8Array
+  readonly bytes: Uint8Array<ArrayBuffer>
 }
 
 type Data = Uint8Array | string | null

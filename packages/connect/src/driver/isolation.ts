@@ -1,5 +1,6 @@
 import { fork } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
+import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import type { World } from '@samsa/ports'
 import type { Supervision } from '../config/worker-config.ts'
@@ -43,6 +44,8 @@ function inThisThread(world: World): Isolate {
 }
 
 function inThread(heapMb: number, ended: (reason: string) => void): Isolate {
+  // The launcher sets this flag for the broker, and it would override the limit below. It does not change heaps that exist.
+  setFlagsFromString('--max-semi-space-size=0')
   const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
   const thread = new Worker(ENTRY, { resourceLimits, execArgv: NODE_FLAGS })
   const link: LinkToTask = new Link((message) => thread.postMessage(message, transfersOf(message)))

@@ -5,7 +5,9 @@ import type { LinkToDriver } from './calls.ts'
 import { Link, transfersOf } from './link.ts'
 import { TaskHost } from './task-host.ts'
 
-const link: LinkToDriver = new Link((message) => (parentPort === null ? process.send?.(message) : parentPort.postMessage(message, transfersOf(message))))
+const link: LinkToDriver = new Link((message) =>
+  parentPort === null ? process.send?.(message) : parentPort.postMessage(message, transfersOf(message)),
+)
 const host = new TaskHost(link, createNodeWorld())
 link.serve(host)
 process.on('uncaughtException', host.fail)

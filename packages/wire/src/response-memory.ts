@@ -1,13 +1,53 @@
 import { BufferPool } from './buffer-pool.ts'
 
-/** A pool that never reuses memory, so that a response may refer to its frame. */
+/** Smaller responses are not worth recycling. */
+const RECYCLED_BYTES = 64 * 1024
+const MAX_SPARE_BYTES = 16 * 1024 * 1024
+
+/** The buffers that hold one response and nothing else. */
+const responses = new WeakSet<ArrayBufferLike>()
+/** Oldest first. Undefined in a process that never recycles. */
+let spares: ArrayBufferLike[] | undefined
+
+/**
+ * Offers the memory of a response, of which no view is in use any more, for later responses. A response that outlives two young collections is only freed by a full
+ * one, and V8 starts that after every few megabytes of them. Other memory is ignored.
+ */
+export function recycleResponse(memory: ArrayBufferLike): void {
+  spares ??= []
+  if (responses.delete(memory)) spares.push(memory)
+  while (spares.reduce((sum, spare) => sum + spare.byteLength, 0) > MAX_SPARE_BYTES) spares.shift()
+}
+
+/** A pool that only reuses recycled memory, so that a response may refer to its frame. */
 export class OwnedMemory extends BufferPool {
+  #lent = 0
+
   override take(minBytes: number): Uint8Array {
-    return Buffer.allocUnsafeSlow(minBytes)
+    this.#lent++
+    if (spares === undefined || minBytes < RECYCLED_BYTES) return Buffer.allocUnsafeSlow(minBytes)
+    const bytes = 2 ** Math.ceil(Math.log2(minBytes))
+    const at = spares.findLastIndex((spare) => spare.byteLength === bytes)
+    const [memory = Buffer.allocUnsafeSlow(bytes).buffer] = at < 0 ? [] : spares.splice(at, 1)
+    responses.add(memory)
+    return Buffer.from(memory)
   }
-  override give(): void {}
+
+  /** Of two buffers that are lent at once, the first was too small for its frame and has never been passed on. */
+  override give(buffer: Uint8Array): void {
+    if (this.#lent === 2 && spares !== undefined) recycleResponse(buffer.buffer)
+    this.#lent = Math.max(0, this.#lent - 1)
+  }
+
   copy(frame: Uint8Array): Uint8Array {
-    return Buffer.from(frame)
+    return frame.byteLength < RECYCLED_BYTES ? Buffer.from(frame) : this.copyToTaken(frame)
+  }
+
+  protected copyToTaken(frame: Uint8Array): Uint8Array {
+    const copy = this.take(frame.byteLength).subarray(0, frame.byteLength)
+    copy.set(frame)
+    this.#lent = 0
+    return copy
   }
 }
 
@@ -30,9 +70,6 @@ export class ReusedMemory extends OwnedMemory {
   }
 
   override copy(frame: Uint8Array): Uint8Array {
-    if (frame.byteLength < REUSED_BYTES) return super.copy(frame)
-    const copy = this.take(frame.byteLength).subarray(0, frame.byteLength)
-    copy.set(frame)
-    return copy
+    return frame.byteLength < REUSED_BYTES ? super.copy(frame) : this.copyToTaken(frame)
   }
 }

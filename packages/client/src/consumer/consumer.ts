@@ -28,6 +28,7 @@ import type { PartitionState } from './partition-state.ts'
 import type { RebalanceListener } from './rebalance-listener.ts'
 import { SubscriptionPattern, checkSubscription } from './rebalance-listener.ts'
 import { publishReceive } from './receive-tracing.ts'
+import type { RecordSlice } from './record-slice.ts'
 import { RecordStream } from './record-stream.ts'
 import type { StreamOptions } from './record-stream.ts'
 import { isCalledByHandler, runConsumer } from './run/run.ts'
@@ -309,6 +310,11 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   /** The number of records between the position and the end of the partition, as of the last fetch; undefined before the first fetch. */
   currentLag({ topic, partition }: TopicPartition): number | undefined {
     return lagOf(this.#engine, this.#engine.subscription.must(topic, partition))
+  }
+
+  /** For frameworks such as Streams: lets later responses overwrite all records that `poll` has returned, except `held`. After the first call it must be called regularly. */
+  recycle(held: Iterable<RecordSlice>): void {
+    this.#engine.fetcher.recycle(held)
   }
 
   async partitionsFor(topic: string, options: OperationOptions = {}): Promise<readonly PartitionMetadata[]> {

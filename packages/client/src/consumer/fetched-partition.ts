@@ -29,6 +29,8 @@ export class FetchedPartition {
   /** The `version` of the partition at the time of the request. */
   readonly version: number
   readonly bytes: number
+  /** That of the whole response. */
+  readonly memory: ArrayBufferLike
   /** The offset after the last complete batch, which is the offset of the next fetch. */
   readonly endOffset: number
   /** The offset after the records that were taken. */
@@ -49,6 +51,7 @@ export class FetchedPartition {
     this.version = state.version
     this.nextOffset = fetchOffset
     this.bytes = records.length
+    this.memory = records.buffer
     this.#reader = new BatchReader(records)
     const headers = new BatchReader(records)
     let endOffset = fetchOffset

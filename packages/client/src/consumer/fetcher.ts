@@ -1,4 +1,5 @@
 import { FetchRequest, FetchResponse, ZERO_UUID } from '@samsa/protocol'
+import { recycleResponse } from '@samsa/wire'
 import { backoffMs } from '../backoff.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
@@ -68,6 +69,8 @@ export class Fetcher {
   #ready: FetchedPartition[] = []
   readonly #failures: FetchFailure[] = []
   readonly #refreshing = new Set<string>()
+  /** The responses from which a partition has been taken completely; undefined until the first `recycle`. */
+  #taken: Set<ArrayBufferLike> | undefined
   #isClosed = false
   /** When records arrived last, on the monotonic clock. */
   #receivedAtMs = -Infinity
@@ -159,6 +162,15 @@ export class Fetcher {
     return taken
   }
 
+  /** Recycles the responses that have no records here or in `held`. */
+  recycle(held: Iterable<RecordSlice>): void {
+    this.#taken ??= new Set()
+    if (this.#taken.size === 0) return
+    const inUse = new Set(this.#ready.map((fetched) => fetched.memory))
+    for (const slice of held) inUse.add(slice.buffer.buffer)
+    for (const memory of this.#taken) if (!inUse.has(memory) && this.#taken.delete(memory)) recycleResponse(memory)
+  }
+
   /** Whether there are records or errors for the caller. */
   get hasReady(): boolean {
     for (const fetched of this.#ready) if (fetched.version === fetched.state.version && fetched.state.isReadable) return true
@@ -185,6 +197,7 @@ export class Fetcher {
 
   #release(fetched: FetchedPartition): void {
     this.#ready.shift()
+    this.#taken?.add(fetched.memory)
     const { state } = fetched
     const at = state.buffered.indexOf(fetched)
     if (at < 0) return

@@ -33,7 +33,9 @@ export class TopicWriter {
     headers: readonly OutgoingHeader[],
   ): void {
     const record = partition === undefined ? { key, value } : { key, value, partition }
-    this.#appender.add(this.#topic, record, key, value, timestampMs, this.#turn ?? this.#beginTurn(), this.#delivery, headers)
+    // An empty list of another kind, such as a frozen one, would slow down every loop over headers.
+    const given = headers.length === 0 ? undefined : headers
+    this.#appender.add(this.#topic, record, key, value, timestampMs, this.#turn ?? this.#beginTurn(), this.#delivery, given)
   }
 
   #beginTurn(): Turn {

@@ -6,7 +6,7 @@ export interface Reading extends TopicPartition {
   readonly fromOffset: number
   /** Exclusive; Infinity to follow the partition. */
   readonly toOffset: number
-  /** The slices may reach beyond `toOffset`. */
+  /** The slices may reach beyond `toOffset`. Their memory is reused afterwards. */
   apply(slices: readonly RecordSlice[]): void | Promise<void>
   /** Everything before `offset` has been applied, `count` records of it since the last call. `lag` is the distance to the end of the partition. */
   progress(offset: number, count: number, lag: number): void
@@ -74,6 +74,7 @@ export class ChangelogReader {
   }
 
   async #poll(): Promise<void> {
+    this.consumer.recycle([])
     const isRestoring = this.#entries.values().some(({ reading }) => reading.toOffset < Infinity)
     const { partitions } = await this.consumer.poll({ timeoutMs: isRestoring ? POLL_MS.restoring : POLL_MS.following })
     for (const records of partitions) {

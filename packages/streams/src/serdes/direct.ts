@@ -2,7 +2,7 @@
 
 import { writeInt64 } from '@samsa/protocol'
 
-import { SCRATCH_BYTES, Scratch } from '../state/engine/bytes.ts'
+import { SCRATCH_BYTES, Scratch, copyOf } from '../state/engine/bytes.ts'
 import type { Serde, SerdeContext } from './serde.ts'
 import { Serdes } from './serdes.ts'
 
@@ -16,10 +16,24 @@ interface TextMethods {
   utf8Write(text: string, at: number, length: number): number
 }
 
-/** Deserializes `bytes[at, end)`. */
+/** Deserializes `bytes[at, end)`, which are overwritten later. Other serdes get a copy, since many decoders return views of their input. */
 export function deserializeRange<T>(serde: Serde<T>, bytes: Buffer, at: number, end: number, context: SerdeContext): T {
-  if (serde === Serdes.string) return (bytes as Buffer & TextMethods).utf8Slice(at, end) as T
-  return serde.deserialize(end - at === bytes.length ? bytes : bytes.subarray(at, end), context)
+  if (serde === Serdes.string) return textOf(bytes, at, end) as T
+  if (serde === Serdes.bytes) return copyOf(bytes, at, end) as T
+  return serde.deserialize(serde === Serdes.long && end - at === bytes.length ? bytes : copyOf(bytes, at, end), context)
+}
+
+/** A list of character codes for each short length. */
+const codeLists = Array.from({ length: SHORT_TEXT + 1 }, (_, length) => [...Buffer.alloc(length)])
+
+function textOf(bytes: Buffer, at: number, end: number): string {
+  if (end - at <= SHORT_TEXT) {
+    const codes = codeLists[end - at] as number[]
+    let bits = 0
+    for (let index = 0; index < codes.length; index++) bits |= codes[index] = bytes[at + index] as number
+    if (bits < 0x80) return String.fromCharCode(...codes)
+  }
+  return (bytes as Buffer & TextMethods).utf8Slice(at, end)
 }
 
 /** Serializes values whose bytes are copied at once. */

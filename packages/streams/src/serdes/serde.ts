@@ -10,7 +10,6 @@ export interface SerdeContext {
 /** Converts between values and bytes, synchronously. Null stays null and never reaches a serde. */
 export interface Serde<T> {
   serialize(value: T, context: SerdeContext): Buffer
-  /** `bytes` may be a view of memory that is reused: copy what the result keeps. */
   deserialize(bytes: Buffer, context: SerdeContext): T
   /** Loads what `serialize` needs for a topic, such as the id of a schema. A task waits for it before its first record. */
   prepareTopic?(topic: string, isKey: boolean): Promise<unknown>

@@ -204,7 +204,9 @@ export class ProcessorStep implements Step, OperatorContext {
   }
 
   #toChildren(record: StreamRecord, childName: string | undefined): void {
-    for (const child of this.#children) {
+    const children = this.#children
+    if (children.length === 1 && childName === undefined) return children[0]?.receive(record)
+    for (const child of children) {
       if (childName === undefined) child.receive(record)
       else if (child.name === childName) return child.receive(record)
     }

@@ -62,11 +62,17 @@ export class RecordQueue {
   }
 
   readonly rawInput = ({ topic, offset }: RecordContext): RawInput | undefined =>
-    topic === this.topic && offset === this.#raw?.offset ? { key: this.#raw.key, value: this.#raw.value } : undefined
+    topic === this.topic && offset === this.#raw?.offset ? copyOfInput(this.#raw) : undefined
 
   add(records: RecordSlice | RawRecord): void {
     this.#waiting.push(records)
     this.size += 'count' in records ? records.count : 1
+  }
+
+  /** The batches that the queue still reads. Nothing else refers to the memory of a fetch response: serdes, headers and raw inputs get copies. */
+  *heldSlices(): Generator<RecordSlice> {
+    if (this.#fetched !== undefined) yield this.#fetched.slice
+    for (const records of this.#waiting) if ('count' in records) yield records
   }
 
   /** The next record. Undefined if there is none, or if it waits for its schema. */
@@ -142,7 +148,7 @@ export class RecordQueue {
         value = fromBytes(this.source.value, raw.value, this.#contexts.value(headers))
       }
     } catch (error) {
-      deserializationFailed(this.#scope, error, this.source.name, this.#contextOf(raw), { key: raw.key, value: raw.value })
+      deserializationFailed(this.#scope, error, this.source.name, this.#contextOf(raw), copyOfInput(raw))
       return undefined
     }
     const isPlain = timestamp >= 0 && this.#extractor === TimestampExtractors.failOnInvalidTimestamp
@@ -172,4 +178,8 @@ export class RecordQueue {
   #contextOf({ offset, timestamp, headers }: RawRecord): RecordContext {
     return { topic: this.topic, partition: this.partition, offset, timestamp, headers }
   }
+}
+
+function copyOfInput({ key, value }: RawInput): RawInput {
+  return { key: key && Buffer.from(key), value: value && Buffer.from(value) }
 }

@@ -22,6 +22,25 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
         { file: 'operators/windows/final-results.ts', code: '    windows.retainFrom(fromMs)', broken: 'windows.retainFrom(Infinity)' },
       ],
     },
+    {
+      line: 'A store opens as it was',
+      faults: [
+        { file: 'state/engine/run-files.ts', code: 'run.file.syncNow()', broken: '' },
+        { file: 'state/engine/run-files.ts', code: 'this.#obsolete.push(', broken: 'this.#engine.disk.remove(' },
+      ],
+    },
+    {
+      line: 'a wrong checksum',
+      faults: [{ file: 'state/engine/block.ts', code: '!== readUint32(this.bytes, length - 4)', broken: '< 0' }],
+    },
+    { line: 'never evicts', faults: [{ file: 'state/cache/record-cache.ts', code: 'activity.queryMode !== undefined', broken: 'false' }] },
+    {
+      line: 'The memory of a fetch response',
+      faults: [
+        { file: 'runtime/stream-thread.ts', code: 'queue.heldSlices()', broken: '[]' },
+        { file: 'task/fetched-record.ts', code: 'Buffer.from(value)', broken: 'value' },
+      ],
+    },
     { line: 'stays closed', faults: [{ file: 'operators/time.ts', code: 'this.#metadata.get(this.#key) ?? ', broken: '' }] },
     {
       line: 'cannot change a key',

@@ -83,8 +83,8 @@ export const nodeDisk: Disk = {
     return attempt(path, 'cannot list', () => readdirSync(path).sort())
   },
 
-  makeDirectory(path) {
-    attempt(path, 'cannot make directory', () => mkdirSync(path, { recursive: true }))
+  makeDirectory(path, mode = 0o777) {
+    attempt(path, 'cannot make directory', () => mkdirSync(path, { recursive: true, mode }))
   },
 
   rename(from, to) {

@@ -9,8 +9,8 @@ export interface Disk {
   stat(path: string): FileStat | undefined
   /** Names (not paths) in a directory, sorted. */
   list(path: string): string[]
-  /** Creates the directory and its missing parents. No error if it exists. */
-  makeDirectory(path: string): void
+  /** Creates the directory and its missing parents. No error if it exists. `mode` as in chmod. */
+  makeDirectory(path: string, mode?: number): void
   /** Atomic replacement, as POSIX rename. */
   rename(from: string, to: string): void
   /** Removes a file. ENOENT if there is none. */

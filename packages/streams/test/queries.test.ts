@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 
 import { SimulatedStreams } from '../scenarios/simulated-streams.ts'
 import { QueryableStores, StreamsBuilder, TopologyTestDriver } from '../src/index.ts'
 import type { KafkaStreams, KeyValueStore, Position } from '../src/index.ts'
 import { topology } from './queried-topology.ts'
+import { topology as payments } from './state-guide/payments.ts'
+import { pay } from './state-guide/queries.ts'
 
 const counts = QueryableStores.keyValue<string, number>('counts')
 const headers = [{ key: 'h', value: Buffer.of(255) }]
@@ -124,4 +127,17 @@ test('a processor cannot write to a global store', () => {
     return { process() {} }
   })
   assert.throws(() => new TopologyTestDriver(builder.build()), /The global store names is read-only/)
+})
+
+test('the samples of docs/streams-state.md read their own writes', async () => {
+  const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
+  const shown = Array.from(read('../../../docs/streams-state.md').matchAll(/^```ts\n([^]*?)^```$/gm), ([, code]) => code)
+  assert.deepEqual(shown, [read('state-guide/payments.ts'), read('state-guide/queries.ts')])
+  await SimulatedStreams.run(async (cluster) => {
+    await cluster.createTopics(2, 'payments')
+    await using streams = await cluster.start(payments)
+    const totals = []
+    for (const id of ['1', '1', '2']) totals.push(await pay(cluster.producer, streams, 'ada', id))
+    assert.deepEqual(totals, [1, 1, 2])
+  })
 })

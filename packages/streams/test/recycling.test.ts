@@ -9,12 +9,18 @@ test('records that wait in a queue, or that a processor keeps, are not overwritt
   await SimulatedStreams.run(async (cluster) => {
     await cluster.createTopics(1, 'early', 'late')
     const recordOf = (index: number) => ({ value: Buffer.alloc(40_000, index), headers: [{ key: 'h', value: Buffer.of(index) }] })
-    for (let index = 0; index < 40; index++) await cluster.producer.send({ topic: index < 30 ? 'early' : 'late', timestampMs: index, ...recordOf(index) })
+    for (let index = 0; index < 40; index++)
+      await cluster.producer.send({ topic: index < 30 ? 'early' : 'late', timestampMs: index, ...recordOf(index) })
     const view: Serde<Buffer> = { serialize: (bytes) => bytes, deserialize: (bytes) => bytes }
     const kept: Pick<StreamRecord, 'value' | 'headers'>[] = []
     const builder = new StreamsBuilder()
-    builder.stream(['early', 'late'], { value: view }).process(() => ({ process: ({ value, headers }) => void kept.push({ value, headers }) }))
-    await using _streams = await cluster.start(builder.build(), { bufferedRecordsPerPartition: 1, consumer: { maxPartitionFetchBytes: 90_000 } })
+    builder
+      .stream(['early', 'late'], { value: view })
+      .process(() => ({ process: ({ value, headers }) => void kept.push({ value, headers }) }))
+    await using _streams = await cluster.start(builder.build(), {
+      bufferedRecordsPerPartition: 1,
+      consumer: { maxPartitionFetchBytes: 90_000 },
+    })
     await cluster.until('all records', () => kept.length === 40)
     for (const [index, record] of kept.entries()) assert.deepEqual(record, recordOf(index), `record ${index}`)
   })

@@ -172,7 +172,12 @@ export class StreamThread implements ThreadHandle {
   async #poll(): Promise<void> {
     const { clock } = this.#context.app.world
     for (const task of this.tasks.running) task.throttle()
-    this.#context.consumer.recycle(this.tasks.running.flatMap(({ task }) => task.input.queues).values().flatMap((queue) => queue.heldSlices()))
+    this.#context.consumer.recycle(
+      this.tasks.running
+        .flatMap(({ task }) => task.input.queues)
+        .values()
+        .flatMap((queue) => queue.heldSlices()),
+    )
     const startedAtMs = clock.monotonicMs()
     const timeoutMs = this.#hasWork ? 0 : this.#idleMs()
     this.#waiting = timeoutMs === 0 ? undefined : new AbortController()

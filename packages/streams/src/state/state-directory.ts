@@ -36,7 +36,8 @@ export class StateDirectory {
       .toString('hex')
       .replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-')
     if (!persistent) return
-    disk.makeDirectory(this.path)
+    // By default it is in the temporary directory, where other users could read it.
+    disk.makeDirectory(this.path, 0o750)
     this.#lock = disk.lock(`${this.path}/.lock`)
     if (this.#lock === undefined)
       throw new StreamsError(`Another instance uses the state directory ${this.path}: give each instance its own state.dir`)

@@ -32,7 +32,10 @@ export class FetchedRecord {
     if (!cursor.next()) return false
     this.offset = slice.baseOffset + cursor.offsetDelta
     this.timestamp = slice.logAppendTime >= 0 ? slice.logAppendTime : slice.baseTimestamp + cursor.timestampDelta
-    this.headers = cursor.headerCount === 0 ? NO_HEADERS : toolkit.headersOf(cursor).map(({ key, value }) => ({ key, value: value && Buffer.from(value) }))
+    this.headers =
+      cursor.headerCount === 0
+        ? NO_HEADERS
+        : toolkit.headersOf(cursor).map(({ key, value }) => ({ key, value: value && Buffer.from(value) }))
     return true
   }
 }

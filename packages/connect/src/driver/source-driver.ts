@@ -28,9 +28,13 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   readonly #producer: Producer
   readonly #newTopic: ReturnType<typeof topicCreationOf>
   readonly #isTolerant: boolean
+  /** A record with smaller parts is well below the limits of producer and broker. */
+  readonly #smallBytes: number
   readonly #partitionCounts = new Map<string, number>()
   readonly #enqueuing = new Sequence()
   #stored: Promise<ConnectorOffsets> | undefined
+  /** Settles when all that `#produceTogether` has sent has an outcome. */
+  #sentTogether: Promise<void> = Promise.resolve()
   #isInTransaction = false
   #commits = 0
   /** The first failure of a task that tolerates none. No later record is sent, since it would be sent again after the restart. */
@@ -47,6 +51,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
     this.#parts = parts
     this.#newTopic = config.values['topic.creation.enable'] ? topicCreationOf(properties) : undefined
     this.#isTolerant = properties['errors.tolerance']?.trim() === 'all' && !config.isExactlyOnce
+    this.#smallBytes = Math.min(Number(given['max.request.size'] ?? Infinity), 2 ** 20) / 4
     this.#producer = kafka.producer(
       config.isExactlyOnce ? { ...given, ...transactional } : matching(given, (key) => key !== 'transactional.id'),
     )
@@ -71,6 +76,10 @@ export class SourceDriver implements Driver, SourceDriverCalls {
     const failures = new Map<number, Failure>()
     const places = new Float64Array(wantsPlaces ? 2 * packed.count : 0)
     if (packed.count === 0) return { failures, places }
+    if (!wantsPlaces && !this.#isTolerant && packed.largestBytes < this.#smallBytes) {
+      await this.#produceTogether(packed)
+      return { failures, places }
+    }
     const settled = Promise.withResolvers<void>()
     let open = packed.count
     const callbackOf =
@@ -120,9 +129,32 @@ export class SourceDriver implements Driver, SourceDriverCalls {
     this.#stored?.then((store) => store[Symbol.asyncDispose]()).catch(() => undefined)
   }
 
+  /** Much faster than an outcome for each record. Rejects if any of them fails. */
+  async #produceTogether(packed: PackedRecords): Promise<void> {
+    const { sent } = await this.#enqueuing.run(async () => {
+      await this.#prepareTopics(packed)
+      if (this.#failure !== undefined) throw this.#failure
+      const unpacker = new RecordUnpacker(packed)
+      const nowMs = this.#parts.services.world.clock.nowMs()
+      const records: ProducerRecord[] = []
+      while (records.length < packed.count) records.push(producerRecordOf(unpacker.next(), nowMs))
+      const byTopic =
+        packed.topics.length === 1 ? packed.topics.map((topic) => [topic, records] as const) : Map.groupBy(records, ({ topic }) => topic)
+      const all = Promise.all(Array.from(byTopic, ([topic, ofTopic]) => this.#producer.sendBatch(topic, ofTopic)))
+      this.#sentTogether = Promise.all([this.#sentTogether, all]).then(
+        () => undefined,
+        (error: Error) => void (this.#failure ??= error),
+      )
+      return { sent: all }
+    })
+    await sent
+    this.#parts.moved(packed.topics)
+  }
+
   async #enqueue(packed: PackedRecords, callbackOf: (index: number) => DeliveryCallback): Promise<void> {
-    for (const topic of new Set(packed.topics)) if (!this.#partitionCounts.has(topic)) await this.#prepareTopic(topic)
-    this.#begin()
+    // `enqueue` could overtake a batch that waits for memory.
+    await this.#sentTogether
+    await this.#prepareTopics(packed)
     const unpacker = new RecordUnpacker(packed)
     const nowMs = this.#parts.services.world.clock.nowMs()
     for (let index = 0; index < packed.count; index++) {
@@ -139,6 +171,11 @@ export class SourceDriver implements Driver, SourceDriverCalls {
         callback(error instanceof Error ? error : new Error(String(error)), undefined)
       }
     }
+  }
+
+  async #prepareTopics({ topics }: PackedRecords): Promise<void> {
+    for (const topic of new Set(topics)) if (!this.#partitionCounts.has(topic)) await this.#prepareTopic(topic)
+    this.#begin()
   }
 
   /** An invalid name is the fault of its records, which then fail one by one. Other errors fail the task. */

@@ -31,7 +31,9 @@ export class LineBuffer {
 
   /** Undefined if no line is complete. A final CR is not, since an LF may follow. */
   next(): string | undefined {
-    const [text, start, carriageReturn] = [this.#text, this.#at, this.#nextReturn]
+    const text = this.#text
+    const start = this.#at
+    const carriageReturn = this.#nextReturn
     let end = text.indexOf('\n', start)
     let after = end + 1
     if (carriageReturn >= 0 && (end < 0 || carriageReturn < end)) {

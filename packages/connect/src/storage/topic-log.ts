@@ -11,7 +11,8 @@ import { checkCompacted, createIfMissing, partitionCount } from './topics.ts'
 import type { TopicSpec } from './topics.ts'
 
 /** A poll does not return for transaction markers alone, so this is how late a reader notices them. */
-const POLL_MS = 100
+const WAITING_POLL_MS = 50
+const IDLE_POLL_MS = 60_000
 const RETRY_MS = 1000
 /** Longer than the default timeout of a transaction, since the open transaction of a crashed worker hides later records. */
 const STALLED_MS = 90_000
@@ -43,6 +44,8 @@ export class TopicLog implements StateLog {
   #partitions: TopicPartition[] = []
   #applied = 0
   #waiting = 0
+  /** Ends the long poll of an idle reader. */
+  #wakeUp: AbortController | undefined
 
   private constructor(options: TopicLogOptions, apply: Apply) {
     const { kafka, clientProperties } = options
@@ -90,6 +93,7 @@ export class TopicLog implements StateLog {
 
   async close(): Promise<void> {
     this.#conditions.close()
+    this.#wakeUp?.abort()
     await Promise.allSettled([this.#producer.close({ timeoutMs: RETRY_MS }), this.#consumer.close({ timeoutMs: 0 }), this.#admin.close()])
   }
 
@@ -108,7 +112,9 @@ export class TopicLog implements StateLog {
 
   async #reach(ends: readonly (readonly [key: string, offset: number])[]): Promise<void> {
     const isReached = (): boolean => ends.every(([key, offset]) => (this.#positions.get(key) ?? 0) >= offset)
+    if (isReached()) return
     this.#waiting++
+    this.#wakeUp?.abort()
     try {
       for (let before = this.#applied; !(await this.#conditions.until(isReached, STALLED_MS)); before = this.#applied)
         if (before === this.#applied) throw new ConnectError(`Cannot read to the end of the topic ${this.topic}`)
@@ -119,14 +125,17 @@ export class TopicLog implements StateLog {
 
   async #read(): Promise<void> {
     while (!this.#conditions.isClosed) {
+      const wakeUp = (this.#wakeUp = this.#waiting === 0 ? new AbortController() : undefined)
       try {
-        const records = await this.#consumer.poll({ timeoutMs: POLL_MS })
+        const records = await this.#consumer.poll(
+          wakeUp ? { timeoutMs: IDLE_POLL_MS, signal: wakeUp.signal } : { timeoutMs: WAITING_POLL_MS },
+        )
         for (const record of records) this.#applyRecord(record)
-        if (records.isEmpty && this.#waiting === 0) continue
         for (const each of this.#partitions)
           this.#positions.set(partitionKey(each.topic, each.partition), await this.#consumer.position(each))
         this.#conditions.changed()
       } catch (error) {
+        if (error === wakeUp?.signal.reason) continue
         if (!this.#conditions.isClosed)
           this.#options.log.warn('Cannot read an internal topic', { topic: this.topic, reason: String(error) })
         await this.#conditions.sleep(RETRY_MS)

@@ -3,6 +3,8 @@ import type { OutgoingHeader, RecordHeader } from '@samsa/client'
 /** Records as they cross threads. Copying two arrays is many times faster than cloning objects. */
 export interface PackedRecords {
   readonly count: number
+  /** The size of the largest key, value or header. */
+  readonly largestBytes: number
   readonly topics: readonly string[]
   /**
    * For each record: the index of its topic, partition, offset, timestamp, the lengths of key and value, the number of headers, and two
@@ -41,6 +43,7 @@ const MAX_BYTES_PER_CHARACTER = 3
 export class RecordPacker {
   count = 0
   sizeBytes = 0
+  #largestBytes = 0
   #topics: string[] = []
   #numbers = new Float64Array(0)
   #numberCount = 0
@@ -71,8 +74,14 @@ export class RecordPacker {
   /** Returns the added records, and starts the next batch. */
   take(): PackedRecords {
     const bytes = new Uint8Array(this.#bytes.subarray(0, this.sizeBytes))
-    const packed = { count: this.count, topics: this.#topics, numbers: this.#numbers.slice(0, this.#numberCount), bytes }
-    this.count = this.sizeBytes = this.#numberCount = 0
+    const packed = {
+      count: this.count,
+      largestBytes: this.#largestBytes,
+      topics: this.#topics,
+      numbers: this.#numbers.slice(0, this.#numberCount),
+      bytes,
+    }
+    this.count = this.sizeBytes = this.#largestBytes = this.#numberCount = 0
     this.#topics = []
     return packed
   }
@@ -89,6 +98,7 @@ export class RecordPacker {
       this.#bytes.set(data, start)
       this.sizeBytes = limit
     }
+    this.#largestBytes = Math.max(this.#largestBytes, this.sizeBytes - start)
     return this.sizeBytes - start
   }
 }

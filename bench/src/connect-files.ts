@@ -1,0 +1,112 @@
+// node bench/src/connect-files.ts [--lines N] [--rounds N] [--target samsa|kafka]: the file connectors of Apache's worker and of ours.
+// node bench/src/connect-files.ts --idle 50: the memory of our worker with idle connectors.
+import { appendFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { Kafka } from '@samsa/client'
+import { fileConnectorJars } from '../../interop/src/harness/artifacts.ts'
+import { sleep } from '../../interop/src/harness/children.ts'
+import { ConnectWorker } from '../../interop/src/harness/connect-worker.ts'
+import { eventually } from '../../interop/src/harness/eventually.ts'
+import type { Target } from '../../interop/src/harness/nodes.ts'
+import { quickBroker, SCHEMALESS } from '../../interop/src/suites/connect-worker/setup.ts'
+import { usageOf } from './process-tree.ts'
+
+const LINE_BYTES = 100
+/** Those of connect-distributed.sh. */
+const JVM_FLAGS = ['-Xms256M', '-Xmx2G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35']
+const TIMEOUT_MS = 600_000
+
+const { values } = parseArgs({
+  options: {
+    lines: { type: 'string', default: '3000000' },
+    rounds: { type: 'string', default: '3' },
+    target: { type: 'string' },
+    idle: { type: 'string' },
+  },
+})
+const lines = Number(values.lines)
+
+await using broker = await quickBroker()
+await using kafka = new Kafka({ bootstrapServers: broker.bootstrap })
+const admin = kafka.admin()
+await (values.idle === undefined ? compare() : idle(Number(values.idle)))
+
+async function startWorker(target: Target): Promise<ConnectWorker> {
+  const settings = { ...SCHEMALESS, 'group.id': target, 'offset.flush.interval.ms': '60000' }
+  return await ConnectWorker.start(target, broker.bootstrap, {
+    settings,
+    jvmFlags: JVM_FLAGS,
+    jars: target === 'kafka' ? [await fileConnectorJars()] : [],
+  })
+}
+
+/** The workers take turns, and keep running, so that the JVM is warm after the first round. */
+async function compare(): Promise<void> {
+  await using stack = new AsyncDisposableStack()
+  const workers = new Map<Target, ConnectWorker>()
+  for (const target of ['kafka', 'samsa'] as const)
+    if ((values.target ?? target) === target) workers.set(target, stack.use(await startWorker(target)))
+  const folder = workers.values().next().value?.dir ?? ''
+  const [input, output] = [join(folder, 'input'), join(folder, 'output')]
+  for (let at = 0; at < lines; at += 10_000)
+    appendFileSync(
+      input,
+      Array.from(
+        { length: Math.min(10_000, lines - at) },
+        (_, line) => `${String(at + line).padEnd(LINE_BYTES - 1, ' lorem ipsum')}\n`,
+      ).join(''),
+    )
+  const rows: object[] = []
+  for (let round = 1; round <= Number(values.rounds); round++) {
+    for (const [target, worker] of workers) {
+      const topic = `${target}-${round}`
+      await admin.createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])
+      const produced = async (): Promise<number> =>
+        (await admin.listOffsets([{ topic, partition: 0, offset: 'latest' }])).one(`${topic}-0`).offset
+      const written = async (): Promise<number> => (statSync(output, { throwIfNoEntry: false })?.size ?? 0) / LINE_BYTES
+      await worker.put(topic, { 'connector.class': 'FileStreamSource', topic, file: input })
+      rows.push({ round, target, connector: 'source', ...(await measure(worker, topic, produced)) })
+      await worker.put(`${topic}-out`, { 'connector.class': 'FileStreamSink', topics: topic, file: output })
+      rows.push({ round, target, connector: 'sink', ...(await measure(worker, `${topic}-out`, written)) })
+      rmSync(output)
+      await admin.deleteRecords([{ topic, partition: 0, beforeOffset: lines }])
+    }
+  }
+  console.table(rows)
+}
+
+/** From the first record to the last. Deletes the connector afterwards. */
+async function measure(worker: ConnectWorker, name: string, progress: () => Promise<number>): Promise<object> {
+  const endMs = performance.now() + TIMEOUT_MS
+  const reach = async (goal: number) => {
+    for (; performance.now() < endMs; await sleep(25)) {
+      const count = await progress()
+      if (count >= goal) return { count, atMs: performance.now(), ...usageOf(worker.pid) }
+    }
+    throw new Error(`${name} has not finished\n${worker.output}`)
+  }
+  const [first, middle, last] = [await reach(1), await reach(lines / 2), await reach(lines)]
+  await worker.request('DELETE', `/connectors/${name}`)
+  return {
+    'records/s': Math.round((1000 * (last.count - first.count)) / (last.atMs - first.atMs)),
+    'CPU s': Number((last.cpuSeconds - first.cpuSeconds).toFixed(2)),
+    MiB: Math.round(Math.max(middle.residentMib, last.residentMib)),
+  }
+}
+
+/** Half are sources and half sinks. Each has handled a record. */
+async function idle(count: number): Promise<void> {
+  await using worker = await startWorker('samsa')
+  const empty = usageOf(worker.pid)
+  writeFileSync(join(worker.dir, 'input'), 'one line\n')
+  for (let at = 0; at < count; at++) {
+    const source = { 'connector.class': 'FileStreamSource', topic: 'idle', file: 'input' }
+    await worker.put(`c${at}`, at % 2 === 0 ? source : { 'connector.class': 'FileStreamSink', topics: 'idle', file: 'output' })
+  }
+  for (let at = 0; at < count; at++)
+    await eventually(`c${at} runs`, async () => ((await worker.states(`c${at}`))[1]?.state === 'RUNNING' ? undefined : 'not yet'))
+  const started = usageOf(worker.pid)
+  await sleep(30_000)
+  console.table({ 'no connectors': empty, [`${count} just started`]: started, 'after 30 s': usageOf(worker.pid) })
+}

@@ -47,6 +47,15 @@ const programClassPath = async (folder: string, main: string, jar: RegExp, more:
   return `${classes}:${jars}/*`
 }
 
+/** The folder with Apache Kafka's file connectors. */
+export const fileConnectorJars = async (): Promise<string> => {
+  const dir = await fetched('connect-file/pom.xml', 'connect-file-libs', /^connect-file-/)
+  if (existsSync(join(dir, 'version.jar'))) return dir
+  await mustRun('javac', ['-d', dir, join(interopDir, 'java/connect-file/AppInfoParser.java')], { timeoutMs: 120_000 })
+  await mustRun('jar', ['cf', 'version.jar', 'org'], { cwd: dir, timeoutMs: 120_000 })
+  return dir
+}
+
 /** Kafka Streams, its tests and our program with them. */
 export const streamsClassPath = (main = 'StreamsExam'): Promise<string> => programClassPath('streams', main, /-test\.jar$/)
 

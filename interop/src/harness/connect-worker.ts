@@ -14,6 +14,8 @@ export type Properties = Readonly<Record<string, string>>
 export interface WorkerOptions {
   /** Lines of worker.properties beside the harness's own. */
   readonly settings?: Properties
+  /** A free one by default. */
+  readonly port?: number
   /** Folders with the jars of Java plugins. */
   readonly jars?: readonly string[]
   /** `CHEAP_JVM` by default. */
@@ -38,7 +40,7 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   static async start(target: Target, bootstrap: string, options: WorkerOptions = {}): Promise<ConnectWorker> {
-    const worker = new ConnectWorker(await freePort())
+    const worker = new ConnectWorker(options.port ?? (await freePort()))
     const group = options.settings?.['group.id'] ?? 'connect'
     const settings = {
       'bootstrap.servers': bootstrap,

@@ -28,6 +28,12 @@ const debezium: readonly (readonly [string, RegExp, string])[] = [
 ]
 
 const known: readonly KnownDifference[] = [
+  {
+    suite: 'connect-rest',
+    step: /^until folder/,
+    why: "a file source that cannot read fails; Apache's ignores the error and stays RUNNING",
+  },
+  { suite: 'connect-rest', step: /storage\.Converter"/, why: "Java's interfaces are unknown classes, not abstract ones" },
   ...debezium.flatMap(([suites, step, what]) =>
     suites.split(' ').map((suite) => ({ suite: `cdc-${suite}`, step, why: `Debezium ${what}` })),
   ),

@@ -19,6 +19,7 @@ import { saramaTests } from './client-tests/sarama.ts'
 import { clientTrouble } from './client-trouble.ts'
 import { clusterGuideSuites } from './cluster-guide.ts'
 import { connectorSuites } from './connectors/index.ts'
+import { connectWorkerSuites } from './connect-worker/index.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
 import { files } from './files.ts'
@@ -133,6 +134,7 @@ export const suites: readonly Suite[] = [
   transactions,
   transactionClients,
   copier,
+  ...connectWorkerSuites,
   streamsEos,
   streamsMigration,
   streamsQueries,

@@ -1,5 +1,6 @@
 // Validates the converters, transforms and predicates that a connector's configuration names.
 import { ConfigException, invalidValue } from '@samsa/config-value'
+import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
 import { setting } from '../api/settings.ts'
 import type { Properties, Setting } from '../api/settings.ts'
 import type { Installed, PluginCatalog } from '../plugins/catalog.ts'
@@ -34,11 +35,13 @@ export function checkConverters(report: ValidationReport, plugins: PluginCatalog
   for (const { key, kind } of CONVERTERS) {
     if (report.raw[key] === null) continue
     report.check({ [key]: { ...connectorSettings[key], default: worker.values[key], recommended: plugins.classNames([kind]) } })
+    if (report.properties[key] === undefined) continue
     const found = pluginAt(report, plugins, kind, key, `${key}.plugin.version`)
-    if (found === undefined || report.properties[key] === undefined) continue
+    if (found === undefined) continue
     // The worker sets converter.type itself.
     const { 'converter.type': _type, ...settings } = found.plugin.settings
-    report.check(settings, `${key}.`)
+    const entries = Object.entries(settings)
+    report.check(Object.fromEntries(inJavaOrder(entries, ([name]) => javaHashCode(name), javaBucketCount(entries.length + 1))), `${key}.`)
   }
 }
 
@@ -102,9 +105,9 @@ function pluginAt(
 }
 
 function whyUnusable(plugins: PluginCatalog, kind: keyof typeof INTERFACES, key: string, name: string): string {
-  const other = plugins.named(name)[0]?.plugin.className
+  const other = name.startsWith('java.') ? name : plugins.named(name)[0]?.plugin.className
   if (other !== undefined) return `Class class ${other} does not implement the ${INTERFACES[kind]} interface`
   const variants = plugins.classNames([kind]).filter((each) => each.startsWith(`${name}$`))
-  if (variants.length > 0) return `This class is abstract and cannot be created. Did you mean ${variants.reverse().join(', ')}?`
+  if (variants.length > 0) return `This class is abstract and cannot be created. Did you mean ${variants.join(', ')}?`
   return invalidValue(key, name, `Class ${name} could not be found.`).message
 }

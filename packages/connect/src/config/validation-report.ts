@@ -1,4 +1,4 @@
-import { ConfigException } from '@samsa/config-value'
+import { ConfigException, hasDuplicates } from '@samsa/config-value'
 import type { ParsedValue } from '@samsa/config-value'
 import { ownValue } from '@samsa/stdx'
 import { checkSetting, parseSetting } from '../api/settings.ts'
@@ -62,10 +62,14 @@ export class ValidationReport {
       const key = prefix + name
       const entry: Entry = { described, value: null, errors: [] }
       this.#entries.set(key, entry)
-      const parsed = this.attempt(key, () => parseSetting(name, described, ownValue(this.properties, key)))
-      // Kafka also runs the validator of a key that is missing or cannot be parsed, so such a key can have two errors.
-      if (parsed === undefined) this.attempt(key, () => described.valid?.check(name, NO_VALUE))
+      // Null stands for the default. Kafka also accepts it for a required key, and lets the task fail.
+      const given = ownValue(this.properties, key)
+      const parsed = this.attempt(key, () => parseSetting(name, described, given))
+      // Kafka also runs the validator of a key that is null, missing or cannot be parsed, so such a key can have two errors.
+      if (parsed === undefined || this.raw[key] === null) this.attempt(key, () => described.valid?.check(name, NO_VALUE))
       else this.attempt(key, () => checkSetting(name, described, parsed))
+      if (described.valid?.dropsDuplicates === true && hasDuplicates(given))
+        this.fail(key, `Configuration '${name}' values must not be duplicated.`)
       entry.value = parsed?.text ?? null
     }
   }

@@ -1,7 +1,9 @@
+import { invalidValue } from '@samsa/config-value'
 import type { PluginContext } from '../api/connector.ts'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { Properties, Settings } from '../api/settings.ts'
 import type { SourceConnector } from '../api/source.ts'
+import { ConnectError } from '../data/errors.ts'
 import { VersionError } from '../plugins/catalog.ts'
 import type { Installed, PluginCatalog } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
@@ -44,6 +46,8 @@ export async function validateConnector(worker: Validator, raw: RawConfig): Prom
   for (const prefix of ['producer.override.', 'consumer.override.', 'admin.override.'])
     for (const key of Object.keys(withPrefix(properties, prefix))) report.attempt(prefix + key, () => config.checkOverride(key))
 
+  checkNumericOverrides(report, plugin.kind === 'sink' ? 'consumer.override.' : 'producer.override.')
+
   if (plugin.kind === 'sink') {
     checkTopics(report)
     checkGroup(report, config.distributed?.['group.id'])
@@ -67,6 +71,14 @@ function connectorOf(report: ValidationReport, plugins: PluginCatalog): Installe
     report.check(connectorSettings)
     for (const key of ['connector.class', 'connector.plugin.version']) report.fail(key, error.message)
     return undefined
+  }
+}
+
+/** As in Kafka, this error fails the whole request. */
+function checkNumericOverrides({ properties, raw }: ValidationReport, prefix: string): void {
+  for (const [key, value] of Object.entries(withPrefix(properties, prefix))) {
+    if (/(^retries|\.(ms|bytes|size|records|memory))$/.test(key) && !/^[+-]?\d+$/.test(value.trim()))
+      throw new ConnectError(invalidValue(prefix + key, raw[prefix + key] ?? null, 'Not a number').message)
   }
 }
 

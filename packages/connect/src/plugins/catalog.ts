@@ -66,7 +66,9 @@ export class PluginCatalog {
     const versions = this.named(name).filter((each): each is Installed<Plugin & { kind: K }> => isKind(each.plugin, kinds))
     const found = versions.findLast(({ version }) => wanted.includes(version))
     if (found !== undefined || versions[0] === undefined) return found
-    const available = versions.map(({ version }) => version).join(', ')
+    const available = this.named(name)
+      .map(({ version }) => version)
+      .join(', ')
     throw new VersionError(
       `Plugin ${versions[0].plugin.className} not found that matches the version range ${wanted.text}, available versions: [${available}]`,
     )

@@ -7,6 +7,7 @@ import type { WorkId } from '../group/work.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import { isObject, parseJson } from '../storage/json.ts'
+import { isConfigFailure } from '../task/failure.ts'
 import { deleteConnector, putConnector, setTargetState } from '../worker/connector-changes.ts'
 import type { PutOptions } from '../worker/connector-changes.ts'
 import { changeOffsets, readOffsets } from '../worker/offset-changes.ts'
@@ -54,7 +55,7 @@ export const internalRoutes: Routes = {
 
 function list({ services, query }: Call): Reply {
   const { connectors } = services.stores.configs
-  if (!query.has('expand')) return json([...connectors.keys()])
+  if (!query.has('expand')) return json(inJavaOrder(connectors.keys(), javaHashCode, javaBucketCount(connectors.size, 1)))
   const expanded = [...connectors].flatMap(([name, stored]) => {
     const parts = {
       ...(query.has('expand', 'status') && { status: connectorStatus(services, name) }),
@@ -138,6 +139,7 @@ async function restartOnOwner({ services, leader, membership, supervisor, report
   await unit.restart()
   await services.changes.until(() => unit.state !== 'RESTARTING', RESTART_WAIT_MS)
   await reporter.flush()
+  if (isConfigFailure(unit.trace)) throw new RestError(500, `Failed to start: ${unit.trace?.split('\n')[0]}`)
   return NO_CONTENT
 }
 

@@ -4,6 +4,7 @@ import { commonSettingsOf, validateConnector } from '../config/validation.ts'
 import { isKind } from '../plugins/plugin.ts'
 import { KAFKA_VERSION } from '../plugins/versions.ts'
 import { configEntries } from '../storage/config-state.ts'
+import { messageOf } from '../task/failure.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
 import { diagnostics, metrics } from './diagnostics.ts'
 import { found, RestError } from './rest-error.ts'
@@ -53,7 +54,8 @@ async function validate({ services, name, body }: Call): Promise<Reply> {
   const given = config['connector.class'] ?? name
   const short = (className: string): string => className.replace(/(?<=.)Connector$/, '')
   if (!short(given).endsWith(short(name))) throw new RestError(400, `Included connector type ${given} does not match request type ${name}`)
-  return json(await validateConnector(services, config))
+  // For an unknown connector Apache Connect answers 500 here, and 400 elsewhere.
+  return json(await validateConnector(services, config).catch((error: unknown) => Promise.reject(new RestError(500, messageOf(error)))))
 }
 
 function getLevel({ services, name }: Call): Reply {

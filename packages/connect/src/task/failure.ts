@@ -22,6 +22,11 @@ export function traceOf(error: unknown, depth = 0): string {
   )
 }
 
+/** Whether a trace is that of an invalid configuration, with which Apache Connect could not have created the task. */
+export function isConfigFailure(trace: string | null | undefined): boolean {
+  return /^Config(Exception|Error):/.test(trace ?? '')
+}
+
 export function failureOf(error: unknown): Failure {
   return { message: messageOf(error), stack: traceOf(error) }
 }

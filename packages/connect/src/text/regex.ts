@@ -1,5 +1,6 @@
+import { invalidValue } from '@samsa/config-value'
+import type { Validator } from '@samsa/config-value'
 import { javaPattern, ownValue } from '@samsa/stdx'
-import { valid } from '../api/valid.ts'
 import { DataError } from '../data/errors.ts'
 
 const posixClasses: Readonly<Record<string, string>> = { Digit: '0-9', Alnum: 'a-zA-Z0-9', XDigit: '0-9a-fA-F', Punct: '!-/:-@\\[-`{-~' }
@@ -44,13 +45,28 @@ export function wholeMatch(pattern: string): RegExp {
   return new RegExp(`^(?:${source})$`, flags)
 }
 
-export const validRegex = valid.that('valid regex', (pattern) => {
-  try {
-    return void compile(pattern)
-  } catch (error) {
-    return `Invalid regex: ${error instanceof Error ? error.message : String(error)}`
-  }
-})
+export const validRegex: Validator = {
+  text: 'valid regex',
+  check(name, { text }) {
+    // Kafka's validation reports this besides the missing key.
+    if (text === null) throw invalidValue(name, text, 'Invalid regex: Cannot invoke "String.isEmpty()" because "this.pattern" is null')
+    try {
+      compile(text)
+    } catch (error) {
+      throw invalidValue(name, text, `Invalid regex: ${syntaxProblem(text, error instanceof Error ? error.message : String(error))}`)
+    }
+  },
+}
+
+/** Java's words for the most common mistakes. */
+function syntaxProblem(pattern: string, message: string): string {
+  const near = (what: string, at: number): string =>
+    `${what} near index ${at}\n${pattern}${at < pattern.length ? `\n${' '.repeat(at)}^` : ''}`
+  if (/^[*+?]/.test(pattern)) return near(`Dangling meta character '${pattern[0]}'`, 0)
+  if (/^[^()]+\)/.test(pattern) && message.endsWith("Unmatched ')'")) return near("Unmatched closing ')'", pattern.indexOf(')') - 1)
+  if (message.endsWith('Unterminated character class')) return near('Unclosed character class', pattern.length - 1)
+  return message.endsWith('Unterminated group') ? near('Unclosed group', pattern.length) : message
+}
 
 /** Java's `replaceFirst`. The result throws DataError if the replacement names a group that does not exist. */
 export function firstReplacer(pattern: string, replacement: string): (text: string) => string {

@@ -64,6 +64,10 @@ function parseSpec(entries: readonly string[]): Target | Map<string, Target> {
 function targetOf(name: string): Target {
   const target = targets.find((each) => each === name.toLowerCase())
   if (target !== undefined) return target
+  if (!/^(bytes|array|map|struct)$/i.test(name)) {
+    const cause = `java.lang.IllegalArgumentException: No enum constant org.apache.kafka.connect.data.Schema.Type.${name.toUpperCase()}`
+    throw new ConfigException(`Invalid value ${cause} for configuration Invalid type found in casting spec: ${name}`)
+  }
   throw new ConfigException(`Cast transformation does not support casting to ${name.toUpperCase()}; supported types are [${TARGET_NAMES}]`)
 }
 

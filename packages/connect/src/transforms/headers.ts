@@ -1,4 +1,4 @@
-import { ConfigException, invalidValue } from '@samsa/config-value'
+import { ConfigException, invalidValue, nonNullString } from '@samsa/config-value'
 import type { Validator } from '@samsa/config-value'
 import { setting } from '../api/settings.ts'
 import { defineTransform } from '../api/transform.ts'
@@ -12,8 +12,8 @@ import { copyOf, identityOf, keyAndValue, nullSettings, PACKAGE, requireMap, req
 export const insertHeader = defineTransform({
   className: `${PACKAGE}.InsertHeader`,
   settings: {
-    header: setting.string({ doc: 'The key of the new header.', importance: 'HIGH' }),
-    'value.literal': setting.string({ doc: 'Its value. The type is inferred from the text.', importance: 'HIGH' }),
+    header: setting.string({ doc: 'The key of the new header.', importance: 'HIGH', valid: nonNullString }),
+    'value.literal': setting.string({ doc: 'Its value. The type is inferred from the text.', importance: 'HIGH', valid: nonNullString }),
   },
   create(config) {
     const header = { key: config.header, ...parseLiteral(config['value.literal']) }
@@ -36,7 +36,7 @@ export const dropHeaders = defineTransform({
 const nonEmptyList: Validator = {
   text: 'non-empty list',
   check(name, { text }) {
-    if (text === '') throw invalidValue(name, '[]', 'Empty list')
+    if (!text) throw invalidValue(name, text === null ? null : '[]', 'Empty list')
   },
 }
 

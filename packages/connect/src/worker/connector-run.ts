@@ -6,6 +6,7 @@ import type { SourceConnectorContext } from '../api/source.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../data/errors.ts'
+import { topicCreationOf } from '../driver/topic-creation.ts'
 import type { Connector } from '../plugins/plugin.ts'
 import { isTextMap } from '../storage/json.ts'
 import type { ConnectorOffsets } from '../storage/offset-state.ts'
@@ -37,6 +38,8 @@ export class ConnectorRun implements Run {
     const properties = services.config.resolve({ ...this.#raw, name })
     const offsets = (): Promise<ConnectorOffsets> => (this.#offsets ??= services.stores.offsetsOf(name, properties))
     this.#plugin = services.plugins.connectorOf(properties).plugin
+    // Invalid rules fail the connector, before it has tasks.
+    if (this.#plugin.kind === 'source' && services.config.values['topic.creation.enable']) topicCreationOf(properties)
     this.#context = {
       ...services.contextOf(properties, this.#stopping.signal),
       raiseError: events.failed,

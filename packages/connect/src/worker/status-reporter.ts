@@ -4,7 +4,7 @@ import type { WorkId } from '../group/work.ts'
 import type { Entry } from '../storage/state-log.ts'
 import { statusEntries } from '../storage/status-state.ts'
 import type { State } from '../storage/status-state.ts'
-import { messageOf } from '../task/failure.ts'
+import { isConfigFailure, messageOf } from '../task/failure.ts'
 import type { Services } from './services.ts'
 
 const RETRY_MS = 1000
@@ -32,7 +32,7 @@ export class StatusReporter {
     const last = statuses.statuses.get(id)
     // Another worker has taken over while this one was out of the group.
     if (state === 'UNASSIGNED' && last !== undefined && last.workerId !== this.workerId && last.generation > generation) return
-    const version = this.#services.connectorOf(stored.config)?.version ?? null
+    const version = isConfigFailure(trace) ? null : (this.#services.connectorOf(stored.config)?.version ?? null)
     void this.#write(statusEntries.status(id, { state, trace, generation, version, workerId: this.workerId }))
   }
 

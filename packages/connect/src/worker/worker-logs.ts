@@ -60,11 +60,11 @@ export class WorkerLogs {
     return new Map(sorted.map(([name, level]) => [name, { level, last_modified: this.#modifiedAtMs.get(name) ?? null }]))
   }
 
-  /** Sets a logger and all below it. Returns the names of those that have changed. */
+  /** Sets all loggers whose names start with `namespace`, as Log4j does. Returns the names of those that have changed. */
   setLevel(namespace: string, level: LogLevel): string[] {
     const isRoot = namespace.toLowerCase() === 'root'
     if (!isRoot) this.#logging.logger(namespace)
-    const below = [...this.levels()].filter(([name]) => isRoot || `${name}.`.startsWith(`${namespace}.`))
+    const below = [...this.levels()].filter(([name]) => isRoot || name.startsWith(namespace))
     const changed = below.filter(([, before]) => before.level !== level).map(([name]) => name)
     for (const [name] of below) this.#logging.setLevel(name, level)
     for (const name of changed) this.#modifiedAtMs.set(name, this.#clock.nowMs())

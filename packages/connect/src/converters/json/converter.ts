@@ -38,7 +38,7 @@ const settings = {
   }),
   'decimal.format': setting.choice(['BASE64', 'NUMERIC'], {
     default: 'BASE64',
-    valid: valid.oneOfIgnoringCase('BASE64', 'NUMERIC'),
+    valid: valid.oneOfIgnoringCase('NUMERIC', 'BASE64'),
     recommended: [],
     doc: 'How decimals are written. Both forms are read.',
     ...serialization,

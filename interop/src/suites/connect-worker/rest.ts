@@ -1,0 +1,86 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileConnectorJars, kcat, repositoryDir } from '../../harness/artifacts.ts'
+import { run, sleep } from '../../harness/children.ts'
+import { ConnectWorker } from '../../harness/connect-worker.ts'
+import { eventually } from '../../harness/eventually.ts'
+import type { Suite } from '../../harness/suite.ts'
+import { quickBroker, SCHEMALESS } from './setup.ts'
+
+const judge = process.env['CONNECT_JUDGE'] ?? join(repositoryDir, '../shared/judges/connect')
+/** The recorded answers contain it. */
+const JUDGE_PORT = 8083
+/** Apache's worker applies a change after it has answered. */
+const SETTLE_MS = 2000
+/** Their values are wording, or differ between two runs. */
+const MASKED = ['documentation', 'trace', 'worker_id', 'last_modified', 'url']
+
+export const restJudge: Suite = {
+  name: 'connect-rest-judge',
+  title: "recorded REST answers and records of Apache Kafka's Connect",
+  ownNode: true,
+  async run({ target, log }) {
+    if (target !== 'samsa' || !existsSync(judge)) return log.note('skipped: it needs Samsa and the folder CONNECT_JUDGE')
+    await kcat()
+    await using broker = await quickBroker()
+    await using worker = await ConnectWorker.start(target, broker.bootstrap, { settings: SCHEMALESS, port: JUDGE_PORT })
+    const { code, stdout, stderr } = await run('python3', [join(judge, 'play.py'), worker.url, '--bootstrap', broker.bootstrap], {
+      timeoutMs: 1_200_000,
+    })
+    log.check('play.py', code === 0, stdout + stderr)
+    log.note(stdout.trim().split('\n').slice(-2).join('; '))
+  },
+}
+
+export const rest: Suite = {
+  name: 'connect-rest',
+  title: "the same requests to Apache's Connect worker and to ours, and the keys of every built-in plugin",
+  ownNode: true,
+  async run({ target, log }) {
+    await using broker = await quickBroker()
+    await using worker = await ConnectWorker.start(target, broker.bootstrap, { settings: SCHEMALESS, jars: [await fileConnectorJars()] })
+    writeFileSync(join(worker.dir, 'in'), 'one\ntwo\n')
+    const listed: { class: string; type: string }[] = JSON.parse(await worker.request('GET', '/connector-plugins?connectorsOnly=false'))
+    const plugins = listed.filter((each) => /^org\.apache\.kafka\.connect\.(?!mirror)/.test(each.class))
+    await log.step('plugins', () => plugins.map((each) => `${each.type} ${each.class}`).join('\n'))
+    const lines = readFileSync(join(import.meta.dirname, 'rest-requests.txt'), 'utf8').split('\n')
+    for (const { class: name, type } of plugins.filter((each) => !each.class.endsWith('$Key'))) {
+      const chain = { transformation: 'transforms', predicate: 'predicates' }[type]
+      lines.push(`GET /connector-plugins/${name}/config`)
+      if (chain !== undefined) lines.push(`validate {SINK,"name":"n","${chain}":"a","${chain}.a.type":"${name}"}`)
+    }
+    for (const line of lines) if (/^\w/.test(line)) await log.step(line, () => play(worker, line))
+  },
+}
+
+async function play(worker: ConnectWorker, line: string): Promise<string> {
+  const expanded = line
+    .replace(/^validate/, `PUT /connector-plugins/FileStream${line.includes('SINK') ? 'Sink' : 'Source'}/config/validate`)
+    .replace('SOURCE', '"connector.class":"FileStreamSource","topic":"lines","file":"DIR/in"')
+    .replace('SINK', '"connector.class":"FileStreamSink","topics":"lines","file":"DIR/out"')
+    .replaceAll(/\bT\./g, 'org.apache.kafka.connect.transforms.')
+    .replaceAll('DIR', worker.dir)
+  const [method = '', path = '', ...words] = expanded.split(' ')
+  const body = words.join(' ')
+  if (method === 'until') {
+    const states = async (): Promise<string> => (await worker.states(path)).map(({ state }) => state).join()
+    await sleep(SETTLE_MS)
+    await eventually(line, async () => ((await states()) === body ? undefined : await states()), 10_000)
+    return await play(worker, `GET /connectors/${path}/status`)
+  }
+  const response = await fetch(worker.url + path, { method, headers: { 'content-type': 'application/json' }, body: body || null })
+  const text = (await response.text()).replaceAll(worker.dir, 'DIR')
+  const location = response.headers.get('location')?.replace(worker.url, '') ?? ''
+  return `${response.status} ${location}\n${/^[[{]/.test(text) && response.ok ? JSON.stringify(JSON.parse(text), comparable, 1) : ''}`
+}
+
+/** Sorts the keys of objects, and keeps only the errors of a validation. */
+function comparable(key: string, value: unknown): unknown {
+  if (MASKED.includes(key)) return '…'
+  if (key === 'configs' && Array.isArray(value))
+    return value
+      .flatMap(({ value: { name, errors } }) => errors.map((text: string) => `${name}: ${text}`))
+      .sort((a, b) => a.split(':')[0].localeCompare(b.split(':')[0]))
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => a.localeCompare(b)))
+}

@@ -106,6 +106,23 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   'connect-s3': [
     { line: 'exactly one object', faults: [{ file: 'partition-writer.ts', code: 'this.#journal.from(offset)', broken: 'undefined' }] },
   ],
+  connect: [
+    {
+      line: 'A source offset is only stored',
+      faults: [{ file: 'task/source-runner.ts', code: 'at === records.length ?', broken: 'true ?' }],
+    },
+    { line: 'A sink offset is only committed', faults: [{ file: 'task/task-host.ts', code: 'this.#state.hasFailed = true', broken: '' }] },
+    {
+      line: 'Work is only assigned',
+      faults: [
+        { file: 'group/assignor.ts', code: '(free.delete(id) ? kept', broken: '(free.has(id) ? kept' },
+        { file: 'worker/supervised.ts', code: 'await run?.stop()', broken: 'void run?.stop()' },
+      ],
+    },
+    { line: 'are fenced before', faults: [{ file: 'worker/leader.ts', code: 'taskCount > 0 &&', broken: 'false &&' }] },
+    { line: 'as a complete set', faults: [{ file: 'storage/config-state.ts', code: 'written.length === count', broken: 'true' }] },
+    { line: 'The values of variables', faults: [{ file: 'worker/connector-run.ts', code: ', ...variables', broken: '' }] },
+  ],
   ports: [
     { line: 'No callback runs inside', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },
     { line: '`Disk` is synchronous', heldBy: 'node-runtime: disk.test.ts; sim: memory-disk.test.ts' },

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { test } from 'node:test'
+import { testConnect } from '@samsa/connect'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { startKafka } from '@samsa/testing'
+import { program } from '../program.ts'
+
+test('samsa connect deploys, explains a failure, and moves offsets', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-connect-'))
+  await using kafka = await startKafka({ topics: ['lines'] })
+  await using connect = await testConnect(kafka)
+  const write = (name: string, text: string): void => writeFileSync(join(folder.path, name), text.replace('DIR', folder.path))
+  const samsa = async (line: string): Promise<string> => {
+    let output = ''
+    const err = (text: Uint8Array | string): void => void (output += String(text))
+    const streams = { stdin: Readable.from([]), out: async (text: Uint8Array | string) => err(text), err, interactive: false }
+    const terminal = { ...streams, clock: createNodeWorld().clock, interrupted: new AbortController().signal }
+    const args = ['connect', ...line.split(' ').map((word) => word.replace('DIR', folder.path)), '--url', connect.worker.url]
+    await program(terminal, (code) => err(`exit ${code}`)).parseAsync(args, { from: 'user' })
+    return output
+  }
+
+  write('input', 'a\nb\n')
+  write(
+    'in.properties',
+    'name=in\nconnector.class=FileStreamSource\ntopic=lines\nfile=DIR/input\ndb.password=sesame\nurl=db://ann:sesame@host',
+  )
+  write('out.json', '{ "name": "out", "config": { "connector.class": "FileStreamSink" } }')
+  const planned = await samsa('plan DIR')
+  assert.match(planned, /^\+ create in\n[^]*! invalid out\n +topics: Must configure[^]*exit 1$/)
+  assert.doesNotMatch(planned, /sesame/)
+  await assert.rejects(samsa('apply DIR'), /Nothing was changed/)
+  assert.equal(connect.worker.config('in'), undefined)
+
+  write('out.json', '{ "name": "out", "connector.class": "FileStreamSink", "topics": "lines", "file": "DIR/missing/out" }')
+  assert.match(await samsa('apply DIR'), /in +0 +RUNNING[^]*out, task 0:\n +Error: ENOENT.*\n +The task stays failed.*\nexit 1$/)
+  assert.match(await samsa('logs out --task 0'), /ERROR .* The task has failed/)
+  assert.match(await samsa('apply DIR/in.properties --prune'), /^- delete out\nDeleted connector out/)
+
+  await connect.until(async () => (await connect.offsets('in')).length > 0)
+  write('offsets', (await samsa('offsets in')).replace('"position":4', '"position":2'))
+  assert.match(await samsa('offsets in --set DIR/offsets'), /altered successfully/)
+  assert.deepEqual(
+    (await kafka.records('lines', { atLeast: 3 })).map(({ value }) => value),
+    ['"a"', '"b"', '"b"'],
+  )
+})

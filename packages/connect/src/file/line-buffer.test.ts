@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { LineBuffer } from './line-buffer.ts'
+
+test('lines and their positions do not depend on the chunks', () => {
+  fc.assert(
+    fc.property(
+      fc.string({ unit: fc.constantFrom('a', 'ü', '😀', '\r', '\n'), size: 'medium' }),
+      fc.integer({ min: 1, max: 9 }),
+      (text, size) => {
+        const bytes = Buffer.from(text)
+        const lines = new LineBuffer(0)
+        const found: unknown[] = []
+        while (lines.end < bytes.length) {
+          lines.push(bytes.subarray(lines.end, lines.end + size))
+          for (let line = lines.next(); line !== undefined; line = lines.next()) found.push([line, lines.position])
+        }
+        const complete = text.matchAll(/(.*)(?:\r\n|\n|\r(?!$))/gy)
+        assert.deepEqual(
+          found,
+          Array.from(complete, ({ 0: whole, 1: line, index }) => [line, Buffer.byteLength(text.slice(0, index) + whole)]),
+        )
+      },
+    ),
+  )
+})

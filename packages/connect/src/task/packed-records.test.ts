@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { RecordPacker, RecordUnpacker } from './packed-records.ts'
+
+const data = fc.option(fc.oneof(fc.string(), fc.string({ unit: 'binary' }), fc.uint8Array()))
+const record = fc.record({
+  topic: fc.constantFrom('a', 'b'),
+  partition: fc.nat(),
+  offset: fc.maxSafeNat(),
+  timestamp: fc.maxSafeNat(),
+  key: data,
+  value: data,
+  headers: fc.array(fc.record({ key: fc.string(), value: data }), { maxLength: 2 }),
+})
+const bytesOf = (given: string | Uint8Array | null): Buffer | null => (given === null ? null : Buffer.from(given))
+
+test('records arrive unchanged, also when the packer is used again', () => {
+  const packer = new RecordPacker()
+  fc.assert(
+    fc.property(fc.array(record), (records) => {
+      for (const each of records) packer.add(each, each.timestamp, each.offset)
+      const unpacker = new RecordUnpacker(structuredClone(packer.take()))
+      for (const each of records) {
+        const headers = each.headers.map(({ key, value }) => ({ key, value: bytesOf(value) }))
+        assert.deepEqual(unpacker.next(), { ...each, key: bytesOf(each.key), value: bytesOf(each.value), headers })
+      }
+    }),
+  )
+})

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Kafka } from '@samsa/client'
+import { startKafka } from '@samsa/testing'
+import { testConnect } from '../src/index.ts'
+import type { Plugin, Properties } from '../src/index.ts'
+import { counter, numbered, sourceOf } from './plugins.ts'
+
+test('distributed workers', async (t) => {
+  await using kafka = await startKafka({ topics: ['numbers', 'chosen', 'not-compacted'] })
+  const common = { 'exactly.once.source.support': 'enabled', 'scheduled.rebalance.max.delay.ms': '0', 'value.converter': 'StringConverter' }
+  const start = (plugin: Plugin, more: Properties = {}) =>
+    testConnect(kafka, { mode: 'distributed', plugins: [plugin], properties: { ...common, ...more } })
+  const committed = async (topic: string, atLeast: number) =>
+    (await kafka.records(topic, { atLeast, isolation: 'read_committed' })).map(({ value }) => value)
+
+  await t.test('share tasks, forward requests, fence old tasks and take over', async () => {
+    const config = { 'connector.class': 'Counter', topic: 'numbers', lanes: 'a,b', 'tasks.max': 2, last: 1, 'offsets.storage.topic': 'own' }
+    await using leader = await start(counter)
+    await using follower = await start(counter)
+    await follower.run('c', config)
+    assert.equal(new Set(follower.worker.status('c')?.tasks.map((task) => task.worker_id)).size, 2)
+    for (const task of [0, 1]) assert.equal((await leader.request('POST', `/connectors/c/tasks/${task}/restart`)).status, 204)
+    const headers = { 'x-connect-authorization': 'AAAA', 'x-connect-request-signature-algorithm': 'HmacSHA256' }
+    assert.equal((await fetch(`${leader.worker.url}/connectors/c/fence`, { method: 'PUT', headers })).status, 403)
+    await committed('numbers', 2)
+    await follower.stop('c')
+
+    await using client = new Kafka({ bootstrapServers: kafka.bootstrapServers })
+    const zombie = client.producer({ transactionalId: 'connect-c-1' })
+    await zombie.initTransactions()
+    await leader.worker.stop()
+    await follower.until(() => follower.worker.isLeader)
+    await follower.run('c', { ...config, 'tasks.max': 1, last: 2 })
+    await assert.rejects(zombie.transaction(() => zombie.send({ topic: 'numbers', value: 'zombie' })))
+    assert.deepEqual((await committed('numbers', 4)).map(String).sort(), ['a:1', 'a:2', 'b:1', 'b:2'])
+    await follower.stop('c')
+    await follower.request('DELETE', '/connectors/c/offsets')
+    assert.deepEqual(await follower.offsets('c'), [])
+    await follower.delete('c')
+  })
+
+  await t.test('a connector ends its own transactions', async () => {
+    const source = sourceOf(({ transaction }) => {
+      const records = [1, 2, 3, 4].map((at) => numbered('chosen', at))
+      transaction?.commit(records[0])
+      transaction?.abort(records[1])
+      transaction?.commit(records[2])
+      return { poll: () => records.splice(0) }
+    })
+    await using connect = await start(source, { 'connect.protocol': 'eager' })
+    await connect.run('chosen', { 'connector.class': 'Source', 'transaction.boundary': 'connector' })
+    await kafka.records('chosen', { atLeast: 4 })
+    await connect.stop('chosen')
+    assert.deepEqual(await committed('chosen', 2), ['a:1', 'a:3'])
+    assert.deepEqual(await connect.offsets('chosen'), [{ partition: { lane: 'a' }, offset: { at: 3 } }])
+  })
+
+  await t.test('a topic that could lose offsets is refused', async () => {
+    await assert.rejects(start(counter, { 'offset.storage.topic': 'not-compacted' }), /has cleanup.policy=delete/)
+  })
+})

@@ -25,6 +25,7 @@ const PACKAGES = [
   { name: '@samsa/serde', archive: 'samsa-serde', symbol: 'TypedKafka', node: 22 },
   { name: '@samsa/streams', archive: 'samsa-streams', symbol: 'StreamsBuilder', node: 22 },
   { name: '@samsa/testing', archive: 'samsa-testing', symbol: 'startKafka', node: 22 },
+  { name: '@samsa/connect', archive: 'samsa-connect-0', symbol: 'sourceConnector', node: 24 },
   { name: 'samsa', archive: 'samsa-0', symbol: 'run', node: 24 },
 ] as const
 const OTHER_NODES = ['20.20.2', '22.15.0', '22.24.0', '26.15.0']
@@ -111,6 +112,8 @@ function checkTogether(nodes: readonly string[]): void {
       if (output !== 'table lamp chair, errors are shared\n') throw new Error(`${program} prints ${output}`)
     }
   }
+  cpSync(`${root}scripts/pack/connect-program.ts`, join(project, 'connect.mts'))
+  run(project, process.execPath, 'connect.mts')
 }
 
 function checkRunners(): void {

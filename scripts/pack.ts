@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util'
 import { root } from './command.ts'
 import { bundle } from './pack/bundle.ts'
 import { bundleDeclarations, declare } from './pack/declarations.ts'
-import { manifestOf, publishedManifest } from './pack/manifest.ts'
+import { isConnectPlugin, manifestOf, publishedManifest } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
 
 const LIBRARY_NODE = '22.15'
@@ -50,6 +50,17 @@ const PUBLICATIONS: readonly Publication[] = [
     keywords: ['kafka', 'testing', 'broker', 'embedded', 'mock'],
   },
   {
+    folder: 'connect',
+    description: 'Kafka Connect in TypeScript: the API for connectors, the worker and a test kit',
+    guide: 'docs/connect.md',
+    node: PLATFORM_NODE,
+    keywords: ['kafka', 'kafka-connect', 'connector', 'etl'],
+  },
+  ...globSync('*/package.json', { cwd: join(root, 'packages') })
+    .map(dirname)
+    .filter(isConnectPlugin)
+    .map(pluginPublication),
+  {
     folder: 'samsa',
     description: "Apache Kafka's platform in TypeScript: a node, its tools, no JVM",
     guide: 'README.md',
@@ -71,6 +82,17 @@ for (const publication of PUBLICATIONS) {
   if (positionals.length === 0 || positionals.includes(publication.folder)) console.log(relative(process.cwd(), await pack(publication)))
 }
 rmSync(declared, { recursive: true })
+
+function pluginPublication(folder: string): Publication {
+  const { description = "A plugin for Samsa's Kafka Connect", keywords = [] } = manifestOf(folder)
+  return {
+    folder,
+    description,
+    keywords: ['kafka', 'kafka-connect', ...keywords],
+    guide: `packages/${folder}/README.md`,
+    node: PLATFORM_NODE,
+  }
+}
 
 /** Lays the package out and makes its tarball; returns the tarball's path. */
 async function pack(publication: Publication): Promise<string> {

@@ -4,7 +4,8 @@ import { rolldown } from 'rolldown'
 import type { InputOptions, OutputOptions, Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
-import { WorkerModules } from './worker-modules.ts'
+import { CONNECT, isConnectPlugin } from './manifest.ts'
+import { connectModules, WorkerModules } from './worker-modules.ts'
 
 /** Node's modules and the manifest's dependencies are not bundled. The bundler's helpers for newer syntax, such as `using`, are. */
 const isForeign = (id: string): boolean => !/^[./\0]|^jobs:|^library:|^@samsa\/|^@oxc-project\/runtime\//.test(id)
@@ -25,13 +26,15 @@ const sharedClasses: Plugin = {
 export async function bundle(folder: string, target: string, banner: string): Promise<string> {
   const source = `${root}packages/${folder}/src`
   const entries = ['index', 'main'].filter((name) => existsSync(`${source}/${name}.ts`))
-  const isLibrary = !entries.includes('main')
+  const isLibrary = !entries.includes('main') && !isConnectPlugin(folder)
+  const external = (id: string): boolean => isForeign(id) || (id === CONNECT && isConnectPlugin(folder))
   const workerModules = new WorkerModules()
-  const plugins = [workerModules.plugin, sharedClasses]
+  const plugins = [connectModules, workerModules.plugin, sharedClasses]
   const input = Object.fromEntries(entries.map((name) => [name, `${isLibrary ? LIBRARY : ''}${source}/${name}.ts`]))
   const intro: OutputOptions['intro'] = (chunk) => (entries.includes(chunk.name) ? banner : '')
-  let code = await write({ input, plugins }, { dir: target, chunkFileNames: '[name].js', intro })
-  for (const [file, entry] of workerModules.entries()) code += await write({ input: entry, plugins }, { file: `${target}/${file}` })
+  let code = await write({ input, plugins, external }, { dir: target, chunkFileNames: '[name].js', intro })
+  for (const [file, entry] of workerModules.entries())
+    code += await write({ input: entry, plugins, external }, { file: `${target}/${file}` })
   workerModules.writeJobFiles(target)
   return code
 }
@@ -40,7 +43,6 @@ async function write(input: InputOptions, output: OutputOptions): Promise<string
   const build = await rolldown({
     ...input,
     platform: 'node',
-    external: isForeign,
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },
     onLog(level, log) {

@@ -7,6 +7,7 @@ import type { Plugin } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 
 import { root } from '../command.ts'
+import { CONNECT, isConnectPlugin } from './manifest.ts'
 
 const NOT_PUBLISHED = ['test', 'bench', 'sim'].map((kind) => `${root}packages/**/*.${kind}.ts`)
 
@@ -44,7 +45,7 @@ export async function bundleDeclarations(declared: string, folder: string, targe
   }
   const build = await rolldown({
     input: { index: join(declared, folder, 'src/index.d.ts') },
-    external: /^node:/,
+    external: [/^node:/, ...(isConnectPlugin(folder) ? [CONNECT] : [])],
     checks: { pluginTimings: false },
     plugins: [ownPackages, dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false, generator: 'oxc' })],
   })

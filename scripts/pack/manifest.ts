@@ -6,6 +6,8 @@ export interface Manifest {
   readonly name: string
   readonly version: string
   readonly license: string
+  readonly description?: string
+  readonly keywords?: readonly string[]
   readonly bin?: Readonly<Record<string, string>>
   readonly dependencies?: Readonly<Record<string, string>>
   readonly optionalDependencies?: Readonly<Record<string, string>>
@@ -38,11 +40,21 @@ export function manifestOf(folder: string): Manifest {
   return manifest
 }
 
+/** A plugin does not bundle this package. It gets the copy of the worker that loads it. */
+export const CONNECT = '@samsa/connect'
+
+export function isConnectPlugin(folder: string): boolean {
+  return manifestOf(folder).keywords?.includes('samsa-connect-plugin') ?? false
+}
+
 /** The manifest of a bundled package. It depends on the third-party packages whose names occur in its `code`. */
 export function publishedManifest(publication: Publication, code: string, bin: Readonly<Record<string, string>>): object {
   const { name, version, license } = manifestOf(publication.folder)
-  const used = Object.entries(foreignDependencies()).filter(([dependency]) => code.includes(`"${dependency}"`))
+  const used = Object.entries(foreignDependencies()).filter(
+    ([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`),
+  )
   const peers = used.filter(([dependency]) => dependency in PEERS).map(([dependency]) => [dependency, PEERS[dependency]])
+  if (isConnectPlugin(publication.folder)) peers.push([CONNECT, `^${version}`])
   const others = used.filter(([dependency]) => !(dependency in PEERS)).map(([dependency, wanted]) => [dependency, `^${wanted}`])
   const isOptional = ([dependency = '']: readonly (string | undefined)[]): boolean => ACCELERATORS.has(dependency)
   const hasCommands = Object.keys(bin).length > 0

@@ -11,6 +11,7 @@ const PACKAGES = [
   { folder: 'client', page: 'client-api.md', guide: '../client.md' },
   { folder: 'serde', page: 'serde-api.md', guide: '../schemas.md' },
   { folder: 'streams', page: 'streams-api.md', guide: '../streams.md' },
+  { folder: 'connect', page: 'connect-api.md', guide: '../connect.md' },
   { folder: 'testing', page: 'testing-api.md', guide: '../testing.md' },
   { folder: 'kafkajs', page: 'kafkajs-api.md', guide: '../kafkajs.md' },
 ]

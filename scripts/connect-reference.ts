@@ -1,0 +1,60 @@
+// node scripts/connect-reference.ts [--check]: writes docs/reference/connect.md from the settings of the worker and of all plugins.
+import { readFileSync, writeFileSync } from 'node:fs'
+
+import type { Settings } from '../packages/connect/src/api/settings.ts'
+import { connectorSettings, sinkSettings, sourceSettings, supervisionSettings } from '../packages/connect/src/config/connector-settings.ts'
+import { describeKey } from '../packages/connect/src/config/validation-report.ts'
+import { distributedSettings, standaloneSettings, workerSettings } from '../packages/connect/src/config/worker-settings.ts'
+import { PluginCatalog } from '../packages/connect/src/plugins/catalog.ts'
+import { loadBuiltIn, loadLocation, ownLocations } from '../packages/connect/src/plugins/discovery.ts'
+import { root } from './command.ts'
+
+const PATH = 'docs/reference/connect.md'
+
+function section(title: string, settings: Settings, remark?: string): string {
+  const rows = Object.entries(settings).map(([name, described]) => {
+    const { type, required, default_value: initial } = describeKey(name, described)
+    const allowed = described.choices?.join(', ') ?? described.valid?.text ?? ''
+    const cells = [`\`${name}\``, type.toLowerCase(), required ? 'required' : initial ? `\`${initial}\`` : '', allowed, described.doc]
+    return `| ${cells.map((cell) => cell.replaceAll('|', '\\|').replaceAll('\n', '\\n')).join(' | ')} |`
+  })
+  const table = rows.length > 0 && ['| key | type | default | allowed | meaning |', '|---|---|---|---|---|', ...rows].join('\n')
+  return [`## ${title}`, remark, table].filter(Boolean).join('\n\n')
+}
+
+function withoutCommon(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !(name in connectorSettings)))
+}
+
+const catalog = new PluginCatalog()
+catalog.add((await Promise.all([loadBuiltIn(), ...ownLocations().map(loadLocation)])).flat())
+const families = Map.groupBy(catalog.all, ({ plugin }) => plugin.className.replace(/\$(Key|Value)$/, ''))
+const plugins = Array.from(families, ([family, members]) => {
+  const names = new Set(members.flatMap(({ plugin }) => [plugin.className, ...(plugin.aliases ?? [])].map((name) => `\`${name}\``)))
+  const folder = /\/packages\/([^/]+)\//.exec(members[0]?.module ?? '')?.[1]
+  const origin = folder === undefined ? 'Built in' : `In \`@samsa/${folder}\``
+  return section(family.replace(/.*\./, ''), members[0]?.plugin.settings ?? {}, `${origin}: ${[...names].join(', ')}.`)
+})
+
+const text = `${[
+  '# The keys of Connect',
+  '`node scripts/connect-reference.ts` writes this page. The guide is [connect.md](../connect.md).',
+  section(
+    'Workers',
+    workerSettings,
+    'A worker also takes the [connection keys of clients](client-config.md), and passes `producer.*`, `consumer.*` and `admin.*` to those of its connectors.',
+  ),
+  section('Standalone workers', standaloneSettings),
+  section('Distributed workers', distributedSettings),
+  section('Isolation and restarts', supervisionSettings, "Samsa's own keys, for a worker or for one connector."),
+  section('All connectors', connectorSettings),
+  section('All sources', withoutCommon(sourceSettings)),
+  section('All sinks', withoutCommon(sinkSettings)),
+  ...plugins,
+].join('\n\n')}\n`
+
+if (!process.argv.includes('--check')) writeFileSync(root + PATH, text)
+else if (readFileSync(root + PATH, 'utf8') !== text) {
+  console.error(`${PATH} is not what the sources say: run node scripts/connect-reference.ts`)
+  process.exitCode = 1
+}

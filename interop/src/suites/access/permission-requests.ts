@@ -131,7 +131,7 @@ export const variants: Readonly<Record<string, readonly Values[]>> = {
   ReadShareGroupStateSummary: [{ groupId: 'state' }],
   StreamsGroupHeartbeat: [{ ...streamsMember, groupId: 'yes-active' }],
   StreamsGroupDescribe: [{ resources: ['yes-streams', 'no-streams', 'yes-absent'], includeAuthorizedOperations: true }],
-  AlterShareGroupOffsets: [{ groupId: 'yes-reset' }],
+  AlterShareGroupOffsets: [{ groupId: 'yes-reset', resources: ['yes-absent', 'no-absent'] }],
   DeleteShareGroupOffsets: [{ groupId: 'yes-reset', resources: ['yes-absent', 'no-absent'] }],
   ControllerRegistration: [{ listeners: [], features: [] }],
   UnregisterController: [{ controllerId: 78 }],

@@ -51,6 +51,7 @@ async function prepare(client: PermissionClient, port: number): Promise<void> {
     const { assignment } = await admin.request(apis[76], 1, { groupId: 'yes-share', memberId: 'm', subscribedTopicNames: ['yes'] })
     return assignment?.topicPartitions.length === 1 ? undefined : 'it has none'
   })
+  await succeed('AlterShareGroupOffsets', 0, { resources, groupId: 'yes-reset' })
   await succeed('StreamsGroupHeartbeat', 0, { ...streamsMember, groupId: 'yes-streams' })
   for (const name of resources) {
     await succeed('OffsetCommit', 8, { resources, groupId: name })

@@ -74,7 +74,7 @@ async function writeRelease(dir: string): Promise<void> {
 /** Each test has its own process, because a failure often ends the runner. */
 async function runTest(testsDir: string, name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
   const options = { cwd: testsDir, env: { ...env, TESTS: name }, timeoutMs: 1_800_000 }
-  const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', '-V', kafkaVersion(), ...flags], options)
+  const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', ...flags], options)
   writeFileSync(join(env['KAFKA_PATH'] ?? '', `${name}.out`), stderr + stdout)
   const hasPassed = new RegExp(`\\| ${name}\\w* *\\| +PASSED`).test(stripVTControlCharacters(stdout))
   return {
@@ -120,6 +120,7 @@ async function runScenario(
     RDKAFKA_TEST_CONF: join(dir, 'test.conf'),
     KAFKA_PATH: dir,
     BROKERS: cluster.bootstrap,
+    TEST_KAFKA_VERSION: kafkaVersion(),
     TEST_SCENARIO: scenario,
     TEST_CONSUMER_GROUP_PROTOCOL: protocol === 'share' ? 'consumer' : protocol,
     // The runner then allows for a slow machine.
@@ -132,7 +133,7 @@ async function runScenario(
     for (let name = waiting.pop(); name !== undefined; name = waiting.pop())
       results.push(await runTest(testsDirOf(sourcesOf(protocol)), name, flags, env))
   }
-  await Promise.all(Array.from({ length: PARALLEL_TESTS }, work))
+  await Promise.all(Array.from({ length: protocol === 'share' ? names.length : PARALLEL_TESTS }, work))
   await cluster.inSync()
   return results
 }
@@ -143,6 +144,8 @@ export const librdkafkaTests: readonly Suite[] = ['classic', 'consumer', 'share'
   ownNode: true,
   async run(context) {
     await build(sourcesOf(protocol))
-    await judge(context, (target, only) => runTests(target, only ?? testNumbers(protocol), protocol, context.nightly ? [] : ['-Q']))
+    // The quick mode skips nearly all parts of the share tests.
+    const flags = context.nightly || protocol === 'share' ? [] : ['-Q']
+    await judge(context, (target, only) => runTests(target, only ?? testNumbers(protocol), protocol, flags))
   },
 }))

@@ -19,6 +19,7 @@ export const alterShareGroupOffsets = apiHandler<BrokerParts, typeof AlterShareG
     )
     const refused = denied.map(({ topicName, partitions }) => ({
       topicName,
+      topicId: parts.metadata.topic(topicName)?.id,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...withMessage(code.TOPIC_AUTHORIZATION_FAILED) })),
     }))
     const error = parts.groups.ask(groupId, (shard, nowMs) =>

@@ -13,6 +13,15 @@ import { sleep } from '../task/waiting.ts'
 const ENTRY = new URL(import.meta.resolve('../task/connect-task.ts'))
 const NODE_FLAGS = ['--disable-warning=ExperimentalWarning']
 const YOUNG_GENERATION_MB = 48
+/** V8 has these flags only for the whole process. Without them a busy task spends a third of its time in full collections. */
+const HEAP_FLAGS = [
+  // The launcher's value for the broker would override the limit of a thread. Heaps that exist do not change.
+  '--max-semi-space-size=0',
+  // Records survive a collection while their batch is open. V8 would conclude that they live long.
+  '--no-allocation-site-pretenuring',
+  // A task's heap is small, so the buffers of a few batches would reach its usual limit.
+  '--heap-growing-percent=300',
+]
 const MEMORY_CHECK_MS = 100
 
 /** Where the plugins of one task run. */
@@ -44,8 +53,7 @@ function inThisThread(world: World): Isolate {
 }
 
 function inThread(heapMb: number, ended: (reason: string) => void): Isolate {
-  // The launcher sets this flag for the broker, and it would override the limit below. It does not change heaps that exist.
-  setFlagsFromString('--max-semi-space-size=0')
+  for (const flag of HEAP_FLAGS) setFlagsFromString(flag)
   const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
   const thread = new Worker(ENTRY, { resourceLimits, execArgv: NODE_FLAGS })
   const link: LinkToTask = new Link((message) => thread.postMessage(message, transfersOf(message)))

@@ -61,7 +61,7 @@ function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): 
     case 'bytes':
       return (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell)))
     case 'boolean':
-      return (cell) => (cell instanceof Uint8Array ? cell[0] !== 0 : !/^(0|f|false)$/i.test(String(cell)))
+      return (cell) => cell === 't' || (cell !== 'f' && (cell instanceof Uint8Array ? cell[0] !== 0 : !/^(0|false)$/i.test(String(cell))))
     case 'int64':
       return integerOf
     case 'decimal':

@@ -9,9 +9,11 @@ import type { SourceConfig } from './settings.ts'
 
 export interface Scan {
   readonly sql: string
-  /** How many columns follow those of the table. They hold the position of a row. */
-  readonly positionColumns: number
-  readonly positionOf: (row: Row) => Position | undefined
+  /** How many cells of a row belong to its record. A computed timestamp can follow them. */
+  readonly width: number
+  /** The indexes of the cells by which the rows are ordered. */
+  readonly order: readonly number[]
+  readonly positionOf: (row: Row, order: readonly number[]) => Position | undefined
 }
 
 interface Relation {
@@ -28,19 +30,20 @@ export async function scanAfter(database: Database, config: SourceConfig, relati
   const query = `${config.query.replace(/;\s*$/, '')}\n`
   const from = `${relation.table === undefined ? `(${query})` : tableText(relation.table, database.quote)} AS source`
   if (mode === 'bulk')
-    return { sql: relation.table === undefined ? query : `SELECT * FROM ${from}`, positionColumns: 0, positionOf: () => undefined }
+    return { sql: relation.table === undefined ? query : `SELECT * FROM ${from}`, width: Infinity, order: [], positionOf: () => undefined }
 
   let all: readonly ResultColumn[] = []
   for await (const page of database.pages(`SELECT * FROM ${from} LIMIT 0`, 1)) all = page.columns
   const { ids, times } = columnsOfMode(config, relation, all)
   const qualified = ({ name }: ResultColumn): string => `source.${database.quote(name)}`
-  const select = (order: readonly string[], condition: string) => ({
-    sql: `SELECT source.*, ${order.join(', ')} FROM ${from} WHERE ${condition} ORDER BY ${order.join(', ')}`,
-    positionColumns: order.length,
-  })
+  const select = (order: readonly string[], condition: string) => {
+    const cells = [...new Set([...all.map(qualified), ...order])]
+    const sql = `SELECT ${cells.join(', ')} FROM ${from} WHERE ${condition} ORDER BY ${order.join(', ')}`
+    return { sql, width: all.length, order: order.map((each) => cells.indexOf(each)) }
+  }
   const id = ids.map(qualified).join()
   const laterId = `${id} > ${position.incrementing ?? config['incrementing.initial']}`
-  if (mode === 'incrementing') return { ...select([id], laterId), positionOf: (row) => ({ incrementing: integerOf(row.at(-1)!) }) }
+  if (mode === 'incrementing') return { ...select([id], laterId), positionOf: (row, at) => ({ incrementing: integerOf(row[at[0]!]!) }) }
 
   const zone = times.some(({ kind }) => kind === 'instant') ? UTC : timeZoneOf(config['db.timezone'])
   const literal = (ms: number, micros = 0): string => database.timestamp(singleQuoted(timestampText(zone.toLocal(ms), micros)))
@@ -54,10 +57,10 @@ export async function scanAfter(database: Database, config: SourceConfig, relati
   const beforeEnd = `${time} < ${literal(Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000)}`
   const timeOf = (text: string) => ({ timestamp: zone.fromLocal(parseTimestamp(text)), timestamp_nanos: nanosOf(text) })
   if (mode === 'timestamp')
-    return { ...select([time], `${time} > ${start} AND ${beforeEnd}`), positionOf: (row) => timeOf(String(row.at(-1))) }
+    return { ...select([time], `${time} > ${start} AND ${beforeEnd}`), positionOf: (row, at) => timeOf(String(row[at[0]!])) }
   return {
     ...select([time, id], `${time} >= ${start} AND (${time} > ${start} OR ${laterId}) AND ${id} IS NOT NULL AND ${beforeEnd}`),
-    positionOf: (row) => ({ incrementing: integerOf(row.at(-1)!), ...timeOf(String(row.at(-2))) }),
+    positionOf: (row, at) => ({ incrementing: integerOf(row[at[1]!]!), ...timeOf(String(row[at[0]!])) }),
   }
 }
 

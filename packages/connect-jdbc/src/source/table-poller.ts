@@ -38,11 +38,7 @@ export class TablePoller {
     /** The last row of a page waits, because its offset can depend on the row after it. */
     let held: readonly Row[] = []
     for await (const page of database.pages(scan.sql, this.#config['batch.max.rows'])) {
-      reader ??= this.#readerOf(
-        page.columns
-          .slice(0, page.columns.length - scan.positionColumns)
-          .map((column) => ({ ...column, optional: !required.has(column.name) })),
-      )
+      reader ??= this.#readerOf(page.columns.slice(0, scan.width).map((column) => ({ ...column, optional: !required.has(column.name) })))
       const rows = held.concat(page.rows)
       held = rows.slice(-1)
       if (rows.length > 1) yield this.#recordsOf(rows, rows.length - 1, scan, reader)
@@ -63,14 +59,14 @@ export class TablePoller {
     const records: SourceRecord[] = []
     for (let index = 0; index < count; index++) {
       const row = rows[index]!
-      if (!endsAlike(row, rows[index + 1], scan.positionColumns)) this.#position = scan.positionOf(row)
+      if (!sameAt(scan.order, row, rows[index + 1])) this.#position = scan.positionOf(row, scan.order)
       records.push({ topic, sourcePartition, sourceOffset: this.#position, valueSchema: schema, value: read(row) })
     }
     return records
   }
 }
 
-function endsAlike(row: Row, next: Row | undefined, cells: number): boolean {
-  for (let index = row.length - cells; index < row.length; index++) if (row[index] !== next?.[index]) return false
+function sameAt(indexes: readonly number[], row: Row, next: Row | undefined): boolean {
+  for (const index of indexes) if (row[index] !== next?.[index]) return false
   return true
 }

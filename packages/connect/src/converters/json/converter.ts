@@ -71,16 +71,9 @@ export const jsonConverter = universalConverter('json.JsonConverter', settings, 
 })
 
 function envelopeWriter(options: JsonOptions): HeaderConverter['write'] {
-  const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${schemaToJson(schema, options)},"payload":`))
-  return (schema, value) => {
-    const rest = `${toJsonText(schema, value, options)}}`
-    if (schema === null) return `{"schema":null,"payload":${rest}`
-    const prefix = prefixOf(schema)
-    const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(rest))
-    bytes.set(prefix)
-    bytes.write(rest, prefix.length)
-    return bytes
-  }
+  // The way through a Buffer makes one flat string of the many pieces, which is then quick to copy.
+  const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${schemaToJson(schema, options)},"payload":`).toString())
+  return (schema, value) => `${schema === null ? '{"schema":null,"payload":' : prefixOf(schema)}${toJsonText(schema, value, options)}}`
 }
 
 /** Like Jackson, it ignores text after the first value, unless that text continues a number or a word. */

@@ -103,6 +103,11 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     { line: 'A topic is never copied', faults: [{ file: 'flow.ts', code: '!isCycle && ', broken: '' }] },
   ],
+  'connect-jdbc': [
+    { line: 'its changes in order', faults: [{ file: 'sink/apply.ts', code: "kind === 'delete' || (", broken: '(' }] },
+    { line: 'an unwritten record', faults: [{ file: 'sink/task.ts', code: 'before(unwritten, each)', broken: 'each' }] },
+    { line: 'only rows that were returned', faults: [{ file: 'source/table-poller.ts', code: 'rows[index + 1]', broken: 'undefined' }] },
+  ],
   'connect-s3': [
     { line: 'exactly one object', faults: [{ file: 'partition-writer.ts', code: 'this.#journal.from(offset)', broken: 'undefined' }] },
   ],

@@ -43,6 +43,7 @@ import { javaTopics } from './java-topics.ts'
 import { connectData } from './connect-data/answers.ts'
 import { connectRegistry } from './connect-data/registry.ts'
 import { jdbcDebezium } from './jdbc/debezium.ts'
+import { jdbcGuide } from './jdbc/guide.ts'
 import { jdbcServers } from './jdbc/servers.ts'
 import { kafkaJs } from './kafkajs.ts'
 import { kafkaJsPrograms } from './kafkajs-programs.ts'
@@ -164,6 +165,7 @@ export const suites: readonly Suite[] = [
   connectRegistry,
   ...jdbcServers,
   jdbcDebezium,
+  jdbcGuide,
   registryJudge,
   registryKills,
   avroCompatibility,

@@ -10,12 +10,10 @@ import { ConnectWorker } from '../../interop/src/harness/connect-worker.ts'
 import { eventually } from '../../interop/src/harness/eventually.ts'
 import type { Target } from '../../interop/src/harness/nodes.ts'
 import { quickBroker, SCHEMALESS } from '../../interop/src/suites/connect-worker/setup.ts'
+import { JVM_FLAGS, measure } from './connect-run.ts'
 import { usageOf } from './process-tree.ts'
 
 const LINE_BYTES = 100
-/** Those of connect-distributed.sh. */
-const JVM_FLAGS = ['-Xms256M', '-Xmx2G', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35']
-const TIMEOUT_MS = 600_000
 
 const { values } = parseArgs({
   options: {
@@ -66,33 +64,14 @@ async function compare(): Promise<void> {
         (await admin.listOffsets([{ topic, partition: 0, offset: 'latest' }])).one(`${topic}-0`).offset
       const written = async (): Promise<number> => (statSync(output, { throwIfNoEntry: false })?.size ?? 0) / LINE_BYTES
       await worker.put(topic, { 'connector.class': 'FileStreamSource', topic, file: input })
-      rows.push({ round, target, connector: 'source', ...(await measure(worker, topic, produced)) })
+      rows.push({ round, target, connector: 'source', ...(await measure(worker, topic, lines, produced)) })
       await worker.put(`${topic}-out`, { 'connector.class': 'FileStreamSink', topics: topic, file: output })
-      rows.push({ round, target, connector: 'sink', ...(await measure(worker, `${topic}-out`, written)) })
+      rows.push({ round, target, connector: 'sink', ...(await measure(worker, `${topic}-out`, lines, written)) })
       rmSync(output)
       await admin.deleteRecords([{ topic, partition: 0, beforeOffset: lines }])
     }
   }
   console.table(rows)
-}
-
-/** From the first record to the last. Deletes the connector afterwards. */
-async function measure(worker: ConnectWorker, name: string, progress: () => Promise<number>): Promise<object> {
-  const endMs = performance.now() + TIMEOUT_MS
-  const reach = async (goal: number) => {
-    for (; performance.now() < endMs; await sleep(25)) {
-      const count = await progress()
-      if (count >= goal) return { count, atMs: performance.now(), ...usageOf(worker.pid) }
-    }
-    throw new Error(`${name} has not finished\n${worker.output}`)
-  }
-  const [first, middle, last] = [await reach(1), await reach(lines / 2), await reach(lines)]
-  await worker.request('DELETE', `/connectors/${name}`)
-  return {
-    'records/s': Math.round((1000 * (last.count - first.count)) / (last.atMs - first.atMs)),
-    'CPU s': Number((last.cpuSeconds - first.cpuSeconds).toFixed(2)),
-    MiB: Math.round(Math.max(middle.residentMib, last.residentMib)),
-  }
 }
 
 /** Half are sources and half sinks. Each has handled a record. */

@@ -117,6 +117,14 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'task/source-runner.ts', code: 'at === records.length ?', broken: 'true ?' }],
     },
     { line: 'A sink offset is only committed', faults: [{ file: 'task/task-host.ts', code: 'this.#state.hasFailed = true', broken: '' }] },
+    { line: 'whose dead letter', faults: [{ file: 'pipeline/dead-letters.ts', code: 'await Promise.all(pending)', broken: '' }] },
+    {
+      line: 'A record is not skipped',
+      faults: [
+        { file: 'pipeline/error-policy.ts', code: 'error instanceof OutageError', broken: 'false' },
+        { file: 'pipeline/error-policy.ts', code: 'this.#setup.signal.throwIfAborted()', broken: 'void 0' },
+      ],
+    },
     {
       line: 'Work is only assigned',
       faults: [

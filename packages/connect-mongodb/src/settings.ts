@@ -1,5 +1,5 @@
 import { setting, valid } from '@samsa/connect'
-import type { ConfigOf } from '@samsa/connect'
+import type { ConfigOf, Properties } from '@samsa/connect'
 
 /** A class without its Java package. */
 export const simpleName = (className: string): string => className.slice(className.lastIndexOf('.') + 1)
@@ -81,6 +81,15 @@ export const sinkSettings = {
 
 export type SourceConfig = ConfigOf<typeof sourceSettings>
 export type SinkConfig = ConfigOf<typeof sinkSettings>
+
+/** Keys of the Java connector that decide what is written, or where. Ignoring them would misplace data. */
+const UNSUPPORTED =
+  /^(topic\.(namespace\.map|mapper|override\.)|namespace\.mapper|timeseries\.|copy\.existing|startup\.mode\.copy\.existing\.(pipeline|namespace))/
+
+export function unsupportedKeys(properties: Properties): Record<string, string> {
+  const keys = Object.keys(properties).filter((key) => UNSUPPORTED.test(key) && properties[key] !== '' && properties[key] !== 'false')
+  return Object.fromEntries(keys.map((key) => [key, `${key} is not supported: use startup.mode, pipeline or transforms`]))
+}
 
 const uriProblems = (config: SourceConfig | SinkConfig): Record<string, string> =>
   /^mongodb(\+srv)?:\/\/./.test(config['connection.uri'])

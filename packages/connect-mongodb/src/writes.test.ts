@@ -4,7 +4,7 @@ import { DataError, parseSettings } from '@samsa/connect'
 import type { Properties, Value } from '@samsa/connect'
 import { BSON, Decimal128, Double, Int32, Long, ObjectId } from 'mongodb'
 import { documentOf, jsonOf } from './bson.ts'
-import { sinkProblems, sinkSettings } from './settings.ts'
+import { sinkProblems, sinkSettings, unsupportedKeys } from './settings.ts'
 import { writesOf } from './writes.ts'
 
 const configOf = (more: Properties) => parseSettings(sinkSettings, { 'connection.uri': 'mongodb://host', database: 'd', ...more })
@@ -74,4 +74,9 @@ test('an update event truncates arrays before it sets fields', () => {
 test('what is not a document is an error of its record', () => {
   for (const value of ['text', '[1]', 5, Buffer.of(1), { a: { $oid: 'short' } }, { a: 1, $price: 2 }])
     assert.throws(() => writes({}, value), DataError)
+})
+
+test('keys that would move data elsewhere are refused', () => {
+  const problems = unsupportedKeys({ 'topic.override.t.collection': 'c', 'topic.prefix': 'p', 'copy.existing': 'false' })
+  assert.deepEqual(Object.keys(problems), ['topic.override.t.collection'])
 })

@@ -36,6 +36,8 @@ export const settings = {
   'filename.offset.zero.pad.width': setting.int({ default: 10, doc: 'The digits of the offset in a name.', valid: valid.between(0, 20) }),
   'format.class': setting.string({ default: 'json', doc: 'The format of values.', importance: 'HIGH', valid: formats }),
   'store.kafka.keys': setting.boolean({ default: false, doc: 'Writes the keys to a second object, in the same order.' }),
+  'store.kafka.headers': setting.choice(['false'], { default: 'false', doc: 'Headers cannot be stored.', importance: 'LOW' }),
+  's3.sse.customer.key': setting.password({ default: null, doc: "Encryption with a customer's key is not supported.", importance: 'LOW' }),
   'keys.format.class': setting.string({ default: 'avro', doc: 'The format of keys.', valid: formats }),
   's3.compression.type': setting.choice(['none', 'gzip'], { default: 'none', doc: 'The compression of JSON and byte arrays.' }),
   'json.decimal.format': setting.choice(['BASE64', 'NUMERIC'], { default: 'BASE64', doc: 'How JSON holds decimals.' }),
@@ -97,5 +99,6 @@ export function problemsOf(config: S3Config): Record<string, string> {
     problems['behavior.on.null.values'] = 'Only the JSON format can write tombstones'
   if (!config['aws.access.key.id'] !== !config['aws.secret.access.key'])
     problems['aws.secret.access.key'] = 'Set both aws.access.key.id and aws.secret.access.key, or neither'
+  if (config['s3.sse.customer.key']) problems['s3.sse.customer.key'] = "A customer's key is not supported: use s3.ssea.name"
   return problems
 }

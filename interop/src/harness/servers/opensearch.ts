@@ -1,4 +1,4 @@
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { CHEAP_JVM, freePort } from '../nodes.ts'
 import { condaPackage, Server } from './server.ts'
 
@@ -21,6 +21,7 @@ export class OpenSearchServer extends Server {
     const prefix = await condaPackage('opensearch', '2.19.1')
     const [home, config] = [`${prefix}/libexec/opensearch`, `${this.dir}/config`]
     cpSync(`${home}/config`, config, { recursive: true })
+    for (const folder of ['plugins', 'extensions']) mkdirSync(`${home}/${folder}`, { recursive: true })
     const settings = {
       'discovery.type': 'single-node',
       'network.host': '127.0.0.1',
@@ -33,6 +34,7 @@ export class OpenSearchServer extends Server {
     writeFileSync(`${config}/opensearch.yml`, JSON.stringify(settings))
     const paths = [`-Dopensearch.path.home=${home}`, `-Dopensearch.path.conf=${config}`, `-Djava.io.tmpdir=${this.dir}`]
     return {
+      ...(process.getuid?.() === 0 && { uid: 65_534, gid: 65_534 }),
       program: 'java',
       args: [
         ...CHEAP_JVM,

@@ -1,6 +1,6 @@
 // A third-party server from conda-forge, on loopback, with its data in a temporary folder.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { cacheDir } from '../artifacts.ts'
@@ -12,7 +12,16 @@ export async function condaPackage(name: string, version: string): Promise<strin
   const prefix = join(cacheDir, `conda-${name}-${version}`)
   if (!existsSync(join(prefix, 'bin')))
     await mustRun('micromamba', ['create', '-q', '-y', '-p', prefix, '-c', 'conda-forge', `${name}=${version}`], { timeoutMs: 900_000 })
-  return prefix
+  return realpathSync(prefix)
+}
+
+interface Command {
+  readonly program: string
+  readonly args: readonly string[]
+  readonly env?: NodeJS.ProcessEnv
+  /** The user and the group of a server that refuses to run as root. */
+  readonly uid?: number
+  readonly gid?: number
 }
 
 export abstract class Server implements AsyncDisposable {
@@ -24,19 +33,21 @@ export abstract class Server implements AsyncDisposable {
     this.port = port
   }
 
-  protected abstract command(): Promise<{ readonly program: string; readonly args: readonly string[]; readonly env?: NodeJS.ProcessEnv }>
+  protected abstract command(): Promise<Command>
 
   /** Throws until the server is ready. */
   protected abstract probe(): Promise<void>
 
   async start(): Promise<this> {
-    const { program, args, env } = await this.command()
-    const child = (this.#child = start(program, args, { cwd: this.dir, env: { ...process.env, ...env } }))
+    const { program, args, env, uid, gid } = await this.command()
+    if (uid !== undefined) await mustRun('chown', ['-R', `${uid}:${gid}`, this.dir])
+    const child = (this.#child = start(program, args, { cwd: this.dir, uid, gid, env: { ...process.env, ...env } }))
     let output = ''
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-3000)))
     await eventually(`${program} is ready`, async () => void (child.exitCode ?? (await this.probe())), 400_000)
-    if (child.exitCode !== null) throw new Error(`${program} ended at start\n${output}`)
-    return this
+    if (child.exitCode === null) return this
+    await this.remove()
+    throw new Error(`${program} ended at start\n${output}`)
   }
 
   /** kill -9. */

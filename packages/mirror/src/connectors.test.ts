@@ -62,6 +62,13 @@ test('the connectors copy records, partitions, configurations and offsets', asyn
   await a.produce('t', { value: 'd', partition: 1 })
   assert.equal(await values(b, 'A.t', 5), 'abcd')
   assert.match(JSON.stringify(connect.logs), /t-0 no longer has offset 4/)
+
+  await connect.stop('source')
+  await a.deleteTopic('t')
+  await a.createTopic('t')
+  await a.produce('t', Array.from('1234567'))
+  await connect.resume('source')
+  assert.equal(await values(b, 'A.t', 12), 'abc1234567d')
 })
 
 test('MirrorMaker copies both ways, and no copy comes back', async () => {

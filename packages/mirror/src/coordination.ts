@@ -2,7 +2,7 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { ConnectError } from '@samsa/connect'
-import type { ConnectorContext, PluginContext, RunningConnector, SourceOffset } from '@samsa/connect'
+import type { ConnectorContext, PluginContext, Properties, RunningConnector, SourceOffset } from '@samsa/connect'
 import { Flow } from './flow.ts'
 import { partitionCounts } from './reading.ts'
 
@@ -49,6 +49,7 @@ export class Assignment {
   readonly #key: string
   readonly #isKnown = Promise.withResolvers<void>()
   #names: readonly string[] = []
+  #propertiesOf: ((names: readonly string[]) => Properties) | undefined
 
   constructor(context: ConnectorContext, key: string) {
     this.#context = context
@@ -62,21 +63,22 @@ export class Assignment {
       .map((name) => name.replaceAll(/%2[5C]/g, decodeURIComponent))
   }
 
-  update(names: readonly string[]): void {
-    const before = this.#names
+  /** The worker restarts the tasks if their names, or the further properties for these names, have changed. */
+  update(names: readonly string[], propertiesOf?: (names: readonly string[]) => Properties): void {
+    this.#propertiesOf = propertiesOf
     this.#names = names.map((name) => name.replaceAll(/[%,]/g, encodeURIComponent)).toSorted()
     this.#isKnown.resolve()
-    if (before.join() !== this.#names.join()) this.#context.requestTaskReconfiguration()
+    this.#context.requestTaskReconfiguration()
   }
 
   readonly taskConfigs: RunningConnector['taskConfigs'] = async (maxTasks) => {
     // Until the source has been read, an empty list would stop the tasks that are running.
     await this.#isKnown.promise
     const names = this.#names
-    return Array.from({ length: Math.min(maxTasks, names.length) }, (_, task) => ({
-      [this.#key]: names.filter((_name, index) => index % maxTasks === task).join(),
-      'task.index': String(task),
-    }))
+    return Array.from({ length: Math.min(maxTasks, names.length) }, (_, task) => {
+      const own = names.filter((_name, index) => index % maxTasks === task)
+      return { [this.#key]: own.join(), 'task.index': String(task), ...this.#propertiesOf?.(own) }
+    })
   }
 }
 

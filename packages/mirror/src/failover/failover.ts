@@ -65,7 +65,9 @@ export class Failover implements AsyncDisposable {
           )
     const obstacles: string[] = []
     if (moves.length === 0)
-      obstacles.push(outage === undefined ? `${group} has no committed offsets in ${from}` : `${to} has no checkpoints of ${group}`)
+      obstacles.push(
+        outage === undefined ? `${group} has no committed offsets in ${from}` : `${from} is down, and ${to} has no checkpoints of ${group}`,
+      )
     if (outage === undefined && (await hasMembers(origin, group))) obstacles.push(`${group} has members in ${from}: stop them`)
     if (await hasMembers(destination, group)) obstacles.push(`${group} has members in ${to}: stop them`)
     const partitions = moves

@@ -2,7 +2,7 @@ import { sourceConnector } from '@samsa/connect'
 import { Assignment, checkOffsets, createInternalTopic, flowOf, intervalMsOf, repeat, withoutTasks } from '../coordination.ts'
 import { JAVA_PACKAGE, sourceSettings } from '../settings.ts'
 import { RemoteTopics } from './remote-topics.ts'
-import { MirrorSourceTask } from './task.ts'
+import { MirrorSourceTask, topicIdProperties } from './task.ts'
 
 const ASSIGNMENT_KEY = 'task.assigned.partitions'
 
@@ -25,7 +25,7 @@ export const mirrorSource = sourceConnector({
           flow.offsetSyncs.topic,
           config['offset-syncs.topic.replication.factor'],
         )
-      await topics.refresh((partitions) => assignment.update(partitions))
+      await topics.refresh((partitions, topicIds) => assignment.update(partitions, (own) => topicIdProperties(own, topicIds)))
     })
     const [configsMs, aclsMs] = [intervalMsOf(config, 'sync.topic.configs'), intervalMsOf(config, 'sync.topic.acls')]
     if (configsMs !== undefined) void repeat(context, 'copy topic configurations', configsMs, () => topics.syncConfigs())

@@ -3,6 +3,7 @@ import type { AclBinding, Admin, AlterConfigOp, ConfigEntry, Outcomes } from '@s
 import { ConnectError } from '@samsa/connect'
 import type { ConfigOf } from '@samsa/connect'
 import type { Logger } from '@samsa/ports'
+import { ZERO_UUID } from '@samsa/protocol'
 import type { Flow } from '../flow.ts'
 import { partitionCounts } from '../reading.ts'
 import { nameFilter } from '../settings.ts'
@@ -30,7 +31,7 @@ export class RemoteTopics {
   }
 
   /** Creates missing topics and partitions, and passes the source partitions that have a copy to `assign`. Then throws if any is missing. */
-  async refresh(assign: (partitions: string[]) => void): Promise<void> {
+  async refresh(assign: (partitions: string[], topicIds: ReadonlyMap<string, string>) => void): Promise<void> {
     const topics = await this.#list()
     const wanted = await partitionCounts(
       this.#source,
@@ -59,7 +60,8 @@ export class RemoteTopics {
       }
       for (let partition = 0; partition < Math.min(count, total); partition++) partitions.push(partitionKey(topic, partition))
     }
-    assign(partitions)
+    // Brokers before Kafka 2.8 have no topic ids.
+    assign(partitions, new Map(topics.flatMap(({ topic, topicId }) => (topicId === ZERO_UUID ? [] : [[topic, topicId]]))))
     throwIfAny(failures)
   }
 
@@ -89,12 +91,12 @@ export class RemoteTopics {
     if (error !== undefined) throw error
   }
 
-  async #list(): Promise<{ topic: string; remote: string; exists: boolean }[]> {
+  async #list(): Promise<{ topic: string; topicId: string; remote: string; exists: boolean }[]> {
     const [inSource, inTarget] = await Promise.all([this.#source.listTopics(), this.#target.listTopics()])
     const existing = new Set(inTarget.map(({ name }) => name))
-    return inSource.flatMap(({ name: topic }) => {
+    return inSource.flatMap(({ name: topic, topicId }) => {
       const remote = this.#flow.remoteTopic(topic)
-      return this.#flow.copies(topic) ? [{ topic, remote, exists: existing.has(remote) }] : []
+      return this.#flow.copies(topic) ? [{ topic, topicId, remote, exists: existing.has(remote) }] : []
     })
   }
 

@@ -1,7 +1,16 @@
 import { KafkaClientError, LogTruncationError, OffsetOutOfRangeError, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { Consumer, ConsumerRecords } from '@samsa/client'
 import { Schema } from '@samsa/connect'
-import type { ConfigOf, SourceOffset, SourcePosition, SourceRecord, SourceTask, SourceTaskContext, WrittenRecord } from '@samsa/connect'
+import type {
+  ConfigOf,
+  Properties,
+  SourceOffset,
+  SourcePosition,
+  SourceRecord,
+  SourceTask,
+  SourceTaskContext,
+  WrittenRecord,
+} from '@samsa/connect'
 import { flowOf } from '../coordination.ts'
 import type { Flow } from '../flow.ts'
 import type { sourceSettings } from '../settings.ts'
@@ -10,7 +19,16 @@ import type { Progress } from './sync-writer.ts'
 
 const BYTES = Schema.bytes({ optional: true })
 
+const topicIdKey = (topic: string): string => `task.topic.id.${topic}`
+
+/** The ids are part of a task's configuration, so that it restarts when one of its topics is created again. */
+export function topicIdProperties(partitions: readonly string[], topicIds: ReadonlyMap<string, string>): Properties {
+  return Object.fromEntries(partitions.map(parsePartitionKey).map(({ topic }) => [topicIdKey(topic), topicIds.get(topic) ?? '']))
+}
+
 interface CopiedPartition extends Progress {
+  /** Empty if it is unknown. */
+  readonly topicId: string
   readonly sourcePartition: SourcePosition
   readonly remoteTopic: string
   records: number
@@ -52,8 +70,7 @@ export class MirrorSourceTask implements SourceTask {
     if (this.#resetsToStart) this.#consumer.seekToBeginning()
     for (const { partition, offset } of stored) {
       const copied = partition?.['cluster'] === flow.source ? this.#byKey.get(`${partition['topic']}-${partition['partition']}`) : undefined
-      const last = Number(offset?.['offset'] ?? -1)
-      if (copied !== undefined && last >= 0) this.#consumer.seek(copied, last + 1)
+      if (copied !== undefined && offset !== null) this.#continueAfter(copied, offset)
     }
   }
 
@@ -87,6 +104,14 @@ export class MirrorSourceTask implements SourceTask {
     await this.#flow.close()
   }
 
+  #continueAfter(copied: CopiedPartition, { offset = -1, topic_id: storedId }: SourcePosition): void {
+    const { topic, partition, topicId } = copied
+    if (storedId && topicId && storedId !== topicId) {
+      this.#context.log.warn('A topic was created again, and is copied from its first record', { topic, partition })
+      this.#consumer.seekToBeginning([copied])
+    } else if (Number(offset) >= 0) this.#consumer.seek(copied, Number(offset) + 1)
+  }
+
   #add(key: string): void {
     const { topic, partition } = parsePartitionKey(key)
     const { source, target } = this.#flow
@@ -98,6 +123,7 @@ export class MirrorSourceTask implements SourceTask {
       partition,
       sourcePartition,
       remoteTopic,
+      topicId: this.#context.properties[topicIdKey(topic)] ?? '',
       upstream: -1,
       downstream: -1,
       synced: -1,
@@ -127,7 +153,7 @@ export class MirrorSourceTask implements SourceTask {
         copied.ageMs = nowMs - timestamp
         copies.push({
           sourcePartition: copied.sourcePartition,
-          sourceOffset: { offset },
+          sourceOffset: { offset, topic_id: copied.topicId },
           topic: copied.remoteTopic,
           partition: copied.partition,
           timestamp: timestamp < 0 ? undefined : timestamp,

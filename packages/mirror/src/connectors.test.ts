@@ -60,6 +60,7 @@ test('the connectors copy records, partitions, configurations and offsets', asyn
   await connect.resume('source')
   await adminA.createPartitions({ t: { total: 2 } })
   await a.produce('t', { value: 'd', partition: 1 })
+  await connect.until(async () => (await adminB.describeTopics(['A.t'])).one('A.t').partitions.length === 2)
   assert.equal(await values(b, 'A.t', 5), 'abcd')
   assert.match(JSON.stringify(connect.logs), /t-0 no longer has offset 4/)
 

@@ -39,7 +39,7 @@ public class StreamsBench {
         switch (row) {
             case "map" -> counted(builder, "restore-s-changelog").mapValues(value -> value.toUpperCase(Locale.ROOT)).to(out);
             case "count" -> counted(builder, "events").groupByKey().count().toStream().to(out);
-            case "window" -> counted(builder, "events").groupByKey()
+            case "window" -> counted(builder, "events").groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                 .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(1), Duration.ofSeconds(10))).count().toStream().to(out);
             case "table-join" -> counted(builder, "events").join(builder.<String, String>table("users"), (a, b) -> a + b).to(out);
             case "stream-join" -> counted(builder, "left")
@@ -59,6 +59,11 @@ public class StreamsBench {
             public void onRestoreStart(TopicPartition partition, String store, long from, long to) { advance(0); }
             public void onBatchRestored(TopicPartition partition, String store, long offset, long records) { advance(records); }
             public void onRestoreEnd(TopicPartition partition, String store, long records) {}
+        });
+        streams.setUncaughtExceptionHandler(error -> {
+            error.printStackTrace();
+            Runtime.getRuntime().halt(1);
+            return null;
         });
         streams.start();
         done.await();

@@ -128,8 +128,8 @@ function withoutLinks(markdown: string): string {
 /** Runs first, in syntax that every Node accepts. Otherwise an old Node would only report a syntax error or a missing module. */
 function versionCheck(name: string, needed: string): string {
   const [major, minor] = needed.split('.')
-  return `var node = process.versions.node.split('.').map(Number)
-if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw new Error('${name} needs Node ${needed} or newer, this is Node ' + process.versions.node)`
+  return `var node = globalThis.process.versions.node.split('.').map(Number)
+if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw new Error('${name} needs Node ${needed} or newer, this is Node ' + globalThis.process.versions.node)`
 }
 
 /**

@@ -104,4 +104,4 @@ export async function whileStopped(worker: ConnectWorker, name: string, action: 
 }
 
 export const logged = (worker: ConnectWorker, line: RegExp): Promise<void> =>
-  eventually(`the worker logs ${line}`, () => (line.test(worker.output) ? undefined : worker.output.slice(-3000)), 90_000)
+  eventually(`the worker logs ${line}`, () => (line.test(worker.output) ? undefined : worker.output.slice(-3000)))

@@ -44,7 +44,7 @@ export class EventWriter {
     this.#config = config
     this.#clock = context.world.clock
     this.#partition = partitionOf(config)
-    this.#headers = contextHeaders(config, product.name, context)
+    this.#headers = Object.freeze(contextHeaders(config, product.name, context))
     this.#offset = offset
   }
 

@@ -17,6 +17,7 @@ export interface ConnectRecord {
   readonly key?: Value | undefined
   readonly valueSchema?: Schema | null | undefined
   readonly value: Value
+  /** A frozen array that consecutive source records share is converted once, so its headers must not change. */
   readonly headers?: readonly Header[] | undefined
 }
 

@@ -59,12 +59,18 @@ export async function sourcePipeline(setup: PipelineSetup): Promise<SourcePipeli
 }
 
 function converterSteps({ key, value, header }: Converters): Step<OutgoingRecord, SourceRecord>[] {
+  let last: { readonly given: SourceRecord['headers']; readonly converted: OutgoingRecord['headers'] } | undefined
   return [
     {
       stage: 'HEADER_CONVERTER',
       className: header.className,
       run(outgoing, { headers }) {
-        outgoing.headers = headers?.map((each) => ({ key: each.key, value: header.instance.write(each.schema, each.value) }))
+        if (!last || headers !== last.given || !Object.isFrozen(headers))
+          last = {
+            given: headers,
+            converted: headers?.map((each) => ({ key: each.key, value: header.instance.write(each.schema, each.value) })),
+          }
+        outgoing.headers = last.converted
         return outgoing
       },
     },

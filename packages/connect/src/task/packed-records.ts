@@ -36,6 +36,8 @@ export interface UnpackedRecord {
 }
 
 const NO_HEADERS: readonly never[] = []
+/** In place of the number of headers: they are those of the previous record. */
+const SAME_HEADERS = -1
 const NUMBERS_PER_RECORD = 7
 const MAX_BYTES_PER_CHARACTER = 3
 
@@ -48,6 +50,7 @@ export class RecordPacker {
   #numbers = new Float64Array(0)
   #numberCount = 0
   #bytes = Buffer.alloc(0)
+  #lastHeaders: readonly OutgoingHeader[] = NO_HEADERS
 
   add({ topic, partition, key, value, headers = NO_HEADERS }: Packable, timestamp: number | undefined, offset = NaN): void {
     let at = this.#numberCount
@@ -62,12 +65,14 @@ export class RecordPacker {
     numbers[at++] = timestamp ?? NaN
     numbers[at++] = this.#write(key)
     numbers[at++] = this.#write(value)
-    numbers[at++] = headers.length
-    for (const header of headers) {
+    const repeats = this.count > 0 && headers === this.#lastHeaders
+    this.#lastHeaders = headers
+    numbers[at++] = repeats ? SAME_HEADERS : headers.length
+    for (const header of repeats ? NO_HEADERS : headers) {
       numbers[at++] = this.#write(header.key)
       numbers[at++] = this.#write(header.value)
     }
-    this.#numberCount = end
+    this.#numberCount = at
     this.count++
   }
 
@@ -109,6 +114,7 @@ export class RecordUnpacker {
   readonly #buffer: ArrayBufferLike
   #numberAt = 0
   #byteAt: number
+  #lastHeaders: readonly RecordHeader[] = NO_HEADERS
 
   constructor(packed: PackedRecords) {
     this.#packed = packed
@@ -141,6 +147,8 @@ export class RecordUnpacker {
 
   #headers(): readonly RecordHeader[] {
     const length = this.#number()
-    return length === 0 ? NO_HEADERS : Array.from({ length }, () => ({ key: String(this.#data()), value: this.#data() }))
+    if (length !== SAME_HEADERS)
+      this.#lastHeaders = length === 0 ? NO_HEADERS : Array.from({ length }, () => ({ key: String(this.#data()), value: this.#data() }))
+    return this.#lastHeaders
   }
 }

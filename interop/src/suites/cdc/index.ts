@@ -1,8 +1,9 @@
 import type { Suite } from '../../harness/suite.ts'
 import { eventSuites } from './events.ts'
+import { guide } from './guide.ts'
 import { pipeline } from './pipeline.ts'
 import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
 import { slots } from './slots.ts'
 
-export const cdcSuites: readonly Suite[] = [...eventSuites, ...recoverySuites, slots, readers, pipeline]
+export const cdcSuites: readonly Suite[] = [...eventSuites, ...recoverySuites, slots, readers, pipeline, guide]

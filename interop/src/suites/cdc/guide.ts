@@ -32,7 +32,8 @@ export const guide: Suite = {
     await prints('cat worker.log', /Connect started/)
     await shell.run(deploy)
     await prints(look, /^apples\|5\nbread\|2\n$/)
-    const plan = (line: string): string => `(cat capture/capture-stock.properties; echo ${line}) > other.properties; samsa connect plan other.properties`
+    const plan = (line: string): string =>
+      `(cat capture/capture-stock.properties; echo ${line}) > other.properties; samsa connect plan other.properties`
     await shell.refuses(plan('database.password=wrong'), /password authentication failed/)
     await shell.refuses(plan('database.sslmode=verify-ca'), /self-signed certificate/)
     await shell.run(change)

@@ -43,6 +43,8 @@ export class DeadLetterQueue {
   #waiting: DeadLetters[] = []
   /** Single offsets in ascending order, which are being produced. */
   readonly #due: DeadLetters[] = []
+  /** It is halved when the topic refuses a batch as too large, for example because its segments are small. */
+  #maxLetters = LETTERS_PER_BATCH
   #backoffMs = FIRST_BACKOFF_MS
   #timer: Timer | undefined
   #isStopped = false
@@ -103,7 +105,7 @@ export class DeadLetterQueue {
     const { log, topic, index } = this.#source
     const input = {
       source: { topic, partition: index, group: this.#group.groupId },
-      letters: this.#due,
+      letters: this.#due.slice(0, this.#maxLetters),
       records: new Uint8Array(0),
       maxBytes: Number(topicConfig(this.#parts, name, 'max.message.bytes') ?? config.current.get('message.max.bytes')),
       nowMs: world.clock.nowMs(),
@@ -135,7 +137,9 @@ export class DeadLetterQueue {
       const error = errorByCode(response?.responses[0]?.partitionResponses[0]?.errorCode ?? code.NETWORK_EXCEPTION)
       if (error.code === 0) this.#count('RecordCount', count)
       else this.#count('FailedProduceRequestsPerSec', 1)
-      if (error.retriable) this.#retry(error.name)
+      const isSplit = count > 1 && (error.code === code.MESSAGE_TOO_LARGE || error.code === code.RECORD_LIST_TOO_LARGE)
+      if (isSplit) this.#maxLetters = Math.ceil(count / 2)
+      if (isSplit || error.retriable) this.#retry(error.name)
       else this.#end(count, error.code === 0 ? undefined : error.name)
     })
   }

@@ -133,7 +133,7 @@ async function runScenario(
     for (let name = waiting.pop(); name !== undefined; name = waiting.pop())
       results.push(await runTest(testsDirOf(sourcesOf(protocol)), name, flags, env))
   }
-  await Promise.all(Array.from({ length: protocol === 'share' ? names.length : PARALLEL_TESTS }, work))
+  await Promise.all(Array.from({ length: PARALLEL_TESTS }, work))
   await cluster.inSync()
   return results
 }

@@ -38,6 +38,8 @@ final class RemoteBroker {
     }
 
     private static BrokerState state(SamsaNode node) {
+        // Kafka keeps this state after a shutdown.
+        if (node.state().equals("stopped")) return BrokerState.SHUTTING_DOWN;
         if (!node.runsBroker() && !node.state().equals("failed")) return BrokerState.NOT_RUNNING;
         return BrokerState.fromValue((byte) node.number("kafka_server_kafkaserver_brokerstate"));
     }

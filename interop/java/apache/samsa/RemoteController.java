@@ -1,6 +1,8 @@
 package samsa;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.ResultOrError;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
+import org.apache.kafka.metadata.util.BatchFileWriter;
 
 /** What tests do with a ControllerServer, for a node in another process. */
 final class RemoteController {
@@ -29,6 +32,7 @@ final class RemoteController {
         return RemoteServer.of(node)
             .does("startup", call -> {
                 server.socketServerFirstBoundPortFuture().complete(node.properties.port(node.properties.controllerListener()));
+                storeFeatures(server);
                 node.startController();
                 RemoteServer.mirrorMeter("kafka.controller", "ControllerStats", "UncleanLeaderElections");
             })
@@ -36,6 +40,15 @@ final class RemoteController {
             .on("config", call -> server.sharedServer().controllerConfig())
             .on("registrationsPublisher", call -> new Facade().on("controllers", inner -> node.metadata.image().cluster().controllers()))
             .on("controller", call -> controller(node).as(QuorumController.class));
+    }
+
+    /** Before 4.4, the test kit gives the feature levels of a test to the controller object, and formats the directory without them. */
+    private static void storeFeatures(ControllerServer server) throws IOException {
+        Path file = Path.of(server.sharedServer().controllerConfig().metadataLogDir(), "bootstrap.checkpoint");
+        if (!Files.deleteIfExists(file)) return;
+        try (var writer = BatchFileWriter.open(file)) {
+            for (var record : server.bootstrapMetadata().records()) writer.append(record);
+        }
     }
 
     private static Facade controller(SamsaNode node) {

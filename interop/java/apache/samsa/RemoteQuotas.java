@@ -114,14 +114,16 @@ record RemoteQuotas(SamsaNode node) {
     private KafkaMetric metric(MetricName name) {
         Map<String, String> tags = new HashMap<>(name.tags());
         tags.computeIfPresent("user", (tag, user) -> URLDecoder.decode(user, StandardCharsets.UTF_8));
-        String labels = Stream.of("user", "client-id").filter(tag -> !tags.getOrDefault(tag, "").isEmpty())
+        String labels = Stream.of("user", "client-id", "state").filter(tag -> !tags.getOrDefault(tag, "").isEmpty())
             .map(tag -> tag.replace('-', '_') + "=\"" + tags.get(tag) + "\"").collect(Collectors.joining(","));
         String sample = ("kafka_server_" + name.group() + "_" + name.name()).toLowerCase(Locale.ROOT).replace('-', '_') + (labels.isEmpty() ? "" : "{" + labels + "}");
         boolean isThrottleTime = name.name().equals("throttle-time");
-        if (!isThrottleTime && node.recentMetric(sample).isEmpty()) return null;
+        boolean hasQuotas = !node.metadata.image().clientQuotas().isEmpty();
+        if (!(isThrottleTime && hasQuotas) && node.recentMetric(sample).isEmpty()) return null;
         return new Facade().on("metricValue", call -> {
             double value = node.recentMetric(sample).filter(it -> it > 0 || !isThrottleTime).orElse(Double.NaN);
             List.of("Produce", "FetchConsumer").forEach(this::mirrorThrottleTime);
+            if (name.name().equals("num-partitions")) return (long) value;
             return value;
         }).as(KafkaMetric.class);
     }

@@ -29,7 +29,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
  */
 public final class Substitution implements LauncherSessionListener {
     /** Methods that only return what a server was constructed with. */
-    private static final String UNCHANGED = "clusterId|sharedServer|time|socketServerFirstBoundPortFuture|log(ger|Ident).*|.*\\$.*";
+    private static final String UNCHANGED = "clusterId|bootstrapMetadata|sharedServer|time|socketServerFirstBoundPortFuture|log(ger|Ident).*|.*\\$.*";
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {

@@ -7,7 +7,7 @@ const clients = (names: string): string[] => names.split(/\s+/).map((name) => `o
 const tools = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.tools.${name}`)
 const streams = (names: string): string[] => names.split(/\s+/).map((name) => `org.apache.kafka.streams.integration.${name}`)
 
-/** Of tests that are made for the classic protocol first and for streams groups, which do not exist yet, second: the first. */
+/** Of tests that are made for the classic protocol first and for streams groups second: the first. */
 const firstOf = (parameters: string, methods: string): string[] =>
   methods
     .split(/\s+/)

@@ -21,6 +21,8 @@ const HEAP_FLAGS = [
   '--no-allocation-site-pretenuring',
   // A task's heap is small, so the buffers of a few batches would reach its usual limit.
   '--heap-growing-percent=300',
+  // For the collection after a task's start.
+  '--expose-gc',
 ]
 const MEMORY_CHECK_MS = 100
 

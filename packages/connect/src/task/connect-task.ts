@@ -1,7 +1,7 @@
 // The entry of a task's thread or process. Every task pays for what this imports, so it must not reach the Kafka client.
 import { parentPort } from 'node:worker_threads'
 import { createNodeWorld } from '@samsa/node-runtime'
-import type { LinkToDriver } from './calls.ts'
+import type { LinkToDriver, TaskSpec } from './calls.ts'
 import { Link, transfersOf } from './link.ts'
 import { TaskHost } from './task-host.ts'
 
@@ -9,6 +9,13 @@ const link: LinkToDriver = new Link((message) =>
   parentPort === null ? process.send?.(message) : parentPort.postMessage(message, transfersOf(message)),
 )
 const host = new TaskHost(link, createNodeWorld())
+link.serve({
+  async start(spec: TaskSpec) {
+    await host.start(spec)
+    // Loading modules leaves 5 MiB of garbage, which an idle task would keep.
+    globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' })
+  },
+})
 link.serve(host)
 process.on('uncaughtException', host.fail)
 

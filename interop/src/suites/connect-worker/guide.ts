@@ -94,7 +94,7 @@ export const development: Suite = {
       await shell.run(`sed 's/exactlyOnce:/start() { ${stray}; return { taskConfigs: () => [{}] } }, &/' original > ticks.mts`)
       await prints(shell, 'samsa connect logs ticks', new RegExp(`The connector has failed \\(reason=${message}`))
     }
-    await shell.run(`sed 's/tick++/(globalThis.kept ??= []).push(Buffer.alloc(process.send ? 2e7 : 0, 1))/' original > ticks.mts`)
+    await shell.run(`sed 's/tick++/void (globalThis.kept ??= []).push(Buffer.alloc(process.send ? 2e7 : 0, 1))/' original > ticks.mts`)
     await shell.run(
       `sed -i 's/"topic"/"task.isolation": "process", "task.memory.max.mb": 200, &/' ticks.json; samsa connect apply ticks.json --wait 0`,
     )

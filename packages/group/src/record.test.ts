@@ -41,14 +41,14 @@ test('tombstones and groups are decoded as they were encoded', () => {
   }
 })
 
-test('records of version 0, of other group types and of unknown versions', () => {
+test('records of version 0, and of unknown types and versions', () => {
   const legacy = Buffer.from('000000016700017400000001', 'hex')
   const old = Buffer.from('0000000000000000000500016d0000000000000007', 'hex')
   const read = decodeGroupRecord(legacy, old)
   assert.equal(read?.type === 'OffsetCommit' && read.value?.offset, 5)
   assert.equal(decodeGroupRecord(legacy, null)?.value, null)
-  // A streams group's.
-  assert.equal(decodeGroupRecord(Buffer.from('0011000167', 'hex'), Buffer.from('000000000001', 'hex')), undefined)
+  // Type 18 is no longer in use.
+  assert.equal(decodeGroupRecord(Buffer.from('0012000167', 'hex'), Buffer.from('000000000001', 'hex')), undefined)
   assert.equal(decodeGroupRecord(Buffer.from('0063', 'hex'), null), undefined)
   assert.equal(decodeGroupRecord(legacy, Buffer.from('0009', 'hex')), undefined)
 })

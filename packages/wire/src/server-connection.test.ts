@@ -157,6 +157,14 @@ test('the replies to one read are written together, in order', () => {
   )
 })
 
+test('a parked connection is not read', () => {
+  const { connection, pipe } = server()
+  connection.park(true)
+  assert.equal(pipe.isPaused, true)
+  connection.park(false)
+  assert.equal(pipe.isPaused, false)
+})
+
 test('a waiting request is copied from the read buffer', () => {
   const { clock, connection, answer, answerLater, received } = server()
   answerLater()

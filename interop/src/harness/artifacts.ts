@@ -118,6 +118,14 @@ export const python = async (): Promise<string> => {
   return program
 }
 
+/** A Python with the messages of OpenTelemetry's protocol. */
+export const otlpPython = async (): Promise<string> => {
+  const venv = join(cacheDir, 'otlp-venv')
+  if (!existsSync(venv)) await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 300_000 })
+  await mustRun(join(venv, 'bin/pip'), ['install', '-q', 'opentelemetry-proto==1.38.0'], { timeoutMs: 300_000 })
+  return join(venv, 'bin/python')
+}
+
 /** A Python with protoc and Google's common .proto files. */
 export const protocPython = async (): Promise<string> => {
   const venv = join(cacheDir, 'protoc-venv')

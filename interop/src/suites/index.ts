@@ -54,6 +54,8 @@ import { loginCluster } from './login-cluster.ts'
 import { loginFrames } from './login-frames.ts'
 import { consoleServerSuites } from './console-server/index.ts'
 import { prometheus } from './observability/prometheus.ts'
+import { clientTelemetry } from './observability/client-telemetry.ts'
+import { streamsCustomAssignor } from './streams-running/custom-assignor.ts'
 import { traces } from './observability/traces.ts'
 import { loginStorm } from './login-storm.ts'
 import { logins } from './logins.ts'
@@ -133,6 +135,7 @@ export const suites: readonly Suite[] = [
   groupFrames,
   consumerGroupFrames,
   streamsGroupFrames,
+  streamsCustomAssignor,
   streamsJudge,
   streamsScenarios,
   consumerGroupHandover,
@@ -159,6 +162,7 @@ export const suites: readonly Suite[] = [
   ...consoleServerSuites,
   prometheus,
   traces,
+  clientTelemetry,
   files,
   compaction,
   compactionLarge,

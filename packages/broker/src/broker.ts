@@ -35,6 +35,7 @@ import type { QuorumHost } from './controller/quorum-host.ts'
 import { clusterOf } from './directory-identity.ts'
 import { formatIfEmpty } from './first-format.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
+import type { GroupCoordinatorOptions } from './coordinator/group-coordinator.ts'
 import type { RemoteMarkersOptions } from './coordinator/remote-markers.ts'
 import { RemoteMarkers } from './coordinator/remote-markers.ts'
 import { RemoteTransactions } from './coordinator/remote-transactions.ts'
@@ -75,6 +76,7 @@ export interface BrokerOptions extends AccessControl {
   readonly newClusterId?: string | undefined
   readonly ownRegistryUrl?: (() => string | undefined) | undefined
   readonly tracing: BrokerParts['tracing']
+  readonly taskAssignors: GroupCoordinatorOptions['taskAssignors']
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
@@ -379,7 +381,7 @@ export class Broker implements MetadataPublisher {
     const sharing = this.#makeShareGroups(channels.forwarding)
     const { shares } = sharing
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
-    const groups = new GroupCoordinator({ turns, shareStates: shares.states, ...shared, clock: this.#awake, log: groupLog })
+    const groups = new GroupCoordinator({ ...this.#options, shareStates: shares.states, ...shared, clock: this.#awake, log: groupLog })
     this.#owned.add(() => this.#turn.run(() => groups.stop()))
     const markers = new MarkerWriter({ turnParts, log: replicaLog, partitions: this.#partitions, groups })
     const producerIds = new ProducerIds(channels.forwarding, nodeId, brokerEpoch)
@@ -477,7 +479,7 @@ export class Broker implements MetadataPublisher {
       waitingFetches: this.#waitingFetches,
       verification: new TransactionVerification({ clock: world.clock, turn, config, registry, transactions }),
       topicMeters: this.#topicMeters,
-      telemetry: new ClientTelemetry(world, config, () => this.#metadata.image),
+      telemetry: new ClientTelemetry(world, config, registry, () => this.#metadata.image),
       supportedFeatures: supportedFeatures(config.static.get('unstable.feature.versions.enable')),
       recordBuffers: new RecordBuffers(this.#pool, { turns, turn, world }),
       turn,

@@ -1,5 +1,6 @@
 import { DynamicBrokerConfig, schemaValidationConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
+import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables, present } from '@samsa/stdx'
@@ -40,6 +41,8 @@ export interface NodeOptions {
   readonly ownRegistryUrl?: (() => string | undefined) | undefined
   /** Receives a span for each produced record with a sampled `traceparent`. Without it no header is read. */
   readonly onSpan?: ((span: AppendSpan) => void) | undefined
+  /** The custom assignors of `group.streams.assignors`, by name. */
+  readonly taskAssignors?: ReadonlyMap<string, TaskAssignor>
   readonly hooks?: NodeHooks
   /** Called after the metadata log or all log directories failed. The node has stopped, and the process should end. */
   readonly onFatal?: (error: Error) => void
@@ -143,6 +146,7 @@ class SingleNode implements Node {
       newClusterId: this.#options.newClusterId,
       ownRegistryUrl: this.#options.ownRegistryUrl,
       tracing: this.#options.onSpan && new AppendTracing(world.clock, this.#registry, this.#options.onSpan),
+      taskAssignors: this.#options.taskAssignors,
       ...access,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,

@@ -17,7 +17,7 @@ export class ClientCluster {
   /** The logger for the warnings of clients. */
   readonly logging: LoggerLevels
 
-  constructor(seed: number, print?: (line: string) => void) {
+  constructor(seed: number, print?: (line: string) => void, settings: Readonly<Record<string, string>> = {}) {
     this.simulation = new Simulation({ seed })
     this.logging = simLogging(print)
     const config = new BrokerConfig(
@@ -39,6 +39,7 @@ export class ClientCluster {
           'share.coordinator.state.topic.replication.factor': '1',
           'share.coordinator.state.topic.num.partitions': '2',
           'group.initial.rebalance.delay.ms': '0',
+          ...settings,
         }),
       ),
     )

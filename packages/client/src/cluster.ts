@@ -12,6 +12,7 @@ import { ConnectionPool } from './connection-pool.ts'
 import { ControllerEndpoints } from './controller-endpoints.ts'
 import { isLoginFailure, KafkaClientError, UnreachableError } from './kafka-client-error.ts'
 import { MetadataCache } from './metadata-cache.ts'
+import { MetricsPusher } from './metrics-pusher.ts'
 import type { LeaderEndpoint, NewLeader, NodeAddress, TopicMetadata } from './metadata-cache.ts'
 import { Reachability, whyUnreachable } from './reachability.ts'
 import { PermanentError, retrying } from './retry.ts'
@@ -78,6 +79,7 @@ export class Cluster {
   readonly retryBackoff: Backoff
   readonly clientId: string
   readonly retries: number
+  readonly metricsPusher: MetricsPusher
   readonly #options: ClusterOptions
   readonly #bootstrap: readonly BrokerAddress[]
   readonly #bootstrapNames: BootstrapNames
@@ -118,6 +120,7 @@ export class Cluster {
     this.#metadata = new MetadataCache(options.world.clock, options.metadataMaxAgeMs ?? 300_000, (topic) =>
       this.#refreshInBackground(topic),
     )
+    this.metricsPusher = new MetricsPusher(this)
     this.#controllers = options.isControllers === true ? new ControllerEndpoints() : undefined
   }
 
@@ -207,7 +210,9 @@ export class Cluster {
   /** If a different broker than expected responds at the address, the client starts again from the bootstrap servers. */
   async #connect(key: string, address: BrokerAddress): Promise<BrokerConnection> {
     try {
-      return await this.#connections.get(key, address)
+      const connection = await this.#connections.get(key, address)
+      this.metricsPusher.connected(connection)
+      return connection
     } catch (error) {
       if (isLoginFailure(error)) this.#loginFailure = error
       if (!KafkaClientError.is(error, 'REBOOTSTRAP_REQUIRED')) throw error
@@ -359,6 +364,8 @@ export class Cluster {
 
   async close(): Promise<void> {
     this.#closed = true
+    const lastPush = this.metricsPusher.close()
+    if (lastPush !== undefined) await lastPush
     await this.#connections.close()
     this.#options.closed?.()
   }

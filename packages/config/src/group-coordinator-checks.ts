@@ -1,6 +1,7 @@
 import { hasDuplicates } from '@samsa/config-value'
 import type { BrokerConfig } from './broker-config.ts'
 import type { BrokerKeyName } from './definitions.ts'
+import { assignorModuleName, STICKY_CLASS } from './task-assignors.ts'
 
 type Rule = readonly [left: BrokerKeyName, relation: '>=' | '<=' | '<', right: BrokerKeyName]
 
@@ -46,9 +47,7 @@ export function* groupCoordinatorChecks(config: BrokerConfig): Generator<string>
     if (codec < 0 || codec > 4) yield `Unknown compression type id: ${codec}`
   }
   yield* assignorChecks(config, 'group.share.assignors', { simple: 'org.apache.kafka.coordinator.group.assignor.SimpleAssignor' })
-  yield* assignorChecks(config, 'group.streams.assignors', {
-    sticky: 'org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor',
-  })
+  yield* assignorChecks(config, 'group.streams.assignors', { sticky: STICKY_CLASS })
   for (const [left, relation, right] of rules) {
     const a = Number(config.get(left))
     const b = Number(config.get(right))
@@ -68,9 +67,12 @@ type AssignorKey = 'group.consumer.assignors' | 'group.share.assignors' | 'group
 function* assignorChecks(config: BrokerConfig, key: AssignorKey, builtIn: Readonly<Record<string, string>>): Generator<string> {
   const taken = new Set<string>()
   for (const given of config.get(key)) {
-    const name = Object.hasOwn(builtIn, given) ? given : Object.keys(builtIn).find((each) => builtIn[each] === given)
+    const moduleName = key === 'group.streams.assignors' ? assignorModuleName(given) : undefined
+    const name = moduleName ?? Object.keys(builtIn).find((each) => each === given || builtIn[each] === given)
     const invalid = `Invalid value ${given} for configuration ${key}:`
     if (name === undefined && !given.includes('.')) yield `${invalid} Class cannot be found`
+    else if (moduleName !== undefined && Object.hasOwn(builtIn, moduleName))
+      yield `${invalid} Assignor name '${moduleName}' is reserved by a built-in assignor`
     // The single assignor of share groups is checked separately.
     else if (taken.has(name ?? given) && key !== 'group.share.assignors') {
       yield `${invalid} Assignor name '${name ?? given}' is already registered by another configured assignor. Assignor names, whether built-in or custom, must be unique`

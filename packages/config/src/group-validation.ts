@@ -6,6 +6,7 @@ import { brokerDefinition, groupDefinition } from './definitions.ts'
 import type { BrokerKeyName } from './definitions.ts'
 import type { groupKeys } from './keys/group.ts'
 import { nullValues } from './null-values.ts'
+import { taskAssignorNames } from './task-assignors.ts'
 
 type GroupKeyName = keyof typeof groupKeys
 
@@ -89,7 +90,7 @@ function checkBound(name: string, value: number, min: number | undefined, max: n
 }
 
 function checkAssignor(name: string | undefined, broker: BrokerConfig): void {
-  const registered = broker.get('group.streams.assignors')
+  const registered = taskAssignorNames(broker)
   if (name === undefined || registered.includes(name.trim())) return
   throw new ConfigException(
     `streams.assignor.name '${name.trim()}' is not a registered task assignor. Registered assignors are: [${registered.join(', ')}].`,

@@ -22,6 +22,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'authorizer.node.principals',
     'Principals of other nodes, separated by semicolons, if they differ from the one that this node logs in with. They have ClusterAction on the controller listener unless an ACL denies it.',
   ],
+  ['telemetry.export.enable', 'true lets clients push their metrics (KIP-714), and shows them at /metrics (docs/monitoring.md).'],
   [
     'http.listener',
     'host:port for /metrics, /health, /health/live and /health/ready; empty disables them. The default is 127.0.0.1:9404, if that is free.',

@@ -2,6 +2,7 @@ import { logRetentionMs, logRollJitterMs, logRollMs } from './broker-checks.ts'
 import type { BrokerConfig } from './broker-config.ts'
 import { brokerDefinition } from './definitions.ts'
 import { groupSynonyms, topicSynonyms } from './synonyms.ts'
+import { taskAssignorNames } from './task-assignors.ts'
 
 const known = new WeakMap<BrokerConfig, ReadonlyMap<string, string>>()
 
@@ -33,7 +34,7 @@ export function groupDefaults(broker: BrokerConfig): ReadonlyMap<string, string>
     if (text !== null) defaults.set(name, text)
   }
   // The first assignor of the broker is the default.
-  const [assignor] = broker.get('group.streams.assignors')
+  const [assignor] = taskAssignorNames(broker)
   if (assignor !== undefined) defaults.set('streams.assignor.name', assignor)
   return defaults
 }

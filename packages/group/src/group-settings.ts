@@ -1,3 +1,5 @@
+import type { TaskAssignor } from './streams/task-assignor.ts'
+
 /** The broker's settings for groups. Times in milliseconds. */
 export interface GroupSettings {
   /** `group.min.session.timeout.ms`, `group.max.session.timeout.ms` */
@@ -37,6 +39,8 @@ export interface StreamsGroupConfig extends ConsumerGroupTimes {
   readonly taskOffsetIntervalMs: number
   /** In records. */
   readonly acceptableRecoveryLag: number
+  /** Without one the assignor is `sticky`. */
+  readonly customAssignor?: { readonly name: string; readonly assign: TaskAssignor } | undefined
 }
 
 /** Share groups (KIP-932). */

@@ -1,11 +1,9 @@
 // One trace from a producer through the broker to a handler. OpenTelemetry's Python package decodes what the three processes export.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { cacheDir } from '../../harness/artifacts.ts'
+import { otlpPython } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { BrokerNode, freePort } from '../../harness/nodes.ts'
 import type { Suite } from '../../harness/suite.ts'
@@ -22,10 +20,7 @@ type Span = Record<'name' | 'trace' | 'id' | 'parent' | 'service.name' | 'error.
   Record<'startMs' | 'messaging.kafka.offset', number>
 
 async function decode(requests: Buffer): Promise<Span[]> {
-  const venv = join(cacheDir, 'otlp-venv')
-  if (!existsSync(venv)) await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 300_000 })
-  await mustRun(join(venv, 'bin/pip'), ['install', '-q', 'opentelemetry-proto==1.38.0'], { timeoutMs: 300_000 })
-  return JSON.parse((await mustRun(join(venv, 'bin/python'), ['-c', DECODE], { stdin: requests })).stdout)
+  return JSON.parse((await mustRun(await otlpPython(), ['-c', DECODE], { stdin: requests })).stdout)
 }
 
 export const traces: Suite = {

@@ -1,5 +1,13 @@
+import { taskAssignorNames } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
-import type { ConsumerGroupSettings, ConsumerGroupTimes, MigrationPolicy, ShareGroupSettings, StreamsGroupSettings } from '@samsa/group'
+import type {
+  ConsumerGroupSettings,
+  ConsumerGroupTimes,
+  MigrationPolicy,
+  ShareGroupSettings,
+  StreamsGroupSettings,
+  TaskAssignor,
+} from '@samsa/group'
 import { configKey, ResourceType } from '@samsa/metadata'
 import type { MetadataView } from '../metadata-view.ts'
 
@@ -32,7 +40,12 @@ export function shareGroupSettings(config: DynamicBrokerConfig, metadata: Metada
   }
 }
 
-export function streamsGroupSettings(config: DynamicBrokerConfig, metadata: MetadataView): StreamsGroupSettings {
+export function streamsGroupSettings(
+  config: DynamicBrokerConfig,
+  metadata: MetadataView,
+  custom?: ReadonlyMap<string, TaskAssignor>,
+): StreamsGroupSettings {
+  const assignors = taskAssignorNames(config.static)
   return {
     maxSize: config.current.get('group.streams.max.size'),
     keepsDescriptions: config.current.get('group.streams.topology.description.plugin.class') !== null,
@@ -43,7 +56,11 @@ export function streamsGroupSettings(config: DynamicBrokerConfig, metadata: Meta
         name: 'initial.rebalance.delay.ms' | 'num.standby.replicas' | 'task.offset.interval.ms' | 'acceptable.recovery.lag',
       ): number => Number(own?.get(`streams.${name}`) ?? current.get(`group.streams.${name}`))
       const tags = own?.get('streams.rack.aware.assignment.tags')?.split(',') ?? current.get('group.streams.rack.aware.assignment.tags')
+      // A group may name an assignor that this broker does not have.
+      const name = assignors.find((each) => each === own?.get('streams.assignor.name')?.trim()) ?? assignors[0] ?? 'sticky'
+      const assign = custom?.get(name)
       return {
+        customAssignor: assign && { name, assign },
         ...groupTimes('streams', groupId, config, metadata),
         initialRebalanceDelayMs: read('initial.rebalance.delay.ms'),
         standbyReplicas: Math.min(read('num.standby.replicas'), current.get('group.streams.max.standby.replicas')),

@@ -1,7 +1,7 @@
 import { partitionForId } from '@samsa/coordinator'
 import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import { decodeGroupRecord, encodeGroupRecord, GroupShard, newGroupCounters } from '@samsa/group'
-import type { Effect, GroupRecord, GroupSettings, ShareStateRequest } from '@samsa/group'
+import type { Effect, GroupRecord, GroupSettings, ShareStateRequest, TaskAssignor } from '@samsa/group'
 import type { MetadataDelta } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
 import { compressionTypeOf } from '@samsa/protocol'
@@ -37,6 +37,7 @@ export interface GroupCoordinatorOptions {
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
   readonly shareStates: StateClient
+  readonly taskAssignors?: ReadonlyMap<string, TaskAssignor> | undefined
 }
 
 type Question = (shard: GroupShard, nowMs: number) => readonly Effect[]
@@ -126,7 +127,7 @@ export class GroupCoordinator {
       ...settingsOf(config.current),
       consumer: consumerGroupSettings(config, metadata),
       share: shareGroupSettings(config, metadata),
-      streams: streamsGroupSettings(config, metadata),
+      streams: streamsGroupSettings(config, metadata, this.#options.taskAssignors),
     }
     const shard = new GroupShard(settings, this.counters, groupTopics(metadata))
     return new HostedShard(partition, {

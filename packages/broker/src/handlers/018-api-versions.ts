@@ -16,6 +16,8 @@ export interface FeatureFacts {
   readonly epoch: number
   /** Whether unstable versions are advertised. */
   readonly unstableVersions: boolean
+  /** Whether the metrics of clients are exported. Otherwise their APIs are not advertised, so that clients send none (KIP-714). */
+  readonly takesTelemetry?: boolean
 }
 
 /** The cluster and node id of a broker. Controllers do not check them. */
@@ -68,8 +70,9 @@ function describe<Parts>(
   isBroker: boolean,
 ): Input<typeof ApiVersionsResponse> {
   const finalized = finalizedLevels(facts.finalized)
+  const advertised = facts.takesTelemetry === true ? handlers : handlers.filter((handler) => !isTelemetry(handler))
   return {
-    apiKeys: handlers.filter(isAdvertised).map((handler) => ({
+    apiKeys: advertised.map((handler) => ({
       apiKey: handler.apiKey,
       // librdkafka requires Produce from version 0 on (KAFKA-18659), although 3 is the lowest supported one.
       minVersion: isBroker && handler.apiKey === apiKeys.Produce ? 0 : handler.lowestVersion,
@@ -91,7 +94,6 @@ function finalizedLevels({ metadataVersion, finalizedVersions, kraftVersion }: F
   return kraftVersion > 0 ? levels.set('kraft.version', kraftVersion) : levels
 }
 
-/** The telemetry APIs are not advertised, because clients would then send metrics that this broker does not export (KIP-714). */
-function isAdvertised({ apiKey }: { readonly apiKey: number }): boolean {
-  return apiKey !== apiKeys.GetTelemetrySubscriptions && apiKey !== apiKeys.PushTelemetry
+function isTelemetry({ apiKey }: { readonly apiKey: number }): boolean {
+  return apiKey === apiKeys.GetTelemetrySubscriptions || apiKey === apiKeys.PushTelemetry
 }

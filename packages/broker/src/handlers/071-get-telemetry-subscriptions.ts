@@ -4,6 +4,7 @@ import {
   PushTelemetryRequest,
   PushTelemetryResponse,
 } from '@samsa/protocol'
+import { answerInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 
@@ -12,7 +13,7 @@ const LZ4 = 3
 const GZIP = 1
 const SNAPPY = 2
 
-/** KIP-714. Supported but not advertised, because this broker does not export the metrics of clients. */
+/** 0 KIP-714 */
 export const getTelemetrySubscriptions = apiHandler<
   BrokerParts,
   typeof GetTelemetrySubscriptionsRequest,
@@ -40,5 +41,10 @@ export const pushTelemetry = apiHandler<BrokerParts, typeof PushTelemetryRequest
   request: PushTelemetryRequest,
   response: PushTelemetryResponse,
   needs: [],
-  handle: ({ telemetry }, request, call) => ({ errorCode: telemetry.push(request, call.clientId, call.session) }),
+  handle(parts, request, call) {
+    const steps = function* (): Generator<void, { errorCode: number }> {
+      return { errorCode: yield* parts.telemetry.push(request, call.clientId, call.session) }
+    }
+    return answerInTurns(parts, call, steps())
+  },
 })

@@ -55,6 +55,7 @@ const own: readonly ApiHandler<BrokerParts>[] = [
       finalized: parts.metadata.image.features,
       epoch: parts.metadata.image.provenance.lastContainedOffset,
       unstableVersions: parts.config.static.get('unstable.api.versions.enable'),
+      takesTelemetry: parts.telemetry.isExported,
     }),
     ({ clusterId, nodeId }) => ({ clusterId, nodeId }),
   ),

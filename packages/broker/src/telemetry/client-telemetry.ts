@@ -2,11 +2,13 @@ import { ConfigResourceType, parseMatchPatterns } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { randomUuid } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
+import type { MetricRegistry } from '@samsa/metrics'
 import type { World } from '@samsa/ports'
-import { crc32c, ZERO_UUID } from '@samsa/protocol'
+import { CompressionError, compressionTypeOf, crc32c, decompress, ZERO_UUID } from '@samsa/protocol'
 import type { PushTelemetryRequest } from '@samsa/protocol'
 import type { Session } from '@samsa/wire'
 import { code } from '../error-codes.ts'
+import { PushedMetrics } from './pushed-metrics.ts'
 import { TelemetryClient } from './telemetry-client.ts'
 
 const DEFAULT_PUSH_INTERVAL_MS = 300_000
@@ -23,9 +25,9 @@ interface Subscription {
 }
 
 /**
- * The subscriptions for client metrics (KIP-714, Kafka's ClientMetricsManager), from the client-metrics resources. The metrics are not
- * exported. As on a Kafka broker without an exporter, the APIs are not advertised, and metrics that clients push nevertheless are checked
- * and dropped.
+ * The subscriptions for client metrics (KIP-714, Kafka's ClientMetricsManager), from the client-metrics resources. With
+ * `telemetry.export.enable`, `/metrics` shows what clients push. Without it the APIs are not advertised, as on a Kafka broker without an
+ * exporter, and pushes are checked and dropped.
  */
 export class ClientTelemetry {
   readonly #world: Pick<World, 'clock' | 'random'>
@@ -33,15 +35,23 @@ export class ClientTelemetry {
   readonly #image: () => MetadataImage
   /** Ordered by last use. */
   readonly #clients = new Map<string, TelemetryClient>()
+  readonly #pushed: PushedMetrics | undefined
   #subscriptions: readonly Subscription[] = []
   #configs: MetadataImage['configs'] | undefined
   #signature = ''
   #version = 0
 
-  constructor(world: Pick<World, 'clock' | 'random'>, config: DynamicBrokerConfig, image: () => MetadataImage) {
+  constructor(world: Pick<World, 'clock' | 'random'>, config: DynamicBrokerConfig, registry: MetricRegistry, image: () => MetadataImage) {
     this.#world = world
     this.#config = config
     this.#image = image
+    if (config.static.properties.get('telemetry.export.enable')?.trim().toLowerCase() !== 'true') return
+    const pushed = (this.#pushed = new PushedMetrics(world.clock))
+    registry.collect((into) => pushed.expose(into))
+  }
+
+  get isExported(): boolean {
+    return this.#pushed !== undefined
   }
 
   get maxBytes(): number {
@@ -55,12 +65,29 @@ export class ClientTelemetry {
     return client.asks(this.#world.clock.monotonicMs()) ? client : code.THROTTLING_QUOTA_EXCEEDED
   }
 
-  /** Checks pushed metrics. Returns an error code, or 0. */
-  push(request: PushTelemetryRequest, clientId: string, session: Session): number {
+  /** Checks and stores pushed metrics, in steps. Returns an error code, or 0. */
+  *push(request: PushTelemetryRequest, clientId: string, session: Session): Generator<void, number> {
     if (RESERVED.has(request.clientInstanceId)) return code.INVALID_REQUEST
     const client = this.#client(request.clientInstanceId, clientId, session)
     client.lastError = this.#refusal(request, client)
     client.terminating = request.terminating
+    if (client.lastError !== 0 || this.#pushed === undefined || request.metrics.length === 0) return client.lastError
+    const labels = {
+      client_id: clientId,
+      client_instance_id: client.id,
+      client_software_name: session.clientSoftwareName,
+      client_software_version: session.clientSoftwareVersion,
+      principal: `${session.principal.type}:${session.principal.name}`,
+    }
+    // The last values of a closed client stay until they have been scraped.
+    const expiresMs = request.terminating ? this.#world.clock.monotonicMs() + LEAST_EXPIRY_MS : client.expiresMs
+    try {
+      const payload = decompress(compressionTypeOf(request.compressionType) ?? 'none', request.metrics, { maxBytes: this.maxBytes })
+      yield* this.#pushed.store({ labels, expiresMs }, Buffer.from(payload.buffer, payload.byteOffset, payload.length))
+    } catch (error) {
+      if (!(error instanceof RangeError || error instanceof CompressionError)) throw error
+      client.lastError = code.INVALID_RECORD
+    }
     return client.lastError
   }
 

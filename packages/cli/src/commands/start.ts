@@ -13,6 +13,7 @@ import { addressText, isLoopback, isWildcard, listenAddress } from '../start/lis
 import { portHolder } from '../start/port-holder.ts'
 import { choosePorts, isInUse, portOf, takenPort } from '../start/ports.ts'
 import { startPage, terminalText } from '../start/start-page.ts'
+import { loadTaskAssignors } from '../start/task-assignors.ts'
 import { stopInOwnTime } from '../interruption.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -72,6 +73,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     providers: providerAccess,
     registry: processRegistry(world.clock.monotonicMs()),
     onSpan: spans?.report,
+    taskAssignors: await loadTaskAssignors(config, log),
     onFatal: (error) => failed.resolve(error),
     ...(http === undefined ? {} : { http: { ...http, isLoopback: isLoopback(http.host) } }),
     ...(newClusterId === '' ? {} : { newClusterId }),

@@ -96,7 +96,7 @@ export class Admin {
   }
   /** The id that the broker has assigned to this client for metrics (KIP-714). */
   async clientInstanceId(options: AdminOptions = {}): Promise<string> {
-    return await clusterDescription.clientInstanceId(this.#context, options)
+    return await this.#context.cluster.metricsPusher.instanceId(options)
   }
   async unregisterBroker(brokerId: number, options: AdminOptions = {}): Promise<void> {
     await clusterDescription.unregisterBroker(this.#context, brokerId, options)

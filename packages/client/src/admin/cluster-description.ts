@@ -79,11 +79,3 @@ export async function unregisterController(context: AdminContext, controllerId: 
   const response = await context.atController(UNREGISTER_CONTROLLER, { controllerId }, options, (answer) => [answer.errorCode])
   if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode, response.errorMessage)
 }
-
-const GET_TELEMETRY = { request: protocol.GetTelemetrySubscriptionsRequest, response: protocol.GetTelemetrySubscriptionsResponse }
-
-/** The id that the broker has assigned to this client for metrics (KIP-714). */
-export async function clientInstanceId(context: AdminContext, options: AdminOptions): Promise<string> {
-  const response = await context.atAnyNode(GET_TELEMETRY, {}, options, (answer) => ({ errorCode: answer.errorCode }))
-  return response.clientInstanceId
-}

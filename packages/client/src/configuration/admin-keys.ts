@@ -15,7 +15,7 @@ export const adminKeys = {
   ),
   'default.api.timeout.ms': int(60_000, { min: 0 }, 'The timeout of calls that do not specify `timeoutMs`.'),
   'enable.metrics.push': boolean(false, 'Whether the client sends its metrics to brokers that subscribe to them (KIP-714).', {
-    noEffect: 'metrics are neither sampled nor pushed',
+    noEffect: 'an admin has no metrics',
   }),
   'receive.buffer.bytes': int(65_536, { min: -1 }, 'The size of the receive buffer of the socket.', {
     noEffect: 'Node.js sizes the socket buffers',

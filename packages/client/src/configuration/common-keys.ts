@@ -70,13 +70,13 @@ export const connectionKeys = {
     noEffect: 'Java classes cannot be loaded',
   }),
   'metrics.num.samples': int(2, { min: 1 }, 'The number of samples from which rates are computed.', {
-    noEffect: 'metrics are neither sampled nor pushed',
+    noEffect: 'metrics are not sampled',
   }),
   'metrics.recording.level': oneOf('INFO', ['INFO', 'DEBUG', 'TRACE'], 'The level of the metrics that are recorded.', {
-    noEffect: 'metrics are neither sampled nor pushed',
+    noEffect: 'metrics are not sampled',
   }),
   'metrics.sample.window.ms': int(30_000, { min: 0 }, 'The time that one sample covers.', {
-    noEffect: 'metrics are neither sampled nor pushed',
+    noEffect: 'metrics are not sampled',
   }),
   'config.providers': list([], 'Java classes that replace variables in configuration values.', {
     noEffect: 'Java classes cannot be loaded',

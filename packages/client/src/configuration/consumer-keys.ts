@@ -148,9 +148,7 @@ export const consumerKeys = {
   'receive.buffer.bytes': int(65_536, { min: -1 }, 'The size of the receive buffer of the socket.', {
     noEffect: 'Node.js sizes the socket buffers',
   }),
-  'enable.metrics.push': boolean(true, 'Whether the client sends its metrics to brokers that subscribe to them (KIP-714).', {
-    noEffect: 'metrics are neither sampled nor pushed',
-  }),
+  'enable.metrics.push': boolean(true, 'Whether the client sends its metrics to brokers that subscribe to them (KIP-714).'),
   'key.deserializer': deserializer('key'),
   'value.deserializer': deserializer('value'),
   'interceptor.classes': custom<readonly ConsumerInterceptor<unknown, unknown>[], readonly ConsumerInterceptor<unknown, unknown>[]>(

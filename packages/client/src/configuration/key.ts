@@ -5,7 +5,8 @@ export type NoEffect =
   | 'Java classes cannot be loaded'
   | 'Node.js sizes the socket buffers'
   | 'two-phase commit is not supported yet'
-  | 'metrics are neither sampled nor pushed'
+  | 'metrics are not sampled'
+  | 'an admin has no metrics'
 
 /** Kafka's ConfigException: a configuration value is not valid. The message names the key and the allowed values. */
 export class ConfigError extends Error {

@@ -81,9 +81,7 @@ export const producerKeys = {
     true,
     'Whether the broker discards duplicates and preserves the order of records when the producer retries. Requires `acks=all` and retries. Without them idempotence is turned off; if this key was set to true, the constructor of the producer throws instead.',
   ),
-  'enable.metrics.push': boolean(true, 'Whether the client sends its metrics to brokers that subscribe to them (KIP-714).', {
-    noEffect: 'metrics are neither sampled nor pushed',
-  }),
+  'enable.metrics.push': boolean(true, 'Whether the client sends its metrics to brokers that subscribe to them (KIP-714).'),
   'interceptor.classes': custom<readonly ProducerInterceptor[], readonly ProducerInterceptor[]>(
     'list',
     [],

@@ -32,6 +32,7 @@ export const shareKeys = {
   'allow.auto.create.topics': consumerKeys['allow.auto.create.topics'],
   'default.api.timeout.ms': consumerKeys['default.api.timeout.ms'],
   'connections.max.idle.ms': consumerKeys['connections.max.idle.ms'],
+  'enable.metrics.push': consumerKeys['enable.metrics.push'],
   'key.deserializer': consumerKeys['key.deserializer'],
   'value.deserializer': consumerKeys['value.deserializer'],
 } as const

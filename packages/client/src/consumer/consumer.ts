@@ -89,6 +89,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
       warn,
       committed: (offsets) => this.#interceptors.onCommit(offsets),
     })
+    if (settings.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     for (const warning of warnings) warn(warning)
   }
 
@@ -351,6 +352,11 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   /** The state of the consumer and of each partition: what they wait for, and for how long. */
   status(): ConsumerStatus {
     return statusOf(this.#engine)
+  }
+
+  /** The id that a broker has given this client for its metrics (KIP-714). Rejects with UNSUPPORTED_VERSION if the brokers take none. */
+  async clientInstanceId(options: OperationOptions = {}): Promise<string> {
+    return await this.#engine.cluster.metricsPusher.instanceId(options)
   }
 
   /** The metrics of the consumer with Kafka's names. */

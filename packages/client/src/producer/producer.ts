@@ -81,6 +81,7 @@ export class Producer<K = Data, V = Data> {
     this.#cluster = cluster
     this.#closed = closed
     this.#values = values
+    if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#maxRequestBytes = values.maxRequestSize
     this.#room = new RoomQueue(cluster.world.clock, values.bufferMemory)
     this.#serializers = new RecordSerializers(values.keySerializer, values.valueSerializer)
@@ -361,6 +362,11 @@ export class Producer<K = Data, V = Data> {
       })
     }
     return await runTransaction(this, transactions, work, options)
+  }
+
+  /** The id that a broker has given this client for its metrics (KIP-714). Rejects with UNSUPPORTED_VERSION if the brokers take none. */
+  async clientInstanceId(options: OperationOptions = {}): Promise<string> {
+    return await this.#cluster.metricsPusher.instanceId(options)
   }
 
   /** The metrics of the producer with Kafka's names, such as `record-send-total`, `batch-size-avg` and `request-latency-avg`. They cover its whole lifetime. */

@@ -45,6 +45,7 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
   constructor(cluster: Cluster, values: ShareValues, warn: (message: string) => void) {
     if (values.groupId === undefined) throw new ConfigError('group.id', 'A share consumer needs a groupId')
     this.#engine = new ShareEngine(cluster, values.groupId, values, values as Decoding<K, V>, warn)
+    if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#isImplicit = values.shareAcknowledgementMode === 'implicit'
   }
 
@@ -150,6 +151,11 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
   onAcknowledged(listener: (result: AcknowledgementResult) => void): () => void {
     this.#engine.listeners.add(listener)
     return () => void this.#engine.listeners.delete(listener)
+  }
+
+  /** The id that a broker has given this client for its metrics (KIP-714). Rejects with UNSUPPORTED_VERSION if the brokers take none. */
+  async clientInstanceId(options: OperationOptions = {}): Promise<string> {
+    return await this.#engine.cluster.metricsPusher.instanceId(options)
   }
 
   /** Totals since the consumer was created, under Kafka's names. */

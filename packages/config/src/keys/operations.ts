@@ -66,7 +66,6 @@ export const operationsKeys = {
   }),
   'telemetry.max.bytes': int(1048576, 'LOW', 'Largest telemetry message in bytes, after compression, that a client may push.', {
     valid: atLeast(1),
-    pending: 'client telemetry',
   }),
   'config.providers': list(
     [],

@@ -22,7 +22,7 @@ export function describeStreamsGroup(scope: Scope, groupId: string, includesDesc
     groupState: group.state,
     groupEpoch: group.metadata.epoch,
     assignmentEpoch: group.target.epoch,
-    assignorName: 'sticky',
+    assignorName: scope.settings.streams.configOf(groupId).customAssignor?.name ?? 'sticky',
     topology: describeTopology(scope, group),
     members: Array.from(inTimelineOrder(group.members), ({ memberId, memberEpoch, metadata, assigned }) => ({
       ...metadata,

@@ -57,7 +57,9 @@ function beat(scope: Scope, heartbeat: StreamsHeartbeat, records: GroupRecord[])
 
   noteReports(group, request)
   const groupEpoch = updateGroupEpoch(scope, change, needsNewTarget(before, member))
-  const after = reconcile(group, member, updateTarget(scope, change, groupEpoch, member), owned)
+  const target = updateTarget(scope, change, groupEpoch, member)
+  if (target instanceof Refusal) return target
+  const after = reconcile(group, member, target, owned)
   if (after !== member) records.push(currentAssignmentRecord(groupId, after))
   startTimers(scope, groupId, after, after !== member)
   return heartbeatResult(scope, change, heartbeat, { before, after }, owned)

@@ -1,4 +1,4 @@
-import { Refusal } from '@samsa/protocol'
+import { errors, Refusal } from '@samsa/protocol'
 import type { StreamsGroupConfig } from '../group-settings.ts'
 import { isOldEnough } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
@@ -13,8 +13,9 @@ import { assignSticky } from './sticky-assignor.ts'
 import type { StreamsGroup } from './streams-group.ts'
 import { sameData } from './streams-member.ts'
 import type { StreamsMember } from './streams-member.ts'
-import { NO_TASKS, sameTasks } from './tasks.ts'
-import type { Tasks } from './tasks.ts'
+import { checkAssignment } from './task-assignor.ts'
+import type { AssignableGroup, TaskAssignment } from './task-assignor.ts'
+import { NO_TASKS, sameTasks, taskId } from './tasks.ts'
 import { requiredTopicsOf } from './topology.ts'
 import type { Topology } from './topology.ts'
 
@@ -64,7 +65,12 @@ export function updateGroupEpoch(
 }
 
 /** The target of a member. A new one is computed for a new group epoch, unless the group still waits for more members. */
-export function updateTarget({ decision, timers }: Scope, change: GroupChange, groupEpoch: number, member: StreamsMember): MemberTarget {
+export function updateTarget(
+  { decision, timers }: Scope,
+  change: GroupChange,
+  groupEpoch: number,
+  member: StreamsMember,
+): MemberTarget | Refusal {
   const { group, config, statuses } = change
   const { target } = group
   const stored = group.staticMember(member.metadata.instanceId) ?? member
@@ -81,18 +87,19 @@ export function updateTarget({ decision, timers }: Scope, change: GroupChange, g
   const members = new Map(group.members)
   members.delete(stored.memberId)
   members.set(member.memberId, member)
-  return { epoch: groupEpoch, tasks: computeTarget(change, groupEpoch, decision.nowMs, members).get(member.memberId) ?? NO_TASKS }
+  const computed = computeTarget(change, groupEpoch, decision.nowMs, members)
+  return computed instanceof Refusal ? computed : { epoch: groupEpoch, tasks: new Map(computed.get(member.memberId)) }
 }
 
-/** The initial delay is over. If the write fails, the next heartbeat computes the target. */
+/** The initial delay is over. If the assignor or the write fails, the next heartbeat computes the target. */
 export function assignAfterDelay(scope: Scope, groupId: string): void {
   const group = scope.groups.streams(groupId)
   // A group that has had a single heartbeat has no layout, and gets its target with the second.
   if (group?.topology === undefined || group.members.size === 0 || group.unlogged.layout === undefined) return
   const change = beginChange(scope, group, group.topology, [])
   if (change instanceof Refusal) return
-  computeTarget(change, updateGroupEpoch(scope, change, false), scope.decision.nowMs, group.members)
-  scope.decision.append(change.records, () => {})
+  const target = computeTarget(change, updateGroupEpoch(scope, change, false), scope.decision.nowMs, group.members)
+  if (!(target instanceof Refusal)) scope.decision.append(change.records, () => {})
 }
 
 function computeTarget(
@@ -100,20 +107,52 @@ function computeTarget(
   groupEpoch: number,
   nowMs: number,
   members: ReadonlyMap<string, StreamsMember>,
-): Map<string, Tasks> {
-  const { group, config, topology, layout, records } = change
-  const tasks = topology.subtopologies.flatMap(({ subtopologyId, stateChangelogTopics }) => {
-    const isStateful = stateChangelogTopics.length > 0
-    return Array.from({ length: layout.taskCounts.get(subtopologyId) ?? 0 }, (_, partition) => ({ subtopologyId, partition, isStateful }))
-  })
-  const assignable = Array.from(members.values(), ({ memberId, assigned, metadata: { processId } }) => {
-    return { memberId, processId, assigned, taskOffsets: group.unlogged.offsets.get(memberId)?.taskOffsets ?? [] }
-  })
-  const target = assignSticky(assignable, tasks, config.standbyReplicas)
-  for (const [memberId, own] of target) {
-    const before = group.target.tasks.get(memberId)
+): TaskAssignment | Refusal {
+  const { group, config, records } = change
+  const target = assign(config, assignableGroup(change, members), groupEpoch)
+  if (target instanceof Refusal) return target
+  for (const memberId of members.keys()) {
+    const [before, own] = [group.target.tasks.get(memberId), target.get(memberId) ?? NO_TASKS]
     if (before === undefined || !sameTasks(before, own)) records.push(targetRecord(group.groupId, memberId, own))
   }
   records.push(targetEpochRecord(group.groupId, groupEpoch, nowMs))
   return target
+}
+
+function assignableGroup({ group, config, topology, layout }: GroupChange, members: ReadonlyMap<string, StreamsMember>): AssignableGroup {
+  return {
+    members: Array.from(members.values(), ({ memberId, assigned, metadata: { processId, instanceId, rackId, clientTags } }) => ({
+      memberId,
+      processId,
+      instanceId,
+      rackId,
+      clientTags: new Map(clientTags.map(({ key, value }) => [key, value])),
+      // A custom assignor must not be able to change the group's state.
+      assigned: new Map(assigned),
+      taskOffsets: group.unlogged.offsets.get(memberId)?.taskOffsets ?? [],
+      taskEndOffsets: group.unlogged.offsets.get(memberId)?.taskEndOffsets ?? [],
+    })),
+    tasks: topology.subtopologies.flatMap(({ subtopologyId, stateChangelogTopics }) =>
+      Array.from({ length: layout.taskCounts.get(subtopologyId) ?? 0 }, (_, partition) => ({
+        id: taskId(subtopologyId, partition),
+        subtopologyId,
+        partition,
+        isStateful: stateChangelogTopics.length > 0,
+      })),
+    ),
+    standbyReplicas: config.standbyReplicas,
+    rackAwareTags: config.rackAwareTags,
+  }
+}
+
+function assign({ customAssignor }: StreamsGroupConfig, group: AssignableGroup, groupEpoch: number): TaskAssignment | Refusal {
+  if (customAssignor === undefined) return assignSticky(group)
+  try {
+    const assignment = customAssignor.assign(group, assignSticky)
+    checkAssignment(group, assignment)
+    return assignment
+  } catch (error) {
+    const reason = `assignor ${customAssignor.name}: ${error instanceof Error ? error.message : String(error)}`
+    return new Refusal(errors.UNKNOWN_SERVER_ERROR.code, `Failed to compute a new target assignment for epoch ${groupEpoch}: ${reason}`)
+  }
 }

@@ -1,20 +1,7 @@
 import { Heap, present } from '@samsa/stdx'
-import type { TaskOffsets } from './streams-member.ts'
+import type { AssignableGroup, AssignableMember, AssignableTask, TaskAssignment } from './task-assignor.ts'
 import { bySubtopology, taskId } from './tasks.ts'
-import type { TaskId, TaskRole, Tasks } from './tasks.ts'
-
-export interface AssignableMember {
-  readonly memberId: string
-  readonly processId: string
-  readonly assigned: Tasks
-  readonly taskOffsets: TaskOffsets
-}
-
-export interface AssignableTask {
-  readonly subtopologyId: string
-  readonly partition: number
-  readonly isStateful: boolean
-}
+import type { TaskId, TaskRole } from './tasks.ts'
 
 /** A member with its new tasks. */
 interface Thread {
@@ -29,18 +16,14 @@ interface Thread {
  * The assignor `sticky` (KIP-1071). Members get equal numbers of active tasks. Within that, a task stays where it runs, or else moves to a
  * member that has its state. No process has a task twice, so there can be fewer standbys than requested. Returns the tasks by member id.
  */
-export function assignSticky(
-  members: readonly AssignableMember[],
-  tasks: readonly AssignableTask[],
-  standbyCount: number,
-): Map<string, Tasks> {
+export function assignSticky({ members, tasks, standbyReplicas }: AssignableGroup): TaskAssignment {
   const threads = [...Map.groupBy(members, (each) => each.processId).values()].flatMap((process) => {
     const processTasks = new Set<TaskId>()
     return process.map((member): Thread => ({ member, tasks: new Map(), processTasks, processSize: process.length }))
   })
   const holders = rankHolders(threads)
   place(threads, holders, tasks, 'active')
-  const standbys = tasks.flatMap((task) => Array.from({ length: task.isStateful ? standbyCount : 0 }, () => task))
+  const standbys = tasks.flatMap((task) => Array.from({ length: task.isStateful ? standbyReplicas : 0 }, () => task))
   place(threads, holders, standbys, 'standby')
   return new Map(threads.map((thread) => [thread.member.memberId, thread.tasks]))
 }
@@ -74,8 +57,7 @@ function place(
   // In this order a member that loses tasks loses some of each subtopology.
   let open = tasks.toSorted((a, b) => a.partition - b.partition || bySubtopology(a, b))
   for (const mustHaveRole of [true, false]) {
-    open = open.filter(({ subtopologyId, partition }) => {
-      const id = taskId(subtopologyId, partition)
+    open = open.filter(({ id }) => {
       const fits = (thread: Thread): boolean =>
         hasRoom(thread) && !thread.processTasks.has(id) && (!mustHaveRole || thread.member.assigned.get(id) === role)
       const holder = holders.get(id)?.find(({ thread }) => fits(thread))?.thread
@@ -93,8 +75,7 @@ function place(
 function deal(threads: readonly Thread[], tasks: readonly AssignableTask[], role: TaskRole): void {
   const processes = new Heap<Thread[]>((a, b) => compareLoad(first(a), first(b)))
   for (const process of Map.groupBy(threads, (each) => each.member.processId).values()) processes.push(process.sort(compareLoad))
-  for (const { subtopologyId, partition } of tasks) {
-    const id = taskId(subtopologyId, partition)
+  for (const { id } of tasks) {
     const visited: Thread[][] = []
     for (let process = processes.pop(); process !== undefined; process = processes.pop()) {
       visited.push(process)

@@ -7,6 +7,8 @@ import { StreamsClient } from '../../test/streams-client.ts'
 import { defaultGroupSettings } from '../group-settings.ts'
 import type { StreamsGroupConfig } from '../group-settings.ts'
 import { StreamsGroup } from './streams-group.ts'
+import type { TaskAssignor } from './task-assignor.ts'
+import type { TaskRole, Tasks } from './tasks.ts'
 
 function hostWith(config: Partial<StreamsGroupConfig> = {}, partitions = 2): ScriptedHost {
   const { streams } = defaultGroupSettings
@@ -140,5 +142,42 @@ test('a task is active once and open once per process, whatever members and coor
     assert.equal(clients.flatMap((each) => tasksOf(each)).length, 2 * partitions, `seed ${seed}`)
     assert.equal(clients.flatMap((each) => tasksOf(each, 'standby')).length, Math.min(standbyReplicas, processes - 1) * partitions)
     assert.deepEqual(groupOf({ shard: host.loadedShard() }).members, groupOf(host).members)
+  }
+})
+
+test('a custom assignor decides the target, with the tags of the members', () => {
+  const assign: TaskAssignor = (group, sticky) =>
+    sticky({ ...group, members: group.members.filter(({ clientTags }) => clientTags.get('zone') !== 'b') })
+  const host = hostWith({ customAssignor: { name: 'not-b', assign } })
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b', { clientTags: [{ key: 'zone', value: 'b' }] })]
+  settle(a, b)
+  assert.deepEqual([a.tasks.size, b.tasks.size, groupOf(host).state], [4, 0, 'Stable'])
+})
+
+test('a group keeps its target if a custom assignor fails or returns an assignment that cannot run', () => {
+  const all = (role: TaskRole): Tasks => new Map(['0_0', '0_1', '1_0', '1_1'].map((id) => [id, role]))
+  const returning =
+    (tasks: Record<string, Tasks>): TaskAssignor =>
+    () =>
+      new Map(Object.entries(tasks))
+  const faults: Record<string, TaskAssignor> = {
+    'no room': () => assert.fail('no room'),
+    'x is not a member': returning({ x: all('active') }),
+    'task 2_0 does not exist': returning({ a: new Map([['2_0', 'active']]) }),
+    'task 0_0 is active on two members': returning({ a: all('active'), b: all('active') }),
+    'task 0_0 is not active on any member': returning({ a: all('standby') }),
+    'task 0_0 has the role warmup, instead of active or standby': returning({ a: all('active'), b: all('warmup') }),
+    'process p has task 0_0 twice': returning({ a: all('active'), c: all('standby') }),
+  }
+  for (const [reason, fault] of Object.entries(faults)) {
+    const assign: TaskAssignor = (group, sticky) => (group.members.length < 3 ? sticky(group) : fault(group, sticky))
+    const host = hostWith({ customAssignor: { name: 'own', assign } })
+    const [a, b] = [new StreamsClient(host, 'a', { processId: 'p' }), new StreamsClient(host, 'b')]
+    settle(a, b)
+    const { errorCode, errorMessage } = new StreamsClient(host, 'c', { processId: 'p' }).send()
+    assert.equal(errorCode, errors.UNKNOWN_SERVER_ERROR.code)
+    assert.equal(errorMessage, `Failed to compute a new target assignment for epoch 4: assignor own: ${reason}`)
+    settle(a, b)
+    assert.deepEqual([a.tasks.size, b.tasks.size, groupOf(host).members.size], [2, 2, 2])
   }
 })

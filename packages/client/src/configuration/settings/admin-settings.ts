@@ -17,9 +17,9 @@ export interface AdminSettings {
   readonly defaultApiTimeoutMs?: Keys['defaultApiTimeoutMs']
   /** The timeout of calls that do not specify `timeoutMs`. Default: 60000 ms. */
   readonly 'default.api.timeout.ms'?: Keys['default.api.timeout.ms']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `false`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: an admin has no metrics. Default: `false`. */
   readonly enableMetricsPush?: Keys['enableMetricsPush']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `false`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: an admin has no metrics. Default: `false`. */
   readonly 'enable.metrics.push'?: Keys['enable.metrics.push']
   /** The size of the receive buffer of the socket. Has no effect: Node.js sizes the socket buffers. Default: 65536 bytes. */
   readonly receiveBufferBytes?: Keys['receiveBufferBytes']

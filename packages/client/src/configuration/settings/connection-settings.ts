@@ -73,17 +73,17 @@ export interface ConnectionSettings {
   readonly metricReporters?: Keys['metricReporters']
   /** Java classes that receive metrics. Call `metrics()` instead. Has no effect: Java classes cannot be loaded. Default: empty. */
   readonly 'metric.reporters'?: Keys['metric.reporters']
-  /** The number of samples from which rates are computed. Has no effect: metrics are neither sampled nor pushed. Default: `2`. */
+  /** The number of samples from which rates are computed. Has no effect: metrics are not sampled. Default: `2`. */
   readonly metricsNumSamples?: Keys['metricsNumSamples']
-  /** The number of samples from which rates are computed. Has no effect: metrics are neither sampled nor pushed. Default: `2`. */
+  /** The number of samples from which rates are computed. Has no effect: metrics are not sampled. Default: `2`. */
   readonly 'metrics.num.samples'?: Keys['metrics.num.samples']
-  /** The level of the metrics that are recorded. Has no effect: metrics are neither sampled nor pushed. Default: `INFO`. */
+  /** The level of the metrics that are recorded. Has no effect: metrics are not sampled. Default: `INFO`. */
   readonly metricsRecordingLevel?: Keys['metricsRecordingLevel']
-  /** The level of the metrics that are recorded. Has no effect: metrics are neither sampled nor pushed. Default: `INFO`. */
+  /** The level of the metrics that are recorded. Has no effect: metrics are not sampled. Default: `INFO`. */
   readonly 'metrics.recording.level'?: Keys['metrics.recording.level']
-  /** The time that one sample covers. Has no effect: metrics are neither sampled nor pushed. Default: 30000 ms. */
+  /** The time that one sample covers. Has no effect: metrics are not sampled. Default: 30000 ms. */
   readonly metricsSampleWindowMs?: Keys['metricsSampleWindowMs']
-  /** The time that one sample covers. Has no effect: metrics are neither sampled nor pushed. Default: 30000 ms. */
+  /** The time that one sample covers. Has no effect: metrics are not sampled. Default: 30000 ms. */
   readonly 'metrics.sample.window.ms'?: Keys['metrics.sample.window.ms']
   /** Java classes that replace variables in configuration values. Has no effect: Java classes cannot be loaded. Default: empty. */
   readonly configProviders?: Keys['configProviders']

@@ -107,9 +107,9 @@ export interface ConsumerSettings {
   readonly receiveBufferBytes?: Keys['receiveBufferBytes']
   /** The size of the receive buffer of the socket. Has no effect: Node.js sizes the socket buffers. Default: 65536 bytes. */
   readonly 'receive.buffer.bytes'?: Keys['receive.buffer.bytes']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `true`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
   readonly enableMetricsPush?: Keys['enableMetricsPush']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `true`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
   readonly 'enable.metrics.push'?: Keys['enable.metrics.push']
   /** Converts the bytes of keys, when a key is first read. Without a deserializer, a key is a Buffer or null. Default: returns a Buffer. */
   readonly 'key.deserializer'?: Keys['key.deserializer']

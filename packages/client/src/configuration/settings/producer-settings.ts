@@ -51,9 +51,9 @@ export interface ProducerSettings {
   readonly enableIdempotence?: Keys['enableIdempotence']
   /** Whether the broker discards duplicates and preserves the order of records when the producer retries. Requires `acks=all` and retries. Without them idempotence is turned off; if this key was set to true, the constructor of the producer throws instead. Default: `true`. */
   readonly 'enable.idempotence'?: Keys['enable.idempotence']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `true`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
   readonly enableMetricsPush?: Keys['enableMetricsPush']
-  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Has no effect: metrics are neither sampled nor pushed. Default: `true`. */
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
   readonly 'enable.metrics.push'?: Keys['enable.metrics.push']
   /** Interceptors. They are called in this order before a record is sent and when it has been acknowledged or has failed. Default: none. */
   readonly interceptorClasses?: Keys['interceptorClasses']

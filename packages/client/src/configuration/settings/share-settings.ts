@@ -57,6 +57,10 @@ export interface ShareSettings {
   readonly connectionsMaxIdleMs?: Keys['connectionsMaxIdleMs']
   /** The client closes a connection that has been idle for this time. With -1 it keeps idle connections open. Default: 540000 ms. */
   readonly 'connections.max.idle.ms'?: Keys['connections.max.idle.ms']
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
+  readonly enableMetricsPush?: Keys['enableMetricsPush']
+  /** Whether the client sends its metrics to brokers that subscribe to them (KIP-714). Default: `true`. */
+  readonly 'enable.metrics.push'?: Keys['enable.metrics.push']
   /** Converts the bytes of keys, when a key is first read. Without a deserializer, a key is a Buffer or null. Default: returns a Buffer. */
   readonly 'key.deserializer'?: Keys['key.deserializer']
   /** Converts the bytes of values, when a value is first read. Without a deserializer, a value is a Buffer or null. Default: returns a Buffer. */

@@ -28,6 +28,9 @@ export class BrokerTopicMeters {
   readonly replicationOut: ReplicationMeters
   readonly #registry: MetricRegistry
   readonly #byTopic = new Map<string, TopicMeters>()
+  readonly #allShares: ShareRequestMeters
+  /** Only topics that a share group has read have these. */
+  readonly #sharesByTopic = new Map<string, ShareRequestMeters>()
 
   constructor(registry: MetricRegistry) {
     this.#registry = registry
@@ -36,6 +39,7 @@ export class BrokerTopicMeters {
       invalidChecksums: registry.meter(`${PREFIX}InvalidMessageCrcRecordsPerSec`),
       missingKeys: registry.meter(`${PREFIX}NoKeyCompactedTopicRecordsPerSec`),
     }
+    this.#allShares = makeShareMeters(registry, undefined)
     this.expiredProduces = registry.meter('kafka.server:type=DelayedProduceMetrics,name=ExpiresPerSec')
     this.replicationOut = new ReplicationMeters(registry, 'Out')
   }
@@ -52,7 +56,17 @@ export class BrokerTopicMeters {
     return this.#byTopic.get(topic)
   }
 
+  /** Counts a share request for one partition, also for all topics together. */
+  countShare(request: ShareRequest, topic: string | undefined): void {
+    this.#allShares[request].count++
+    if (topic === undefined || !this.#byTopic.has(topic)) return
+    const meters = this.#sharesByTopic.get(topic) ?? makeShareMeters(this.#registry, { topic })
+    this.#sharesByTopic.set(topic, meters)
+    meters[request].count++
+  }
+
   forget(topic: string): void {
+    if (this.#sharesByTopic.delete(topic)) for (const name of Object.values(SHARE_NAMES)) this.#registry.remove(PREFIX + name, { topic })
     if (!this.#byTopic.delete(topic)) return
     for (const name of Object.values(NAMES)) this.#registry.remove(PREFIX + name, { topic })
   }
@@ -98,5 +112,25 @@ function makeMeters(registry: MetricRegistry, labels: { topic: string } | undefi
     failedFetchRequests: meter(NAMES.failedFetchRequests),
     writers: new TopicClients(),
     readers: new TopicClients(),
+  }
+}
+
+const SHARE_NAMES = {
+  fetch: 'TotalShareFetchRequestsPerSec',
+  failedFetch: 'FailedShareFetchRequestsPerSec',
+  acknowledgement: 'TotalShareAcknowledgementRequestsPerSec',
+  failedAcknowledgement: 'FailedShareAcknowledgementRequestsPerSec',
+} as const
+
+type ShareRequest = keyof typeof SHARE_NAMES
+type ShareRequestMeters = Readonly<Record<ShareRequest, Meter>>
+
+function makeShareMeters(registry: MetricRegistry, labels: { topic: string } | undefined): ShareRequestMeters {
+  const meter = (request: ShareRequest): Meter => registry.meter(PREFIX + SHARE_NAMES[request], labels)
+  return {
+    fetch: meter('fetch'),
+    failedFetch: meter('failedFetch'),
+    acknowledgement: meter('acknowledgement'),
+    failedAcknowledgement: meter('failedAcknowledgement'),
   }
 }

@@ -77,7 +77,7 @@ export class ShareFetch {
       else if (maxRecords > 0 && maxBytes > 0) this.#sources.push({ target, led: session.group.open(partition) })
       yield
     }
-    this.#parts.shares.meters.fetches.count += this.#sources.length
+    for (const { led } of this.#sources) this.#parts.topicMeters.countShare('fetch', led.partition.topic)
     session.fetch?.cancel()
     session.fetch = this
     if (this.#sources.length === 0 || !isOpen(session)) this.#finishEmpty()
@@ -188,7 +188,7 @@ export class ShareFetch {
   #fail(target: SessionPartition, errorCode: number): void {
     this.#results.set(keyOf(target), { ...target, errorCode })
     target.mustReport = true
-    this.#parts.shares.meters.failedFetches.count++
+    this.#parts.topicMeters.countShare('failedFetch', this.#parts.partitions.topicById(target.topicId)?.name)
   }
 
   #finish(release?: () => void): void {

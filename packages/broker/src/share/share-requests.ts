@@ -52,14 +52,14 @@ export function* acknowledge(
         answer({ topicId, partitionIndex, errorCode })
         continue
       }
+      const partition = parts.partitions.topicById(topicId)?.partitions[partitionIndex]
       const stored = (refusal: Refusal | undefined): void => {
-        meters.acknowledgements.count++
+        parts.topicMeters.countShare('acknowledgement', partition?.topic)
         if (refusal === undefined) meters.acknowledged(batches)
-        else meters.failedAcknowledgements.count++
+        else parts.topicMeters.countShare('failedAcknowledgement', partition?.topic)
         const errorMessage = refusal === undefined ? null : (refusal.errorMessage ?? errorByCode(refusal.errorCode).message)
         answer({ topicId, partitionIndex, errorCode: refusal?.errorCode ?? 0, errorMessage })
       }
-      const partition = parts.partitions.topicById(topicId)?.partitions[partitionIndex]
       const led = partition && group.partitions.get(partition)
       if (led === undefined) stored(new Refusal('UNKNOWN_TOPIC_OR_PARTITION'))
       else led.acknowledge(memberId, batches, stored)

@@ -144,7 +144,7 @@ export class FollowedPartition {
     const records = answer.records ?? NO_RECORDS
     if (records.byteLength > 0) {
       let outcome = log.appendAsFollower(records, this.leaderEpoch, nowMs)
-      if (outcome.errorCode === OFFSET_OUT_OF_RANGE && this.#beginsWithin(records)) {
+      if (outcome.errorCode === OFFSET_OUT_OF_RANGE && this.#beginsWithin(records, answer.logStartOffset)) {
         log.truncateFullyAndStartAt(batchHeader.baseOffset(records, 0))
         outcome = log.appendAsFollower(records, this.leaderEpoch, nowMs)
       }
@@ -158,10 +158,13 @@ export class FollowedPartition {
     return 'fetched'
   }
 
-  /** The leader's log may begin in the middle of a batch, after DeleteRecords. A follower without records takes the whole batch. */
-  #beginsWithin(records: Uint8Array): boolean {
+  /**
+   * The leader's log may begin in the middle of a batch, after DeleteRecords. A follower takes the whole batch if it has no records, or
+   * only deleted ones. These can differ from the leader's, because the leader no longer knows where its epochs began before its start.
+   */
+  #beginsWithin(records: Uint8Array, leaderStartOffset: number): boolean {
     const { logStartOffset, logEndOffset } = this.log
-    return logStartOffset === logEndOffset && batchHeader.lastOffset(records, 0) >= logEndOffset
+    return logEndOffset <= Math.max(logStartOffset, leaderStartOffset) && batchHeader.lastOffset(records, 0) >= logEndOffset
   }
 
   /**

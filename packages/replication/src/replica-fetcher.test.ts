@@ -11,7 +11,12 @@ const VERSION = 17
 const BACKOFF_MS = 1000
 const TOPIC_IDS = { a: 'AAAAAAAAAAAAAAAAAAAAAg', b: 'AAAAAAAAAAAAAAAAAAAAAw' } as const
 type Topic = keyof typeof TOPIC_IDS
-type Answers = Readonly<Record<string, { readonly errorCode?: number; readonly records?: Uint8Array; readonly divergingEpoch?: EpochEnd }>>
+type Answers = Readonly<
+  Record<
+    string,
+    { readonly errorCode?: number; readonly records?: Uint8Array; readonly divergingEpoch?: EpochEnd; readonly logStartOffset?: number }
+  >
+>
 
 /** Partitions `a-0`, `a-1`, `b-0` of one leader. */
 function fetcherOf(...names: readonly string[]): ReplicaFetcher {
@@ -139,4 +144,18 @@ test('a truncation begins a new session, so that the leader returns its high wat
   fetcher.next(0)
   assert.deepEqual(answer(fetcher, 0, { 'a-0': { divergingEpoch: { epoch: 0, endOffset: 0 } } }), ['a-0 truncated'])
   assert.equal(shown(fetcher.next(0)), 'full: a-0@0')
+})
+
+test('a follower whose records the leader has all deleted takes a batch that overlaps them', () => {
+  const overlapping = buildBatch(
+    {},
+    [0, 1, 2].map((timestamp) => ({ timestamp, key: null, value: null })),
+  )
+  for (const [logStartOffset, outcome] of ['failed', 'fetched'].entries()) {
+    const fetcher = fetcherOf('a-0')
+    fetcher.next(0)
+    answer(fetcher, 0, { 'a-0': { records: record } })
+    fetcher.next(0)
+    assert.deepEqual(answer(fetcher, 0, { 'a-0': { records: overlapping, logStartOffset } }), [`a-0 ${outcome}`])
+  }
 })

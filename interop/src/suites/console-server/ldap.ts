@@ -68,5 +68,22 @@ export const consoleLdap: Suite = {
     await assert.rejects(page.call('topics'), /503 The directory/)
     await directory.start()
     assert.equal((await page.call('session')).user, 'Grace (ops)')
+
+    const roles = { roles: 'writers,readers', 'role.writers.ldap.filter': '(description=kafka)', 'role.readers.ldap.filter': '(uid=ada)' }
+    await using staff = await visit(
+      kafka,
+      { ...settings, ...roles, 'role.readers.read.only': 'true', 'ldap.user.filter': '(uid=*)' },
+      { clock },
+    )
+    const create = (topic: string): Promise<unknown> => staff.call('createTopic', { topic, partitions: 1, replicationFactor: 1 })
+    await assert.rejects(staff.call('logIn', { ...ada, user: 'bob' }), /403 bob has no role/)
+    await staff.call('logIn', ada)
+    assert.equal((await staff.call('session')).isReadOnly, true)
+    await assert.rejects(create('payments'), /403 The role readers is read-only/)
+    await directory.change('dn: cn=0,o=shop\nchangetype: modify\nreplace: description\ndescription: kafka\n')
+    skippedMs += 30_000
+    await assert.rejects(staff.call('topics'), /401/, 'her role has changed')
+    await staff.call('logIn', ada)
+    await create('payments')
   },
 }

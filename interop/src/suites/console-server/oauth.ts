@@ -13,6 +13,7 @@ import { startIdentityProvider } from '../logins/identity-provider.ts'
 import { atProvider, locationOf } from './logins.ts'
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="console" password="secret"'
+const TEAMS: Record<string, string[]> = { ada: ['web', 'ops'], alan: ['web'] }
 
 export const consoleOauth: Suite = {
   name: 'console-oauth',
@@ -25,9 +26,10 @@ export const consoleOauth: Suite = {
     const node = running.adopt(await BrokerNode.prepare(target), (each) => each.kill())
     const cluster = await startWithSasl(node)
     running.use(await startIdentityProvider(node.dir, provider, `http://127.0.0.1:${port}/api/oidc/callback`))
-    const users = createServer(({ headers }, response) => {
+    const users = createServer(({ headers, url }, response) => {
       const { sub } = JSON.parse(Buffer.from(headers.authorization?.split('.')[1] ?? '', 'base64url').toString())
-      response.writeHead(sub === 'absent' ? 404 : 200).end(JSON.stringify({ login: sub }))
+      const teams = (TEAMS[sub] ?? []).map((slug) => ({ slug, organization: { login: 'shop' } }))
+      response.writeHead(sub === 'absent' ? 404 : 200).end(JSON.stringify(url === '/user' ? { login: sub } : teams))
     })
     await once(running.use(users).listen(usersPort, '127.0.0.1'), 'listening')
 
@@ -52,6 +54,11 @@ export const consoleOauth: Suite = {
       'oidc.client.secret': 'secret',
       'oidc.scope': 'kafka',
       'oidc.allowed.users': 'a*',
+      'oidc.teams.url': `http://127.0.0.1:${usersPort}/user/teams`,
+      roles: 'operators,developers',
+      'role.operators.groups': 'shop/ops',
+      'role.developers.groups': 'shop/*',
+      'role.developers.client.config': join(node.dir, 'developers.properties'),
     }).start()
     const page = new Visitor(server.url)
     assert.match(await locationOf(page, await atProvider(page, 'bob', '')), /may%20not%20use/)
@@ -61,6 +68,13 @@ export const consoleOauth: Suite = {
     await assert.rejects(page.call('topics'), /401/)
     assert.equal(await locationOf(page, callback), '/topics')
     assert.partialDeepStrictEqual((await page.call('audit'))[0], { user: 'ada', operation: 'logIn', outcome: 'done' })
+
+    const topic = { topic: 'orders', partitions: 1, replicationFactor: 1 }
+    const [stranger, developer] = [new Visitor(server.url), new Visitor(server.url)]
+    assert.match(await locationOf(stranger, await atProvider(stranger, 'anna', '')), /has%20no%20role/)
+    await locationOf(developer, await atProvider(developer, 'alan', ''))
+    await assert.rejects(developer.call('createTopic', topic), /403/, 'the user of his role has no ACL')
+    await page.call('createTopic', topic)
   },
 }
 
@@ -73,11 +87,15 @@ async function startWithSasl(node: BrokerNode): Promise<Record<string, string>> 
     'advertised.listeners': listeners,
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': 'PLAIN',
-    'listener.name.users.plain.sasl.jaas.config': `${MODULE} user_console="secret";`,
+    'listener.name.users.plain.sasl.jaas.config': `${MODULE} user_console="secret" user_developers="secret";`,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:console;User:ANONYMOUS',
   })
   await node.format()
   await node.start()
   const file = join(node.dir, 'console.properties')
-  writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${MODULE};`)
+  const client = `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${MODULE};`
+  writeFileSync(file, client)
+  writeFileSync(join(node.dir, 'developers.properties'), client.replace('"console"', '"developers"'))
   return { 'bootstrap.servers': address, 'client.config': file, 'login.mechanisms': 'NONE', monitor: 'false' }
 }

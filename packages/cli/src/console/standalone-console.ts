@@ -9,7 +9,7 @@ import type { Logger, Web, World } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { usesTls } from '../http-login.ts'
+import { inheritedLogin, usesTls } from '../http-login.ts'
 import { unlessInterrupted } from '../interruption.ts'
 import { RegistryFile } from '../registry/registry-file.ts'
 import type { StandaloneOptions } from '../registry/standalone-registry.ts'
@@ -80,6 +80,7 @@ async function clusterOf(
     name,
     own,
     login,
+    roles: await rolesOf(world, own.bootstrapServers, ownKeys, text),
     lendsIdentity: own.sasl !== undefined || client.has('ssl.keystore.location') || client.has('ssl.keystore.key'),
     registryUrl: urls('schema.registry.url')?.join(),
     connectUrls: connectUrlsOf(ownKeys, (key) => urls(key)?.[0]),
@@ -91,6 +92,31 @@ async function clusterOf(
         ? undefined
         : running.adopt(new Monitor({ cluster: own, config, log }), (monitor) => monitor.close()),
   }
+}
+
+/** The identities of the roles that have a client file. They never send the console's own login to a service. */
+async function rolesOf(
+  world: World,
+  bootstrapServer: string,
+  keys: readonly string[],
+  text: (key: string) => string | undefined,
+): Promise<ConsoleCluster['roles']> {
+  const roles = new Map<string, { own: ConsoleCluster['own']; web: Web }>()
+  for (const name of keys.flatMap((key) => /^role\.(.+)\.client\.config$/.exec(key)?.[1] ?? [])) {
+    const commandConfig = text(`role.${name}.client.config`)
+    if (commandConfig === undefined) continue
+    const client = new Map(Object.entries(await clientProperties({ bootstrapServer, commandConfig })))
+    const web = webOf(world, client)
+    const request: Web['request'] = ({ headers, ...rest }) => {
+      const login = inheritedLogin(client, new URL(rest.url).origin, world)
+      const others = Object.entries(headers).filter(([header]) => header.toLowerCase() !== 'authorization')
+      if (login !== undefined)
+        others.push(['authorization', `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}`])
+      return web.request({ ...rest, headers: Object.fromEntries(others) })
+    }
+    roles.set(name, { own: clusterOptionsOf(world, client), web: { request } })
+  }
+  return roles
 }
 
 export function webOf({ web, disk }: World, client: ReadonlyMap<string, string>): Web {

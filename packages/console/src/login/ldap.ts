@@ -1,12 +1,23 @@
 // Logins at a directory: a search for the person's entry, then a simple bind with the password (RFC 4513).
 import { readFile } from 'node:fs/promises'
 import { messageOf, refuse } from '../server/failure.ts'
-import type { LdapSettings } from '../server/settings.ts'
+import type { LdapSettings, Role } from '../server/settings.ts'
 
 const TIMEOUT_MS = 10_000
 
-/** Resolves to the name as the directory spells it, or to undefined if the login is refused. Rejects if the directory cannot be used. */
-export async function directoryUser(settings: LdapSettings, user: string, password: string): Promise<string | undefined> {
+export interface DirectoryUser {
+  /** As the directory spells it. */
+  readonly user: string
+  readonly role: Role | undefined
+}
+
+/** Resolves to undefined if the login is refused. Rejects if the directory cannot be used. */
+export async function directoryUser(
+  settings: LdapSettings,
+  roles: readonly Role[],
+  user: string,
+  password: string,
+): Promise<DirectoryUser | undefined> {
   // A bind without a password is anonymous, and can succeed.
   if (password === '') return undefined
   const { url, caFile, bind, baseDn, userAttribute: attribute, userFilter } = settings
@@ -24,8 +35,14 @@ export async function directoryUser(settings: LdapSettings, user: string, passwo
     const [entry, another] = searchEntries
     if (entry === undefined || another !== undefined) return undefined
     const { dn, ...attributes } = entry
+    let role: Role | undefined
+    for (const each of roles) {
+      if (role !== undefined || each.ldapFilter === undefined) continue
+      const found = await client.search(dn, { scope: 'base', filter: each.ldapFilter, attributes: [attribute] })
+      if (found.searchEntries.length > 0) role = each
+    }
     return await client.bind(dn, password).then(
-      () => Object.values(attributes).flat()[0]?.toString() ?? dn,
+      () => ({ user: Object.values(attributes).flat()[0]?.toString() ?? dn, role }),
       (error: unknown) => (error instanceof ldap.InvalidCredentialsError ? undefined : Promise.reject(error)),
     )
   } catch (error) {

@@ -19,7 +19,11 @@ const ATTEMPT = v.pipe(
     verifier: v.string(),
   }),
 )
-const PROFILE = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.unknown()))
+const PROFILE = v.record(v.string(), v.unknown())
+const GROUPS = v.fallback(v.array(v.string()), [])
+const TEAMS = v.array(v.object({ slug: v.string(), organization: v.object({ login: v.string() }) }))
+const TEAMS_PER_PAGE = 100
+const MAX_TEAM_PAGES = 10
 
 export class OidcLogins {
   readonly #settings: OidcSettings
@@ -50,7 +54,7 @@ export class OidcLogins {
   }
 
   async finish(cookie: string, query: URLSearchParams): Promise<{ cluster: string | null; next: string; credential: TokenCredential }> {
-    const { redirectUrl, userClaim, endpoints } = this.#settings
+    const { redirectUrl, userClaim, groupsClaim, teamsUrl, endpoints } = this.#settings
     const attempt = v.safeParse(ATTEMPT, Buffer.from(cookie, 'base64url').toString())
     if (!attempt.success) refuse(400, `This browser has not started a login at ${redirectUrl.origin}`)
     if (query.has('error')) refuse(403, `The provider has refused the login: ${query.get('error_description') ?? query.get('error')}`)
@@ -58,15 +62,26 @@ export class OidcLogins {
     const { client, provider } = await this.#discover()
     const checks = { expectedState: state, pkceCodeVerifier: verifier, ...(endpoints === undefined && { expectedNonce: nonce }) }
     const tokens = await client.authorizationCodeGrant(provider, new URL(`?${query.toString()}`, redirectUrl), checks, this.#resource)
-    const claims = endpoints === undefined ? tokens.claims() : await this.#profile(endpoints.user, tokens.access_token)
+    const claims = endpoints === undefined ? tokens.claims() : await this.#fetch(endpoints.user, tokens.access_token, PROFILE, 'user')
     const claim = claims?.[userClaim]
     const user = Number.isSafeInteger(claim) ? JSON.stringify(claim) : claim
     if (typeof user !== 'string') refuse(403, `The provider has sent no claim ${userClaim}`)
     if (userClaim === 'email' && claims?.['email_verified'] !== true) refuse(403, `The provider has not verified the address ${user}`)
-    return { cluster, next, credential: { user, token: this.#renewing(tokens) } }
+    const groups = teamsUrl === undefined ? v.parse(GROUPS, claims?.[groupsClaim]) : await this.#teams(teamsUrl, tokens.access_token)
+    return { cluster, next, credential: { user, groups, token: this.#renewing(tokens) } }
   }
 
-  async #profile(url: URL, token: string): Promise<Record<string, unknown>> {
+  /** As `organization/team`. */
+  async #teams(first: URL, token: string): Promise<string[]> {
+    const names: string[] = []
+    for (let page = 1; page <= MAX_TEAM_PAGES && names.length === (page - 1) * TEAMS_PER_PAGE; page++) {
+      const teams = await this.#fetch(new URL(`?per_page=${TEAMS_PER_PAGE}&page=${page}`, first), token, TEAMS, 'teams')
+      names.push(...teams.map(({ organization, slug }) => `${organization.login}/${slug}`))
+    }
+    return names
+  }
+
+  async #fetch<T>(url: URL, token: string, schema: v.GenericSchema<unknown, T>, what: string): Promise<T> {
     const { client, provider } = await this.#discover()
     const response = await client.fetchProtectedResource(
       provider,
@@ -76,8 +91,8 @@ export class OidcLogins {
       undefined,
       new Headers({ accept: 'application/json' }),
     )
-    const profile = v.safeParse(PROFILE, await response.text())
-    return response.ok && profile.success ? profile.output : refuse(502, `${url.href} has sent no user (status ${response.status})`)
+    const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), await response.text())
+    return response.ok && parsed.success ? parsed.output : refuse(502, `${url.href} has sent no ${what} (status ${response.status})`)
   }
 
   /** Renews a token after half of its lifetime. A refresh token may be valid only once, so callers share a renewal. */

@@ -1,8 +1,9 @@
 import { Admin, KafkaClientError } from '@samsa/client'
 import type { Clock } from '@samsa/ports'
 import type { Clients } from '../server/clients.ts'
+import type { Role } from '../server/settings.ts'
 
-export type Credential = PasswordCredential | TokenCredential
+export type Credential = (PasswordCredential | TokenCredential) & { readonly role?: Role | undefined }
 
 interface PasswordCredential {
   readonly user: string
@@ -13,6 +14,8 @@ interface PasswordCredential {
 
 export interface TokenCredential {
   readonly user: string
+  /** From the provider, at the time of the login. */
+  readonly groups: readonly string[]
   /** Resolves to an access token that has not expired. Rejects if there is none. */
   readonly token: () => Promise<string>
 }
@@ -23,6 +26,7 @@ const CHECK_MS = 30_000
 export class Session {
   /** Null without logins. */
   readonly user: string | null
+  readonly role: Role | undefined
   readonly clients: Clients
   readonly #clock: Clock
   readonly #credential: Credential | undefined
@@ -31,6 +35,7 @@ export class Session {
 
   constructor(clock: Clock, clients: Clients, credential?: Credential) {
     this.user = credential?.user ?? null
+    this.role = credential?.role
     this.clients = clients
     this.#clock = clock
     this.#credential = credential

@@ -1,6 +1,7 @@
 import { toolkit } from '@samsa/client'
 import type { SaslOptions } from '@samsa/client'
 import type { Timer, World } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import type { SessionInfo } from '../api/api.ts'
 import { basic, Clients } from '../server/clients.ts'
 import type { Services } from '../server/clients.ts'
@@ -64,7 +65,7 @@ export class Sessions {
       refuse(429, 'Too many logins are waiting for the cluster')
     this.#openLogins.push(host)
     try {
-      const checked = await this.#atDirectory(credential)
+      const checked = await this.#withRole(credential)
       for (const clients of this.#candidates(checked)) {
         const session = new Session(this.#world.clock, clients, checked)
         if ((await session.isValid()) && !this.#isClosed) return await this.#keep(session)
@@ -88,18 +89,31 @@ export class Sessions {
     for (const id of this.#byId.keys()) await this.end(id)
   }
 
-  async #atDirectory(credential: Credential): Promise<Credential> {
-    const ldap = this.#ldap
-    if (ldap === undefined || 'token' in credential) return credential
-    const ask = () => directoryUser(ldap, credential.user, credential.password)
-    const user = (await ask()) ?? refuse(401, WRONG_PASSWORD)
-    return { ...credential, user, isAccepted: async () => (await ask()) === user }
+  /** A cluster with logins has no roles: its ACLs decide. */
+  async #withRole(credential: Credential): Promise<Credential> {
+    if (this.#services.login !== undefined) return credential
+    const { roles } = this.#settings
+    const checked =
+      'token' in credential
+        ? { ...credential, role: roles.find(({ groups }) => credential.groups.some((group) => groups?.test(group))) }
+        : await this.#atDirectory(credential.user, credential.password)
+    return roles.length === 0 || checked.role !== undefined ? checked : refuse(403, `${checked.user} has no role in this console`)
+  }
+
+  /** A session ends if its person gets another role. */
+  async #atDirectory(name: string, password: string): Promise<Credential> {
+    const ask = () => directoryUser(present(this.#ldap, 'passwords are checked by LDAP'), this.#settings.roles, name, password)
+    const { user, role } = (await ask()) ?? refuse(401, WRONG_PASSWORD)
+    return { user, role, password, isAccepted: () => ask().then((now) => now?.user === user && now.role === role) }
   }
 
   /** A password may belong to any of the mechanisms. The clients have no connections yet. */
   #candidates(credential: Credential): Clients[] {
-    const { login, own } = this.#services
-    if (login === undefined) return [new Clients(own, this.#services)]
+    const { login, roles } = this.#services
+    if (login === undefined) {
+      const services = { ...this.#services, ...(credential.role && roles?.get(credential.role.name)) }
+      return [new Clients(services.own, services)]
+    }
     const clients = (sasl: SaslOptions, authorization: () => Promise<string>): Clients => {
       const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers: login.bootstrapServers, sasl })
       return new Clients(toolkit.clusterOptions(login.world, values), this.#services, authorization)

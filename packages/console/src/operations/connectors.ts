@@ -45,7 +45,7 @@ export const connectOperations: Operations<keyof ConnectApi> = {
     async run(call, { config, connect: clusterName }) {
       const connect = connectCluster(call, clusterName)
       // A validation connects to the addresses in the configuration, with the stored secrets.
-      if (call.site.settings.isReadOnly) return (await definitionsOf(connect, config)).map((definition) => fieldOf(definition))
+      if (call.isReadOnly) return (await definitionsOf(connect, config)).map((definition) => fieldOf(definition))
       const { configs } = await connect.request<Validation>(
         'PUT',
         `${pluginPath(config)}/validate`,

@@ -9,6 +9,8 @@ import type { Site } from '../server/site.ts'
 export interface Call {
   readonly site: Site
   readonly user: string | null
+  /** Whether the console or the person's role is read-only. */
+  readonly isReadOnly: boolean
   readonly clients: Clients
   readonly admin: Admin
 }

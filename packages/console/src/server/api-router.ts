@@ -66,10 +66,11 @@ export class ApiRouter {
   async #call(name: string, request: IncomingMessage, site: Site, session: Session, host: string): Promise<ServerReply> {
     const operation = ownValue<Operation<unknown, unknown>>(operations, name) ?? refuse(404, `There is no operation ${name}`)
     const input = parseInput(operation.input, await readBody(request, MAX_BODY_BYTES))
-    const { user, clients } = session
+    const { user, role, clients } = session
     const run = async (): Promise<unknown> => {
       if (operation.kind === 'change' && this.#settings.isReadOnly) refuse(403, 'The console is read-only')
-      return await operation.run({ site, user, clients, admin: clients.admin }, input)
+      if (operation.kind === 'change' && role?.isReadOnly === true) refuse(403, `The role ${role.name} is read-only`)
+      return await operation.run({ site, user, clients, admin: clients.admin, isReadOnly: this.#isReadOnly(session) }, input)
     }
     const isAudited = operation.kind === 'change' || (operation.kind === 'records' && this.#settings.auditsReads)
     const details = (output: unknown): unknown => operation.audited?.(input, output) ?? input
@@ -100,6 +101,10 @@ export class ApiRouter {
     return redirect(next, [...cookies.set(site.cookie, await site.logIn(credential, host)), ...cookies.set('oidc', '')])
   }
 
+  #isReadOnly(session: Session | undefined): boolean {
+    return this.#settings.isReadOnly || session?.role?.isReadOnly === true
+  }
+
   #site(name: string | null): Site {
     return this.#sites.find(({ cluster }) => !name || cluster.name === name) ?? refuse(404, `There is no cluster ${name}`)
   }
@@ -113,7 +118,7 @@ export class ApiRouter {
       connectClusters,
       loginMethods: sessions.methods,
       user: session?.user ?? null,
-      isReadOnly: this.#settings.isReadOnly,
+      isReadOnly: this.#isReadOnly(session),
       has: {
         registry: registryUrl !== undefined,
         connect: connectClusters.length > 0,

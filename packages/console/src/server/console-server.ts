@@ -30,6 +30,12 @@ export class ConsoleServer {
         'ldap.url',
         'ldap.url has no effect, since the brokers check the passwords. Use samsa console with login.mechanisms=NONE',
       )
+    if (settings.roles.length > 0 && options.clusters.every(({ login }) => login))
+      throw new ConfigError('roles', 'roles have no effect, since people log in to the brokers, whose ACLs decide')
+    // With a misspelt name, the role would act as the console.
+    for (const name of options.clusters.flatMap(({ roles }) => [...(roles?.keys() ?? [])]))
+      if (!settings.roles.some((role) => role.name === name))
+        throw new ConfigError('roles', `role.${name}.client.config is set, but roles lacks ${name}`)
     this.#options = options
     this.#settings = settings
     this.#hasLogins = !settings.isOpen && options.clusters.every(({ login }) => login ?? settings.oidc ?? settings.ldap)
@@ -66,15 +72,18 @@ export class ConsoleServer {
   }
 }
 
-function requireLogins({ name, login, lendsIdentity }: ConsoleCluster, { isOpen, oidc, ldap }: Settings, isLocal: boolean): void {
+function requireLogins({ name, login, lendsIdentity }: ConsoleCluster, { isOpen, oidc, ldap, roles }: Settings, isLocal: boolean): void {
   if (isOpen) return
   if (login !== undefined) {
     if (login.mechanisms.some((each) => /^(SCRAM-|PLAIN$)/.test(each) || (each === 'OAUTHBEARER' && oidc))) return
     throw new ConfigError('oidc.issuer', `Logins to ${name} need SCRAM, PLAIN, or OAUTHBEARER with oidc.issuer`)
   }
   if (oidc !== undefined) {
-    if (oidc.allowedUsers !== undefined) return
-    throw new ConfigError('oidc.allowed.users', `${name} has no logins, so its ACLs cannot tell people apart: set oidc.allowed.users`)
+    if (oidc.allowedUsers !== undefined || roles.length > 0) return
+    throw new ConfigError(
+      'oidc.allowed.users',
+      `${name} has no logins, so its ACLs cannot tell people apart: set oidc.allowed.users or roles`,
+    )
   }
   if (ldap !== undefined || (isLocal && lendsIdentity !== true)) return
   const danger = isLocal ? `lend its permissions at ${name} to every visitor` : `open ${name} to the network`

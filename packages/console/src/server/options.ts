@@ -19,6 +19,8 @@ export interface ConsoleCluster {
   /** The console's own identity. It writes the audit log, and without `login` it does everything. */
   readonly own: ClusterOptions
   readonly login?: ClusterLogin | undefined
+  /** The identities as which the people of a role act, by its name. The others act as the console. */
+  readonly roles?: ReadonlyMap<string, { readonly own: ClusterOptions; readonly web: Web }> | undefined
   /** `own` has more permissions than an anonymous client, so a console without logins must be asked for explicitly. */
   readonly lendsIdentity?: boolean | undefined
   readonly registryUrl?: string | undefined

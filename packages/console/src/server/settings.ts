@@ -17,6 +17,17 @@ export interface Settings {
   readonly plugins: readonly PluginRule[]
   readonly oidc: OidcSettings | undefined
   readonly ldap: LdapSettings | undefined
+  /** A person has the first role that matches. If there are roles, people without one are refused. */
+  readonly roles: readonly Role[]
+}
+
+/** For people whom the cluster does not know. */
+export interface Role {
+  readonly name: string
+  readonly ldapFilter: string | undefined
+  /** Groups of the OpenID provider, or teams of GitHub. */
+  readonly groups: RegExp | undefined
+  readonly isReadOnly: boolean
 }
 
 export interface LdapSettings {
@@ -40,6 +51,9 @@ export interface OidcSettings {
   readonly resource: string | undefined
   readonly userClaim: string
   readonly allowedUsers: RegExp | undefined
+  readonly groupsClaim: string
+  /** Lists the teams of a person, as GitHub's `/user/teams` does. */
+  readonly teamsUrl: URL | undefined
 }
 
 const HOUR_MS = 3_600_000
@@ -61,11 +75,19 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     plugins: keys.prefixes(/^serde\.[^.]+/).map((prefix) => pluginRule(keys, prefix)),
     oidc: properties.keys().some((key) => key.startsWith('oidc.')) ? oidcSettings(keys, url) : undefined,
     ldap: keys.prefixes(/^ldap\./).length > 0 ? ldapSettings(keys) : undefined,
+    roles: (keys.text('roles')?.split(/\s*,\s*/) ?? []).map((name) => role(keys, name)),
   }
   keys.refuseUnknown()
   if (settings.isOpen && settings.oidc) throw new ConfigError('authentication.method', 'authentication.method=NONE contradicts oidc.issuer')
   if (settings.isOpen && settings.ldap) throw new ConfigError('authentication.method', 'authentication.method=NONE contradicts ldap.url')
+  if (settings.roles.length > 0 && !settings.oidc && !settings.ldap) throw new ConfigError('roles', 'roles need ldap.url or oidc.issuer')
   return settings
+}
+
+function role(keys: Keys, name: string): Role {
+  const [ldapFilter, groups] = [keys.text(`role.${name}.ldap.filter`), keys.names(`role.${name}.groups`)]
+  if (!ldapFilter && !groups) missing(`role.${name}.ldap.filter or role.${name}.groups`)
+  return { name, ldapFilter, groups, isReadOnly: keys.oneOf(`role.${name}.read.only`, ['true', 'false']) === 'true' }
 }
 
 function maskRule(keys: Keys, prefix: string): MaskRule {
@@ -100,6 +122,8 @@ function oidcSettings(keys: Keys, url: URL | undefined): OidcSettings {
     resource: keys.text('oidc.resource'),
     userClaim: keys.text('oidc.user.claim') ?? 'sub',
     allowedUsers: keys.names('oidc.allowed.users'),
+    groupsClaim: keys.text('oidc.groups.claim') ?? 'groups',
+    teamsUrl: keys.text('oidc.teams.url') ? secureUrl('oidc.teams.url') : undefined,
   }
 }
 

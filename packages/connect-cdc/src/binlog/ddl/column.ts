@@ -71,7 +71,9 @@ export function readConstant(tokens: Tokens, kind: TypeKind): string | undefined
     return /^x$/i.test(first.text) || /^b$/i.test(first.text) !== (kind === 'bit') ? undefined : tokens.name()
   if (/^(true|false)$/i.test(first.text)) return first.text
   if (Number.isNaN(Number(first.text))) return undefined
-  return kind === 'bit' ? Number(first.text).toString(2) : /^0[xb]/.test(first.text) ? undefined : sign + first.text
+  if (kind === 'bit') return Number(first.text).toString(2)
+  if (!/^0[xb]/.test(first.text)) return sign + first.text
+  return /int/.test(kind) ? BigInt(first.text).toString() : undefined
 }
 
 function readType(tokens: Tokens, name: string): ColumnDefinition {

@@ -27,6 +27,11 @@ const cases = {
   '/* tool */ SET STATEMENT x=1 FOR ALTER ONLINE TABLE "t" WAIT 1 /*!50100 DROP b */ -- , DROP a': 'a int! (a)',
   'CREATE TABLE n LIKE t; ALTER TABLE n DROP b; RENAME TABLE t TO old, n TO t; DROP TABLE old': 'a int! (a)',
   'DROP DATABASE db; CREATE DATABASE db DEFAULT CHARSET latin2; CREATE TABLE t (1é text)': '1é text latin2 ()',
+  'ALTER TABLE t ADD c int FIRST, ADD d int DEFAULT 0x1F, MODIFY c date NOT NULL': 'a int!, b date, d int 31, c date! (a)',
+  'ALTER TABLE t ADD PRIMARY KEY IF NOT EXISTS (b); ALTER TABLE t DROP a': 'b date ()',
+  'ALTER TABLE t DROP PRIMARY KEY, ADD UNIQUE u (b); ALTER TABLE t ADD UNIQUE IF NOT EXISTS u (a); CREATE UNIQUE INDEX IF NOT EXISTS u ON t (a)':
+    'a int!, b date ()',
+  'ALTER TABLE t DROP PRIMARY KEY, ADD PRIMARY KEY IF NOT EXISTS (b)': 'a int!, b date ()',
   'CREATE TABLE IF NOT EXISTS t (x int); DROP TEMPORARY TABLE t; ALTER TABLE other DROP x; GRANT ALL ON t TO u': 'a int!, b date (a)',
 }
 

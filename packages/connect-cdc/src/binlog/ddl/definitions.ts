@@ -61,7 +61,7 @@ export class Definitions {
     const condition = tokens.take('IF NOT EXISTS', 'IF EXISTS')
     const keepsExisting = condition === 'IF NOT EXISTS'
     if (object === 'DATABASE' || object === 'SCHEMA') return [this.#changeDatabase(verb, tokens, keepsExisting)]
-    if (object.endsWith('INDEX')) return [this.#changeIndex(`${verb} ${object}`, tokens)]
+    if (object.endsWith('INDEX')) return [this.#changeIndex(`${verb} ${object}`, tokens, keepsExisting)]
     if (verb === 'DROP') return tokens.clauses().map((clause) => this.#drop(this.#tableName(clause), condition))
     if (verb === 'RENAME') return tokens.clauses().flatMap((clause) => this.#rename(this.#tableName(clause), clause))
     const table = this.#tableName(tokens)
@@ -146,14 +146,14 @@ export class Definitions {
     return { ...this.#effect('DROP', table), ddl: ['DROP TABLE', condition, quoted(table)].filter(Boolean).join(' ') }
   }
 
-  #changeIndex(command: string, tokens: Tokens): Effect {
+  #changeIndex(command: string, tokens: Tokens, keepsExisting: boolean): Effect {
     const name = tokens.name()
     tokens.skipPast('ON')
     const table = this.#tableName(tokens)
     return this.#edit(command === 'CREATE UNIQUE INDEX' ? 'ALTER' : 'OTHER', table, () => {
       const editor = this.#editor(table, this.get(table))
       if (command === 'DROP INDEX') editor.dropIndex(name)
-      if (command === 'CREATE UNIQUE INDEX') editor.addUniqueIndex(name, tokens)
+      if (command === 'CREATE UNIQUE INDEX') editor.addUniqueIndex(name, tokens, keepsExisting)
       return editor
     })
   }

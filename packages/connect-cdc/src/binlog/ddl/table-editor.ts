@@ -81,6 +81,13 @@ export class TableEditor {
     if (column && verb === 'ALTER') {
       if (tokens.take('SET DEFAULT')) column.constant = readConstant(tokens, column.kind)
       else if (tokens.take('DROP DEFAULT')) column.constant = undefined
+    } else if (column && !old && !isConditional && (verb === 'MODIFY' || verb === 'CHANGE')) {
+      // MariaDB lets a statement redefine a column that it has just added.
+      this.#placed.splice(
+        this.#placed.findIndex((each) => each.column === column),
+        1,
+      )
+      this.add(tokens)
     } else if (!old || !column) {
       if (!isConditional) throw new SyntaxError(`the table has no column ${name}`)
     } else if (verb === 'DROP') this.#kept.delete(old)
@@ -102,10 +109,13 @@ export class TableEditor {
   }
 
   /** `tokens` are before the list of columns. An index on an expression is ignored. */
-  addUniqueIndex(name: string | undefined, tokens: Tokens): void {
+  addUniqueIndex(name: string | undefined, tokens: Tokens, unlessExists = false): void {
     while (!tokens.peek()?.inside) tokens.next()
     const columns = tokens.list()?.map((part) => part.next().text) ?? []
-    if (!columns.includes('')) this.#newIndexes.push({ name: name ?? columns[0] ?? '', columns })
+    const index = { name: name ?? columns[0] ?? '', columns }
+    // In MariaDB 10.11 an index exists for IF NOT EXISTS even if the same statement drops it.
+    if (unlessExists && [...this.#old.indexes, ...this.#newIndexes].some(isNamed(index.name))) return
+    if (!columns.includes('')) this.#newIndexes.push(index)
   }
 
   dropIndex(name: string): void {
@@ -139,10 +149,10 @@ export class TableEditor {
 
   #addIndex(tokens: Tokens): void {
     const constraint = tokens.take('CONSTRAINT') && !tokens.sees(...NOT_A_COLUMN) ? tokens.name() : undefined
-    if (tokens.take('PRIMARY KEY')) this.addUniqueIndex('PRIMARY', tokens)
+    if (tokens.take('PRIMARY KEY')) this.addUniqueIndex('PRIMARY', tokens, tokens.take('IF NOT EXISTS') !== undefined)
     else if (tokens.take('UNIQUE INDEX', 'UNIQUE KEY', 'UNIQUE')) {
-      tokens.take('IF NOT EXISTS')
-      this.addUniqueIndex(tokens.peek()?.inside || tokens.sees('USING') ? constraint : tokens.name(), tokens)
+      const unlessExists = tokens.take('IF NOT EXISTS') !== undefined
+      this.addUniqueIndex(tokens.peek()?.inside || tokens.sees('USING') ? constraint : tokens.name(), tokens, unlessExists)
     }
   }
 

@@ -9,6 +9,11 @@ export class DoneOffsets {
   #first = 0
   readonly #done = new Set<number>()
   #inOrder = 0
+  /** For each unfinished batch, by its last offset: how many records it has besides the last. */
+  readonly #batches = new Map<number, number>()
+  #inBatches = 0
+  /** Records whose handlers report the end of their work themselves. */
+  readonly #deferred = new Set<{ readonly offset: number }>()
   #committable: number
   /** The offset after all records that were given to handlers, including offsets without records. */
   #end: number
@@ -20,12 +25,33 @@ export class DoneOffsets {
 
   /** The number of records that were given to handlers and are not done. */
   get open(): number {
-    return this.#pending.length - this.#first - this.#done.size + this.#inOrder
+    return this.#pending.length - this.#first - this.#done.size + this.#inOrder + this.#inBatches + this.#deferred.size
   }
 
   /** The offset that can be committed now. */
   get committable(): number {
+    let offset = this.#committable
+    for (const each of this.#deferred) offset = Math.min(offset, each.offset)
+    return offset
+  }
+
+  /** The offset before which all handlers have returned, whether or not they have deferred their records. */
+  get returned(): number {
     return this.#committable
+  }
+
+  /** Keeps the committable offset from passing this one, until the returned function is called. */
+  defer(offset: number): () => void {
+    const entry = { offset }
+    this.#deferred.add(entry)
+    return () => void this.#deferred.delete(entry)
+  }
+
+  /** `complete(lastOffset)` completes all records of the batch. */
+  handOutBatch(lastOffset: number, count: number): void {
+    this.handOut(lastOffset)
+    this.#batches.set(lastOffset, count - 1)
+    this.#inBatches += count - 1
   }
 
   handOut(offset: number): void {
@@ -43,6 +69,10 @@ export class DoneOffsets {
   }
 
   complete(offset: number): void {
+    if (this.#batches.size > 0) {
+      this.#inBatches -= this.#batches.get(offset) ?? 0
+      this.#batches.delete(offset)
+    }
     this.#done.add(offset)
     this.#advance()
   }

@@ -1,3 +1,4 @@
+import type { OutgoingHeader } from '../../producer/outgoing-record.ts'
 import type { ConsumerRecord } from '../consumer-record.ts'
 import { RecordDeserializationError } from '../deserializer.ts'
 import { causeOf } from './retriable.ts'
@@ -13,8 +14,8 @@ export interface FailedRecordSettings {
   readonly groupId: string | undefined
 }
 
-/** The maximum length of the stack trace in a header, so that the record does not become too large. */
-const STACK_LENGTH = 4000
+/** The maximum length of the message and the stack trace in a header, so that the record does not become too large. */
+const ERROR_TEXT_LENGTH = 4000
 
 /** Decides what happens to records whose handler has failed, and sends them to the retry topic or the dead letter topic. */
 export class FailedRecords {
@@ -48,24 +49,43 @@ export class FailedRecords {
     const { retryTopic, retryTopicDelayMs, deadLetterTopic, producer, groupId } = this.#settings
     const topic = to === 'retry-topic' ? retryTopic : deadLetterTopic
     if (topic === undefined || producer === undefined) return
-    const kept = record.headers.filter((header) => !CHANGING.has(header.key))
-    const isFirst = !kept.some((header) => header.key === HEADERS.topic)
-    const origin = [
-      { key: HEADERS.topic, value: record.topic },
-      { key: HEADERS.partition, value: `${record.partition}` },
-      { key: HEADERS.offset, value: `${record.offset}` },
-      { key: HEADERS.timestamp, value: `${record.timestamp}` },
-    ]
-    const headers = [
-      ...kept,
-      ...(isFirst ? origin : []),
-      { key: HEADERS.attempt, value: `${FailedRecords.attempt(record) + (to === 'retry-topic' ? 1 : 0)}` },
-      ...(groupId === undefined ? [] : [{ key: HEADERS.group, value: groupId }]),
-      ...errorHeaders(error),
-      ...(to === 'retry-topic' ? [{ key: HEADERS.notBefore, value: `${nowMs + retryTopicDelayMs}` }] : []),
-    ]
+    const isRetry = to === 'retry-topic'
+    const attempt = FailedRecords.attempt(record) + (isRetry ? 1 : 0)
+    const headers = failureHeaders(record, { error, attempt, groupId, notBeforeMs: isRetry ? nowMs + retryTopicDelayMs : undefined })
     await producer.send({ topic, key: record.keyBytes, value: record.valueBytes, headers })
   }
+}
+
+export interface FailureFacts {
+  readonly error: unknown
+  /** How often the record has been sent to a retry topic. */
+  readonly attempt: number
+  readonly groupId: string | undefined
+  /** Only for a retry topic. */
+  readonly notBeforeMs: number | undefined
+}
+
+/** All headers of a failed record in a retry topic or a dead letter topic, as docs/dead-letters.md specifies them. */
+export function failureHeaders(
+  record: ConsumerRecord<unknown, unknown>,
+  { error, attempt, groupId, notBeforeMs }: FailureFacts,
+): OutgoingHeader[] {
+  const kept = record.headers.filter((header) => !CHANGING.has(header.key))
+  const isFirst = !kept.some((header) => header.key === HEADERS.topic)
+  const origin = [
+    { key: HEADERS.topic, value: record.topic },
+    { key: HEADERS.partition, value: `${record.partition}` },
+    { key: HEADERS.offset, value: `${record.offset}` },
+    { key: HEADERS.timestamp, value: `${record.timestamp}` },
+  ]
+  return [
+    ...kept,
+    ...(isFirst ? origin : []),
+    { key: HEADERS.attempt, value: `${attempt}` },
+    ...(groupId === undefined ? [] : [{ key: HEADERS.group, value: groupId }]),
+    ...errorHeaders(error).map(({ key, value }) => ({ key, value: value.slice(0, ERROR_TEXT_LENGTH) })),
+    ...(notBeforeMs === undefined ? [] : [{ key: HEADERS.notBefore, value: `${notBeforeMs}` }]),
+  ]
 }
 
 /** The headers that change with each failure. The headers with the origin of the record do not change. */
@@ -91,7 +111,7 @@ function errorHeaders(thrown: unknown): { readonly key: string; readonly value: 
     { key: HEADERS.error, value: `${thrown.name}: ${thrown.message}` },
     { key: HEADERS.errorName, value: thrown.name },
     { key: HEADERS.errorMessage, value: thrown.message },
-    ...(thrown.stack === undefined ? [] : [{ key: HEADERS.errorStack, value: thrown.stack.slice(0, STACK_LENGTH) }]),
+    ...(thrown.stack === undefined ? [] : [{ key: HEADERS.errorStack, value: thrown.stack }]),
     stage,
   ]
 }

@@ -15,6 +15,10 @@ export class Lane<K, V> {
   readonly #queue: (Work<K, V> | RecordIterator<K, V>)[] = []
   #head = 0
   isBusy = false
+  /** The argument of the running handler. */
+  current: Work<K, V> | undefined
+  /** The context of first attempts; the run creates it. */
+  context: RecordContext | undefined
 
   constructor(source: WorkSource<K, V>) {
     this.source = source
@@ -64,9 +68,11 @@ export class WorkSource<K, V> {
   readonly done: DoneOffsets
   readonly lanes = new Map<number, Lane<K, V>>()
   readonly abort = new AbortController()
-  /** The context of first attempts. */
-  readonly context: RecordContext = { attempt: 0, signal: this.abort.signal }
-  /** When the current handler of each lane started, on the monotonic clock. */
+  /** Aborted before the run waits for the last handlers of the partition. It ends their waits. */
+  readonly leaving = new AbortController()
+  /** The offset after each fetch that is not handled yet. Only for `commitAfter: 'batch'`. */
+  readonly fetchEnds: number[] = []
+  /** When the current handler of each lane started, on the monotonic clock; Infinity while it is in `wait`. */
   readonly busySince = new Map<Lane<K, V>, number>()
 
   constructor(state: PartitionState, start: number) {
@@ -80,8 +86,9 @@ export class WorkSource<K, V> {
     return lane
   }
 
-  /** Discards all queued records. */
+  /** Discards all queued records and ends all waits. */
   clear(): void {
+    this.leaving.abort()
     for (const lane of this.lanes.values()) lane.clear()
   }
 }

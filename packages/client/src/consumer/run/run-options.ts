@@ -7,6 +7,13 @@ export interface RecordContext {
   readonly attempt: number
   /** Aborted when the partition is revoked or the run has stopped. The outcome of the handler is then ignored. */
   readonly signal: AbortSignal
+  /**
+   * Waits for this many milliseconds, or for a promise. Meanwhile the handler counts neither towards `concurrency` nor towards `max.poll.interval.ms`. Rejects
+   * as soon as the partition is being revoked or the run stops. If the handler passes that error on, its record is not handled and is read again later.
+   */
+  wait(until: number | Promise<unknown>): Promise<void>
+  /** Keeps the record or batch, and all after it, from being committed until the returned function is called. The next handler does not wait for that. */
+  defer(): () => void
 }
 
 /** A producer, or any object with this method. */
@@ -52,6 +59,10 @@ export interface RunOptions<K = Buffer | null, V = Buffer | null> {
     record: ConsumerRecord<K, V> | undefined,
     will: 'retry' | 'retry-topic' | 'dead-letter' | 'stop',
   ) => void
+  /** Takes care of a failure in place of the options for retries and dead letters. The work is handled when it resolves; a rejection ends the run. */
+  readonly recover?: (error: unknown, work: ConsumerRecord<K, V> | PartitionRecords<K, V>, context: RecordContext) => Promise<void>
+  /** Also commits after each `record`, after the records of each fetch (`batch`), or after this many records. The next handler waits for the commit. */
+  readonly commitAfter?: 'record' | 'batch' | number
   /** The largest number of unfinished records per partition; the default is 5000. When it is reached, the partition pauses. */
   readonly maxOpenRecords?: number
   /** Stops the run. */
@@ -72,6 +83,8 @@ export const runOptionNames: readonly (keyof RunOptions)[] = [
   'deadLetterTopic',
   'producer',
   'onError',
+  'recover',
+  'commitAfter',
   'maxOpenRecords',
   'signal',
 ]

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { backoffMs, pause } from '../../backoff.ts'
+import { backoffMs, pause, unlessAborted } from '../../backoff.ts'
 import { checkOptions } from '../../configuration/other-names.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
@@ -13,13 +13,14 @@ import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { RunningRecords } from '../running-records.ts'
 import { isTracingPending, loadTracing } from '../../tracing.ts'
 import { isProcessWatched, traceProcess } from '../receive-tracing.ts'
+import { RebalanceInProgressError } from '../consumer-errors.ts'
 import { RecordDeserializationError } from '../deserializer.ts'
 import { FailedRecords } from './failed-records.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane } from './lane.ts'
 import { causeOf, isWorthRetry } from './retriable.ts'
 import { runOptionNames } from './run-options.ts'
-import type { ConsumerRun, RunOptions } from './run-options.ts'
+import type { ConsumerRun, RecordContext, RunOptions } from './run-options.ts'
 
 export type { ConsumerRun, RunOptions } from './run-options.ts'
 
@@ -68,7 +69,10 @@ class Runner<K, V> implements RunningRecords {
   readonly #sources = new Map<string, WorkSource<K, V>>()
   /** The lanes that have records but no running handler. */
   readonly #runnable: Lane<K, V>[] = []
+  /** Handlers whose `wait` is over. They get a free place before any lane does. */
+  readonly #resuming: (() => void)[] = []
   #atWork = 0
+  #sinceCommit = 0
   #isStopping = false
   #isEnding = false
   #failure: { readonly error: unknown } | undefined
@@ -152,12 +156,12 @@ class Runner<K, V> implements RunningRecords {
     const { state, nextOffset } = taken
     const records = this.#wrap(taken)
     let source = this.#sources.get(state.key)
-    if (source === undefined || source.state !== state || source.done.committable > nextOffset) {
+    if (source === undefined || source.state !== state || source.done.returned > nextOffset) {
       source = new WorkSource(state, taken.firstOffset)
       this.#sources.set(state.key, source)
     }
     if (this.#options.eachBatch !== undefined) {
-      source.done.handOut(nextOffset - 1)
+      source.done.handOutBatch(nextOffset - 1, records.count)
       this.#queue(source.lane(0), records)
     } else if (this.#options.orderedBy === 'key') {
       let turn = 0
@@ -170,6 +174,7 @@ class Runner<K, V> implements RunningRecords {
       this.#queue(source.lane(0), records[Symbol.iterator]())
     }
     source.done.reach(nextOffset)
+    if (this.#options.commitAfter === 'batch') source.fetchEnds.push(nextOffset)
     if (source.done.open >= this.#maxOpen) state.isHeld = true
     this.#dispatch()
   }
@@ -182,7 +187,13 @@ class Runner<K, V> implements RunningRecords {
 
   #dispatch(): void {
     while (this.#atWork < this.#concurrency) {
-      const lane = this.#runnable.shift()
+      const resume = this.#resuming.shift()
+      if (resume !== undefined) {
+        this.#atWork++
+        resume()
+        continue
+      }
+      const lane = this.#isStopping || this.#failure !== undefined ? undefined : this.#runnable.shift()
       if (lane === undefined) return
       if (lane.isEmpty || lane.isBusy) continue
       lane.isBusy = true
@@ -199,54 +210,108 @@ class Runner<K, V> implements RunningRecords {
     source.busySince.set(lane, clock.monotonicMs())
     try {
       for (let work = lane.shift(); work !== undefined; work = lane.shift()) {
-        const outcome = this.#handle(work, source)
+        lane.current = work
+        const outcome = this.#handle(work, lane)
         if (outcome !== true) {
           if (!(await outcome)) break
           source.busySince.set(lane, clock.monotonicMs())
         }
-        if (source.state.isHeld && source.done.open <= this.#maxOpen / 2) {
-          source.state.isHeld = false
-          this.#engine.wakeup.ring()
-        }
+        if (source.state.isHeld) this.#fetchIfRoom(source)
+        if (this.#options.commitAfter !== undefined && this.#isCommitDue(work, source)) await this.#commit()
         if (this.#isStopping || this.#failure !== undefined) break
         if (++handled % RECORDS_PER_LOOK !== 0) continue
         if (this.#engine.isTurnDue) {
           await this.#engine.turn()
           source.busySince.set(lane, clock.monotonicMs())
         }
-        if (this.#runnable.length > 0) break
+        if (this.#runnable.length > 0 || this.#resuming.length > 0) break
       }
     } catch (error) {
-      this.#failure ??= { error }
+      if (!hasLeft(source, error)) this.#failure ??= { error }
       this.#engine.wakeup.ring()
     } finally {
       source.busySince.delete(lane)
+      lane.current = undefined
       lane.isBusy = false
       this.#atWork--
       if (!lane.isEmpty) this.#runnable.push(lane)
-      if (this.#failure === undefined && !this.#isStopping) this.#dispatch()
+      this.#dispatch()
       const waiters = this.#idleWaiters
       this.#idleWaiters = []
       for (const wake of waiters) wake()
     }
   }
 
-  /** Returns true if the handler has finished without waiting. */
-  #handle(work: Work<K, V>, source: WorkSource<K, V>): true | Promise<boolean> {
-    const { retryTopic } = this.#options
-    if (retryTopic !== undefined && work.topic === retryTopic && !(work instanceof PartitionRecords)) return this.#handleLater(work, source)
-    return this.#attempt(work, source, 0)
+  #fetchIfRoom({ state, done }: WorkSource<K, V>): void {
+    if (!state.isHeld || done.open > this.#maxOpen / 2) return
+    state.isHeld = false
+    this.#engine.wakeup.ring()
   }
 
-  #attempt(work: Work<K, V>, source: WorkSource<K, V>, attempt: number): true | Promise<boolean> {
-    const context = attempt === 0 ? source.context : { attempt, signal: source.abort.signal }
+  #isCommitDue(work: Work<K, V>, { fetchEnds, done }: WorkSource<K, V>): boolean {
+    const { commitAfter } = this.#options
+    if (typeof commitAfter === 'number') return (this.#sinceCommit += work instanceof PartitionRecords ? work.count : 1) >= commitAfter
+    if (commitAfter === 'record') return true
+    return fetchEnds.splice(0, fetchEnds.findLastIndex((end) => end <= done.returned) + 1).length > 0
+  }
+
+  /** A failed commit does not end the run: the next one includes its offsets. */
+  async #commit(): Promise<void> {
+    this.#sinceCommit = 0
+    await this.#engine.commits?.sync(this.committable(), {}).catch((error: unknown) => {
+      if (!(error instanceof RebalanceInProgressError)) this.#engine.warn(`A commit of consumer.run() failed: ${String(error)}`)
+    })
+  }
+
+  #contextOf(lane: Lane<K, V>, attempt: number): RecordContext {
+    const { source } = lane
+    const defer = (): (() => void) => {
+      const { current } = lane
+      if (current === undefined) throw new Error('defer() must be called before the handler returns')
+      const end = source.done.defer(current instanceof PartitionRecords ? source.done.returned : current.offset)
+      return () => {
+        end()
+        this.#fetchIfRoom(source)
+      }
+    }
+    return { attempt, signal: source.abort.signal, wait: (until) => this.#wait(lane, until), defer }
+  }
+
+  async #wait(lane: Lane<K, V>, until: number | Promise<unknown>): Promise<void> {
+    const { busySince, leaving } = lane.source
+    const { clock } = this.#engine.cluster.world
+    if (lane.isBusy) busySince.set(lane, Infinity)
+    this.#atWork--
+    this.#dispatch()
+    try {
+      await (typeof until === 'number' ? pause(clock, until, leaving.signal) : unlessAborted(until, leaving.signal))
+    } finally {
+      await new Promise<void>((resolve) => {
+        this.#resuming.push(resolve)
+        this.#dispatch()
+      })
+      if (lane.isBusy) busySince.set(lane, clock.monotonicMs())
+    }
+    leaving.signal.throwIfAborted()
+  }
+
+  /** Returns true if the handler has finished without waiting. */
+  #handle(work: Work<K, V>, lane: Lane<K, V>): true | Promise<boolean> {
+    const { retryTopic } = this.#options
+    if (retryTopic !== undefined && work.topic === retryTopic && !(work instanceof PartitionRecords)) return this.#handleLater(work, lane)
+    return this.#attempt(work, lane, 0)
+  }
+
+  #attempt(work: Work<K, V>, lane: Lane<K, V>, attempt: number): true | Promise<boolean> {
+    const { source } = lane
+    const context = attempt === 0 ? (lane.context ??= this.#contextOf(lane, 0)) : this.#contextOf(lane, attempt)
     let result: unknown
     try {
       if (work instanceof PartitionRecords) result = this.#options.eachBatch?.(work, context)
       else if (!isProcessWatched()) result = this.#options.eachRecord?.(work, context)
       else result = traceProcess(work, this.#engine.settings.groupId, () => this.#options.eachRecord?.(work, context))
     } catch (error) {
-      return this.#recover(work, source, attempt, error)
+      return this.#recover(work, lane, attempt, error)
     }
     if (!isThenable(result)) {
       this.#complete(work, source)
@@ -257,35 +322,38 @@ class Runner<K, V> implements RunningRecords {
         this.#complete(work, source)
         return true
       },
-      (error: unknown) => this.#recover(work, source, attempt, error),
+      (error: unknown) => this.#recover(work, lane, attempt, error),
     )
   }
 
-  async #handleLater(work: ConsumerRecord<K, V>, source: WorkSource<K, V>): Promise<boolean> {
+  async #handleLater(work: ConsumerRecord<K, V>, lane: Lane<K, V>): Promise<boolean> {
     const { clock } = this.#engine.cluster.world
     const waitMs = FailedRecords.notBeforeMs(work) - clock.nowMs()
-    if (waitMs > 0) await pause(clock, waitMs, source.abort.signal).catch(() => undefined)
-    if (source.abort.signal.aborted || this.#isStopping) return false
-    return await this.#attempt(work, source, 0)
+    if (waitMs > 0) await this.#wait(lane, waitMs)
+    return await this.#attempt(work, lane, 0)
   }
 
   /** Returns false if the record was not handled and its lane must stop. */
-  async #recover(work: Work<K, V>, source: WorkSource<K, V>, attempt: number, error: unknown): Promise<boolean> {
-    if (source.abort.signal.aborted) return false
+  async #recover(work: Work<K, V>, lane: Lane<K, V>, attempt: number, error: unknown): Promise<boolean> {
+    const { source } = lane
+    if (source.abort.signal.aborted || hasLeft(source, error)) return false
+    if (this.#options.recover !== undefined) {
+      await this.#options.recover(error, work, this.#contextOf(lane, attempt))
+      this.#complete(work, source)
+      return true
+    }
     const { clock, random } = this.#engine.cluster.world
     const record = work instanceof PartitionRecords ? undefined : work
     const mayHelp = isWorthRetry(error, this.#options.isRetriable)
     if (mayHelp && attempt < (this.#options.retries ?? 0)) {
       this.#options.onError?.(error, record, 'retry')
       const delayMs = backoffMs(attempt, random, this.#options.retryBackoff ?? DEFAULT_BACKOFF)
-      await pause(clock, delayMs, source.abort.signal).catch(() => undefined)
-      if (source.abort.signal.aborted || this.#isStopping) return false
-      source.busySince.forEach((_sinceMs, lane) => source.busySince.set(lane, clock.monotonicMs()))
-      return await this.#attempt(work, source, attempt + 1)
+      await this.#wait(lane, delayMs)
+      return await this.#attempt(work, lane, attempt + 1)
     }
     const unreadable = work instanceof PartitionRecords ? causeOf(error, RecordDeserializationError)?.offset : undefined
     if (work instanceof PartitionRecords && unreadable !== undefined && this.#options.deadLetterTopic !== undefined)
-      return await this.#without(work, unreadable, source, error)
+      return await this.#without(work, unreadable, lane, error)
     // It is not known which record of the batch has failed, so all of them are sent on.
     const records = work instanceof PartitionRecords ? work.toArray() : [work]
     const first = records[0]
@@ -299,14 +367,14 @@ class Runner<K, V> implements RunningRecords {
   }
 
   /** One record of a batch cannot be deserialized: sends it to the dead letter topic and calls the handler with the others. */
-  async #without(work: PartitionRecords<K, V>, offset: number, source: WorkSource<K, V>, error: unknown): Promise<boolean> {
+  async #without(work: PartitionRecords<K, V>, offset: number, lane: Lane<K, V>, error: unknown): Promise<boolean> {
     const record = work.toArray().find((each) => each.offset === offset)
     if (record === undefined) throw error
     this.#options.onError?.(error, record, 'dead-letter')
     await this.#failed.hand(record, 'dead-letter', error, this.#engine.cluster.world.clock.nowMs())
     const rest = work.without(offset)
-    if (!rest.isEmpty) return await this.#attempt(rest, source, 0)
-    this.#complete(rest, source)
+    if (!rest.isEmpty) return await this.#attempt(rest, lane, 0)
+    this.#complete(rest, lane.source)
     return true
   }
 
@@ -376,7 +444,12 @@ class Runner<K, V> implements RunningRecords {
   }
 }
 
-function isThenable(value: unknown): value is PromiseLike<unknown> {
+/** Whether this is the error with which a `wait` has ended. */
+function hasLeft({ leaving }: Pick<WorkSource<unknown, unknown>, 'leaving'>, error: unknown): boolean {
+  return leaving.signal.aborted && error === leaving.signal.reason
+}
+
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }
 

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { World } from '@samsa/ports'
+import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import type { Consumer, ConsumerConfig } from '../src/index.ts'
+
+/** Runs `work` with a consumer of two partitions, each with `count` records. */
+async function withConsumer(
+  count: number,
+  config: ConsumerConfig,
+  work: (consumer: Consumer, world: World, committed: () => Promise<number[]>) => Promise<void>,
+): Promise<void> {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    const places = [0, 1].map((partition) => ({ topic: 't', partition }))
+    ;(await kafka.admin().createTopics([{ name: 't', partitions: 2 }])).all()
+    await kafka.producer().sendAll(places.flatMap((place) => Array.from({ length: count }, () => ({ ...place, value: 'v' }))))
+    const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', fetchMaxWaitMs: 50, ...config })
+    consumer.subscribe(['t'])
+    await work(consumer, world, async () => {
+      const offsets = await consumer.committed(places)
+      return ['t-0', 't-1'].map((key) => offsets.get(key)?.offset ?? 0)
+    })
+    await kafka.close()
+  })
+}
+
+test('a handler in wait holds up neither other partitions nor the membership, and a stop leaves its record unhandled', async () => {
+  await withConsumer(3, { maxPollIntervalMs: 5000 }, async (consumer, world, committed) => {
+    let calls = 0
+    const run = consumer.run({
+      eachRecord: async ({ partition, offset }, { wait }) => {
+        calls++
+        if (partition === 0 && offset === 1) await wait(3_600_000)
+      },
+    })
+    await sleep(world, 30_000)
+    assert.deepEqual([calls, consumer.status().isMember], [5, true])
+    const beforeMs = world.clock.nowMs()
+    await run.stop()
+    assert.ok(world.clock.nowMs() - beforeMs < 1000)
+    assert.deepEqual(await committed(), [1, 3])
+  })
+})
+
+test('deferred records count as open, and hold the commit back', async () => {
+  await withConsumer(20, {}, async (consumer, world, committed) => {
+    const ends: (() => void)[] = []
+    const run = consumer.run({ maxOpenRecords: 4, eachRecord: ({ partition }, { defer }) => partition === 0 && ends.push(defer()) })
+    await sleep(world, 10_000)
+    assert.ok(ends.length >= 4 && ends.length < 8, `${ends.length}`)
+    for (const end of ends.slice(1)) end()
+    await sleep(world, 10_000)
+    assert.ok(ends.length >= 7)
+    await run.stop()
+    assert.deepEqual(await committed(), [0, 20])
+  })
+})
+
+test('maxOpenRecords counts the records of batches', async () => {
+  await withConsumer(40, { maxPollRecords: 5 }, async (consumer, world) => {
+    const run = consumer.run({ maxOpenRecords: 10, eachBatch: async (_batch, { wait }) => await wait(60_000) })
+    await sleep(world, 10_000)
+    assert.equal(consumer.currentPosition({ topic: 't', partition: 0 }), 10)
+    await run.stop()
+  })
+})

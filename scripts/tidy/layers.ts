@@ -10,7 +10,7 @@ const rows: readonly (readonly string[])[] = [
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
   ['wire', 'http', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
-  ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'nestjs', 'testing', 'kafkajs'],
+  ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
   ['mirror', 'connect-*'],
   ['console', 'cli', 'samsa'],
 ]
@@ -29,6 +29,8 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   streams: ['serde'],
   connect: ['serde'],
   'connect-elasticsearch': ['connect-http'],
+  listeners: ['serde'],
+  nestjs: ['listeners', 'serde', 'testing', 'kafkajs'],
   testing: ['registry', 'serde'],
   cli: ['console'],
   samsa: ['cli', 'console'],

@@ -1,0 +1,191 @@
+import { Kafka, toolkit } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { Logger } from '@samsa/ports'
+import type { TopicMap } from '@samsa/serde'
+import { applicationOptionNames } from './application-options.ts'
+import type { ApplicationLogger, ApplicationOptions } from './application-options.ts'
+import type { Handler } from './deliveries.ts'
+import { messageOf } from './environment.ts'
+import type { Environment } from './environment.ts'
+import type { ListenerEvent } from './events.ts'
+import { Formats } from './formats.ts'
+import { Listener } from './listener.ts'
+import type { ListenerStatus } from './listener.ts'
+import { defaultNames, settingsOf } from './listener-options.ts'
+import type { ListenerOptions, ListenerSettings } from './listener-options.ts'
+import { Producers } from './producers.ts'
+import type { HandlerOf } from './record-types.ts'
+import { ReplyInbox } from './replies.ts'
+import { KafkaTemplate } from './template.ts'
+import { TopicSetup } from './topic-setup.ts'
+
+export interface ApplicationHealth {
+  /** `down` if the cluster does not respond, or a listener has failed or is restarting. */
+  readonly status: 'up' | 'down'
+  readonly cluster: { readonly id: string | null; readonly brokers: number } | { readonly error: string }
+  readonly listeners: readonly ListenerStatus[]
+}
+
+const READY_CHECK_MS = 10
+
+/** The listeners and the template of one service, with one start, one health report and one shutdown. The constructor does not connect. */
+export class KafkaApplication<const Topics extends TopicMap = TopicMap> implements AsyncDisposable {
+  readonly template: KafkaTemplate<Topics>
+  /** For other clients of the cluster. They are closed with the application. */
+  readonly kafka: Kafka
+  readonly admin: Admin
+  readonly #options: ApplicationOptions<Topics>
+  readonly #environment: Environment
+  readonly #inbox: ReplyInbox | undefined
+  readonly #listeners = new Map<Listener, ListenerSettings>()
+  readonly #observers = new Set<(event: ListenerEvent) => void>()
+  #closing: Promise<void> | undefined
+
+  /** Throws a TypeError or a ConfigError if an option is invalid. */
+  constructor(options: ApplicationOptions<Topics>) {
+    toolkit.checkOptions('KafkaApplication', options, applicationOptionNames)
+    toolkit.checkOptions('listeners', options.listeners ?? {}, defaultNames)
+    if (options.client === undefined) throw new TypeError("Set the option client, for example { bootstrapServers: 'localhost:9092' }")
+    const { client, producer = {}, logger = console } = options
+    const kafka = new Kafka({ ...(options.logger !== undefined && { logger: clientLogger(logger) }), ...client })
+    const formats = new Formats(options.schemas, producer)
+    const { keySerializer, valueSerializer } = formats
+    const { clock, random } = client.world ?? createNodeWorld()
+    this.kafka = kafka
+    this.admin = kafka.admin()
+    this.#options = options
+    this.#environment = {
+      kafka,
+      clock,
+      random,
+      logger,
+      formats,
+      producers: new Producers(kafka, { ...producer, keySerializer, valueSerializer }, options.transactionalIdPrefix),
+      topics: new TopicSetup(this.admin, options.createTopics ?? true),
+      shutdownTimeoutMs: options.shutdownTimeoutMs ?? 10_000,
+      emit: (event) => this.#emit(event),
+    }
+    this.#inbox = options.replyTopic === undefined ? undefined : new ReplyInbox(this.#environment, options.replyTopic)
+    this.template = new KafkaTemplate(this.#environment, this.#inbox)
+  }
+
+  /** Adds a listener. `start` starts it; after that, call its own `start`. Throws a TypeError if the options are invalid. */
+  listen<const Options extends ListenerOptions>(options: Options, handler: HandlerOf<Options, Topics>): Listener {
+    const settings = settingsOf(options, this.#options.listeners ?? {}, this.#options.groupId)
+    const { id, groupId, topicNames, partitions } = settings
+    if (typeof handler !== 'function') throw new TypeError(`Listener ${id} needs a function as its handler`)
+    if (settings.transactional === true && !this.#environment.producers.allowsTransactions)
+      throw new TypeError(`Listener ${id} is transactional: set transactionalIdPrefix of the application`)
+    for (const other of this.#listeners.values()) {
+      const shared = other.groupId === groupId && partitions === undefined && topicNames.find((topic) => other.topicNames.includes(topic))
+      if (shared) throw new TypeError(`Listeners ${other.id} and ${id} would each get only a part of ${shared}: give one another groupId`)
+      if (other.id === id) throw new TypeError(`There are two listeners with the id ${id}: give one another id`)
+    }
+    for (const topic of topicNames) this.#environment.formats.check(topic)
+    const listener = new Listener(this.#environment, settings, handler as Handler)
+    this.#listeners.set(listener, settings)
+    return listener
+  }
+
+  get listeners(): Listener[] {
+    return [...this.#listeners.keys()]
+  }
+
+  /** Throws a RangeError if there is no listener with this id. */
+  listener(id: string): Listener {
+    const found = this.listeners.find((each) => each.id === id)
+    if (found === undefined) throw new RangeError(`There is no listener ${id}, only ${this.listeners.map((each) => each.id).join('; ')}`)
+    return found
+  }
+
+  /** Calls `observer` with the events of all listeners. Returns a function that removes it. */
+  onEvent(observer: (event: ListenerEvent) => void): () => void {
+    this.#observers.add(observer)
+    return () => void this.#observers.delete(observer)
+  }
+
+  /** Creates the declared topics and starts the listeners. If it rejects, the application is closed. */
+  async start(): Promise<void> {
+    try {
+      await Promise.all((this.#options.topics ?? []).map((topic) => this.#environment.topics.declare(topic)))
+      await this.#inbox?.open()
+      if (this.#closing !== undefined) throw new Error('The application is closed')
+      await Promise.all([...this.#listeners].flatMap(([listener, { autoStart }]) => (autoStart === false ? [] : [listener.start()])))
+    } catch (error) {
+      await this.close()
+      throw error
+    }
+  }
+
+  /** Resolves when all started listeners have their partitions. Rejects after `timeoutMs` (30000) with what they wait for. */
+  async ready({ timeoutMs = 30_000 }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    const { clock } = this.#environment
+    const untilMs = clock.monotonicMs() + timeoutMs
+    for (;;) {
+      const late = this.listeners.filter((each) => !each.isReady).map((each) => each.status())
+      const reasons = late.filter(({ state }) => state !== 'stopped').map((each) => `${each.id}: ${each.error ?? each.waitsFor.join(', ')}`)
+      if (reasons.length === 0) return
+      if (clock.monotonicMs() > untilMs) throw new Error(`Listeners are not ready after ${timeoutMs} ms. ${reasons.join('; ')}`)
+      await toolkit.pause(clock, READY_CHECK_MS)
+    }
+  }
+
+  /** Asks the cluster, for at most `timeoutMs` (2000), and reports the state of each listener. Never rejects. */
+  async health({ timeoutMs = 2000 }: { readonly timeoutMs?: number } = {}): Promise<ApplicationHealth> {
+    const cluster = await this.admin.describeCluster({ timeoutMs }).then(
+      ({ clusterId, nodes }) => ({ id: clusterId, brokers: nodes.length }),
+      (error: unknown) => ({ error: messageOf(error) }),
+    )
+    const listeners = this.listeners.map((each) => each.status())
+    return { status: 'error' in cluster || listeners.some((each) => 'error' in each) ? 'down' : 'up', cluster, listeners }
+  }
+
+  /** Stops all listeners: running handlers finish and their offsets are committed. The template still works. */
+  async stop(): Promise<void> {
+    await Promise.all(this.listeners.map(async (each) => await each.stop()))
+  }
+
+  /** Stops the listeners, sends the waiting records and closes all connections. */
+  async close(): Promise<void> {
+    await (this.#closing ??= this.#close())
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await this.stop()
+      await this.#inbox?.close()
+      await this.#environment.producers.close(this.#environment.shutdownTimeoutMs)
+    } finally {
+      await this.kafka.close()
+    }
+  }
+
+  #emit(event: ListenerEvent): void {
+    for (const observer of this.#observers) {
+      try {
+        observer(event)
+      } catch (error) {
+        this.#environment.logger.error(`An observer of the event ${event.type} has failed: ${messageOf(error)}`)
+      }
+    }
+  }
+}
+
+/** The client only logs warnings. */
+function clientLogger(logger: ApplicationLogger): Logger {
+  const ignore = (): void => undefined
+  return {
+    name: 'client',
+    enabled: (level) => level === 'WARN' || level === 'ERROR',
+    trace: ignore,
+    debug: ignore,
+    info: ignore,
+    warn: (message) => logger.warn(message),
+    error: (message) => logger.error(message),
+  }
+}

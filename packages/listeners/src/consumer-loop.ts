@@ -1,0 +1,204 @@
+import { toolkit } from '@samsa/client'
+import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, TopicPartition } from '@samsa/client'
+import { Deliveries, ListenerStoppedError } from './deliveries.ts'
+import type { ListenerParts } from './deliveries.ts'
+import { messageOf } from './environment.ts'
+import type { Happening } from './events.ts'
+import type { AnyRecord } from './listener-options.ts'
+
+export type AnyConsumer = Consumer<unknown, unknown>
+
+const RESTART_BACKOFF = { firstMs: 200, largestMs: 30_000 }
+/** A consumer that has replaced a failed one counts as healthy after this time. */
+const STABLE_MS = 10_000
+
+/** One consumer of a listener: that of its topics, or that of one retry delay. If it fails, a new one continues from the committed offsets. */
+export class ConsumerLoop {
+  /** Resolves when the loop is closed. Rejects with a ListenerStoppedError. */
+  readonly finished: Promise<void>
+  /** Whether the consumer has received its partitions, so that it reads all records that are sent from now on. */
+  isReady = false
+  readonly #parts: ListenerParts
+  readonly #suffix: string
+  readonly #closing = new AbortController()
+  #consumer: AnyConsumer | undefined
+  #shareConsumer: ShareConsumer<unknown, unknown> | undefined
+  #run: ConsumerRun | undefined
+  #betweenRuns: ((consumer: AnyConsumer) => Promise<void>)[] = []
+  #failure: { readonly error: unknown; readonly count: number; untilMs: number } | undefined
+
+  /** `suffix` is that of a retry topic, or empty. Throws a ConfigError if the settings of the consumer are invalid. */
+  constructor(parts: ListenerParts, suffix: string) {
+    this.#parts = parts
+    this.#suffix = suffix
+    this.#create()
+    this.finished = this.#supervise()
+  }
+
+  /** The error of the last consumer, until its successor has proven itself. */
+  get failure(): { readonly error: unknown } | undefined {
+    return this.#failure !== undefined && this.#parts.environment.clock.monotonicMs() < this.#failure.untilMs ? this.#failure : undefined
+  }
+
+  status(): ConsumerStatus | undefined {
+    return this.#consumer?.status()
+  }
+
+  metrics(): Metric[] {
+    return (this.#consumer ?? this.#shareConsumer)?.metrics() ?? []
+  }
+
+  /** Calls `work` while no handler runs and no record is queued. */
+  interrupt(work: (consumer: AnyConsumer) => Promise<void>): void {
+    this.#betweenRuns.push(work)
+    this.#run?.stop().catch(() => undefined)
+  }
+
+  enforceRebalance(): void {
+    this.#consumer?.enforceRebalance()
+  }
+
+  /** Waits for running handlers, commits and leaves the group. If a handler calls it, that happens after the handler. */
+  async close(): Promise<void> {
+    this.#closing.abort()
+    await this.#closeConsumer()
+  }
+
+  async #closeConsumer(): Promise<void> {
+    const { shutdownTimeoutMs, logger } = this.#parts.environment
+    this.isReady = false
+    await (this.#consumer ?? this.#shareConsumer)
+      ?.close({ timeoutMs: shutdownTimeoutMs })
+      .catch((error: unknown) => logger.warn(`Listener ${this.#parts.settings.id} cannot close its consumer: ${messageOf(error)}`))
+  }
+
+  async #supervise(): Promise<void> {
+    const { clock, random, logger } = this.#parts.environment
+    const { signal } = this.#closing
+    for (;;) {
+      try {
+        if (this.#consumer !== undefined) await this.#consume(this.#consumer)
+        else if (this.#shareConsumer !== undefined) await this.#consumeQueue(this.#shareConsumer)
+        return
+      } catch (error) {
+        if (signal.aborted) return
+        if (error instanceof ListenerStoppedError) throw error
+        const count = this.failure === undefined ? 0 : (this.#failure?.count ?? 0) + 1
+        const failure = (this.#failure = { error, count, untilMs: Infinity })
+        const delayMs = toolkit.backoffMs(count, random, RESTART_BACKOFF)
+        logger.error(`Listener ${this.#parts.settings.id} restarts its consumer in ${delayMs} ms: ${messageOf(error)}`)
+        this.#emit({ type: 'restarting', error })
+        await this.#closeConsumer()
+        await toolkit.pause(clock, delayMs, signal).catch(() => undefined)
+        if (signal.aborted) return
+        failure.untilMs = clock.monotonicMs() + STABLE_MS
+        this.#create()
+      }
+    }
+  }
+
+  #create(): void {
+    const { settings, environment } = this.#parts
+    const suffix = this.#suffix
+    const config = {
+      ...settings.consumer,
+      ...environment.formats.deserializers(settings, (topic) => topic.slice(0, topic.length - suffix.length)),
+      groupId: settings.groupId + suffix,
+    }
+    if (settings.shareGroup === true) {
+      this.#shareConsumer = environment.kafka.shareConsumer(config)
+      return
+    }
+    this.#consumer = environment.kafka.consumer<unknown, unknown>({
+      autoOffsetReset: 'earliest',
+      isolationLevel: 'read_committed',
+      ...(settings.batch === true && { maxPollRecords: 500 }),
+      ...config,
+      ...(suffix !== '' && { autoOffsetReset: 'earliest' }),
+      enableAutoCommit: settings.transactional !== true,
+      autoCommitIntervalMs: settings.ackTimeMs ?? 1000,
+    })
+  }
+
+  async #consume(consumer: AnyConsumer): Promise<void> {
+    const { topics, topicNames, partitions } = this.#parts.settings
+    if (partitions !== undefined && this.#suffix === '') {
+      consumer.assign(partitions)
+      await this.#assigned(consumer, consumer.assignment())
+    } else {
+      consumer.subscribe(topics instanceof RegExp ? topics : topicNames.map((topic) => topic + this.#suffix), {
+        assigned: async (added) => await this.#assigned(consumer, added),
+        revoked: (revoked) => this.#emit({ type: 'revoked', partitions: revoked }),
+      })
+    }
+    const options = this.#runOptions(new Deliveries(this.#parts, this.#suffix, consumer))
+    for (;;) {
+      for (let work = this.#betweenRuns.shift(); work !== undefined; work = this.#betweenRuns.shift()) await work(consumer)
+      if (this.#closing.signal.aborted) return
+      this.#run = consumer.run(options)
+      await this.#run.finished
+    }
+  }
+
+  async #assigned(consumer: AnyConsumer, partitions: readonly TopicPartition[]): Promise<void> {
+    const reset = this.#parts.settings.consumer?.autoOffsetReset
+    // Without this commit, the next owner would skip the records that arrive before the first regular one.
+    if (this.#suffix === '' && reset !== undefined && reset !== 'earliest' && partitions.length > 0) {
+      const committed = await consumer.committed(partitions)
+      const fresh = partitions.filter(({ topic, partition }) => !committed.has(`${topic}-${partition}`))
+      const offsets = await Promise.all(fresh.map(async (each) => ({ ...each, offset: await consumer.position(each) })))
+      if (offsets.length > 0) consumer.commitAsync(offsets)
+    }
+    this.isReady = true
+    this.#emit({ type: 'assigned', partitions })
+  }
+
+  #runOptions(deliveries: Deliveries): RunOptions<unknown, unknown> {
+    const { batch, concurrency = 1, orderedBy = 'partition', ackMode = 'time', ackCount = 100 } = this.#parts.settings
+    const commitAfter = {
+      time: undefined,
+      manual: undefined,
+      count: ackCount,
+      batch: 'batch',
+      record: 'record',
+      'manual-immediate': 'record',
+    } as const
+    const after = commitAfter[ackMode]
+    // With `onError` the run does not warn of its end, which the loop reports.
+    const common = { concurrency, orderedBy, onError: () => undefined, ...(after !== undefined && { commitAfter: after }) }
+    if (deliveries.isDirect) {
+      return {
+        ...common,
+        eachRecord: (record, run) => deliveries.direct(record, run),
+        recover: async (error, record, run) => await deliveries.recover(record as AnyRecord, run, error),
+      }
+    }
+    if (batch === true && this.#suffix === '')
+      return { ...common, eachBatch: (records, run) => deliveries.deliver(records.toArray(), records.nextOffset, run) }
+    return { ...common, eachRecord: (record, run) => deliveries.deliver([record], record.offset + 1, run) }
+  }
+
+  /** A record that is neither handled nor a dead letter is released, and the broker delivers it again. */
+  async #consumeQueue(consumer: ShareConsumer<unknown, unknown>): Promise<void> {
+    const { settings, environment } = this.#parts
+    const { signal } = this.#closing
+    const deliveries = new Deliveries(this.#parts, '', undefined)
+    const wait = async (until: number | Promise<unknown>): Promise<void> =>
+      void (await (typeof until === 'number' ? toolkit.pause(environment.clock, until, signal) : toolkit.unlessAborted(until, signal)))
+    consumer.subscribe(settings.topicNames)
+    this.isReady = true
+    await consumer.run({
+      concurrency: settings.concurrency ?? 1,
+      eachRecord: (record) =>
+        deliveries.deliver([record], record.offset + 1, { wait, defer: () => () => undefined }).catch((error: unknown) => {
+          if (record.acknowledgement === undefined) record.release()
+          throw error
+        }),
+      onError: (error) => Promise.reject(error),
+    })
+  }
+
+  #emit(happening: Happening): void {
+    this.#parts.environment.emit({ listener: this.#parts.settings.id, ...happening })
+  }
+}

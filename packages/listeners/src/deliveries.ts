@@ -1,0 +1,238 @@
+import { retryHeaders, toolkit } from '@samsa/client'
+import type { Consumer, RecordContext } from '@samsa/client'
+import { messageOf } from './environment.ts'
+import type { Environment } from './environment.ts'
+import { explained } from './error-policy.ts'
+import type { ErrorPolicy, Failure } from './error-policy.ts'
+import { AutomaticContext, ManualContext } from './listener-context.ts'
+import type { ListenerContext } from './listener-context.ts'
+import { BatchFailedError } from './listener-options.ts'
+import type { AnyRecord, ListenerSettings } from './listener-options.ts'
+import type { PauseGate } from './pause-gate.ts'
+import { TransactionFailedError } from './producers.ts'
+import { sendErrorReply, sendReply } from './replies.ts'
+import { retryStateOf } from './retry-topics.ts'
+
+export type Handler = (input: AnyRecord | AnyRecord[], context: ListenerContext) => unknown
+
+/** What the consumers of one listener share. */
+export interface ListenerParts {
+  readonly environment: Environment
+  readonly settings: ListenerSettings
+  readonly handler: Handler
+  readonly policy: ErrorPolicy
+  readonly gate: PauseGate
+  readonly counts: { received: number; failed: number; retried: number; deadLetters: number; skipped: number }
+}
+
+/** The error policy has stopped the listener before a record. */
+export class ListenerStoppedError extends Error {
+  constructor(place: string, cause: unknown) {
+    super(`Stopped at ${place}: ${messageOf(explained(cause))}`, { cause })
+    this.name = 'ListenerStoppedError'
+  }
+}
+
+type Run = Pick<RecordContext, 'wait' | 'defer'>
+
+/** Records of one partition for one call of the handler. */
+interface Call {
+  readonly records: readonly AnyRecord[]
+  /** The offset that a transaction commits. */
+  readonly nextOffset: number
+  readonly round: number
+  readonly retries: number
+  /** Set if the call has been made and has failed. */
+  readonly failed?: { readonly error: unknown } | undefined
+}
+
+/** Timers fire at once if they are longer than 2^31 ms. */
+const LONGEST_WAIT_MS = 3_600_000
+
+/** Takes the records of one consumer to the handler, until each is handled or the error policy has disposed of it. */
+export class Deliveries {
+  /** Whether a record needs nothing but a call of the handler unless that fails. `direct` then saves the promises of `deliver`. */
+  readonly isDirect: boolean
+  readonly #parts: ListenerParts
+  /** Of a retry topic, or empty. */
+  readonly #suffix: string
+  /** Absent in a share group. */
+  readonly #consumer: Consumer<unknown, unknown> | undefined
+  readonly #source: Pick<ListenerContext, 'listener' | 'groupId'>
+  readonly #isManual: boolean
+
+  constructor(parts: ListenerParts, suffix: string, consumer: Consumer<unknown, unknown> | undefined) {
+    const { id, groupId, ackMode, batch, transactional, replyTo, topics } = parts.settings
+    this.#parts = parts
+    this.#suffix = suffix
+    this.#consumer = consumer
+    this.#source = { listener: id, groupId }
+    this.#isManual = ackMode === 'manual' || ackMode === 'manual-immediate'
+    this.isDirect = suffix === '' && !this.#isManual && !batch && !transactional && replyTo === undefined && !(topics instanceof RegExp)
+  }
+
+  /** The first delivery if `isDirect`. If it fails, the caller passes the error to `recover`. */
+  direct(record: AnyRecord, run: Run): unknown {
+    const { gate, counts, settings, handler } = this.#parts
+    const { topic } = record
+    if (gate.holds(topic, record.partition)) return run.wait(gate.opened).then(() => this.direct(record, run))
+    counts.received++
+    if (settings.filter !== undefined && !settings.filter(record)) return undefined
+    // An unreadable record fails before the handler has done anything.
+    void record.value
+    return handler(record, new AutomaticContext(this.#source, topic, 1))
+  }
+
+  async recover(record: AnyRecord, run: Run, error: unknown): Promise<void> {
+    await this.#settle({ records: [record], nextOffset: record.offset + 1, round: 0, retries: 0, failed: { error } }, run)
+  }
+
+  /** Resolves when the records may be committed. */
+  async deliver(records: readonly AnyRecord[], nextOffset: number, run: Run): Promise<void> {
+    const [first] = records
+    if (first === undefined) return
+    this.#parts.counts.received += records.length
+    if (this.#suffix === '') return await this.#settle({ records, nextOffset, round: 0, retries: 0 }, run)
+    // A retry topic is read record by record.
+    const { round, notBeforeMs } = retryStateOf(first)
+    const { clock } = this.#parts.environment
+    if (this.#isWanted(first)) while (clock.nowMs() < notBeforeMs) await run.wait(Math.min(notBeforeMs - clock.nowMs(), LONGEST_WAIT_MS))
+    await this.#settle({ records, nextOffset, round, retries: 0 }, run)
+  }
+
+  async #settle(whole: Call, run: Run): Promise<void> {
+    const { gate, policy, counts } = this.#parts
+    // The last is the next.
+    const calls = [whole]
+    for (let call = calls.pop(); call !== undefined; call = calls.pop()) {
+      const [first] = call.records
+      if (first === undefined) continue
+      const topic = first.topic.slice(0, first.topic.length - this.#suffix.length)
+      if (call.failed === undefined) {
+        while (gate.holds(topic, first.partition)) await run.wait(gate.opened)
+        calls.push(...(await this.#call(call, topic, run)).reverse())
+        continue
+      }
+      const failure = { ...call, topic, error: call.failed.error }
+      counts.failed++
+      const action = await policy.decide(failure)
+      const place = `offset ${first.offset} of ${first.topic}-${first.partition}`
+      if (action === 'stop') throw new ListenerStoppedError(place, failure.error)
+      const line = `Listener ${this.#source.listener} failed at ${place}, next: ${action}. ${messageOf(explained(failure.error))}`
+      this.#parts.environment.logger[action === 'retry' || action === 'retry-topic' ? 'warn' : 'error'](line)
+      if (action === 'retry') {
+        await run.wait(policy.backoffMs(call.retries))
+        calls.push({ ...call, retries: call.retries + 1, failed: undefined })
+      } else await this.#dispose(call, failure, action)
+      counts[COUNTERS[action]] += call.records.length
+    }
+  }
+
+  /** Calls the handler once. Returns what remains to be done, in order. */
+  async #call(call: Call, topic: string, run: Run): Promise<Call[]> {
+    const { policy, settings } = this.#parts
+    const attempt = policy.attempt(call.round, call.retries)
+    const manual = this.#isManual ? this.#manualContext(topic, attempt, run) : undefined
+    const context = manual ?? new AutomaticContext(this.#source, topic, attempt)
+    try {
+      await (settings.transactional === true ? this.#inTransaction(call, () => this.#handle(call, context)) : this.#handle(call, context))
+    } catch (error) {
+      if (error instanceof TransactionFailedError && settings.transactional === true) throw error
+      // The run still holds the offset back, until `deliver` resolves.
+      manual?.ack()
+      return this.#split(call, error)
+    } finally {
+      if (manual !== undefined) manual.hasReturned = true
+    }
+    if (manual?.redeliveryMs === undefined) return []
+    manual.ack()
+    await run.wait(manual.redeliveryMs)
+    return [call]
+  }
+
+  async #handle(call: Call, context: ListenerContext): Promise<void> {
+    const { handler, settings, environment } = this.#parts
+    const { batch, filter, replyTo } = settings
+    const records = call.records.filter((record) => {
+      try {
+        if (!this.#isWanted(record) || (filter !== undefined && !filter(record))) return false
+        void record.value
+        if (batch === true) void record.key
+        return true
+      } catch (error) {
+        throw new UnreadRecordError(record, error)
+      }
+    })
+    const [first] = records
+    if (first === undefined) return this.#isManual ? context.ack() : undefined
+    const result = await handler(batch === true ? records : first, context)
+    if (replyTo !== undefined && !(context instanceof ManualContext && context.redeliveryMs !== undefined))
+      await sendReply(environment.producers.current, first, replyTo, result)
+  }
+
+  /** Groups share retry topics, and each reads only its own records. A pattern may match the listener's dead letter topic, which would never end. */
+  #isWanted(record: AnyRecord): boolean {
+    const { groupId, topics } = this.#parts.settings
+    if (this.#suffix === '' && !(topics instanceof RegExp)) return true
+    const writer = record.header(retryHeaders.group)?.toString()
+    return this.#suffix === '' ? writer !== groupId : writer === undefined || writer === groupId
+  }
+
+  /** If the error names a record, the others of its batch are not held responsible. */
+  #split(call: Call, error: unknown): Call[] {
+    const named = toolkit.causeOf(error, BatchFailedError)
+    const index = call.records.findIndex(({ offset }) => offset === named?.record.offset)
+    if (named === undefined || index < 0) return [{ ...call, failed: { error } }]
+    const part = (from: number, to: number): Call => ({
+      ...call,
+      records: call.records.slice(from, to),
+      nextOffset: call.records[to]?.offset ?? call.nextOffset,
+    })
+    const isUndone = named instanceof UnreadRecordError || this.#parts.settings.transactional === true
+    return [
+      ...(isUndone ? [part(0, index)] : []),
+      { ...part(index, index + 1), failed: { error: named.cause } },
+      { ...part(index + 1, call.records.length), retries: 0 },
+    ]
+  }
+
+  async #dispose(call: Call, failure: Failure, action: 'retry-topic' | 'dead-letter' | 'skip'): Promise<void> {
+    const { policy, settings, environment } = this.#parts
+    const forward = async (): Promise<void> => (action === 'skip' ? undefined : await policy.forward(failure, action))
+    await (settings.transactional === true ? this.#inTransaction(call, forward) : forward())
+    const [request] = call.records
+    if (settings.replyTo !== true || action === 'retry-topic' || request === undefined) return
+    await sendErrorReply(environment.producers.plain, request, explained(failure.error)).catch((error: unknown) =>
+      environment.logger.warn(`Listener ${settings.id} cannot report a failure to the caller: ${messageOf(error)}`),
+    )
+  }
+
+  /** The offsets are sent first, so that a member which has lost its partitions fails before the handler runs, and not as a failure of the record. */
+  async #inTransaction({ records, nextOffset }: Call, work: () => Promise<void>): Promise<void> {
+    await this.#parts.environment.producers.transaction(work, async (producer) => {
+      const group = this.#consumer?.groupMetadata()
+      // The coordinator does not check a commit without a generation.
+      const hasLeft =
+        group !== undefined && group.generationId < 0 && (this.#parts.settings.partitions === undefined || this.#suffix !== '')
+      if (group === undefined || hasLeft) throw new Error('the consumer is no longer a member of its group')
+      const offsets = records.slice(0, 1).map(({ topic, partition }) => ({ topic, partition, offset: nextOffset }))
+      await producer.sendOffsets(offsets, group)
+    })
+  }
+
+  #manualContext(topic: string, attempt: number, run: Run): ManualContext {
+    const release = run.defer()
+    const context: ManualContext = new ManualContext(this.#source, topic, attempt, () => {
+      release()
+      // Before the handler has returned, the run commits.
+      if (context.hasReturned && this.#parts.settings.ackMode === 'manual-immediate' && this.#consumer?.assignment().length)
+        this.#consumer.commitAsync()
+    })
+    return context
+  }
+}
+
+const COUNTERS = { retry: 'retried', 'retry-topic': 'retried', 'dead-letter': 'deadLetters', skip: 'skipped' } as const
+
+/** A record has failed in the filter or a deserializer, so the handler has not seen any of its batch. */
+class UnreadRecordError extends BatchFailedError {}

@@ -1,0 +1,24 @@
+import type { Kafka } from '@samsa/client'
+import type { Clock, Random } from '@samsa/ports'
+import type { ApplicationLogger } from './application-options.ts'
+import type { ListenerEvent } from './events.ts'
+import type { Formats } from './formats.ts'
+import type { Producers } from './producers.ts'
+import type { TopicSetup } from './topic-setup.ts'
+
+/** What the listeners and the template of an application share. */
+export interface Environment {
+  readonly kafka: Kafka
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: ApplicationLogger
+  readonly formats: Formats
+  readonly producers: Producers
+  readonly topics: TopicSetup
+  readonly shutdownTimeoutMs: number
+  emit(event: ListenerEvent): void
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
+}

@@ -1,0 +1,108 @@
+import { RecordDeserializationError, toolkit } from '@samsa/client'
+import type { Environment } from './environment.ts'
+import { Serialized } from './formats.ts'
+import { ERROR_ACTIONS } from './listener-options.ts'
+import type { AnyRecord, ErrorAction, ListenerSettings } from './listener-options.ts'
+import { retryStateOf, roundsOf } from './retry-topics.ts'
+import type { RetryRound } from './retry-topics.ts'
+import { isStaleSpringHeader, springHeadersOf } from './spring-headers.ts'
+
+/** A failed call of a handler. */
+export interface Failure {
+  readonly error: unknown
+  readonly records: readonly AnyRecord[]
+  /** The topic of the listener, also for records of a retry topic. */
+  readonly topic: string
+  /** How often the records have been through a retry topic. */
+  readonly round: number
+  /** How often they have been retried in place since then. */
+  readonly retries: number
+}
+
+const BACKOFF = { firstMs: 100, largestMs: 10_000 }
+
+/** Decides what happens after a failure, and sends records to retry topics and dead letter topics. */
+export class ErrorPolicy {
+  readonly rounds: readonly RetryRound[]
+  readonly #environment: Environment
+  readonly #settings: ListenerSettings
+  readonly #retries: number
+
+  constructor(environment: Environment, settings: ListenerSettings) {
+    this.#environment = environment
+    this.#settings = settings
+    this.rounds = settings.retryTopics ? roundsOf(settings.id, settings.retryTopics) : []
+    this.#retries = settings.retries ?? (this.rounds.length > 0 ? 0 : 2)
+  }
+
+  /** The number of a delivery, from 1. */
+  attempt(round: number, retries: number): number {
+    return (round === 0 || this.#retries === Infinity ? round : round * (this.#retries + 1)) + retries + 1
+  }
+
+  backoffMs(retries: number): number {
+    return toolkit.backoffMs(retries, this.#environment.random, this.#settings.retryBackoff ?? BACKOFF)
+  }
+
+  async decide(failure: Failure): Promise<ErrorAction> {
+    const { id, onError } = this.#settings
+    const facts = { error: failure.error, records: failure.records, attempt: this.attempt(failure.round, failure.retries) }
+    const planned = this.#plan(failure)
+    const chosen = await onError?.({ listener: id, ...facts, action: planned })
+    // A function such as `(failure) => list.push(failure)` returns something without meaning to.
+    const action = typeof chosen === 'string' ? chosen : planned
+    if (!ERROR_ACTIONS.includes(action)) throw new TypeError(`onError returned '${action}': expected one of ${ERROR_ACTIONS.join(', ')}`)
+    if (action === 'retry-topic' && this.rounds.length === 0) throw new TypeError("onError returned 'retry-topic' without retryTopics")
+    this.#environment.emit({ listener: id, type: 'handler-failed', ...facts, action })
+    return action
+  }
+
+  /** Resolves when the broker has acknowledged the records. In a transaction they are part of it. */
+  async forward(failure: Failure, to: 'retry-topic' | 'dead-letter'): Promise<void> {
+    const { clock, producers, topics } = this.#environment
+    const { groupId, springHeaders, deadLetterTopic } = this.#settings
+    const { topic: origin, round } = failure
+    const next = to === 'retry-topic' ? this.rounds[Math.min(round, this.rounds.length - 1)] : undefined
+    const dead = (): string =>
+      typeof deadLetterTopic === 'function' ? deadLetterTopic(origin, failure.error) : deadLetterTopic || `${origin}-dlt`
+    const topic = next === undefined ? dead() : origin + next.suffix
+    await topics.ensure(topic, origin)
+    const producer = producers.current
+    const partitions = (await producer.partitionsFor(topic)).length
+    const error = explained(failure.error)
+    const facts = { error, groupId, attempt: round + (next ? 1 : 0), notBeforeMs: next && clock.nowMs() + next.delayMs }
+    await producer.sendAll(
+      failure.records.map((record) => ({
+        topic,
+        ...(record.partition < partitions && { partition: record.partition }),
+        key: new Serialized(record.keyBytes),
+        value: new Serialized(record.valueBytes),
+        headers: [
+          ...toolkit.failureHeaders(record, facts).filter((header) => !isStaleSpringHeader(header)),
+          ...(springHeaders === true ? springHeadersOf(record, facts, originalTimestampMs(record, round)) : []),
+        ],
+      })),
+    )
+  }
+
+  #plan({ error, records, round, retries }: Failure): ErrorAction {
+    const { isRetriable, retryTopics, deadLetterTopic } = this.#settings
+    if (toolkit.isWorthRetry(error, isRetriable)) {
+      if (retries < this.#retries) return 'retry'
+      const oldestMs = this.#environment.clock.nowMs() - ((retryTopics ? retryTopics.timeoutMs : undefined) ?? Infinity)
+      if (round < this.rounds.length && records.some((record) => originalTimestampMs(record, round) > oldestMs)) return 'retry-topic'
+    }
+    return deadLetterTopic === false ? 'stop' : 'dead-letter'
+  }
+}
+
+function originalTimestampMs(record: AnyRecord, round: number): number {
+  return round === 0 ? record.timestamp : retryStateOf(record).originalTimestampMs
+}
+
+/** The message of a RecordDeserializationError advises a seek. The reader of a dead letter needs to know what is wrong with the record. */
+export function explained(error: unknown): unknown {
+  if (!(error instanceof RecordDeserializationError && error.cause instanceof Error)) return error
+  const { name, part, cause } = error
+  return Object.assign(new Error(`The ${part} cannot be read: ${cause.message}`, { cause: error }), { name })
+}

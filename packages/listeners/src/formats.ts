@@ -1,0 +1,91 @@
+import { deserializers, serializers } from '@samsa/client'
+import type { Deserializer, DeserializerContext, DeserializerName, ProducerConfig, Serializer, SerializerName } from '@samsa/client'
+import type { StandardSchema, TopicSerdes } from '@samsa/serde'
+import type { ListenerOptions } from './listener-options.ts'
+
+/** A key or value that is sent as it is, whatever the format of its topic. */
+export class Serialized {
+  readonly bytes: Uint8Array | null
+
+  constructor(bytes: Uint8Array | null) {
+    this.bytes = bytes
+  }
+}
+
+export interface Deserializers {
+  readonly keyDeserializer: Deserializer<unknown>
+  readonly valueDeserializer: Deserializer<unknown>
+}
+
+/** Chooses how keys and values are converted: by the schemas of their topic if it has any, otherwise as configured, or as text and JSON. */
+export class Formats {
+  readonly keySerializer: Serializer<unknown>
+  readonly valueSerializer: Serializer<unknown>
+  readonly #schemas: TopicSerdes | undefined
+
+  constructor(schemas: TopicSerdes | undefined, { keySerializer = 'string', valueSerializer = 'json' }: ProducerConfig<never, never>) {
+    this.#schemas = schemas
+    this.keySerializer = this.#serializer(keySerializer)
+    this.valueSerializer = this.#serializer(valueSerializer)
+  }
+
+  /** Throws if the topic has an invalid schema. */
+  check(topic: string): void {
+    this.#schemasOf(topic)?.check(topic)
+  }
+
+  /** `originOf` returns the topic whose schemas apply to a retry topic. */
+  deserializers({ consumer, schema }: Pick<ListenerOptions, 'consumer' | 'schema'>, originOf: (topic: string) => string): Deserializers {
+    const value = this.#deserializer(consumer?.valueDeserializer ?? 'json', originOf)
+    return {
+      keyDeserializer: this.#deserializer(consumer?.keyDeserializer ?? 'string', originOf),
+      valueDeserializer: schema === undefined ? value : validated(value, schema),
+    }
+  }
+
+  #schemasOf(topic: string): TopicSerdes | undefined {
+    return this.#schemas !== undefined && Object.hasOwn(this.#schemas.topics, topic) ? this.#schemas : undefined
+  }
+
+  #serializer(given: Serializer<never> | SerializerName): Serializer<unknown> {
+    const plain = (typeof given === 'string' ? builtIn(serializers, given) : given) as Serializer<unknown>
+    return (value, context) => {
+      if (value instanceof Serialized) return value.bytes
+      const schemas = this.#schemasOf(context.topic)
+      if (schemas !== undefined) return schemas.serializer(value, context)
+      return value instanceof Uint8Array ? value : plain(value, context)
+    }
+  }
+
+  #deserializer(given: Deserializer<unknown> | DeserializerName, originOf: (topic: string) => string): Deserializer<unknown> {
+    const plain: Deserializer<unknown> = typeof given === 'string' ? builtIn(deserializers, given) : given
+    if (this.#schemas === undefined && typeof given === 'string') return plain
+    const atOrigin = (context: DeserializerContext): DeserializerContext => ({ ...context, topic: originOf(context.topic) })
+    const of = ({ topic }: DeserializerContext): Deserializer<unknown> => this.#schemasOf(originOf(topic))?.deserializer ?? plain
+    return Object.assign((bytes: Buffer | null, context: DeserializerContext) => of(context)(bytes, atOrigin(context)), {
+      prepare: (bytes: Buffer | null, context: DeserializerContext) => of(context).prepare?.(bytes, atOrigin(context)),
+    })
+  }
+}
+
+function builtIn<Table extends object>(table: Table, name: keyof Table & string): Table[keyof Table] {
+  if (Object.hasOwn(table, name)) return table[name]
+  throw new TypeError(`'${name}' is neither a function nor one of ${Object.keys(table).join(', ')}`)
+}
+
+function validated(read: Deserializer<unknown>, schema: StandardSchema<unknown, unknown>): Deserializer<unknown> {
+  const validate = (bytes: Buffer | null, context: DeserializerContext): unknown => {
+    const result = schema['~standard'].validate(read(bytes, context))
+    if (result instanceof Promise) {
+      result.catch(() => undefined)
+      throw new TypeError('The schema of a listener must validate synchronously')
+    }
+    if (result.issues === undefined) return result.value
+    const issues = result.issues.map(({ path = [], message }) => {
+      const place = path.map((step) => String(typeof step === 'object' ? step.key : step)).join('.')
+      return place === '' ? message : `${place}: ${message}`
+    })
+    throw new TypeError(issues.join('; '))
+  }
+  return read.prepare === undefined ? validate : Object.assign(validate, { prepare: read.prepare })
+}

@@ -1,0 +1,184 @@
+import { partitionKey } from '@samsa/client'
+import type { Metric, PartitionStatus, TopicPartition } from '@samsa/client'
+import type { Timer } from '@samsa/ports'
+import { ConsumerLoop } from './consumer-loop.ts'
+import type { AnyConsumer } from './consumer-loop.ts'
+import type { Handler, ListenerParts } from './deliveries.ts'
+import { messageOf } from './environment.ts'
+import type { Environment } from './environment.ts'
+import { ErrorPolicy } from './error-policy.ts'
+import type { Happening } from './events.ts'
+import type { ListenerSettings } from './listener-options.ts'
+import { PauseGate } from './pause-gate.ts'
+
+export interface ListenerStatus {
+  readonly id: string
+  readonly groupId: string
+  /** `starting` until all its consumers have their partitions. `restarting` after one has failed, `failed` after a record has stopped the listener. */
+  readonly state: 'stopped' | 'starting' | 'running' | 'paused' | 'restarting' | 'failed'
+  /** The message of the error, in the last two states. */
+  readonly error?: string
+  /** What its consumers wait for, other than records. */
+  readonly waitsFor: readonly string[]
+  /** The assigned partitions, including those of retry topics. */
+  readonly partitions: readonly Pick<PartitionStatus, 'topic' | 'partition' | 'position' | 'lag'>[]
+  /** Since the listener was created. `failed` counts calls of the handler, the others records. */
+  readonly counts: Readonly<ListenerParts['counts']>
+}
+
+/** A position in a partition. A negative offset counts from the end. */
+export type SeekTarget = 'beginning' | 'end' | { readonly offset: number } | { readonly timestampMs: number }
+
+/** Spring's listener container: runs one handler with a consumer for its topics and one for each retry delay. `KafkaApplication.listen` creates it. */
+export class Listener {
+  readonly id: string
+  readonly #parts: ListenerParts
+  #loops: ConsumerLoop[] = []
+  #starting: Promise<void> | undefined
+  /** The loops of the last run. One that its own handler has closed may still be at work. */
+  #ended: ConsumerLoop[] = []
+  #failure: { readonly error: unknown } | undefined
+  #idleTimer: Timer | undefined
+
+  /** @internal */
+  constructor(environment: Environment, settings: ListenerSettings, handler: Handler) {
+    const counts = { received: 0, failed: 0, retried: 0, deadLetters: 0, skipped: 0 }
+    this.id = settings.id
+    this.#parts = { environment, settings, handler, counts, policy: new ErrorPolicy(environment, settings), gate: new PauseGate() }
+  }
+
+  /** Creates the retry topics and starts the consumers. It does not wait for their partitions; `KafkaApplication.ready` does. */
+  async start(): Promise<void> {
+    const starting: Promise<void> = (this.#starting ??= this.#start(() => this.#starting === starting))
+    try {
+      await starting
+    } catch (error) {
+      if (this.#starting === starting) await this.stop()
+      throw error
+    }
+  }
+
+  /** Waits for the running handlers, commits and leaves the group. The listener can be started again. A handler may call it. */
+  async stop(): Promise<void> {
+    const loops = this.#loops.splice(0)
+    this.#starting = undefined
+    this.#idleTimer?.cancel()
+    if (loops.length > 0) this.#ended = loops
+    await Promise.all(this.#ended.map(async (loop) => await loop.close()))
+    if (loops.length > 0) this.#emit({ type: 'stopped' })
+  }
+
+  /** No further handler is called for these partitions, or for any, until `resume`. The listener remains in its group. */
+  pause(partitions?: readonly TopicPartition[]): void {
+    this.#parts.gate.pause(partitions)
+    this.#emit({ type: 'paused', partitions })
+  }
+
+  resume(partitions?: readonly TopicPartition[]): void {
+    this.#parts.gate.resume(partitions)
+    this.#emit({ type: 'resumed', partitions })
+  }
+
+  /**
+   * Continues at another position after the running handlers, in all partitions that this instance has or in those of them that are given. Resolves when the
+   * position is set, so a handler must not await it.
+   */
+  async seek(target: SeekTarget, partitions?: readonly TopicPartition[]): Promise<void> {
+    const [loop] = this.#loops
+    if (loop === undefined || this.#parts.settings.shareGroup === true)
+      throw new Error(`Listener ${this.id} cannot seek: it is stopped, or reads a share group`)
+    await new Promise<void>((resolve, reject) => {
+      loop.interrupt(async (consumer) => await seek(consumer, target, partitions).then(resolve, reject))
+      const stopped = (): void => reject(new Error(`Listener ${this.id} has stopped before the seek`))
+      loop.finished.then(stopped, stopped)
+    })
+  }
+
+  enforceRebalance(): void {
+    this.#loops[0]?.enforceRebalance()
+  }
+
+  status(): ListenerStatus {
+    const { settings, counts, gate } = this.#parts
+    const failure = this.#failure ?? this.#loops.find((loop) => loop.failure !== undefined)?.failure
+    const consumers = this.#loops.flatMap((loop) => loop.status() ?? [])
+    let state: ListenerStatus['state'] = gate.isAllPaused ? 'paused' : 'running'
+    if (failure !== undefined) state = failure === this.#failure ? 'failed' : 'restarting'
+    else if (this.#starting === undefined) state = 'stopped'
+    else if (!this.isReady) state = 'starting'
+    return {
+      id: this.id,
+      groupId: settings.groupId,
+      state,
+      ...(failure !== undefined && { error: messageOf(failure.error) }),
+      waitsFor: consumers.flatMap(({ waitsFor }) => waitsFor),
+      partitions: consumers
+        .flatMap((each) => each.partitions)
+        .map(({ topic, partition, position, lag }) => ({ topic, partition, position, lag })),
+      counts: { ...counts },
+    }
+  }
+
+  /** Whether all its consumers have received their partitions. */
+  get isReady(): boolean {
+    return this.#loops.length > 0 && this.#loops.every((loop) => loop.isReady)
+  }
+
+  /** The metrics of its consumers, with Kafka's names. */
+  metrics(): Metric[] {
+    return this.#loops.flatMap((loop) => loop.metrics())
+  }
+
+  async #start(isWanted: () => boolean): Promise<void> {
+    const { environment, settings, policy } = this.#parts
+    const suffixes = [...new Set(policy.rounds.map(({ suffix }) => suffix))]
+    await Promise.all(this.#ended.map(async (loop) => await loop.close()))
+    await Promise.all(settings.topicNames.flatMap((topic) => suffixes.map((suffix) => environment.topics.ensure(topic + suffix, topic))))
+    if (!isWanted()) return
+    this.#failure = undefined
+    for (const suffix of ['', ...suffixes]) {
+      const loop = new ConsumerLoop(this.#parts, suffix)
+      this.#loops.push(loop)
+      void loop.finished.catch(async (error: unknown) => await this.#fail(error))
+    }
+    if (settings.idleEventMs !== undefined) this.#watchIdleness(settings.idleEventMs, false)
+    this.#emit({ type: 'started' })
+  }
+
+  async #fail(error: unknown): Promise<void> {
+    this.#failure = { error }
+    this.#parts.environment.logger.error(`Listener ${this.id} has failed. ${messageOf(error)}`)
+    await this.stop()
+    this.#emit({ type: 'failed', error })
+  }
+
+  #watchIdleness(intervalMs: number, wasIdle: boolean): void {
+    const { counts, environment } = this.#parts
+    const before = counts.received
+    this.#idleTimer = environment.clock.after(intervalMs, () => {
+      const isIdle = counts.received === before && this.isReady
+      this.#watchIdleness(intervalMs, isIdle)
+      if (isIdle || wasIdle) this.#emit({ type: isIdle ? 'idle' : 'active' })
+    })
+  }
+
+  #emit(happening: Happening): void {
+    this.#parts.environment.emit({ listener: this.id, ...happening })
+  }
+}
+
+async function seek(consumer: AnyConsumer, target: SeekTarget, wanted: readonly TopicPartition[] | undefined): Promise<void> {
+  const partitions = consumer
+    .assignment()
+    .filter((own) => wanted?.some(({ topic, partition }) => topic === own.topic && partition === own.partition) ?? true)
+  const [starts, ends] = await Promise.all([consumer.beginningOffsets(partitions), consumer.endOffsets(partitions)])
+  const isTime = typeof target === 'object' && 'timestampMs' in target
+  const times = isTime ? await consumer.offsetsForTimes(partitions.map((each) => ({ ...each, timestamp: target.timestampMs }))) : undefined
+  for (const each of partitions) {
+    const key = partitionKey(each.topic, each.partition)
+    const [start, end] = [starts.get(key) ?? 0, ends.get(key) ?? 0]
+    let offset = target === 'beginning' ? start : (times?.get(key)?.offset ?? end)
+    if (typeof target === 'object' && 'offset' in target) offset = target.offset < 0 ? end + target.offset : target.offset
+    consumer.seek(each, Math.min(end, Math.max(start, offset)))
+  }
+}

@@ -1,0 +1,109 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { AbortableTransactionError } from '@samsa/client'
+import type { Kafka, Producer, ProducerConfig } from '@samsa/client'
+
+export type AnyProducer = Producer<unknown, unknown>
+
+interface Scope {
+  readonly producer: AnyProducer
+  isOver: boolean
+}
+
+/** A transaction has failed, but not because of its work. It may have been committed or not, and its producer has been closed. */
+export class TransactionFailedError extends Error {
+  constructor(cause: unknown) {
+    super(`The transaction has failed: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
+    this.name = 'TransactionFailedError'
+  }
+}
+
+/** The producers of an application: one that all plain sends share, and a pool with one for each open transaction. */
+export class Producers {
+  readonly plain: AnyProducer
+  readonly #kafka: Kafka
+  readonly #config: ProducerConfig<unknown, unknown>
+  readonly #prefix: string | undefined
+  readonly #scope = new AsyncLocalStorage<Scope>()
+  /** By the number in the transactional id. A number is used again, because its next producer ends what the last one left open. */
+  readonly #pool: { producer: AnyProducer | undefined; isBusy: boolean }[] = []
+  #isClosed = false
+
+  constructor(kafka: Kafka, config: ProducerConfig<unknown, unknown>, transactionalIdPrefix: string | undefined) {
+    if ((config.transactionalId ?? config['transactional.id']) !== undefined)
+      throw new TypeError('Set transactionalIdPrefix of the application in place of transactionalId of its producer')
+    this.#kafka = kafka
+    this.#config = config
+    this.#prefix = transactionalIdPrefix
+    this.plain = kafka.producer(config)
+  }
+
+  get allowsTransactions(): boolean {
+    return this.#prefix !== undefined
+  }
+
+  /** The producer of the caller's transaction, or else the plain one. */
+  get current(): AnyProducer {
+    const scope = this.#scope.getStore()
+    if (scope?.isOver === true) throw new Error('The transaction of this call has already ended: await the send within it')
+    return scope?.producer ?? this.plain
+  }
+
+  get isInTransaction(): boolean {
+    return this.#scope.getStore()?.isOver === false
+  }
+
+  /**
+   * Runs `work` in a new transaction, after `prepare`. If `work` throws or one of its records fails, aborts and rejects with that error. Rejects with a
+   * TransactionFailedError after all other failures.
+   */
+  async transaction<T>(work: () => T | Promise<T>, prepare?: (producer: AnyProducer) => Promise<void>): Promise<T> {
+    if (this.#prefix === undefined) throw new TypeError('Transactions need the option transactionalIdPrefix')
+    if (this.#isClosed) throw new TransactionFailedError('the application is closed')
+    const slot = this.#pool.find(({ isBusy }) => !isBusy) ?? { producer: undefined, isBusy: false }
+    if (!this.#pool.includes(slot)) this.#pool.push(slot)
+    const isNew = slot.producer === undefined
+    const transactionalId = `${this.#prefix}${this.#pool.indexOf(slot)}`
+    const producer = (slot.producer ??= this.#kafka.producer({ ...this.#config, transactionalId }))
+    slot.isBusy = true
+    let outcome: Outcome<T>
+    try {
+      if (isNew) await producer.initTransactions()
+      producer.beginTransaction()
+      await prepare?.(producer)
+      outcome = await this.#complete(producer, work)
+    } catch (error) {
+      slot.producer = undefined
+      await producer.close({ timeoutMs: ABORT_TIMEOUT_MS }).catch(() => undefined)
+      throw new TransactionFailedError(error)
+    } finally {
+      slot.isBusy = false
+    }
+    if ('error' in outcome) throw outcome.error
+    return outcome.result
+  }
+
+  async close(timeoutMs: number): Promise<void> {
+    this.#isClosed = true
+    await Promise.all([{ producer: this.plain }, ...this.#pool].map(async ({ producer }) => await producer?.close({ timeoutMs })))
+  }
+
+  /** Returns an error only if the transaction is aborted for certain. */
+  async #complete<T>(producer: AnyProducer, work: () => T | Promise<T>): Promise<Outcome<T>> {
+    const scope = { producer, isOver: false }
+    try {
+      const result = await this.#scope.run(scope, work)
+      scope.isOver = true
+      await producer.commitTransaction()
+      return { result }
+    } catch (error) {
+      if (scope.isOver && !(error instanceof AbortableTransactionError)) throw error
+      scope.isOver = true
+      await producer.abortTransaction()
+      return { error }
+    }
+  }
+}
+
+type Outcome<T> = { readonly result: T } | { readonly error: unknown }
+
+const ABORT_TIMEOUT_MS = 5000

@@ -1,0 +1,161 @@
+// Request and reply, with the headers that Spring for Apache Kafka and NestJS both use.
+import { NotRetriableError, toolkit } from '@samsa/client'
+import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
+import { messageOf } from './environment.ts'
+import type { Environment } from './environment.ts'
+import { Serialized } from './formats.ts'
+import type { AnyRecord } from './listener-options.ts'
+import type { AnyProducer } from './producers.ts'
+import { int32 } from './spring-headers.ts'
+
+export const replyHeaders = {
+  correlationId: 'kafka_correlationId',
+  topic: 'kafka_replyTopic',
+  /** Four bytes as in Spring. Listeners also accept decimal text, which NestJS sends. */
+  partition: 'kafka_replyPartition',
+  /** In a reply: the request has failed, with this message. */
+  error: 'samsa-reply-error',
+} as const
+
+export interface RequestOptions {
+  /** 5000 by default. */
+  readonly timeoutMs?: number
+  readonly signal?: AbortSignal
+}
+
+/** The handler of a request has failed for good. The message is that of its error. */
+export class ReplyError extends Error {
+  override name = 'ReplyError'
+}
+
+/** No reply has arrived in time. The request may still be handled. */
+export class ReplyTimeoutError extends Error {
+  override name = 'ReplyTimeoutError'
+}
+
+/** A request can name a topic that does not exist, and its partition waits meanwhile. */
+const REPLY_METADATA_TIMEOUT_MS = 5000
+const RETRY_MS = 1000
+
+/** The reply to a request, without its value; undefined if the request names no topic. */
+function addressOf(request: AnyRecord, replyTo: true | string): Omit<ProducerRecord<unknown, unknown>, 'value'> | undefined {
+  const topic = replyTo === true ? request.header(replyHeaders.topic)?.toString() : replyTo
+  if (topic === undefined) return undefined
+  const correlationId = request.header(replyHeaders.correlationId)
+  const bytes = replyTo === true ? request.header(replyHeaders.partition) : undefined
+  const partition = bytes && (bytes.length === 4 && bytes[0] === 0 ? bytes.readInt32BE() : Number(bytes.toString()))
+  if (Number.isNaN(partition)) throw new NotRetriableError(`The header ${replyHeaders.partition} is not a number`)
+  return {
+    topic,
+    key: new Serialized(request.keyBytes),
+    headers: correlationId ? [{ key: replyHeaders.correlationId, value: correlationId }] : [],
+    ...(typeof partition === 'number' && { partition }),
+  }
+}
+
+/** A caller always gets a reply. A fixed topic gets no record if the result is undefined. */
+export async function sendReply(producer: AnyProducer, request: AnyRecord, replyTo: true | string, result: unknown): Promise<void> {
+  const address = addressOf(request, replyTo)
+  if (address === undefined || (result === undefined && replyTo !== true)) return
+  await producer.send({ ...address, value: result }, replyTo === true ? { timeoutMs: REPLY_METADATA_TIMEOUT_MS } : {})
+}
+
+export async function sendErrorReply(producer: AnyProducer, request: AnyRecord, error: unknown): Promise<void> {
+  const address = addressOf(request, true)
+  if (address === undefined) return
+  const headers = [...(address.headers ?? []), { key: replyHeaders.error, value: messageOf(error).slice(0, 4000) }]
+  await producer.send({ ...address, headers, value: new Serialized(null) }, { timeoutMs: REPLY_METADATA_TIMEOUT_MS })
+}
+
+/**
+ * Receives the replies of one application. It reads one partition of the reply topic without a group and names it in each request, so no rebalance can lose a
+ * reply. Instances that have chosen the same partition ignore each other's replies.
+ */
+export class ReplyInbox {
+  readonly #environment: Environment
+  readonly #topic: string
+  readonly #waiting = new Map<string, (reply: AnyRecord) => void>()
+  readonly #closing = new AbortController()
+  #consumer: Consumer<unknown, unknown> | undefined
+  #partition: Promise<number> | undefined
+
+  constructor(environment: Environment, topic: string) {
+    this.#environment = environment
+    this.#topic = topic
+  }
+
+  /** Resolves to the partition when all later replies will be read. */
+  open(): Promise<number> {
+    return (this.#partition ??= this.#open().catch((error: unknown) => {
+      this.#partition = undefined
+      throw error
+    }))
+  }
+
+  /** Sends a request and collects replies until there are `count`, or the time is over. Rejects if there is none by then. */
+  async exchange(send: (headers: OutgoingHeader[]) => Promise<unknown>, count: number, options: RequestOptions): Promise<AnyRecord[]> {
+    const { clock, random } = this.#environment
+    const { timeoutMs = 5000 } = options
+    const id = Buffer.from(random.bytes(16)).toString('hex')
+    const replies: AnyRecord[] = []
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    const timer = clock.after(timeoutMs, resolve)
+    this.#waiting.set(id, (reply) => replies.push(reply) >= count && resolve())
+    const request = async (): Promise<void> => {
+      const partition = await this.open()
+      if (!this.#waiting.has(id)) return
+      await send([
+        { key: replyHeaders.correlationId, value: id },
+        { key: replyHeaders.topic, value: this.#topic },
+        { key: replyHeaders.partition, value: int32(partition) },
+      ])
+    }
+    try {
+      request().catch(reject)
+      const closable = toolkit.unlessAborted(promise, this.#closing.signal)
+      await (options.signal === undefined ? closable : toolkit.unlessAborted(closable, options.signal))
+    } finally {
+      timer.cancel()
+      this.#waiting.delete(id)
+    }
+    if (replies.length === 0) throw new ReplyTimeoutError(`No reply has arrived on ${this.#topic} within ${timeoutMs} ms`)
+    return replies.slice(0, count)
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(new Error('The application was closed before the reply arrived'))
+    await this.#consumer?.close()
+  }
+
+  async #open(): Promise<number> {
+    const { kafka, formats, topics, random } = this.#environment
+    const topic = this.#topic
+    await topics.ensure(topic)
+    this.#closing.signal.throwIfAborted()
+    const deserializers = formats.deserializers({}, () => topic)
+    const consumer = (this.#consumer ??= kafka.consumer<unknown, unknown>({
+      ...deserializers,
+      isolationLevel: 'read_committed',
+      autoOffsetReset: 'earliest',
+    }))
+    const place = { topic, partition: random.below((await consumer.partitionsFor(topic)).length) }
+    const [offset = 0] = (await consumer.endOffsets([place])).values()
+    consumer.assign([{ ...place, offset }])
+    void this.#read(consumer)
+    return place.partition
+  }
+
+  async #read(consumer: Consumer<unknown, unknown>): Promise<void> {
+    const { clock, logger } = this.#environment
+    const { signal } = this.#closing
+    while (!signal.aborted) {
+      try {
+        for await (const reply of consumer) this.#waiting.get(reply.header(replyHeaders.correlationId)?.toString() ?? '')?.(reply)
+      } catch (error) {
+        if (signal.aborted) return
+        logger.error(`Replies cannot be read from ${this.#topic}: ${messageOf(error)}`)
+        await toolkit.pause(clock, RETRY_MS, signal).catch(() => undefined)
+      }
+    }
+  }
+}

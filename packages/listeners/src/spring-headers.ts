@@ -1,0 +1,55 @@
+// The headers of retry topics and dead letters in Spring for Apache Kafka. Numbers are big-endian two's complement.
+import type { OutgoingHeader, toolkit } from '@samsa/client'
+import type { AnyRecord } from './listener-options.ts'
+
+const ATTEMPTS = 'retry_topic-attempts'
+const DUE = 'retry_topic-backoff-timestamp'
+const ORIGINAL_TIMESTAMP = 'retry_topic-original-timestamp'
+const REPLACED = /^(retry_topic-|kafka_(dlt-)?exception-)/
+
+export function springRetryOf(record: AnyRecord): Record<'round' | 'notBeforeMs' | 'originalTimestampMs', number | undefined> {
+  const number = (name: string): number | undefined => {
+    const bytes = record.header(name)
+    return bytes && bytes.length <= 8 ? bytes.reduce((sum, byte) => sum * 256 + byte, 0) : undefined
+  }
+  const attempts = number(ATTEMPTS)
+  return { round: attempts && attempts - 1, notBeforeMs: number(DUE), originalTimestampMs: number(ORIGINAL_TIMESTAMP) }
+}
+
+/** Spring's headers about an earlier failure. They would contradict the new ones. */
+export function isStaleSpringHeader({ key }: OutgoingHeader): boolean {
+  return REPLACED.test(key)
+}
+
+export function springHeadersOf(record: AnyRecord, facts: toolkit.FailureFacts, originalTimestampMs: number): OutgoingHeader[] {
+  const { error, attempt, groupId = null, notBeforeMs } = facts
+  const prefix = notBeforeMs === undefined ? 'kafka_dlt-' : 'kafka_'
+  const first = (name: string, own: Buffer | string): OutgoingHeader[] =>
+    record.header(`${prefix}original-${name}`) === undefined
+      ? [{ key: `${prefix}original-${name}`, value: record.header(`kafka_original-${name}`) ?? own }]
+      : []
+  return [
+    ...first('topic', record.topic),
+    ...first('partition', int32(record.partition)),
+    ...first('offset', int64(record.offset)),
+    ...first('timestamp', int64(record.timestamp)),
+    ...(record.header('kafka_dlt-original-consumer-group') ? [] : [{ key: 'kafka_dlt-original-consumer-group', value: groupId }]),
+    { key: `${prefix}exception-fqcn`, value: error instanceof Error ? error.name : 'Error' },
+    { key: `${prefix}exception-message`, value: (error instanceof Error ? error.message : String(error)).slice(0, 4000) },
+    { key: ATTEMPTS, value: int32(attempt + 1) },
+    { key: ORIGINAL_TIMESTAMP, value: int64(originalTimestampMs) },
+    ...(notBeforeMs === undefined ? [] : [{ key: DUE, value: int64(notBeforeMs) }]),
+  ]
+}
+
+export function int32(value: number): Buffer {
+  const bytes = Buffer.alloc(4)
+  bytes.writeInt32BE(value)
+  return bytes
+}
+
+function int64(value: number): Buffer {
+  const bytes = Buffer.alloc(8)
+  bytes.writeBigInt64BE(BigInt(value))
+  return bytes
+}

@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { BatchFailedError, NotRetriableError, readDeadLetter } from '../src/index.ts'
+import type { ListenerOptions } from '../src/index.ts'
+import { fixture, numbers, until } from './fixture.ts'
+
+test('a failing record is retried in place, becomes a dead letter, and the next one follows', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', [{ key: 'k', value: '0', headers: { trace: 'a' } }, '1', '{broken', '3'])
+  const app = application()
+  const calls: string[] = []
+  const listener = app.listen({ topics: 'orders' }, async ({ value }, { attempt }) => {
+    calls.push(`${String(value)}#${attempt}`)
+    if (value === 0) throw new RangeError('no stock')
+    if (value === 1) throw new NotRetriableError('invalid')
+  })
+  await app.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(calls, ['0#1', '0#2', '0#3', '1#1', '3#1'])
+  const letters = await kafka.records('orders-dlt')
+  assert.deepEqual(
+    letters.map(({ key, value }) => [key, value]),
+    [
+      ['k', '0'],
+      [null, '1'],
+      [null, '{broken'],
+    ],
+  )
+  const [first, , third] = letters.map((each) => readDeadLetter(each))
+  assert.partialDeepStrictEqual(first, { topic: 'orders', offset: 0, group: 'shop', errorName: 'RangeError', stage: 'handler' })
+  assert.equal(letters[0]?.headers['trace'], 'a')
+  assert.equal(third?.stage, 'value-deserializer')
+  assert.match(third.errorMessage ?? '', /^The value cannot be read: .*JSON/)
+  assert.deepEqual(listener.status().counts, { received: 4, failed: 5, retried: 2, deadLetters: 3, skipped: 0 })
+})
+
+test('retry topics have growing delays, hold nothing up, and are not shared between groups', async (t) => {
+  const { kafka, application } = await fixture(t)
+  const app = application()
+  const calls: { value: unknown; attempt: number; from: string; atMs: number }[] = []
+  const others: unknown[] = []
+  const retryTopics = { attempts: 4, delayMs: 40, multiplier: 3, maxDelayMs: 120 }
+  app.listen({ topics: 'orders', retryTopics }, ({ value, topic: from }, { attempt, topic }) => {
+    assert.equal(topic, 'orders')
+    calls.push({ value, attempt, from, atMs: Date.now() })
+    if (value === 0) throw new Error('down')
+  })
+  app.listen({ id: 'audit', groupId: 'audit', topics: 'orders', retryTopics }, ({ value }) => others.push(value))
+  await app.start()
+  await app.ready()
+  await kafka.produce('orders', numbers(2))
+  await until(() => app.listener('orders').status().counts.deadLetters === 1)
+  assert.deepEqual(
+    calls.map(({ value, attempt, from }) => `${String(value)}#${attempt} ${from}`),
+    ['0#1 orders', '1#1 orders', '0#2 orders-retry-40', '0#3 orders-retry-120', '0#4 orders-retry-120'],
+  )
+  const times = calls.filter(({ value }) => value === 0).map(({ atMs }) => atMs)
+  for (const [index, delayMs] of [40, 120, 120].entries()) assert.ok(Number(times[index + 1]) - Number(times[index]) >= delayMs)
+  const [letter] = await kafka.records('orders-dlt')
+  assert.partialDeepStrictEqual(readDeadLetter(letter ?? {}), { topic: 'orders', offset: 0, attempts: 3, group: 'shop' })
+  assert.equal(letter?.headers['samsa-retry-not-before'], undefined)
+  await kafka.groups.caughtUp('audit-retry-120', 'orders-retry-120')
+  assert.deepEqual(others, [0, 1])
+})
+
+test('a long delay holds up neither another partition nor the shutdown, and its record is kept', async (t) => {
+  const { kafka, application, committed } = await fixture(t, { topics: [{ name: 'orders', partitions: 2 }] })
+  const app = application()
+  const seen: unknown[] = []
+  const listener = app.listen({ topics: 'orders', retryTopics: { attempts: 2, delayMs: 3_600_000 } }, ({ value }) => {
+    if (value === 0) throw new Error('down')
+    seen.push(value)
+  })
+  await app.start()
+  await kafka.produce('orders', { partition: 0, value: '0' })
+  await until(() => listener.status().counts.received === 2)
+  await kafka.produce('orders-retry', { partition: 1, value: '1' })
+  await until(() => seen.length === 1)
+  await app.close()
+  assert.equal(await committed('shop-retry'), 1)
+})
+
+test('onError chooses the action; stop leaves the record uncommitted and the health down', async (t) => {
+  const { kafka, application, committed } = await fixture(t)
+  await kafka.produce('orders', numbers(3))
+  const app = application()
+  let isBroken = true
+  const listener = app.listen(
+    { topics: 'orders', deadLetterTopic: false, retries: 0, onError: ({ records }) => (records[0]?.offset === 0 ? 'skip' : undefined) },
+    () => assert.ok(!isBroken, 'broken'),
+  )
+  const failed = new Promise((resolve) => app.onEvent((event) => event.type === 'failed' && resolve(event)))
+  await app.start()
+  await failed
+  assert.equal(await committed(), 1)
+  const health = await app.health()
+  assert.partialDeepStrictEqual(health, {
+    status: 'down',
+    listeners: [{ state: 'failed', error: 'Stopped at offset 1 of orders-0: broken' }],
+  })
+  isBroken = false
+  await listener.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.equal((await app.health()).status, 'up')
+})
+
+test('a record whose dead letter cannot be written is not committed, and the listener recovers', async (t) => {
+  const { kafka, application, committed } = await fixture(t, {
+    topics: ['orders', { name: 'orders-dlt', configs: { 'max.message.bytes': 80 } }],
+  })
+  await kafka.produce('orders', numbers(1))
+  const app = application()
+  const listener = app.listen({ topics: 'orders', retries: 0 }, () => Promise.reject(new Error('down')))
+  await app.start()
+  await until(() => listener.status().state === 'restarting')
+  assert.equal(await committed(), 0)
+  await app.admin.incrementalAlterConfigs([
+    { type: 'TOPIC', name: 'orders-dlt', configs: [{ name: 'max.message.bytes', operation: 'DELETE' }] },
+  ])
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.equal((await kafka.records('orders-dlt')).length, 1)
+})
+
+test('of a batch, only the unreadable record and the named one fail', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', ['0', '{', '2', '3', '4', '5'])
+  const app = application()
+  const calls: unknown[][] = []
+  app.listen({ topics: 'orders', batch: true, retries: 1, filter: ({ offset }) => offset !== 5 }, (records) => {
+    calls.push(records.map(({ value }) => value))
+    for (const record of records) if (record.value === 3) throw new BatchFailedError(record, new Error('three'))
+  })
+  await app.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(calls, [[0], [2, 3, 4], [3], [4]])
+  const letters = (await kafka.records('orders-dlt')).map((each) => readDeadLetter(each))
+  assert.partialDeepStrictEqual(letters, [{ offset: 1 }, { offset: 3, errorMessage: 'three' }])
+  assert.equal(letters.length, 2)
+})
+
+test('a pattern that matches the dead letter topic does not read its own dead letters', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'orders-dlt'] })
+  await kafka.produce('orders', numbers(1))
+  const app = application()
+  const listener = app.listen({ topics: /^orders/, retries: 0 }, () => Promise.reject(new Error('down')))
+  await app.start()
+  await until(() => listener.status().counts.received === 2)
+  await kafka.groups.caughtUp('shop', 'orders-dlt')
+  assert.equal(listener.status().counts.failed, 1)
+})
+
+test('invalid options are refused with the name of the listener', async (t) => {
+  const app = (await fixture(t)).application()
+  const refused = (options: object, message: RegExp): void =>
+    assert.throws(() => app.listen({ topics: 'orders', ...options } as ListenerOptions, () => undefined), message)
+  refused({ concurency: 2 }, /Listener orders has no option 'concurency': did you mean 'concurrency'/)
+  refused({ topics: [] }, /topics must be a name/)
+  refused({ ackMode: 'RECORD' }, /ackMode must be one of/)
+  refused({ batch: true, orderedBy: 'key' }, /batch cannot be combined with orderedBy/)
+  refused({ transactional: true }, /set transactionalIdPrefix/)
+  refused({ retryTopics: { attempts: 1 } }, /attempts must be from 2/)
+  refused({ consumer: { 'enable.auto.commit': false } }, /use ackMode/)
+  refused({ deadLetterTopic: 'orders' }, /reads its own dead letter topic/)
+  app.listen({ topics: 'orders' }, () => undefined)
+  refused({ id: 'second' }, /would each get only a part of orders/)
+})

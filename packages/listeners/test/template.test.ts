@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { TestKafka } from '@samsa/testing'
+import { BatchFailedError, ReplyError, ReplyTimeoutError } from '../src/index.ts'
+import { fixture, numbers, until } from './fixture.ts'
+
+const visible = async (kafka: TestKafka, topic: string): Promise<unknown[]> =>
+  (await kafka.records(topic, { isolation: 'read_committed' })).map(({ value }) => value)
+
+test('transactions that overlap have their own producers, and one that throws leaves nothing', async (t) => {
+  const { kafka, application } = await fixture(t)
+  const { template } = application({ transactionalIdPrefix: 'a-' })
+  const outcomes = await Promise.allSettled(
+    [1, 2].map((value) =>
+      template.transaction(async () => {
+        await template.transaction(() => template.send({ topic: 'orders', value, headers: { by: 'test' } }))
+        assert.equal(value, 2)
+      }),
+    ),
+  )
+  assert.deepEqual(
+    outcomes.map(({ status }) => status),
+    ['rejected', 'fulfilled'],
+  )
+  await until(async () => (await visible(kafka, 'orders')).length > 0)
+  assert.deepEqual(await visible(kafka, 'orders'), ['2'])
+  const over = Promise.withResolvers<void>()
+  const { late } = await template.transaction(() => ({ late: over.promise.then(() => template.send({ topic: 'orders', value: 3 })) }))
+  over.resolve()
+  await assert.rejects(late, /has already ended/)
+})
+
+for (const batch of [false, true]) {
+  test(`a transactional listener of ${batch ? 'batches' : 'records'} commits output, dead letters and offsets once`, async (t) => {
+    const { kafka, application, committed } = await fixture(t, { topics: ['orders', 'out'] })
+    await kafka.produce('orders', numbers(4))
+    const app = application({ transactionalIdPrefix: 'a-' })
+    app.listen({ topics: 'orders', transactional: true, batch, retries: 1 }, async (input) => {
+      for (const record of [input].flat()) {
+        await app.template.send({ topic: 'out', value: record.value })
+        if (record.value === 2) throw new BatchFailedError(record, new Error('two'))
+      }
+    })
+    await app.start()
+    await until(async () => (await committed()) === 4 && (await visible(kafka, 'out')).length >= 3)
+    assert.deepEqual(await visible(kafka, 'out'), ['0', '1', '3'])
+    assert.deepEqual(await visible(kafka, 'orders-dlt'), ['2'])
+  })
+}
+
+test('a fenced transaction is not a failure of its record: the listener restarts and handles it once', async (t) => {
+  const { kafka, application, committed } = await fixture(t, { topics: ['orders', 'out'] })
+  await kafka.produce('orders', numbers(2))
+  const app = application({ transactionalIdPrefix: 'a-' })
+  let calls = 0
+  const listener = app.listen({ topics: 'orders', transactional: true, retries: 0 }, async ({ value }) => {
+    await app.template.send({ topic: 'out', value })
+    if (++calls === 2) await app.kafka.producer({ transactionalId: 'a-0' }).initTransactions()
+  })
+  await app.start()
+  await until(async () => (await committed()) === 2 && (await visible(kafka, 'out')).length >= 2)
+  assert.deepEqual([await visible(kafka, 'out'), calls, listener.status().counts.failed], [['0', '1'], 3, 0])
+})
+
+test('requests get their own replies, also through a retry topic and with a shared reply topic', async (t) => {
+  const { application } = await fixture(t, { topics: ['orders', { name: 'replies', partitions: 2 }] })
+  const server = application()
+  server.listen({ topics: 'orders', replyTo: true, retryTopics: { attempts: 2, delayMs: 1 } }, ({ value }, { attempt }) => {
+    if (value === 'bad' || (value === 3 && attempt === 1)) throw new Error('no such order')
+    return Number(value) * 2
+  })
+  await server.start()
+  const [a, b] = [application({ replyTopic: 'replies' }).template, application({ replyTopic: 'replies' }).template]
+  const options = { timeoutMs: 30_000 }
+  const replies = await Promise.all([1, 2, 3, 4].map((value) => (value % 2 ? a : b).request({ topic: 'orders', value }, options)))
+  assert.deepEqual(
+    replies.map(({ value }) => value),
+    [2, 4, 6, 8],
+  )
+  await assert.rejects(a.request({ topic: 'orders', value: 'bad' }, options), new ReplyError('no such order'))
+  await server.close()
+  await assert.rejects(a.request({ topic: 'orders', value: 5 }, { timeoutMs: 20 }), ReplyTimeoutError)
+})
+
+test('requestAll collects the replies of several groups, and close rejects a waiting request', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'out', 'silent'] })
+  const app = application({ replyTopic: 'replies' })
+  for (const id of ['a', 'b']) app.listen({ id, groupId: id, topics: 'orders', replyTo: true }, () => id)
+  app.listen({ topics: 'orders', replyTo: 'out' }, () => 'forwarded')
+  await app.start()
+  const replies = await app.template.requestAll({ topic: 'orders', key: 'k', value: 1 }, { count: 2, timeoutMs: 30_000 })
+  assert.deepEqual(replies.map(({ value }) => value).sort(), ['a', 'b'])
+  assert.partialDeepStrictEqual(await kafka.records('out', { atLeast: 1 }), [{ key: 'k', value: '"forwarded"' }])
+  const refused = assert.rejects(app.template.request({ topic: 'silent', value: 1 }, { timeoutMs: 60_000 }), /was closed/)
+  await app.close()
+  await refused
+})

@@ -40,6 +40,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   readonly #inbox: ReplyInbox | undefined
   readonly #listeners = new Map<Listener, ListenerSettings>()
   readonly #observers = new Set<(event: ListenerEvent) => void>()
+  #declared: Promise<unknown> | undefined
   #closing: Promise<void> | undefined
 
   /** Throws a TypeError or a ConfigError if an option is invalid. */
@@ -105,10 +106,15 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     return () => void this.#observers.delete(observer)
   }
 
+  /** The first step of `start`, for a program that sends records before its listeners start. */
+  async declareTopics(): Promise<void> {
+    await (this.#declared ??= Promise.all((this.#options.topics ?? []).map((topic) => this.#environment.topics.declare(topic))))
+  }
+
   /** Creates the declared topics and starts the listeners. If it rejects, the application is closed. */
   async start(): Promise<void> {
     try {
-      await Promise.all((this.#options.topics ?? []).map((topic) => this.#environment.topics.declare(topic)))
+      await this.declareTopics()
       await this.#inbox?.open()
       if (this.#closing !== undefined) throw new Error('The application is closed')
       await Promise.all([...this.#listeners].flatMap(([listener, { autoStart }]) => (autoStart === false ? [] : [listener.start()])))
@@ -118,12 +124,14 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     }
   }
 
-  /** Resolves when all started listeners have their partitions. Rejects after `timeoutMs` (30000) with what they wait for. */
+  /** Resolves when all started listeners have their partitions. Rejects if one has failed, and after `timeoutMs` (30000) with what they wait for. */
   async ready({ timeoutMs = 30_000 }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const { clock } = this.#environment
     const untilMs = clock.monotonicMs() + timeoutMs
     for (;;) {
       const late = this.listeners.filter((each) => !each.isReady).map((each) => each.status())
+      const failed = late.find(({ state }) => state === 'failed')
+      if (failed !== undefined) throw new Error(`Listener ${failed.id} has failed. ${failed.error}`)
       const reasons = late.filter(({ state }) => state !== 'stopped').map((each) => `${each.id}: ${each.error ?? each.waitsFor.join(', ')}`)
       if (reasons.length === 0) return
       if (clock.monotonicMs() > untilMs) throw new Error(`Listeners are not ready after ${timeoutMs} ms. ${reasons.join('; ')}`)

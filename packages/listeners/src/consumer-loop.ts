@@ -40,8 +40,8 @@ export class ConsumerLoop {
     return this.#failure !== undefined && this.#parts.environment.clock.monotonicMs() < this.#failure.untilMs ? this.#failure : undefined
   }
 
-  status(): ConsumerStatus | undefined {
-    return this.#consumer?.status()
+  status(): (ConsumerStatus & { readonly groupId: string }) | undefined {
+    return this.#consumer && { ...this.#consumer.status(), groupId: this.#parts.settings.groupId + this.#suffix }
   }
 
   metrics(): Metric[] {

@@ -20,8 +20,8 @@ export interface ListenerStatus {
   readonly error?: string
   /** What its consumers wait for, other than records. */
   readonly waitsFor: readonly string[]
-  /** The assigned partitions, including those of retry topics. */
-  readonly partitions: readonly Pick<PartitionStatus, 'topic' | 'partition' | 'position' | 'lag'>[]
+  /** The assigned partitions, including those of retry topics, which have their own groups. */
+  readonly partitions: readonly (Pick<PartitionStatus, 'topic' | 'partition' | 'position' | 'lag'> & { readonly groupId: string })[]
   /** Since the listener was created. `failed` counts calls of the handler, the others records. */
   readonly counts: Readonly<ListenerParts['counts']>
 }
@@ -112,9 +112,9 @@ export class Listener {
       state,
       ...(failure !== undefined && { error: messageOf(failure.error) }),
       waitsFor: consumers.flatMap(({ waitsFor }) => waitsFor),
-      partitions: consumers
-        .flatMap((each) => each.partitions)
-        .map(({ topic, partition, position, lag }) => ({ topic, partition, position, lag })),
+      partitions: consumers.flatMap(({ groupId, partitions }) =>
+        partitions.map(({ topic, partition, position, lag }) => ({ groupId, topic, partition, position, lag })),
+      ),
       counts: { ...counts },
     }
   }

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Controller } from '@nestjs/common'
+import { NestFactory } from '@nestjs/core'
+import { ClientKafka, EventPattern, MessagePattern, RpcException, ServerKafka } from '@nestjs/microservices'
+import { Kafka } from '@samsa/kafkajs'
+import { startKafka } from '@samsa/testing'
+import { firstValueFrom, of, toArray } from 'rxjs'
+import { SamsaClientKafka, SamsaServerKafka } from '../src/index.ts'
+import { divide } from '../src/transport/reply-assigner.ts'
+import { decorate, moduleOf } from './decorate.ts'
+
+for (const [Server, Client] of [
+  [SamsaServerKafka, ClientKafka],
+  [ServerKafka, SamsaClientKafka],
+] as const) {
+  test(`${Server.name} serves ${Client.name}: events, streams of replies and errors`, async () => {
+    const sold = Promise.withResolvers<unknown>()
+    class Shop {
+      prices(article: string): unknown {
+        if (article === 'none') throw new RpcException('no such article')
+        return of({ article, cents: 1 }, { article, cents: 2 })
+      }
+      sold(order: unknown): void {
+        sold.resolve(order)
+      }
+    }
+    decorate(Shop, 'prices', MessagePattern('prices'))
+    decorate(Shop, 'sold', EventPattern('sold'))
+    Controller()(Shop)
+    await using broker = await startKafka({ topics: ['prices', 'prices.reply', 'sold'] })
+    const options = {
+      client: { brokers: [broker.bootstrapServers], logLevel: 0 },
+      consumer: { groupId: 'g', maxWaitTimeInMs: 20 },
+      subscribe: { fromBeginning: true },
+    }
+    const [strategy, client] = [new Server(options), new Client(options)]
+    const app = await NestFactory.createMicroservice(moduleOf({ controllers: [Shop] }), { strategy, logger: false, abortOnError: false })
+    try {
+      client.subscribeToResponseOf('prices')
+      await Promise.all([app.listen(), client.connect()])
+      assert.deepEqual(
+        [strategy.unwrap<unknown[]>()[0] instanceof Kafka, client.unwrap() instanceof Kafka],
+        [Server === SamsaServerKafka, Client === SamsaClientKafka],
+      )
+      assert.deepEqual(await firstValueFrom(client.send('prices', 'lamp').pipe(toArray())), [
+        { article: 'lamp', cents: 1 },
+        { article: 'lamp', cents: 2 },
+      ])
+      await assert.rejects(firstValueFrom(client.send('prices', 'none')), { message: 'no such article' })
+      await firstValueFrom(client.emit('sold', { id: 1 }))
+      assert.deepEqual(await sold.promise, { id: 1 })
+    } finally {
+      await Promise.all([app.close(), client.close()])
+    }
+  })
+}
+
+test('a client keeps its reply partition, and a new one gets a partition before any gets a second', () => {
+  assert.deepEqual(divide([0, 1, 2], [undefined, 2, 0]), [[1], [2], [0]])
+  assert.deepEqual(divide([0, 1, 2, 3], [0, 0, 9]), [[0, 3], [1], [2]])
+  assert.deepEqual(divide([0], [undefined, 0]), [[], [0]])
+})

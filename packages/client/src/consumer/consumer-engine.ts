@@ -175,10 +175,13 @@ export class ConsumerEngine {
   async idle(timeoutMs: number): Promise<void> {
     this.wakeup.ring()
     const active = this.#active?.catch(() => undefined)
-    if (active === undefined) return
+    if (active !== undefined) await this.#atMost(timeoutMs, active)
+  }
+
+  async #atMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {
     const given = new AbortController()
     const over = pause(this.cluster.world.clock, timeoutMs, given.signal).catch(() => undefined)
-    await Promise.race([active, over])
+    await Promise.race([work, over])
     given.abort()
   }
 
@@ -249,14 +252,16 @@ export class ConsumerEngine {
   async release(operation: GroupMembershipOperation, timeoutMs: number): Promise<void> {
     this.watch.stop()
     const { member } = this
-    if (this.commits !== undefined) await this.commits.beforeLeaving(timeoutMs)
+    // An earlier commit with a longer timeout may be ahead of this one.
+    const untilMs = this.nowMs + timeoutMs
+    if (this.commits !== undefined) await this.#atMost(timeoutMs, this.commits.beforeLeaving(timeoutMs))
     if (member !== undefined) {
       const owned = this.ownership.owned()
       if (member.isMember && !member.isRebalancing) await this.ownership.revoke(owned)
       else await this.ownership.lose(owned)
       await this.#membership?.leave(operation, timeoutMs)
     }
-    await this.commits?.settled()
+    if (this.commits !== undefined) await this.#atMost(Math.max(0, untilMs - this.nowMs), this.commits.settled())
     this.commits?.stop()
     this.subscription.clear()
   }

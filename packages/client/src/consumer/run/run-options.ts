@@ -11,9 +11,9 @@ export interface RecordContext {
    * Waits for this many milliseconds, or for a promise. Meanwhile the handler counts neither towards `concurrency` nor towards `max.poll.interval.ms`. Rejects
    * as soon as the partition is being revoked or the run stops. If the handler passes that error on, its record is not handled and is read again later.
    */
-  wait(until: number | Promise<unknown>): Promise<void>
+  readonly wait: (until: number | Promise<unknown>) => Promise<void>
   /** Keeps the record or batch, and all after it, from being committed until the returned function is called. The next handler does not wait for that. */
-  defer(): () => void
+  readonly defer: () => () => void
 }
 
 /** A producer, or any object with this method. */

@@ -100,10 +100,13 @@ export class ConsumerLoop {
   #create(): void {
     const { settings, environment } = this.#parts
     const suffix = this.#suffix
+    const instanceId = settings.consumer?.groupInstanceId
     const config = {
       ...settings.consumer,
       ...environment.formats.deserializers(settings, (topic) => topic.slice(0, topic.length - suffix.length)),
       groupId: settings.groupId + suffix,
+      // Listeners that share a group and an instance id would fence each other.
+      ...(instanceId !== undefined && { groupInstanceId: `${instanceId}-${settings.id.replaceAll(/[^\w.-]/g, '_')}` }),
     }
     if (settings.shareGroup === true) {
       this.#shareConsumer = environment.kafka.shareConsumer(config)
@@ -128,7 +131,10 @@ export class ConsumerLoop {
     } else {
       consumer.subscribe(topics instanceof RegExp ? topics : topicNames.map((topic) => topic + this.#suffix), {
         assigned: async (added) => await this.#assigned(consumer, added),
-        revoked: (revoked) => this.#emit({ type: 'revoked', partitions: revoked }),
+        revoked: (revoked) => {
+          this.isReady = false
+          this.#emit({ type: 'revoked', partitions: revoked })
+        },
       })
     }
     const options = this.#runOptions(new Deliveries(this.#parts, this.#suffix, consumer))

@@ -172,10 +172,15 @@ export class Deliveries {
 
   /** Groups share retry topics, and each reads only its own records. A pattern may match the listener's dead letter topic, which would never end. */
   #isWanted(record: AnyRecord): boolean {
-    const { groupId, topics } = this.#parts.settings
+    const { groupId, topics, deadLetterTopic } = this.#parts.settings
     if (this.#suffix === '' && !(topics instanceof RegExp)) return true
     const writer = record.header(retryHeaders.group)?.toString()
-    return this.#suffix === '' ? writer !== groupId : writer === undefined || writer === groupId
+    if (!(topics instanceof RegExp)) return writer === undefined || writer === groupId
+    if (writer !== groupId) return true
+    if (typeof deadLetterTopic === 'string') return record.topic !== deadLetterTopic
+    // Other listeners of the group write dead letters too, from topics that this pattern does not match.
+    const source = deadLetterTopic ? record.header(retryHeaders.topic)?.toString() : /^(.+)-dlt$/.exec(record.topic)?.[1]
+    return source === undefined || source.search(topics) < 0
   }
 
   /** If the error names a record, the others of its batch are not held responsible. */

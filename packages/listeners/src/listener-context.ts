@@ -8,9 +8,9 @@ export interface ListenerContext {
   /** 1 for the first delivery. It counts retries in place and through retry topics. A restart or a rebalance forgets the retries in place. */
   readonly attempt: number
   /** With a manual `ackMode`: the record or batch is handled. It may be called after the handler has returned, and in any order. */
-  ack(): void
+  readonly ack: () => void
   /** With a manual `ackMode`, before the handler returns: delivers the record or batch again after this time, which does not count as a failure. */
-  nack(delayMs?: number): void
+  readonly nack: (delayMs?: number) => void
 }
 
 type Source = Pick<ListenerContext, 'listener' | 'groupId'>
@@ -30,30 +30,27 @@ export class AutomaticContext implements ListenerContext {
   }
 
   ack(): void {
-    throw new TypeError(`Listener ${this.listener}: ack() needs the ackMode manual or manual-immediate`)
+    throw new TypeError('ack() needs the ackMode manual or manual-immediate')
   }
 
   nack(_delayMs?: number): void {
-    throw new TypeError(`Listener ${this.listener}: nack() needs the ackMode manual or manual-immediate`)
+    throw new TypeError('nack() needs the ackMode manual or manual-immediate')
   }
 }
 
+/** Its functions are properties, so that a handler can destructure them. */
 export class ManualContext extends AutomaticContext {
   /** Set by `nack`. */
   redeliveryMs: number | undefined
   hasReturned = false
-  readonly #acknowledge: () => void
+  override readonly ack: () => void
 
   constructor(source: Source, topic: string, attempt: number, acknowledge: () => void) {
     super(source, topic, attempt)
-    this.#acknowledge = acknowledge
+    this.ack = acknowledge
   }
 
-  override ack(): void {
-    this.#acknowledge()
-  }
-
-  override nack(delayMs = 0): void {
+  override readonly nack = (delayMs = 0): void => {
     if (this.hasReturned) throw new Error(`Listener ${this.listener}: nack() must be called before the handler returns`)
     this.redeliveryMs = delayMs
   }

@@ -14,7 +14,7 @@ import { PauseGate } from './pause-gate.ts'
 export interface ListenerStatus {
   readonly id: string
   readonly groupId: string
-  /** `starting` until all its consumers have their partitions. `restarting` after one has failed, `failed` after a record has stopped the listener. */
+  /** `starting` while one of its consumers waits for its partitions, also in a rebalance. `restarting` after one has failed, `failed` after a record has stopped the listener. */
   readonly state: 'stopped' | 'starting' | 'running' | 'paused' | 'restarting' | 'failed'
   /** The message of the error, in the last two states. */
   readonly error?: string
@@ -81,7 +81,7 @@ export class Listener {
 
   /**
    * Continues at another position after the running handlers, in all partitions that this instance has or in those of them that are given. Resolves when the
-   * position is set, so a handler must not await it.
+   * position is committed, so a handler must not await it.
    */
   async seek(target: SeekTarget, partitions?: readonly TopicPartition[]): Promise<void> {
     const [loop] = this.#loops
@@ -174,11 +174,14 @@ async function seek(consumer: AnyConsumer, target: SeekTarget, wanted: readonly 
   const [starts, ends] = await Promise.all([consumer.beginningOffsets(partitions), consumer.endOffsets(partitions)])
   const isTime = typeof target === 'object' && 'timestampMs' in target
   const times = isTime ? await consumer.offsetsForTimes(partitions.map((each) => ({ ...each, timestamp: target.timestampMs }))) : undefined
-  for (const each of partitions) {
+  const positions = partitions.map((each) => {
     const key = partitionKey(each.topic, each.partition)
     const [start, end] = [starts.get(key) ?? 0, ends.get(key) ?? 0]
     let offset = target === 'beginning' ? start : (times?.get(key)?.offset ?? end)
     if (typeof target === 'object' && 'offset' in target) offset = target.offset < 0 ? end + target.offset : target.offset
-    consumer.seek(each, Math.min(end, Math.max(start, offset)))
-  }
+    return { ...each, offset: Math.min(end, Math.max(start, offset)) }
+  })
+  // Otherwise a rebalance would undo the seek.
+  await consumer.commitSync(positions)
+  for (const position of positions) consumer.seek(position, position.offset)
 }

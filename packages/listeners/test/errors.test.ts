@@ -138,7 +138,7 @@ test('of a batch, only the unreadable record and the named one fail', async (t) 
   assert.equal(letters.length, 2)
 })
 
-test('a pattern that matches the dead letter topic does not read its own dead letters', async (t) => {
+test('a pattern that matches the dead letter topic skips its own dead letters, but not those of other listeners', async (t) => {
   const { kafka, application } = await fixture(t, { topics: ['orders', 'orders-dlt'] })
   await kafka.produce('orders', numbers(1))
   const app = application()
@@ -147,6 +147,12 @@ test('a pattern that matches the dead letter topic does not read its own dead le
   await until(() => listener.status().counts.received === 2)
   await kafka.groups.caughtUp('shop', 'orders-dlt')
   assert.equal(listener.status().counts.failed, 1)
+
+  await listener.stop()
+  const watched = Promise.withResolvers<unknown>()
+  await app.listen({ topics: /-dlt$/ }, ({ value }) => watched.resolve(value)).start()
+  await kafka.produce('orders-dlt', { value: '7', headers: { 'samsa-group': 'shop', 'samsa-original-topic': 'orders' } })
+  assert.equal(await watched.promise, 7)
 })
 
 test('invalid options are refused with the name of the listener', async (t) => {

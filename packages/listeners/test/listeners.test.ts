@@ -56,7 +56,7 @@ test('manual acknowledgements may come late and in any order; nack delivers agai
   await app.start()
   await until(() => contexts.length === 4)
   assert.equal(await committed(), 0)
-  for (const index of [3, 1, 0]) contexts[index]?.ack()
+  for (const { ack } of [3, 1, 0].flatMap((index) => contexts[index] ?? [])) ack()
   await until(async () => (await committed()) === 2)
   await app.close()
   contexts[2]?.ack()
@@ -187,4 +187,29 @@ test('the health is down while the cluster does not respond', async (t) => {
   assert.partialDeepStrictEqual(await app.health(), { status: 'up', cluster: { id: kafka.clusterId, brokers: 1 } })
   await kafka.stop()
   assert.equal((await app.health({ timeoutMs: 50 })).status, 'down')
+})
+
+test('close ends in time while the cluster is down and offsets are not committed', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', numbers(1))
+  const app = application({ shutdownTimeoutMs: 100 })
+  const listener = app.listen({ topics: 'orders', ackTimeMs: 600_000 }, () => undefined)
+  await app.start()
+  await until(() => listener.status().counts.received === 1)
+  await kafka.crash()
+  const beforeMs = Date.now()
+  await app.close()
+  assert.ok(Date.now() - beforeMs < 10_000)
+})
+
+test('listeners of one group can be static members, with either group protocol', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['a', 'b'] })
+  for (const groupProtocol of ['classic', 'consumer'] as const) {
+    const consumer = { groupInstanceId: 'pod', groupProtocol, ...(groupProtocol === 'classic' && { heartbeatIntervalMs: 20 }) }
+    const app = application({ groupId: groupProtocol, listeners: { consumer } })
+    for (const topics of ['a', 'b']) app.listen({ topics }, () => undefined)
+    await app.start()
+    await app.ready()
+    assert.equal((await kafka.groups.describe(groupProtocol)).members.length, 2)
+  }
 })

@@ -4,31 +4,32 @@ import type { IHeaders } from './producer-types.ts'
 
 type NativeRecord = ConsumerRecord<Buffer | null, Buffer | null>
 
-/** The batch that a handler receives: messages of one partition. */
-export class BatchFace implements Batch {
+/** The offsets of a batch. `eachMessage` needs no more: messages that are all created at once outlive the young generation, which is slow. */
+export class BatchOffsets {
   readonly topic: string
   readonly partition: number
   readonly highWatermark: string
-  readonly messages: KafkaMessage[]
   /** The offset after all records of the batch, including transaction markers. */
   readonly nextOffset: number
   readonly #endOffset: number
+  readonly #firstOffset: string | null
 
   constructor(records: PartitionRecords) {
     this.topic = records.topic
     this.partition = records.partition
     this.highWatermark = String(records.endOffset)
-    this.messages = records.toArray().map(messageOf)
+    const [first] = records
+    this.#firstOffset = first === undefined ? null : String(first.offset)
     this.nextOffset = records.nextOffset
     this.#endOffset = records.endOffset
   }
 
   isEmpty(): boolean {
-    return this.messages.length === 0
+    return this.firstOffset() === null
   }
 
   firstOffset(): string | null {
-    return this.messages[0]?.offset ?? null
+    return this.#firstOffset
   }
 
   lastOffset(): string {
@@ -47,7 +48,21 @@ export class BatchFace implements Batch {
   }
 }
 
-function messageOf(record: NativeRecord): KafkaMessage {
+/** The batch that a handler receives: messages of one partition. */
+export class BatchFace extends BatchOffsets implements Batch {
+  readonly messages: KafkaMessage[]
+
+  constructor(records: PartitionRecords) {
+    super(records)
+    this.messages = records.toArray().map(messageOf)
+  }
+
+  override firstOffset(): string | null {
+    return this.messages[0]?.offset ?? null
+  }
+}
+
+export function messageOf(record: NativeRecord): KafkaMessage {
   return {
     key: record.key,
     value: record.value,

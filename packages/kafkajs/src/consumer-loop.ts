@@ -1,6 +1,6 @@
 import type { Consumer as NativeConsumer, PartitionRecords, TopicPartition, TopicPartitionOffset } from '@samsa/client'
 import type { Timer } from '@samsa/ports'
-import { BatchFace } from './batch.ts'
+import { BatchFace, BatchOffsets, messageOf } from './batch.ts'
 import { consumerEvents } from './consumer-types.ts'
 import type { RunSettings } from './consumer-settings.ts'
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts'
@@ -293,19 +293,20 @@ export class ConsumerLoop {
 
   async #handle(records: PartitionRecords): Promise<void> {
     const { config, instrumentation } = this.#options
-    const batch = new BatchFace(records)
+    const batch = config.eachMessage === undefined ? new BatchFace(records) : new BatchOffsets(records)
     const { topic, partition } = batch
-    const seeks = this.#seeks.get(keyOf(batch))
+    const key = keyOf(batch)
+    const seeks = this.#seeks.get(key)
     const first = batch.firstOffset()
-    if (first !== null && !this.#first.has(keyOf(batch))) this.#first.set(keyOf(batch), Number(first))
-    const isStale = (): boolean => this.#seeks.get(keyOf(batch)) !== seeks
+    if (first !== null && !this.#first.has(key)) this.#first.set(key, Number(first))
+    const isStale = (): boolean => this.#seeks.get(key) !== seeks
     const facts = {
       topic,
       partition,
       highWatermark: batch.highWatermark,
       offsetLag: batch.offsetLag(),
       offsetLagLow: batch.offsetLagLow(),
-      batchSize: batch.messages.length,
+      batchSize: records.count,
       firstOffset: batch.firstOffset(),
       lastOffset: batch.lastOffset(),
     }
@@ -313,8 +314,8 @@ export class ConsumerLoop {
     instrumentation.emit(consumerEvents.START_BATCH_PROCESS, facts)
     try {
       if (batch.isEmpty()) this.offsets.resolve(topic, partition, batch.nextOffset - 1)
-      else if (config.eachMessage !== undefined) await this.#eachMessage(batch, isStale)
-      else if (config.eachBatch !== undefined) await this.#eachBatch(batch, isStale)
+      else if (config.eachMessage !== undefined) await this.#eachMessage(records, isStale)
+      else if (config.eachBatch !== undefined && batch instanceof BatchFace) await this.#eachBatch(batch, isStale)
     } catch (error) {
       // This is also needed if no message was handled yet: a group without an offset would start at the end and miss the message that failed.
       if (!isStale() && first !== null && this.offsets.next(topic, partition) === undefined)
@@ -332,28 +333,24 @@ export class ConsumerLoop {
     this.#retryTimes = new RetryTimes(this.#options.retry)
   }
 
-  async #eachMessage(batch: BatchFace, isStale: () => boolean): Promise<void> {
+  async #eachMessage(records: PartitionRecords, isStale: () => boolean): Promise<void> {
     const { config, logger, isPaused } = this.#options
-    const { topic, partition } = batch
-    for (const [index, message] of batch.messages.entries()) {
+    const { topic, partition } = records
+    const pause = (): (() => void) => this.#options.pause(topic, partition)
+    let left = records.count
+    for (const record of records) {
       if (!this.isRunning || isStale()) return
+      const message = messageOf(record)
       try {
-        await config.eachMessage?.({
-          topic,
-          partition,
-          message,
-          heartbeat: this.#heartbeatOf,
-          pause: () => this.#options.pause(topic, partition),
-        })
+        await config.eachMessage?.({ topic, partition, message, heartbeat: this.#heartbeatOf, pause })
       } catch (error) {
         this.#report(logger, 'eachMessage', { topic, partition, offset: message.offset }, error)
         throw error
       }
       if (isStale()) return
-      const isLast = index === batch.messages.length - 1
-      this.offsets.resolve(topic, partition, isLast ? batch.nextOffset - 1 : Number(message.offset))
+      this.offsets.resolve(topic, partition, --left === 0 ? records.nextOffset - 1 : record.offset)
       this.#heartbeat()
-      await this.#commitIfDue()
+      if (config.autoCommit && this.offsets.isDue()) await this.commit()
       if (isPaused(topic, partition)) return
     }
   }

@@ -18,6 +18,8 @@ export class ResolvedOffsets {
   readonly #places = new Map<string, Place>()
   readonly #intervalMs: number | undefined
   readonly #threshold: number | undefined
+  /** The place of the last `resolve`, which is called for every message. */
+  #recent: Place | undefined
   #committedMs = clock.monotonicMs()
 
   /** A commit is due after `intervalMs`, or when `threshold` resolved offsets are not committed. */
@@ -28,10 +30,12 @@ export class ResolvedOffsets {
 
   /** Messages up to this offset have been processed. */
   resolve(topic: string, partition: number, offset: number): void {
-    const key = `${topic}-${partition}`
-    const place = this.#places.get(key)
-    if (place === undefined) this.#places.set(key, { topic, partition, next: offset + 1, committed: -1, base: offset })
-    else place.next = offset + 1
+    if (this.#recent?.partition !== partition || this.#recent.topic !== topic) {
+      const key = `${topic}-${partition}`
+      this.#recent = this.#places.get(key) ?? { topic, partition, next: -1, committed: -1, base: offset }
+      this.#places.set(key, this.#recent)
+    }
+    this.#recent.next = offset + 1
   }
 
   next(topic: string, partition: number): number | undefined {
@@ -39,6 +43,7 @@ export class ResolvedOffsets {
   }
 
   forget(topic: string, partition: number): void {
+    this.#recent = undefined
     this.#places.delete(`${topic}-${partition}`)
   }
 

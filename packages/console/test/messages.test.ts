@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { Cluster } from '@samsa/client'
+import { KafkaApplication } from '@samsa/listeners'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import type { Analysis, Search } from '../src/index.ts'
@@ -260,6 +261,25 @@ describe('messages', () => {
       (await page.search(topic)).messages.map(({ deadLetter }) => deadLetter?.redrivenAtMs !== undefined),
       [true, true, true, false],
     )
+  })
+
+  test('the dead letter of a listener goes back to its first topic, and has all its attempts again', async () => {
+    const topic = await newTopic('payments')
+    const logger = { warn: () => undefined, error: () => undefined }
+    await using app = new KafkaApplication({ client: { bootstrapServers: kafka.bootstrapServers }, groupId: 'payments', logger })
+    const attempts: number[] = []
+    const handled = Promise.withResolvers<unknown>()
+    app.listen({ topics: topic, retryTopics: { attempts: 2, delayMs: 1 }, springHeaders: true }, ({ value }, { attempt }) => {
+      if (attempts.push(attempt) < 4) throw new Error('declined')
+      handled.resolve(value)
+    })
+    await app.start()
+    await kafka.createTopic('payments-dlt')
+    await app.template.send({ topic, value: 7, headers: { trace: 't' } })
+    await kafka.records('payments-dlt', { atLeast: 1 })
+    await page.call('redrive', { topic: 'payments-dlt', letters: [{ partition: 0, offset: 0 }] })
+    assert.deepEqual([await handled.promise, attempts], [7, [1, 2, 1, 2]])
+    assert.deepEqual((await kafka.records(topic))[1]?.headers, { trace: 't' })
   })
 
   test('a reset does what its preview says', async () => {

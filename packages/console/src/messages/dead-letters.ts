@@ -13,7 +13,8 @@ import { headerText, letterKey, RecordDecoder } from './record-decoder.ts'
 import { firstRecord, recordAt } from './search.ts'
 
 const USUAL_NAME = /dead|dl[qt]|error|fail/i
-const FAILURE_HEADER = /^samsa-(original-|retry-|error|group$)|^__(connect|streams|dlq)\.errors\./
+const FAILURE_HEADER =
+  /^samsa-(original-|retry-|error|group$)|^__(connect|streams|dlq)\.errors\.|^retry_topic-|^kafka_(dlt-)?(original|exception)-/
 /** In a large cluster, topics with other names are examined over several calls. */
 const OTHER_TOPICS_PER_CALL = 50
 const EXAMINE_AGAIN_MS = 600_000

@@ -10,6 +10,8 @@ import { root } from './command.ts'
 const PACKAGES = [
   { folder: 'client', page: 'client-api.md', guide: '../client.md' },
   { folder: 'serde', page: 'serde-api.md', guide: '../schemas.md' },
+  { folder: 'listeners', page: 'listeners-api.md', guide: '../listeners.md' },
+  { folder: 'nestjs', page: 'nestjs-api.md', guide: '../nestjs.md' },
   { folder: 'streams', page: 'streams-api.md', guide: '../streams.md' },
   { folder: 'connect', page: 'connect-api.md', guide: '../connect.md' },
   { folder: 'testing', page: 'testing-api.md', guide: '../testing.md' },

@@ -23,6 +23,8 @@ const PACKAGES = [
   { name: '@samsa/client', archive: 'samsa-client', symbol: 'Kafka', node: 22 },
   { name: '@samsa/kafkajs', archive: 'samsa-kafkajs', symbol: 'Kafka', node: 22 },
   { name: '@samsa/serde', archive: 'samsa-serde', symbol: 'TypedKafka', node: 22 },
+  { name: '@samsa/listeners', archive: 'samsa-listeners', symbol: 'KafkaApplication', node: 22 },
+  { name: '@samsa/nestjs', archive: 'samsa-nestjs', symbol: 'KafkaModule', node: 22 },
   { name: '@samsa/streams', archive: 'samsa-streams', symbol: 'StreamsBuilder', node: 22 },
   { name: '@samsa/testing', archive: 'samsa-testing', symbol: 'startKafka', node: 22 },
   { name: '@samsa/connect', archive: 'samsa-connect-0', symbol: 'sourceConnector', node: 24 },
@@ -51,6 +53,8 @@ try {
     checkInstrumentation()
     checkPage('README.md')
     checkPage('docs/recipes.md')
+    checkPage('docs/listeners.md')
+    checkPage('docs/nestjs.md')
   }
   console.log('packed packages work')
 } catch (error) {

@@ -37,6 +37,20 @@ const PUBLICATIONS: readonly Publication[] = [
     keywords: ['kafka', 'schema-registry', 'avro', 'protobuf', 'json-schema', 'zod'],
   },
   {
+    folder: 'listeners',
+    description: 'Kafka listeners for any Node.js program: retry topics, dead letters, transactions, request and reply',
+    guide: 'docs/listeners.md',
+    node: LIBRARY_NODE,
+    keywords: ['kafka', 'listener', 'retry', 'dead-letter', 'fastify'],
+  },
+  {
+    folder: 'nestjs',
+    description: "Kafka for NestJS: @KafkaListener, a template, a testing module, and a replacement for Nest's Kafka transport",
+    guide: 'docs/nestjs.md',
+    node: LIBRARY_NODE,
+    keywords: ['kafka', 'nestjs', 'microservices', 'transport', 'listener'],
+  },
+  {
     folder: 'streams',
     description: 'Kafka Streams in TypeScript: joins, windows, state and exactly-once for Apache Kafka',
     guide: 'docs/streams.md',

@@ -45,7 +45,7 @@ export async function bundleDeclarations(declared: string, folder: string, targe
   }
   const build = await rolldown({
     input: { index: join(declared, folder, 'src/index.d.ts') },
-    external: [/^node:/, ...(isConnectPlugin(folder) ? [CONNECT] : [])],
+    external: [/^node:/, /^@nestjs\//, ...(isConnectPlugin(folder) ? [CONNECT] : [])],
     checks: { pluginTimings: false },
     plugins: [ownPackages, dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false, generator: 'oxc' })],
   })

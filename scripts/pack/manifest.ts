@@ -11,6 +11,7 @@ export interface Manifest {
   readonly bin?: Readonly<Record<string, string>>
   readonly dependencies?: Readonly<Record<string, string>>
   readonly optionalDependencies?: Readonly<Record<string, string>>
+  readonly peerDependencies?: Readonly<Record<string, string>>
   readonly [key: string]: unknown
 }
 
@@ -43,13 +44,16 @@ export function manifestOf(folder: string): Manifest {
 /** A plugin does not bundle this package. It gets the copy of the worker that loads it. */
 export const CONNECT = '@samsa/connect'
 
+/** The testing module of `@samsa/nestjs` loads it from the project. */
+const TESTING = '@samsa/testing'
+
 export function isConnectPlugin(folder: string): boolean {
   return manifestOf(folder).keywords?.includes('samsa-connect-plugin') ?? false
 }
 
 /** The manifest of a bundled package. It depends on the third-party packages whose names occur in its `code`. */
 export function publishedManifest(publication: Publication, code: string, bin: Readonly<Record<string, string>>): object {
-  const { name, version, license } = manifestOf(publication.folder)
+  const { name, version, license, peerDependencies } = manifestOf(publication.folder)
   const used = Object.entries(foreignDependencies()).filter(
     ([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`),
   )
@@ -58,6 +62,7 @@ export function publishedManifest(publication: Publication, code: string, bin: R
   const isPeer = (dependency: string): boolean => dependency in PEERS && !(hasSdk && dependency === '@opentelemetry/api')
   const peers = used.filter(([dependency]) => isPeer(dependency)).map(([dependency]) => [dependency, PEERS[dependency]])
   if (isConnectPlugin(publication.folder)) peers.push([CONNECT, `^${version}`])
+  if (code.includes(`("${TESTING}")`)) peers.push([TESTING, `^${version}`])
   const others = used.filter(([dependency]) => !isPeer(dependency)).map(([dependency, wanted]) => [dependency, `^${wanted}`])
   const isOptional = ([dependency = '']: readonly (string | undefined)[]): boolean => ACCELERATORS.has(dependency)
   const hasCommands = Object.keys(bin).length > 0
@@ -75,7 +80,7 @@ export function publishedManifest(publication: Publication, code: string, bin: R
     files: hasCommands ? ['dist', 'bin'] : ['dist'],
     dependencies: { ...Object.fromEntries(others.filter((each) => !isOptional(each))), ...TYPES },
     optionalDependencies: Object.fromEntries(others.filter(isOptional)),
-    peerDependencies: Object.fromEntries(peers),
+    peerDependencies: { ...peerDependencies, ...Object.fromEntries(peers) },
     peerDependenciesMeta: Object.fromEntries(peers.map(([dependency]) => [dependency, { optional: true }])),
     engines: { node: `>=${publication.node}` },
   }

@@ -32,7 +32,7 @@ export class KafkaTester implements OnApplicationShutdown {
     const application = new KafkaApplication({
       ...options,
       client: { bootstrapServers: this.broker.bootstrapServers },
-      topics: options.topics?.map(({ replicationFactor: _, ...topic }) => topic),
+      topics: options.topics?.map((topic) => ({ ...topic, replicationFactor: -1 })),
       listeners: { ackTimeMs: CHECK_MS, ...options.listeners, consumer: { fetchMaxWaitMs: 50, ...options.listeners?.consumer } },
       ...this.#override?.(this.broker),
     })

@@ -60,6 +60,7 @@ import { traces } from './observability/traces.ts'
 import { loginStorm } from './login-storm.ts'
 import { logins } from './logins.ts'
 import { mirrorSuites } from './mirror/index.ts'
+import { nestSuites } from './nestjs/index.ts'
 import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformSuites } from './platform/index.ts'
@@ -173,6 +174,7 @@ export const suites: readonly Suite[] = [
   realInput,
   ...consolePageSuites,
   ...mirrorSuites,
+  ...nestSuites,
   ...connectorSuites,
   serializers,
   avroValues,

@@ -1,0 +1,123 @@
+// node bench/src/nestjs.ts [--smoke]: records per second of CPU time in four ways to handle a topic, each in its own process, in alternating rounds.
+import { Controller, Module } from '@nestjs/common'
+import { NestFactory } from '@nestjs/core'
+import { EventPattern, Transport } from '@nestjs/microservices'
+import { Kafka } from '@samsa/client'
+import { KafkaListener, KafkaModule, SamsaServerKafka } from '@samsa/nestjs'
+import { mustRun } from '../../interop/src/harness/children.ts'
+import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+
+const isSmoke = process.argv.includes('--smoke')
+const ROUNDS = isSmoke ? 1 : 3
+const PARTITIONS = 6
+const RECORDS = isSmoke ? 12_000 : 1_200_000
+const TOPIC = 'orders'
+
+interface Order {
+  readonly cents: number
+}
+type Start = (bootstrapServers: string, groupId: string, handle: (order: Order) => void) => Promise<unknown>
+
+/** A module with one controller, whose method has this decorator. */
+function moduleOf(decorator: unknown, method: (input: never) => Promise<void>, imports: ReturnType<typeof KafkaModule.forRoot>[]): never {
+  class Orders {
+    placed(_input: never): void {}
+  }
+  Object.assign(Orders.prototype, { placed: method })
+  const descriptor = Object.getOwnPropertyDescriptor(Orders.prototype, 'placed')
+  Reflect.decorate([decorator as MethodDecorator], Orders.prototype, 'placed', descriptor)
+  Controller()(Orders)
+  // oxlint-disable-next-line typescript/no-extraneous-class
+  class Root {}
+  Module({ imports, controllers: [Orders] })(Root)
+  return Root as never
+}
+
+const transport =
+  (isSamsa: boolean): Start =>
+  async (brokers, groupId, handle) => {
+    const options = { client: { brokers: [brokers] }, consumer: { groupId }, subscribe: { fromBeginning: true } }
+    const root = moduleOf(EventPattern(TOPIC), async (order: Order) => handle(order), [])
+    const choice = isSamsa ? { strategy: new SamsaServerKafka(options) } : { transport: Transport.KAFKA, options }
+    await (await NestFactory.createMicroservice(root, { ...choice, logger: false })).listen()
+  }
+
+/** Every side parses the JSON and calls an asynchronous handler. The slow ones read a part of the topic. */
+const sides: Readonly<Record<string, { readonly records: number; readonly start: Start }>> = {
+  'consumer.run': {
+    records: RECORDS,
+    start: async (bootstrapServers, groupId, handle) => {
+      const consumer = new Kafka({ bootstrapServers }).consumer({ groupId, autoOffsetReset: 'earliest', valueDeserializer: 'json' })
+      consumer.subscribe([TOPIC])
+      consumer.run({ eachRecord: async ({ value }) => handle(value as Order) })
+    },
+  },
+  '@KafkaListener': {
+    records: RECORDS,
+    start: async (bootstrapServers, groupId, handle) => {
+      const imports = [KafkaModule.forRoot({ client: { bootstrapServers }, groupId })]
+      const root = moduleOf(KafkaListener(TOPIC), async ({ value }: { value: Order }) => handle(value), imports)
+      await NestFactory.createApplicationContext(root, { logger: false })
+    },
+  },
+  SamsaServerKafka: { records: RECORDS / 3, start: transport(true) },
+  "Nest's transport on kafkajs": { records: RECORDS / 3, start: transport(false) },
+}
+
+/** Prints records per second of CPU time, of all threads. The first quarter warms up. */
+async function measure(name: string, bootstrapServers: string, groupId: string): Promise<void> {
+  const { records, start } = sides[name] ?? process.exit(2)
+  let [count, cents, before] = [0, 0, process.cpuUsage()]
+  await start(bootstrapServers, groupId, (order) => {
+    cents += order.cents
+    if (++count === records / 4) before = process.cpuUsage()
+    if (count < records) return
+    const { user, system } = process.cpuUsage(before)
+    console.log((records * 0.75 * 1e6) / (user + system))
+    process.exit(cents === records * 250 ? 0 : 1)
+  })
+}
+
+async function fill(bootstrapServers: string): Promise<void> {
+  await using kafka = new Kafka({ bootstrapServers })
+  ;(await kafka.admin().createTopics([{ name: TOPIC, partitions: PARTITIONS }])).all()
+  const producer = kafka.producer({ batchSize: 16_384 })
+  for (let sent = 0; sent < RECORDS; sent += 6000) {
+    const records = Array.from({ length: 6000 }, (_, at) => ({
+      partition: at % PARTITIONS,
+      key: `customer-${at}`,
+      value: JSON.stringify({ id: sent + at, customer: `customer-${at}`, article: 'desk lamp, brass', cents: 250, isPaid: true }),
+    }))
+    await producer.sendBatch(TOPIC, records)
+  }
+}
+
+async function compare(): Promise<void> {
+  const node = await BrokerNode.start('samsa')
+  await using _cleanup = { [Symbol.asyncDispose]: () => node.kill().then(() => node.remove()) }
+  await fill(node.bootstrap)
+  const names = Object.keys(sides)
+  const rounds: number[][] = []
+  for (let round = 0; round < ROUNDS; round++) {
+    const rates: number[] = []
+    for (const [index, name] of round % 2 === 0 ? [...names.entries()] : [...names.entries()].reverse()) {
+      const args = [import.meta.filename, '--side', name, node.bootstrap, `group-${round}-${index}`, ...(isSmoke ? ['--smoke'] : [])]
+      rates[index] = Number((await mustRun(process.execPath, args, { timeoutMs: 200_000 })).stdout)
+    }
+    console.error(`round ${round + 1}: ${rates.map(Math.round).join(', ')}`)
+    rounds.push(rates)
+  }
+  const summary = (of: (rates: number[]) => number, digits: number): string => {
+    const sorted = rounds.map(of).sort((a, b) => a - b)
+    const [low, median, high] = [0, sorted.length >> 1, sorted.length - 1].map((at) => sorted[at]?.toFixed(digits))
+    return `${median} (${low} to ${high})`
+  }
+  console.log("| | records per CPU second | to Nest's transport | to consumer.run |\n|---|---|---|---|")
+  for (const [index, name] of names.entries()) {
+    const ratio = (other: number): string => summary((rates) => Number(rates[index]) / Number(rates.at(other)), 2)
+    console.log(`| ${name} | ${summary((rates) => Number(rates[index]), 0)} | ${ratio(-1)} | ${ratio(0)} |`)
+  }
+}
+
+const [flag, name = '', bootstrapServers = '', groupId = ''] = process.argv.slice(2)
+await (flag === '--side' ? measure(name, bootstrapServers, groupId) : compare())

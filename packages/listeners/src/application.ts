@@ -81,6 +81,11 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     for (const other of this.#listeners.values()) {
       const shared = other.groupId === groupId && partitions === undefined && topicNames.find((topic) => other.topicNames.includes(topic))
       if (shared) throw new TypeError(`Listeners ${other.id} and ${id} would each get only a part of ${shared}: give one another groupId`)
+      // The coordinator refuses the commits of one kind while the group has members of another.
+      if (other.groupId === groupId && kindOf(other) !== kindOf(settings))
+        throw new TypeError(
+          `Listener ${id} (${kindOf(settings)}) cannot share a group with ${other.id} (${kindOf(other)}): give it another groupId`,
+        )
       if (other.id === id) throw new TypeError(`There are two listeners with the id ${id}: give one another id`)
     }
     for (const topic of topicNames) this.#environment.formats.check(topic)
@@ -182,6 +187,11 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       }
     }
   }
+}
+
+function kindOf({ shareGroup, partitions }: ListenerSettings): string {
+  if (shareGroup === true) return 'share group'
+  return partitions === undefined ? 'subscription' : 'fixed partitions'
 }
 
 /** The client only logs warnings. */

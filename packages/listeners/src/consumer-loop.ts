@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import { partitionKey, toolkit } from '@samsa/client'
 import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, TopicPartition } from '@samsa/client'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerParts } from './deliveries.ts'
@@ -24,6 +24,7 @@ export class ConsumerLoop {
   #consumer: AnyConsumer | undefined
   #shareConsumer: ShareConsumer<unknown, unknown> | undefined
   #run: ConsumerRun | undefined
+  #hasStarted = false
   #betweenRuns: ((consumer: AnyConsumer) => Promise<void>)[] = []
   #failure: { readonly error: unknown; readonly count: number; untilMs: number } | undefined
 
@@ -126,7 +127,11 @@ export class ConsumerLoop {
   async #consume(consumer: AnyConsumer): Promise<void> {
     const { topics, topicNames, partitions } = this.#parts.settings
     if (partitions !== undefined && this.#suffix === '') {
-      consumer.assign(partitions)
+      // After a restart, the commits apply.
+      const starts = partitions.flatMap(({ offset, ...place }) => (offset === undefined ? [] : [{ ...place, offset }]))
+      if (!this.#hasStarted && starts.length > 0) await consumer.commitSync(starts)
+      this.#hasStarted = true
+      consumer.assign(partitions.map(({ topic, partition }) => ({ topic, partition })))
       await this.#assigned(consumer, consumer.assignment())
     } else {
       consumer.subscribe(topics instanceof RegExp ? topics : topicNames.map((topic) => topic + this.#suffix), {
@@ -143,6 +148,17 @@ export class ConsumerLoop {
       if (this.#closing.signal.aborted) return
       this.#run = consumer.run(options)
       await this.#run.finished
+      if (this.#parts.settings.transactional === true && !this.#closing.signal.aborted) await this.#seekToCommitted(consumer)
+    }
+  }
+
+  /** A run that is stopped returns to the start of an unfinished batch, of which transactions may have committed a part. */
+  async #seekToCommitted(consumer: AnyConsumer): Promise<void> {
+    const partitions = consumer.assignment()
+    const committed = await consumer.committed(partitions)
+    for (const each of partitions) {
+      const offset = committed.get(partitionKey(each.topic, each.partition))
+      if (offset !== undefined) consumer.seek(each, offset.offset)
     }
   }
 
@@ -151,7 +167,7 @@ export class ConsumerLoop {
     // Without this commit, the next owner would skip the records that arrive before the first regular one.
     if (this.#suffix === '' && reset !== undefined && reset !== 'earliest' && partitions.length > 0) {
       const committed = await consumer.committed(partitions)
-      const fresh = partitions.filter(({ topic, partition }) => !committed.has(`${topic}-${partition}`))
+      const fresh = partitions.filter(({ topic, partition }) => !committed.has(partitionKey(topic, partition)))
       const offsets = await Promise.all(fresh.map(async (each) => ({ ...each, offset: await consumer.position(each) })))
       if (offsets.length > 0) consumer.commitAsync(offsets)
     }

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { AbortableTransactionError } from '@samsa/client'
+import { AbortableTransactionError, KafkaClientError, toolkit } from '@samsa/client'
 import type { Kafka, Producer, ProducerConfig } from '@samsa/client'
 
 export type AnyProducer = Producer<unknown, unknown>
@@ -96,8 +96,9 @@ export class Producers {
       await producer.commitTransaction()
       return { result }
     } catch (error) {
-      if (scope.isOver && !(error instanceof AbortableTransactionError)) throw error
+      const isOfWork = !scope.isOver || error instanceof AbortableTransactionError
       scope.isOver = true
+      if (!isOfWork || ENDED_BY_COORDINATOR.has(toolkit.causeOf(error, KafkaClientError)?.errorName ?? '')) throw error
       await producer.abortTransaction()
       return { error }
     }
@@ -107,3 +108,5 @@ export class Producers {
 type Outcome<T> = { readonly result: T } | { readonly error: unknown }
 
 const ABORT_TIMEOUT_MS = 5000
+/** A send fails with one of these if the transaction has timed out, for example while a broker was down. */
+const ENDED_BY_COORDINATOR: ReadonlySet<string> = new Set(['INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'])

@@ -168,5 +168,6 @@ test('invalid options are refused with the name of the listener', async (t) => {
   refused({ consumer: { 'enable.auto.commit': false } }, /use ackMode/)
   refused({ deadLetterTopic: 'orders' }, /reads its own dead letter topic/)
   app.listen({ topics: 'orders' }, () => undefined)
+  refused({ topics: 'jobs', shareGroup: true }, /jobs \(share group\) cannot share a group with orders/)
   refused({ id: 'second' }, /would each get only a part of orders/)
 })

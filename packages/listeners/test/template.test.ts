@@ -95,3 +95,18 @@ test('requestAll collects the replies of several groups, and close rejects a wai
   await app.close()
   await refused
 })
+
+test('a transaction that has timed out is not a failure of its record either', async (t) => {
+  const config = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1000 }
+  const { kafka, application, committed } = await fixture(t, { topics: ['orders', 'out'], config })
+  await kafka.produce('orders', numbers(1))
+  const app = application({ transactionalIdPrefix: 'a-', producer: { transactionTimeoutMs: 20_000 } })
+  let calls = 0
+  const listener = app.listen({ topics: 'orders', transactional: true, retries: 0 }, async ({ value }) => {
+    if (++calls === 1) await kafka.clock.advance(22_000)
+    await app.template.send({ topic: 'out', value })
+  })
+  await app.start()
+  await until(async () => (await committed()) === 1)
+  assert.deepEqual([calls, listener.status().counts.failed], [2, 0])
+})

@@ -117,6 +117,7 @@ async function pack(publication: Publication): Promise<string> {
   const code = await bundle(folder, join(target, 'dist'), versionCheck(name, publication.node))
   await bundleDeclarations(declared, folder, join(target, 'dist'))
   copyPackages(join(root, 'packages', folder, 'src'), join(target, 'dist'))
+  if (folder === 'nestjs') copyPackages(join(root, 'packages/kafkajs/src'), join(target, 'dist'))
   if (folder === 'samsa') cpSync(await builtPage(), join(target, 'dist/web'), { recursive: true })
   writeFileSync(join(target, 'README.md'), withoutLinks(readFileSync(join(root, publication.guide), 'utf8')))
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'))

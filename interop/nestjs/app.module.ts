@@ -42,13 +42,13 @@ class Shop {
 
   constructor(@Inject('KAFKA') private readonly kafka: ClientKafka) {}
 
-  @EventPattern(named('sold'), Transport.KAFKA)
+  @EventPattern<string>(named('sold'), Transport.KAFKA)
   async sold(@Payload() order: object, @Ctx() context: KafkaContext) {
     const { key, headers } = context.getMessage()
-    await firstValueFrom(this.kafka.emit(named('seen'), { order, key, headers }))
+    await firstValueFrom(this.kafka.emit(named('seen'), { order, customer: key, source: headers?.source }))
   }
 
-  @EventPattern(named('counted'))
+  @EventPattern<string>(named('counted'))
   async counted(@Payload() number: string, @Ctx() context: KafkaContext) {
     const offset = String(Number(context.getMessage().offset) + 1)
     await context.getConsumer().commitOffsets([{ topic: context.getTopic(), partition: context.getPartition(), offset }])

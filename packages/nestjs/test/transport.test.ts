@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Controller } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
-import { ClientKafka, EventPattern, MessagePattern, RpcException, ServerKafka } from '@nestjs/microservices'
+import { ClientKafka, ClientProxyFactory, EventPattern, MessagePattern, RpcException, ServerKafka } from '@nestjs/microservices'
 import { Kafka } from '@samsa/kafkajs'
 import { startKafka } from '@samsa/testing'
 import { firstValueFrom, of, toArray } from 'rxjs'
@@ -55,6 +55,10 @@ for (const [Server, Client] of [
     }
   })
 }
+
+test('Nest accepts the client as customClass', () => {
+  assert.ok(ClientProxyFactory.create({ customClass: SamsaClientKafka, options: {} }) instanceof ClientKafka)
+})
 
 test('a client keeps its reply partition, and a new one gets a partition before any gets a second', () => {
   assert.deepEqual(divide([0, 1, 2], [undefined, 2, 0]), [[1], [2], [0]])

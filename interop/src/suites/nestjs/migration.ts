@@ -29,7 +29,7 @@ const EXPECTED = [
   /^scoped \[{"calls":1}\]$/,
   /^scoped \[{"calls":1}\]$/,
 ]
-const SEEN = '{"order":{"id":1},"key":"ada","headers":{"source":"web"}}'
+const SEEN = '{"order":{"id":1},"customer":"ada","source":"web"}'
 
 async function migrate(context: SuiteContext, variant: Variant): Promise<void> {
   const { node, log } = context

@@ -5,6 +5,9 @@ import { replyAssigner } from './reply-assigner.ts'
 
 /** Nest's ClientKafka on Samsa's client: `{ customClass: SamsaClientKafka, options }` in place of `{ transport: Transport.KAFKA, options }`. */
 export class SamsaClientKafka extends ClientKafka {
+  /** With the type of the base class, a strict compiler refuses this class as `customClass`. */
+  declare protected readonly _status$: never
+
   constructor(options: TransportOptions = {}) {
     const partitionAssigners = [replyAssigner(() => this.getConsumerAssignments())]
     super({ ...options, consumer: { partitionAssigners, ...options.consumer } } as TransportOptions)

@@ -38,7 +38,7 @@ class RangeFilter implements RpcExceptionFilter {
 
 @Controller()
 class Shop {
-  private attempts = 0
+  private readonly failed = new Set<string>()
 
   constructor(@Inject('KAFKA') private readonly kafka: ClientKafka) {}
 
@@ -90,9 +90,11 @@ class Shop {
   }
 
   @MessagePattern(named('flaky'))
-  flaky() {
-    if (++this.attempts % 2 === 1) throw new KafkaRetriableException('not yet')
-    return 'at the second attempt'
+  flaky(@Ctx() context: KafkaContext) {
+    const place = `${context.getPartition()} ${context.getMessage().offset}`
+    if (this.failed.has(place)) return 'at the second attempt'
+    this.failed.add(place)
+    throw new KafkaRetriableException('not yet')
   }
 }
 

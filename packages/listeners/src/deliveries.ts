@@ -109,6 +109,8 @@ export class Deliveries {
       if (first === undefined) continue
       const topic = first.topic.slice(0, first.topic.length - this.#suffix.length)
       if (call.failed === undefined) {
+        // A batch with many failures takes many calls. A shutdown or a rebalance must not wait for all of them.
+        if (call.records !== whole.records) await run.wait(0)
         while (gate.holds(topic, first.partition)) await run.wait(gate.opened)
         calls.push(...(await this.#call(call, topic, run)).reverse())
         continue

@@ -138,6 +138,20 @@ test('of a batch, only the unreadable record and the named one fail', async (t) 
   assert.equal(letters.length, 2)
 })
 
+test('a shutdown does not wait for the rest of a batch that fails record by record', async (t) => {
+  const { kafka, application, committed } = await fixture(t)
+  await kafka.produce('orders', numbers(400))
+  const app = application()
+  const listener = app.listen({ topics: 'orders', batch: true, retries: 0 }, ([first]) => {
+    if (first?.offset === 2) void app.stop()
+    if (first !== undefined) throw new BatchFailedError(first, new Error('down'))
+  })
+  await app.start()
+  await until(() => listener.status().state === 'stopped')
+  await app.close()
+  assert.deepEqual([listener.status().counts.failed, await committed()], [3, 0])
+})
+
 test('a pattern that matches the dead letter topic skips its own dead letters, but not those of other listeners', async (t) => {
   const { kafka, application } = await fixture(t, { topics: ['orders', 'orders-dlt'] })
   await kafka.produce('orders', numbers(1))

@@ -5,8 +5,11 @@ const earliest = (group: string): string =>
 const consume = (options: string): string => `kafka-console-share-consumer --topic jobs --formatter-property print.delivery=true ${options}`
 /** The descriptions of the options are our own. */
 const refused = (line: string): TwinStep => [line, { clean: (text) => text.replace(/^Option +Description[^]*/m, '') }]
-/** Java prints `shutdown_requested` when its process ends. */
-const events = (text: string): string => text.replaceAll(/"timestamp":\d+|.*shutdown_requested.*\n?/g, '')
+/** Java prints `shutdown_requested` when its process ends, and the offsets of an event in the order of a set. */
+const events = (text: string): string =>
+  text
+    .replaceAll(/"timestamp":\d+|.*shutdown_requested.*\n?/g, '')
+    .replaceAll(/(?<="offsets":\[)[\d,]+/g, (offsets) => offsets.split(',').sort().join())
 
 /** The console, verifiable and performance consumers of share groups. */
 export const shareConsumerLines: readonly TwinStep[] = [

@@ -41,14 +41,14 @@ test('with any failures and retries, records are written once and in order', () 
         const batch = queue.take()
         if (batch === undefined) return
         queue.number(batch, IDENTITY)
-        queue.inFlight++
+        queue.sent(batch)
         flying.push(batch)
         const isNext = batch.baseSequence === log.length
         if (outcome !== 'request lost' && isNext) log.push(...valuesOf(batch))
         const isKnown = batch.baseSequence < log.length
         if (flying.length < 3 && outcome === 'written' && isKnown) return
         for (const each of flying.splice(0)) {
-          queue.inFlight--
+          queue.answered(each)
           if (outcome !== 'written' || each.baseSequence >= log.length) queue.putBack(each)
         }
       }
@@ -61,7 +61,7 @@ test('with any failures and retries, records are written once and in order', () 
       for (let rest = 0; rest < 1000 && !queue.isEmpty; rest++) {
         send('written')
         for (const each of flying.splice(0)) {
-          queue.inFlight--
+          queue.answered(each)
           if (each.baseSequence >= log.length) queue.putBack(each)
         }
       }
@@ -155,8 +155,25 @@ test('a batch is not sent again while another one of its partition is in flight'
   const batch = queue.take()
   assert.ok(batch !== undefined)
   queue.putBack(batch)
-  queue.inFlight = 1
+  queue.sent(batch)
   assert.equal(queue.readyAtMs(0), Infinity)
-  queue.inFlight = 0
+  queue.answered(batch)
   assert.equal(queue.readyAtMs(0), queue.notBeforeMs)
+})
+
+test('at most four batches follow one that has no response yet, even if they have theirs', () => {
+  const queue = queueOf(1)
+  queue.knownProducerId = IDENTITY.producerId
+  const send = (): ProducerBatch => {
+    queue.add(null, Buffer.from('v'), [], 0, 0, silent)
+    const batch = queue.take()
+    assert.ok(batch !== undefined && queue.mayFollow(IDENTITY))
+    queue.sent(batch)
+    return batch
+  }
+  const waiting = send()
+  for (let count = 0; count < 4; count++) queue.answered(send())
+  assert.equal(queue.mayFollow(IDENTITY), false)
+  queue.answered(waiting)
+  send()
 })

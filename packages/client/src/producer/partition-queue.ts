@@ -20,6 +20,8 @@ export interface QueueOptions {
 
 /** The largest size of the varints, attributes and deltas of a record. */
 const RECORD_OVERHEAD = 21
+/** A broker detects duplicates among this many of a producer's last batches. */
+const REMEMBERED_BATCHES = 5
 const SEQUENCES = 2 ** 31
 /** Before compression, the records of a batch are at most this many times as large as the batch size. */
 const MOST_COMPRESSION = 16
@@ -37,7 +39,9 @@ export class PartitionQueue {
   #batches = 0
   /** The compression ratio of the last batches. */
   #ratio = 1
-  inFlight = 0
+  /** The batches in flight, oldest first, each with the number of sends before it. */
+  readonly #flights = new Map<ProducerBatch, number>()
+  #sends = 0
   identity: ProducerIdentity | undefined
   nextSequence = 0
   /** The producer id with which the broker has accepted a batch. */
@@ -113,6 +117,19 @@ export class PartitionQueue {
   learnRatio(compressedBytes: number, plainBytes: number): void {
     const ratio = Math.max(compressedBytes / Math.max(1, plainBytes), 1 / MOST_COMPRESSION) * 1.05
     this.#ratio = ratio > this.#ratio ? Math.min(1, ratio) : Math.max(ratio, this.#ratio - 0.25 * this.#ratio)
+  }
+
+  get inFlight(): number {
+    return this.#flights.size
+  }
+
+  sent(batch: ProducerBatch): void {
+    this.#flights.set(batch, this.#sends++)
+  }
+
+  /** The request with the batch has ended, with or without a response. */
+  answered(batch: ProducerBatch): void {
+    this.#flights.delete(batch)
   }
 
   get isEmpty(): boolean {
@@ -206,10 +223,13 @@ export class PartitionQueue {
 
   /**
    * Whether another batch may be sent while one is in flight. A broker that does not know the producer accepts any sequence number. The second batch could
-   * then be written although the first was rejected, so the first batch is sent alone.
+   * then be written although the first was rejected, so the first batch is sent alone. And while a batch waits for a former leader, the new one must not
+   * get so many later batches that it would no longer know a retry of that batch as a duplicate.
    */
   mayFollow(identity: ProducerIdentity | undefined): boolean {
-    return this.inFlight === 0 || identity === undefined || this.knownProducerId === identity.producerId
+    if (this.inFlight === 0 || identity === undefined) return true
+    const oldest = this.#flights.values().next().value ?? 0
+    return this.knownProducerId === identity.producerId && this.#sends - oldest < REMEMBERED_BATCHES
   }
 
   /** Removes and returns all batches that are not in flight, so that they can be failed. */

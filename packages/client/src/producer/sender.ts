@@ -220,7 +220,7 @@ export class Sender {
       queue.giveBack(batch)
       return undefined
     }
-    queue.inFlight++
+    queue.sent(batch)
     queue.waitingSinceMs = Infinity
     return batch
   }
@@ -240,7 +240,7 @@ export class Sender {
     }
     this.#options.meters.answered(clock.monotonicMs() - startedAtMs)
     for (const batch of batches) {
-      batch.queue.inFlight--
+      batch.queue.answered(batch)
       const answer = answerOf?.(batch)
       if (answer !== undefined) this.#answered(batch, answer)
       else this.#retryOrFail(batch, failure ?? new Error('The response of the broker does not contain this partition.'), true)

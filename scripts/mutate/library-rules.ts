@@ -5,6 +5,23 @@ const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbe
 /** The invariants of the packages around the broker and its cores, in the form of rules.ts. */
 export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   stdx: [{ line: 'No dependency', heldBy: NO_CLOCK }],
+  tier: [
+    {
+      line: 'byte for byte',
+      faults: [{ file: 'records.ts', code: '[halfAt(8), halfAt(0), index]', broken: '[halfAt(0), halfAt(8), index]' }],
+    },
+    { line: 'the same leader epoch', faults: [{ file: 'lineage.ts', code: 'Math.min(to, end - 1)', broken: 'to' }] },
+    { line: 'up to its end', faults: [{ file: 'history.ts', code: 'to === segment.endOffset', broken: 'to >= 0' }] },
+    { line: 'of a later epoch', faults: [{ file: 'expiry.ts', code: 'lastEpochOf(segment) <= leaderEpoch', broken: 'true' }] },
+  ],
+  'object-store': [
+    {
+      line: 'a whole object or none',
+      faults: [{ file: 'folder-store.ts', code: '`${path}.${random.below(2 ** 31)}${PARTIAL}`', broken: 'path' }],
+    },
+    { line: 'cannot leave the folder', faults: [{ file: 'content.ts', code: " || name === '..'", broken: '' }] },
+    { line: 'moved in pieces', heldBy: 'the interop suite tiered-small-disk, which reports the memory of the node' },
+  ],
   console: [
     {
       line: "that person's credential",

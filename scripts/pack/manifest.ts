@@ -59,8 +59,10 @@ export function publishedManifest(publication: Publication, code: string, bin: R
   )
   // A package that brings the SDK needs the API of that SDK, whichever version the program has.
   const hasSdk = used.some(([dependency]) => dependency === '@opentelemetry/sdk-trace')
-  const isPeer = (dependency: string): boolean => dependency in PEERS && !(hasSdk && dependency === '@opentelemetry/api')
-  const peers = used.filter(([dependency]) => isPeer(dependency)).map(([dependency]) => [dependency, PEERS[dependency]])
+  // Few tests need a broker that tiers to S3, and Amazon's SDK is larger than all the rest.
+  const optional: typeof PEERS = publication.folder === 'testing' ? { ...PEERS, '@aws-sdk/client-s3': '^3.0.0' } : PEERS
+  const isPeer = (dependency: string): boolean => dependency in optional && !(hasSdk && dependency === '@opentelemetry/api')
+  const peers = used.filter(([dependency]) => isPeer(dependency)).map(([dependency]) => [dependency, optional[dependency]])
   if (isConnectPlugin(publication.folder)) peers.push([CONNECT, `^${version}`])
   if (code.includes(`("${TESTING}")`)) peers.push([TESTING, `^${version}`])
   const others = used.filter(([dependency]) => !isPeer(dependency)).map(([dependency, wanted]) => [dependency, `^${wanted}`])

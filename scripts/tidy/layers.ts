@@ -7,7 +7,7 @@ import type { Finding, Source } from './sources.ts'
 const rows: readonly (readonly string[])[] = [
   ['stdx', 'config-value'],
   ['ports', 'protocol', 'config', 'metrics'],
-  ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
+  ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema', 'tier'],
   ['wire', 'http', 'node-runtime', 'sim', 'certificates', 'object-store'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
@@ -21,6 +21,7 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   raft: ['log'],
   metadata: ['log', 'raft', 'auth'],
   replication: ['log'],
+  tier: ['log'],
   group: ['metadata', 'coordinator'],
   txn: ['metadata', 'coordinator'],
   share: ['metadata', 'coordinator', 'group'],

@@ -44,6 +44,7 @@ import { FetchSessionCache } from './fetch/fetch-session.ts'
 import { RecordBuffers } from './fetch/record-buffers.ts'
 import { WaitingFetches } from './fetch/waiting-fetches.ts'
 import type { TurnParts } from './in-turns.ts'
+import { CUSTOMARY_LOGGERS } from './kafka-logger-names.ts'
 import { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
 import type { BrokerState } from './lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from './partitions/cordoned-directories.ts'
@@ -62,6 +63,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { Replication } from './replication/replication.ts'
 import { ShareGroups } from './share/share-groups.ts'
 import { ClientTelemetry } from './telemetry/client-telemetry.ts'
+import { startTieredStorage } from './tiered/start-tiered-storage.ts'
 import type { NodeTls } from './tls/node-tls.ts'
 import { BrokerTopicMeters } from './topic-meters.ts'
 import { SchemaValidation } from './schema-validation/schema-validation.ts'
@@ -85,16 +87,6 @@ export interface BrokerOptions extends AccessControl {
 
 const SESSION_EVICTION_MS = 120_000
 const STOP_GRACE_MS = 5000
-
-/** The loggers in Kafka's log4j2.yaml. They exist even if nothing uses them, so that their levels can be set. */
-const CUSTOMARY_LOGGERS = [
-  'kafka',
-  'org.apache.kafka',
-  'kafka.request.logger',
-  'org.apache.kafka.controller',
-  'state.change.logger',
-  'kafka.authorizer.logger',
-]
 
 type SharingPart = 'shares' | 'longWork' | 'autoTopicCreation'
 type LoadedPart = 'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller' | 'groups' | 'transactions' | 'markers' | 'producerIds'
@@ -208,6 +200,11 @@ export class Broker implements MetadataPublisher {
     await this.#whenImage((image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch)
     checkLogDirCount(config.static, this.#metadata.image)
     const parts = await this.#loadLogs(store, channels, lifecycle, clusterId)
+    const tiered = await startTieredStorage({ ...parts, sasl: this.sasl, brokerEpoch: () => lifecycle.brokerEpoch }, hooks.tieredStorage)
+    if (tiered !== undefined) {
+      this.#owned.own(tiered).metadataApplied(undefined)
+      this.#followers = [...this.#followers, (delta) => tiered.metadataApplied(delta)]
+    }
     warnOfIgnoredProperties(config, this.#log)
     addBrokerGauges(registry, parts, lifecycle)
     this.#owned.add(() => this.#leaveCluster(lifecycle))

@@ -2,6 +2,7 @@ import type { PartitionLog } from '@samsa/log'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
 import type { BrokerParts } from './broker-parts.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
+import type { TieredStorageOpener } from './tiered/start-tiered-storage.ts'
 
 /** Hooks for tests. Without them they cost nothing. */
 export interface NodeHooks {
@@ -13,6 +14,8 @@ export interface NodeHooks {
   readonly receive?: (connection: ServerConnection, request: ServerRequest, serve: (request: ServerRequest) => void) => void
   /** Called with the parts of the broker before it serves requests. */
   readonly serving?: (parts: BrokerParts) => void
+  /** Opens tiered storage, for a store of the test's own. */
+  readonly tieredStorage?: TieredStorageOpener
   /** Called with this node's replica of the metadata log before it starts. */
   readonly quorumOpened?: (quorum: QuorumHost, log: PartitionLog) => void
 }

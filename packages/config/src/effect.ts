@@ -5,7 +5,6 @@ export type Effect = 'live' | 'restart' | `none yet: ${string}`
 
 const reasons: Readonly<Record<Pending, string>> = {
   quotas: 'quotas are stored but not enforced',
-  'tiered storage': 'tiered storage is not supported',
   'Java plugins': 'Samsa runs no Java classes',
   'Java threads': 'Samsa runs on one event loop',
   'Kerberos library': 'the Kerberos library renews tickets',

@@ -39,6 +39,10 @@ export interface LogConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
+  /** -1 = as the local retention. */
+  readonly remoteCopyLagBytes: number
+  /** -1 = as the local retention. */
+  readonly remoteCopyLagMs: number
   readonly remoteLogCopyDisable: boolean
   readonly remoteLogDeleteOnDisable: boolean
   readonly remoteStorageEnable: boolean
@@ -94,6 +98,8 @@ function parsedLogConfig(broker: BrokerConfig, topicConfigs: Properties): LogCon
     minCompactionLagMs: get('min.compaction.lag.ms'),
     minInsyncReplicas: get('min.insync.replicas'),
     preallocate: get('preallocate'),
+    remoteCopyLagBytes: get('remote.copy.lag.bytes'),
+    remoteCopyLagMs: get('remote.copy.lag.ms'),
     remoteLogCopyDisable: get('remote.log.copy.disable'),
     remoteLogDeleteOnDisable: get('remote.log.delete.on.disable'),
     remoteStorageEnable: get('remote.storage.enable'),

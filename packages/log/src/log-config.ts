@@ -36,6 +36,15 @@ export interface LogConfig {
   readonly messageTimestampBeforeMaxMs: number
   readonly messageTimestampAfterMaxMs: number
   readonly remoteStorageEnable: boolean
+  readonly remoteLogCopyDisable: boolean
+  /** -2: as `retentionBytes`. */
+  readonly localRetentionBytes: number
+  /** -2: as `retentionMs`. */
+  readonly localRetentionMs: number
+  /** -1: as the local retention. */
+  readonly remoteCopyLagBytes: number
+  /** -1: as the local retention. */
+  readonly remoteCopyLagMs: number
 }
 
 export const DEFAULT_LOG_CONFIG: LogConfig = {
@@ -65,6 +74,42 @@ export const DEFAULT_LOG_CONFIG: LogConfig = {
   messageTimestampBeforeMaxMs: INT64_MAX,
   messageTimestampAfterMaxMs: 3600 * 1000,
   remoteStorageEnable: false,
+  remoteLogCopyDisable: false,
+  localRetentionBytes: -2,
+  localRetentionMs: -2,
+  remoteCopyLagBytes: -1,
+  remoteCopyLagMs: 0,
+}
+
+/** Kafka does not tier these topics, whatever their configuration says. The others of its own are compacted. */
+const NEVER_TIERED: ReadonlySet<string> = new Set(['__remote_log_metadata', '__share_group_state'])
+
+/** Whether the older segments of a topic are in remote storage (KIP-405). */
+export function isTiered(topic: string, config: LogConfig): boolean {
+  return config.remoteStorageEnable && !config.cleanupPolicy.includes('compact') && !NEVER_TIERED.has(topic)
+}
+
+/** -1: without limit. */
+export interface RetentionLimits {
+  readonly bytes: number
+  readonly ms: number
+}
+
+export const UNLIMITED: RetentionLimits = { bytes: -1, ms: -1 }
+
+/** The limits for a whole log, including its remote part. */
+export function totalRetention(config: LogConfig): RetentionLimits {
+  return config.cleanupPolicy.includes('delete') ? { bytes: config.retentionBytes, ms: config.retentionMs } : UNLIMITED
+}
+
+/** The limits for the part of a tiered log on the local disk. */
+export function localRetention({
+  localRetentionBytes: bytes,
+  localRetentionMs: ms,
+  retentionBytes,
+  retentionMs,
+}: LogConfig): RetentionLimits {
+  return { bytes: bytes === -2 ? retentionBytes : bytes, ms: ms === -2 ? retentionMs : ms }
 }
 
 /** A topic configuration value as text or already parsed; numbers past 2^53 saturate. */

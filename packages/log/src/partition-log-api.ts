@@ -1,6 +1,7 @@
 import type { FileRange } from '@samsa/ports'
 import type { Refusal } from '@samsa/protocol'
 import type { LogConfig } from './log-config.ts'
+import type { LogTier } from './log-tier-api.ts'
 import type { SearchOutcome } from './partition/log-reader.ts'
 import type { CheckedRecords } from './partition/records-check.ts'
 import type { RefusedBatch } from './partition/refused-batch.ts'
@@ -101,8 +102,8 @@ export interface OffsetAtTime {
   readonly leaderEpoch: number
 }
 
-/** The special timestamps of ListOffsets that need no look at records. */
-export type OffsetPoint = 'latest' | 'earliest' | 'earliestLocal' | 'latestTiered' | 'earliestPendingUpload'
+/** The special timestamps of ListOffsets that need neither records nor remote storage. */
+export type OffsetPoint = 'latest' | 'earliest' | 'earliestLocal'
 
 /** DescribeProducers, one entry of a partition. */
 export interface ActiveProducer {
@@ -148,6 +149,8 @@ export interface PartitionLog {
   readonly isOffline: boolean
 
   readonly logStartOffset: number
+  /** The first offset that `read` and `search` reach. Above the log start offset only if older records are in remote storage. */
+  readonly localLogStartOffset: number
   readonly logEndOffset: number
   readonly highWatermark: number
   /** Upper bound of `read_committed`: min(high watermark, first open transaction). */
@@ -159,6 +162,7 @@ export interface PartitionLog {
   /** Of the last batch appended as leader or follower, -1 for an empty log that never had a leader. */
   readonly latestEpoch: number
 
+  readonly tier: LogTier
   readonly config: LogConfig
   /** Takes effect with the next append, roll or retention check. */
   updateConfig(config: LogConfig): void
@@ -190,8 +194,8 @@ export interface PartitionLog {
    * (compressed) batches; `LongWork.search` continues if that takes long. Not limited by the high watermark: the caller compares.
    */
   search(timestampMs: number | 'latest', fromOffset?: number): SearchOutcome
-  /** `latest` gives the log end: the caller limits it by isolation. Undefined where Kafka answers offset -1. */
-  offsetFor(point: OffsetPoint): OffsetAtTime | undefined
+  /** `latest` gives the log end: the caller limits it by isolation. */
+  offsetFor(point: OffsetPoint): OffsetAtTime
   /** OffsetForLeaderEpoch: the end offset of the largest epoch at or below the asked one; undefined when unknown. */
   endOffsetForEpoch(leaderEpoch: number): { readonly leaderEpoch: number; readonly endOffset: number } | undefined
 

@@ -1,3 +1,5 @@
+import { tieredMetrics } from './tiered-metrics.ts'
+
 /** Attributes that every client channel inside the broker has. */
 const channelAttributes = [
   'connection-close-rate',
@@ -448,7 +450,10 @@ export const kafkaMetrics: Readonly<Record<string, MetricKind | readonly string[
 }
 
 const kinds = new Map<string, MetricKind | 'attributes'>(
-  Object.entries(kafkaMetrics).map(([pattern, kind]) => [withoutLabels(pattern), typeof kind === 'string' ? kind : 'attributes']),
+  Object.entries({ ...kafkaMetrics, ...tieredMetrics }).map(([pattern, kind]) => [
+    withoutLabels(pattern),
+    typeof kind === 'string' ? kind : 'attributes',
+  ]),
 )
 
 /** The kind of Kafka's metric with an ObjectName without labels; undefined if there is none. */

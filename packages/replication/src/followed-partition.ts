@@ -28,16 +28,22 @@ export interface FollowedPartitionOptions {
   readonly log: FollowerLog
   /** Whether the replica is throttled and its broker is above the rate (KIP-73). */
   readonly isThrottled?: () => boolean
+  /** Whether an empty replica skips all that is in remote storage, even if the leader has it on its disk (KIP-1023). */
+  readonly skipsTiered?: () => boolean
 }
 
 type RequestedPartition = NonNullable<NonNullable<Input<typeof FetchRequest>['topics']>[number]['partitions']>[number]
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number]
 type EpochEnd = FetchedPartition['divergingEpoch']
 
-/** The result of a fetch. `retry`: fetch again after a pause. `outOfRange`: first request the leader's end offset. `failed`: wait for new metadata or a working disk. */
-export type FetchOutcome = 'fetched' | 'truncated' | 'outOfRange' | 'retry' | 'failed'
+/**
+ * The result of a fetch. `retry`: fetch again after a pause. `outOfRange`: first request the leader's end offset. `failed`: wait for new metadata or a
+ * working disk. `movedToTier`: the host restarts the log from remote storage, and then follows the partition again (KIP-405).
+ */
+export type FetchOutcome = 'fetched' | 'truncated' | 'outOfRange' | 'retry' | 'failed' | 'movedToTier'
 
-const { CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, INVALID_RECORD, KAFKA_STORAGE_ERROR, OFFSET_OUT_OF_RANGE } = errorCodes
+const { CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, INVALID_RECORD, KAFKA_STORAGE_ERROR, OFFSET_MOVED_TO_TIERED_STORAGE, OFFSET_OUT_OF_RANGE } =
+  errorCodes
 
 /** A storage error is temporary if the log stays online. */
 const RETRIED_APPENDS: ReadonlySet<number> = new Set([CORRUPT_MESSAGE, INVALID_RECORD, KAFKA_STORAGE_ERROR])
@@ -63,15 +69,17 @@ export class FollowedPartition {
   awaitsFlush = false
   #lastFetchedEpoch: number
   readonly #isThrottled: (() => boolean) | undefined
+  readonly #skipsTiered: (() => boolean) | undefined
 
   /** Records without a leader epoch are trusted only up to the high watermark. */
-  constructor({ topic, topicId, index, leaderEpoch, log, isThrottled }: FollowedPartitionOptions) {
+  constructor({ topic, topicId, index, leaderEpoch, log, isThrottled, skipsTiered }: FollowedPartitionOptions) {
     this.topic = topic
     this.topicId = topicId
     this.index = index
     this.leaderEpoch = leaderEpoch
     this.log = log
     this.#isThrottled = isThrottled
+    this.#skipsTiered = skipsTiered
     if (log.latestEpoch < 0 && log.logEndOffset > log.highWatermark) log.truncateTo(log.highWatermark)
     this.fetchOffset = log.logEndOffset
     this.#lastFetchedEpoch = log.latestEpoch
@@ -112,7 +120,10 @@ export class FollowedPartition {
       case 0:
         if (answer.divergingEpoch.epoch >= 0) return this.#truncate(this.#commonEnd(answer.divergingEpoch))
         return this.#append(answer, nowMs)
+      case OFFSET_MOVED_TO_TIERED_STORAGE:
+        return 'movedToTier'
       case OFFSET_OUT_OF_RANGE:
+        if (this.log.logEndOffset === 0 && this.#skipsTiered?.() === true) return 'movedToTier'
         this.asksFor = 'leaderEnd'
         return 'outOfRange'
       case FENCED_LEADER_EPOCH:

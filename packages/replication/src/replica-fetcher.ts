@@ -177,7 +177,7 @@ export class ReplicaFetcher {
       this.#partitions.add(partition)
     }
     if (outcome === 'retry') this.#pause(partition, nowMs)
-    else if (outcome === 'failed') this.unfollow(partition.topicId, partition.index)
+    else if (outcome === 'failed' || outcome === 'movedToTier') this.unfollow(partition.topicId, partition.index)
     else if (outcome === 'outOfRange') {
       this.#forget(partition)
       this.#lost.add(partition)

@@ -49,10 +49,14 @@ export interface PartitionRead {
   readonly divergingEpoch: EpochEnd | undefined
   /** Where the consumer shall read instead (KIP-392); -1: here. */
   readonly preferredReadReplica: number
+  /** The records are in remote storage. With a promise they are being loaded, and the partition must be read again when it resolves. */
+  readonly remote?: true | Promise<void>
 }
 
 const NO_EPOCH = -1
 const NO_REPLICA = -1
+/** Remote records are copied from the cache on the event loop. This many take one or two milliseconds. */
+const REMOTE_BYTES_PER_FETCH = 8 * 1024 * 1024
 const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
 
 export interface ReplicaSource {
@@ -69,6 +73,7 @@ class Reading {
   readonly #source: ReplicaSource
   readonly #parameters: FetchParameters
   #bytesLeft: number
+  #remoteBytesLeft = REMOTE_BYTES_PER_FETCH
   #minOneMessage = true
 
   constructor(source: ReplicaSource, parameters: FetchParameters) {
@@ -78,8 +83,11 @@ class Reading {
   }
 
   read(target: FetchTarget, at = this.reads.length): void {
-    const read = readPartition(this.#source, target, this.#parameters, Math.min(target.maxBytes, this.#bytesLeft), this.#minOneMessage)
+    const maxBytes = Math.min(target.maxBytes, this.#bytesLeft)
+    const read = readPartition(this.#source, target, this.#parameters, maxBytes, this.#remoteBytesLeft, this.#minOneMessage)
     const bytes = read.slice?.sizeBytes ?? 0
+    // Loads count too, so that a fetch of many partitions does not push its own chunks out of the cache.
+    if (read.remote !== undefined) this.#remoteBytesLeft -= read.remote === true ? bytes : Math.max(maxBytes, REMOTE_BYTES_PER_FETCH / 8)
     if (bytes > 0) this.#minOneMessage = false
     this.#bytesLeft = Math.max(0, this.#bytesLeft - bytes)
     this.reads[at] = read
@@ -126,6 +134,7 @@ function readPartition(
   target: FetchTarget,
   parameters: FetchParameters,
   maxBytes: number,
+  remoteBytesLeft: number,
   minOneMessage: boolean,
 ): PartitionRead {
   if (!isAllowed(target, parameters)) return unknown(target, code.TOPIC_AUTHORIZATION_FAILED)
@@ -153,6 +162,9 @@ function readPartition(
   const diverging = lastFetchedEpoch === NO_EPOCH ? undefined : divergingEpoch(log, fetchOffset, lastFetchedEpoch)
   if (typeof diverging === 'number') return failed(target, partition, diverging)
   if (diverging !== undefined) return { ...empty(target, partition, log), divergingEpoch: diverging }
+  if (partition.isRemote(log, fetchOffset)) {
+    return readRemote(target, partition, log, parameters, Math.min(maxBytes, remoteBytesLeft), minOneMessage && remoteBytesLeft > 0)
+  }
   const outcome = log.read(fetchOffset, maxBytes, { isolation: parameters.isolation, minOneMessage, mayEndEarly: parameters.minBytes <= 1 })
   if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
   // As in Kafka, a negative limit is an error only if there are records to read.
@@ -179,6 +191,23 @@ function readPartition(
     divergingEpoch: undefined,
     preferredReadReplica: NO_REPLICA,
   }
+}
+
+/** A follower does not copy what is in remote storage (KIP-405). */
+function readRemote(
+  target: FetchTarget,
+  partition: Partition,
+  log: PartitionLog,
+  { follower, isolation }: FetchParameters,
+  maxBytes: number,
+  minOneMessage: boolean,
+): PartitionRead {
+  const nothing = empty(target, partition, log)
+  if (follower !== undefined) return { ...nothing, errorCode: code.OFFSET_MOVED_TO_TIERED_STORAGE }
+  const outcome = partition.read(log, target.fetchOffset, maxBytes, { isolation, minOneMessage })
+  if (outcome instanceof Promise) return { ...nothing, remote: outcome }
+  if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
+  return { ...nothing, abortedTransactions: outcome.abortedTransactions, slice: outcome.records, remote: true }
 }
 
 /** Every read is checked, so a fetch session ends its deliveries as soon as an ACL is removed. */

@@ -41,8 +41,8 @@ export class WaitingFetches implements Flushable {
   }
 
   /**
-   * Calls `complete` once: when `wantedBytes` were appended, after the timeout, or when the state of a partition changes; not if the
-   * connection is closed.
+   * Calls `complete` once: when `wantedBytes` were appended, after the timeout, when remote records are loaded, or when the state of a
+   * partition changes; not if the connection is closed.
    */
   add(connection: ServerConnection, reads: readonly PartitionRead[], wait: FetchWait, complete: () => void): void {
     const partitions: Partition[] = []
@@ -58,6 +58,7 @@ export class WaitingFetches implements Flushable {
     this.#byConnection.set(connection, waiting)
     for (const partition of partitions) partition.watch(waiting)
     waiting.timer = this.#clock.after(wait.maxWaitMs, () => this.#turn.run(() => this.ready(waiting)))
+    for (const { remote } of reads) if (remote instanceof Promise) void remote.then(() => this.ready(waiting))
     wait.idle?.whenWoken(() => this.ready(waiting))
   }
 

@@ -71,7 +71,8 @@ function serve(
 ): void {
   if (call.isGone) return
   let bytes = 0
-  let mustAnswer = parameters.maxWaitMs <= 0
+  let mustAnswer = false
+  let isLoading = false
   let mustMeasure = parameters.isolation === 'lastStable'
   for (const read of reads) {
     if (read.partition !== undefined) {
@@ -80,19 +81,28 @@ function serve(
     }
     bytes += read.slice?.sizeBytes ?? 0
     if (read.errorCode !== 0 || read.divergingEpoch !== undefined || read.preferredReadReplica >= 0) mustAnswer = true
+    // A remote read returns what is cached, which may be less than there is.
+    if (read.remote === true) mustAnswer ||= (read.slice?.sizeBytes ?? 0) > 0
+    else if (read.remote !== undefined) isLoading = true
     // Consumers cannot read its records until other replicas have them.
     if (parameters.follower === undefined && read.partition?.isReplicated === true) mustMeasure = true
   }
-  if (mustAnswer || context.targets.length === 0 || bytes >= parameters.minBytes) {
+  const maxWaitMs = isLoading ? parts.config.current.get('remote.fetch.max.wait.ms') : parameters.maxWaitMs
+  const minBytes = isLoading ? Math.max(1, parameters.minBytes) : parameters.minBytes
+  if (mustAnswer || maxWaitMs <= 0 || context.targets.length === 0 || bytes >= minBytes) {
     answer(parts, call, context, parameters, reads)
     return
   }
-  const { minBytes, maxWaitMs, isolation, follower } = parameters
+  const { isolation, follower } = parameters
   const again = follower === undefined ? parameters : { ...parameters, follower: { ...follower, isNoted: true } }
   const idle = idleOf(context, parameters)
   const complete = (): void => {
     const targets = idle?.due(context.targets, parts.world.clock.monotonicMs()) ?? context.targets
-    readTargets(parts, targets, again, (later) => answer(parts, call, context, again, later))
+    readTargets(parts, targets, again, (later) => {
+      if (isLoading && later.every(({ slice }) => !slice?.sizeBytes))
+        later.find(({ remote }) => remote instanceof Promise)?.partition?.remote?.fetchExpired()
+      answer(parts, call, context, again, later)
+    })
   }
   const sizeOf = ({ target }: PartitionRead): number => readPartitions(parts, [target], again)[0]?.slice?.sizeBytes ?? 0
   const measure = mustMeasure ? sizeOf : undefined

@@ -14,12 +14,17 @@ const EARLIEST_LOCAL = -4
 const LATEST_TIERED = -5
 const EARLIEST_PENDING_UPLOAD = -6
 
+const NO_OFFSET: OffsetAtTime = { timestampMs: -1, offset: -1, leaderEpoch: -1 }
+
 const CONSUMER_REPLICA = -1
 const DEBUGGING_REPLICA = -2
 const READ_COMMITTED = 1
 
 /** The special timestamps with their names in the log package, and the first version that supports them. */
-const POINTS: ReadonlyMap<number, { readonly point: OffsetPoint | 'maxTimestamp'; readonly since: number }> = new Map([
+const POINTS: ReadonlyMap<
+  number,
+  { readonly point: OffsetPoint | 'maxTimestamp' | 'latestTiered' | 'earliestPendingUpload'; readonly since: number }
+> = new Map([
   [LATEST, { point: 'latest', since: 1 }],
   [EARLIEST, { point: 'earliest', since: 1 }],
   [MAX_TIMESTAMP, { point: 'maxTimestamp', since: 7 }],
@@ -54,6 +59,9 @@ class Lookups {
   readonly #topics: { readonly name: string; readonly partitions: Answer[] }[] = []
   #topicIndex = 0
   #partitionIndex = 0
+  /** Searches in remote storage run side by side. The response waits for the last one. */
+  #remoteSearches = 0
+  #awaitsRemote = false
   /** The duplicate partitions of the current topic that are already in the response. */
   readonly #refused = new Set<number>()
 
@@ -82,7 +90,8 @@ class Lookups {
         return this.#pause()
       }
     }
-    return { topics: this.#topics }
+    this.#awaitsRemote = this.#remoteSearches > 0
+    return this.#awaitsRemote ? LATER : { topics: this.#topics }
   }
 
   #pause(): typeof LATER {
@@ -109,21 +118,25 @@ class Lookups {
       this.#refused.add(asked.partitionIndex)
       return true
     }
-    let isNow = true
-    let isAnswered = false
-    lookUp(this.#parts, name, asked, this.#request, this.#call.apiVersion, (answer) => {
-      answers.push(answer)
-      isAnswered = true
-      if (!isNow) this.#resume()
+    const at = answers.length
+    let state: 'now' | 'later' | 'remote' = 'now'
+    const isRemote = lookUp(this.#parts, name, asked, this.#request, this.#call.apiVersion, (answer) => {
+      answers[at] = answer
+      if (state === 'later' || (state === 'remote' && --this.#remoteSearches === 0 && this.#awaitsRemote)) this.#resume()
     })
-    isNow = false
-    return isAnswered
+    if (at < answers.length) return true
+    state = isRemote ? 'remote' : 'later'
+    if (!isRemote) return false
+    answers.push(failed(asked, code.REQUEST_TIMED_OUT))
+    this.#remoteSearches++
+    return true
   }
 }
 
 type Asked = ListOffsetsRequest['topics'][number]['partitions'][number]
 type Answer = NonNullable<NonNullable<NonNullable<Input<typeof ListOffsetsResponse>['topics']>[number]['partitions']>[number]>
 
+/** Returns true if remote storage is searched. */
 function lookUp(
   parts: BrokerParts,
   topic: string,
@@ -131,7 +144,7 @@ function lookUp(
   request: ListOffsetsRequest,
   apiVersion: number,
   done: (answer: Answer) => void,
-): void {
+): true | void {
   const special = POINTS.get(asked.timestamp)
   if (asked.timestamp < 0 && (special === undefined || apiVersion < special.since)) return done(failed(asked, code.UNSUPPORTED_VERSION))
   const partition = parts.partitions.get(topic, asked.partitionIndex)
@@ -166,9 +179,13 @@ function lookUp(
       done({ partitionIndex: asked.partitionIndex, errorCode: 0, timestamp: found.timestampMs, offset: found.offset, leaderEpoch })
     }
   }
-  if (special === undefined) parts.longWork.search(log, asked.timestamp, answer)
-  else if (special.point === 'maxTimestamp') parts.longWork.search(log, 'latest', answer)
-  else answer(log.offsetFor(special.point))
+  const point = special?.point
+  if (point === 'latestTiered' || point === 'earliestPendingUpload') return answer(partition.remote?.offsetFor(point) ?? NO_OFFSET)
+  if (point !== undefined && point !== 'maxTimestamp') return answer(log.offsetFor(point))
+  const time = point === undefined ? asked.timestamp : 'latest'
+  if (!partition.isRemote(log, log.logStartOffset)) return parts.longWork.search(log, time, answer)
+  partition.remote?.search(time, request.timeoutMs, answer)
+  return true
 }
 
 function reportedEpoch(leaderEpoch: number, apiVersion: number): number {

@@ -121,7 +121,7 @@ export class LogMoves {
   /** Copies uncommitted records too: the high watermark of a busy partition with other replicas never reaches its end. False after an error. */
   #copySlice(partition: Partition, current: PartitionLog, future: PartitionLog): boolean {
     if (!isPrefix(future, current)) future.truncateTo(future.highWatermark)
-    if (!isPrefix(future, current)) future.truncateFullyAndStartAt(current.logStartOffset)
+    if (!isPrefix(future, current) && !restart(future, current)) return false
     const read = current.read(future.logEndOffset, SLICE_BYTES, { isolation: 'logEnd', minOneMessage: true })
     if (!('records' in read)) return false
     const records = read.records.bytes()
@@ -154,8 +154,15 @@ export class LogMoves {
   }
 }
 
+/** Lets the future log begin where the current one begins on its disk. False if a disk fails. */
+function restart(future: PartitionLog, current: PartitionLog): boolean {
+  future.updateConfig(current.config)
+  const state = current.tier.startState()
+  return state !== undefined && future.tier.restart(state) === undefined
+}
+
 /** False if the current log has deleted records that were not copied yet, or has truncated records that were. */
 function isPrefix({ logEndOffset, latestEpoch }: PartitionLog, current: PartitionLog): boolean {
-  if (logEndOffset < current.logStartOffset || logEndOffset > current.logEndOffset) return false
+  if (logEndOffset < current.localLogStartOffset || logEndOffset > current.logEndOffset) return false
   return latestEpoch < 0 || divergingEpoch(current, logEndOffset, latestEpoch) === undefined
 }

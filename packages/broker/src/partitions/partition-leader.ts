@@ -106,6 +106,7 @@ export class PartitionLeader {
   produce(records: Uint8Array, checked: CheckedRecords | undefined, options: AppendOptions, acks: number): AppendOutcome | undefined {
     const log = this.#writableLog(options.leaderEpoch, acks)
     if (typeof log === 'number') return this.#refuse(log, records)
+    if (this.#partition.remote?.isOutOfSpace === true) return this.#refuse(code.KAFKA_STORAGE_ERROR, records)
     const outcome = checked === undefined ? log.appendBriefly(records, options) : log.appendChecked(checked, options)
     return outcome === undefined ? undefined : this.#appended(log, outcome, records)
   }

@@ -1,7 +1,8 @@
 import type { PartitionRegistration } from '@samsa/metadata'
-import type { PartitionLog } from '@samsa/log'
+import type { PartitionLog, ReadOptions, ReadOutcome } from '@samsa/log'
 import { code } from '../error-codes.ts'
 import type { ReplicationThrottle } from '../replication/throttles.ts'
+import type { RemoteLog } from '../tiered/remote-log-api.ts'
 import type { TopicMeters } from '../topic-meters.ts'
 import { PartitionLeader } from './partition-leader.ts'
 import type { LeaderParts } from './partition-leader.ts'
@@ -33,6 +34,8 @@ export class Partition {
   /** The throttles of this replica as leader and as follower, if its topic lists it as throttled. */
   leaderThrottle: ReplicationThrottle | undefined
   followerThrottle: ReplicationThrottle | undefined
+  /** The older part of the log, if the topic is tiered. */
+  remote: RemoteLog | undefined
   /** The end of the log when this node became leader. Clients do not get a lower high watermark (KIP-207). */
   epochStartOffset = 0
   /** Created when it is first needed, because most partitions have no watchers. */
@@ -130,6 +133,16 @@ export class Partition {
     if (log === undefined || log.isOffline) return code.KAFKA_STORAGE_ERROR
     const error = this.checkEpoch(currentLeaderEpoch)
     return error === 0 ? log : error
+  }
+
+  /** Whether the record at the offset is only in remote storage. */
+  isRemote(log: PartitionLog, offset: number): boolean {
+    return this.remote !== undefined && offset >= log.logStartOffset && offset < log.localLogStartOffset
+  }
+
+  /** Reads from the tier that has the offset. Returns a promise if remote bytes must be loaded first: read again when it resolves. */
+  read(log: PartitionLog, offset: number, maxBytes: number, options: ReadOptions): ReadOutcome | Promise<void> {
+    return ((this.isRemote(log, offset) && this.remote) || log).read(offset, maxBytes, options)
   }
 
   watch(watcher: PartitionWatcher): void {

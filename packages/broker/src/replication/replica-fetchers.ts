@@ -1,6 +1,6 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
-import type { Logger, World } from '@samsa/ports'
+import type { Logger, Timer, World } from '@samsa/ports'
 import { errorByCode, javaHashCode } from '@samsa/protocol'
 import type { FetcherNews, FollowedPartition } from '@samsa/replication'
 import type { TurnParts } from '../in-turns.ts'
@@ -31,6 +31,8 @@ export class ReplicaFetchers {
   readonly #connections = new Map<string, LeaderConnection>()
   readonly #followed = new Map<Partition, LeaderConnection>()
   readonly #failed = new Set<Partition>()
+  /** Followers that are restarted from remote storage. The timer runs after a failure. */
+  readonly #restarting = new Map<Partition, { retry?: Timer }>()
   readonly #bytesIn: ReplicationMeters
   #isStopped = false
 
@@ -53,6 +55,7 @@ export class ReplicaFetchers {
     for (const connection of this.#connections.values()) connection.close()
     this.#connections.clear()
     this.#followed.clear()
+    for (const partition of this.#restarting.keys()) this.unfollow(partition)
   }
 
   /** Begins with the partition's present leader and log; what was under way for it is void. */
@@ -63,20 +66,24 @@ export class ReplicaFetchers {
     if (this.#isStopped || log === undefined || log.isOffline || leader < 0) return
     const connection = this.#connectionFor(partition)
     this.#followed.set(partition, connection)
-    const { nodeId } = this.#options.config.static
+    const { config } = this.#options
+    const { nodeId } = config.static
     const isThrottled = (): boolean => partition.followerThrottle?.isExceeded() === true && !partition.isr.includes(nodeId)
-    connection.follow({ topic, topicId, index, leaderEpoch, log, isThrottled })
+    const skipsTiered = (): boolean => partition.remote !== undefined && config.current.get('follower.fetch.last.tiered.offset.enable')
+    connection.follow({ topic, topicId, index, leaderEpoch, log, isThrottled, skipsTiered })
   }
 
   unfollow(partition: Partition): void {
     this.#followed.get(partition)?.unfollow(partition.topicId, partition.index)
     this.#followed.delete(partition)
     this.#failed.delete(partition)
+    this.#restarting.get(partition)?.retry?.cancel()
+    this.#restarting.delete(partition)
   }
 
   /** The log of the partition was replaced by another one. */
   logReplaced(partition: Partition): void {
-    if (this.#followed.has(partition)) this.follow(partition)
+    if (this.#followed.has(partition) || this.#restarting.has(partition)) this.follow(partition)
   }
 
   /** Called after a change of the metadata: a connection without partitions would never be used again. */
@@ -140,6 +147,7 @@ export class ReplicaFetchers {
       partition.announce()
       return
     }
+    if (outcome === 'movedToTier') return void this.#restart(partition)
     const fields = { partition: partition.name, leaderEpoch, fetchOffset, error: errorByCode(errorCode).name }
     if (outcome === 'truncated') log.info('the log was truncated to where it parts from the leader', fields)
     else if (outcome === 'failed') log.warn('the partition is not replicated until the metadata changes', fields)
@@ -147,5 +155,20 @@ export class ReplicaFetchers {
     if (outcome !== 'failed') return
     this.#followed.delete(partition)
     this.#failed.add(partition)
+  }
+
+  async #restart(partition: Partition): Promise<void> {
+    const { turnParts, config, log } = this.#options
+    const attempt: { retry?: Timer } = {}
+    const isWanted = (): boolean => this.#restarting.get(partition) === attempt
+    const { logEndOffset } = partition.log ?? {}
+    this.#followed.delete(partition)
+    this.#restarting.set(partition, attempt)
+    if (partition.remote === undefined)
+      log.warn('the leader has tiered the partition, but this broker has not', { partition: partition.name })
+    await partition.remote?.restartFollower(isWanted)
+    if (!isWanted()) return
+    if (partition.log?.logEndOffset !== logEndOffset) this.follow(partition)
+    else attempt.retry = turnParts.world.clock.after(config.static.get('replica.fetch.backoff.ms'), () => this.follow(partition))
   }
 }

@@ -113,8 +113,14 @@ export class DeadLetterQueue {
     if (!this.#group.settings.copiesRecords || log === undefined) return done(buildLetters(input))
     const offset = Math.max(this.#due[0]?.firstOffset ?? 0, log.logStartOffset)
     if (offset >= log.logEndOffset) return done(buildLetters(input))
-    const read = log.read(offset, READ_BYTES, { isolation: 'logEnd', minOneMessage: true, lastOffset: this.#due.at(-1)?.lastOffset })
+    const read = this.#source.read(log, offset, READ_BYTES, {
+      isolation: 'logEnd',
+      minOneMessage: true,
+      lastOffset: this.#due.at(-1)?.lastOffset,
+    })
+    if (read instanceof Promise) return this.#retry('the records are being loaded from remote storage')
     if (!('records' in read)) return this.#retry(`the records cannot be read: ${errorByCode(read.errorCode).name}`)
+    if (read.records.sizeBytes === 0 && this.#source.isRemote(log, offset)) return this.#retry('reads from remote storage are throttled')
     const bytes = new Uint8Array(read.records.sizeBytes)
     read.records.readCold(bytes, 0, (length) => {
       const soundBytes = batchesOf(bytes.subarray(0, Math.max(0, length)), log.logEndOffset, null).at(-1)?.end ?? 0

@@ -89,7 +89,7 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
       }
       const endOffset = Math.max(log.highWatermark, epochStartOffset)
       if (startOffset >= 0) begin(startOffset)
-      else findStartOffset(this.#parts, log, autoOffsetReset, endOffset, (offset) => turn.run(() => begin(offset)))
+      else findStartOffset(this.#parts, this.partition, log, autoOffsetReset, endOffset, (offset) => turn.run(() => begin(offset)))
     })
   }
 

@@ -128,9 +128,14 @@ export class ShareFetch {
       if (led.failure !== undefined) this.#fail(target, led.failure.errorCode)
       const plan = led.plan(this.#demand(maxRecords))
       if (plan === undefined || log === undefined) continue
-      const read = log.read(plan.firstOffset, maxBytes - bytes, { isolation, minOneMessage: bytes === 0, lastOffset: plan.lastOffset })
+      const read = led.partition.read(log, plan.firstOffset, maxBytes - bytes, {
+        isolation,
+        minOneMessage: bytes === 0,
+        lastOffset: plan.lastOffset,
+      })
       // An ACL may have been removed while the fetch waited.
       if (!access.has('Read', 'Topic', topic)) this.#fail(target, code.TOPIC_AUTHORIZATION_FAILED)
+      else if (read instanceof Promise) void read.then(() => this.#parts.turn.run(() => this.wake()))
       else if (!('records' in read)) this.#fail(target, read.errorCode)
       else if (read.records.sizeBytes > 0) {
         reads.push({ source, fetchOffset: plan.firstOffset, slice: read.records, aborted: read.abortedTransactions })

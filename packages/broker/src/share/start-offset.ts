@@ -1,11 +1,13 @@
-import type { PartitionLog } from '@samsa/log'
+import type { OffsetAtTime, PartitionLog } from '@samsa/log'
 import { Refusal } from '@samsa/protocol'
 import { parseDurationMs } from '@samsa/stdx'
+import type { Partition } from '../partitions/partition.ts'
 import type { ShareParts } from './share-parts.ts'
 
 /** Finds the start offset of a new share partition by `share.auto.offset.reset`. `endOffset` is the answer if no record is recent enough. */
 export function findStartOffset(
   { longWork, world }: ShareParts,
+  partition: Partition,
   log: PartitionLog,
   strategy: string,
   endOffset: number,
@@ -14,7 +16,9 @@ export function findStartOffset(
   if (strategy === 'earliest') return done(log.logStartOffset)
   const durationMs = parseDurationMs(strategy.replace(/^by_duration:/i, ''))
   if (durationMs === undefined) return done(endOffset)
-  longWork.search(log, Math.max(0, world.clock.nowMs() - durationMs), (found) =>
-    done(found instanceof Refusal ? found : Math.min(found?.offset ?? endOffset, endOffset)),
-  )
+  const timestampMs = Math.max(0, world.clock.nowMs() - durationMs)
+  const searched = (found: OffsetAtTime | Refusal | undefined): void =>
+    done(found instanceof Refusal ? found : Math.min(found?.offset ?? endOffset, endOffset))
+  if (partition.isRemote(log, log.logStartOffset)) partition.remote?.search(timestampMs, 0, searched)
+  else longWork.search(log, timestampMs, searched)
 }

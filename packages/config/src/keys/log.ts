@@ -214,13 +214,13 @@ export const logKeys = {
     -2,
     'MEDIUM',
     'How long, in milliseconds, records of a tiered topic stay on the local disk; -2 means as long as they are retained at all.',
-    { valid: atLeast(-2), update: 'cluster-wide', pending: 'tiered storage' },
+    { valid: atLeast(-2), update: 'cluster-wide' },
   ),
   'log.local.retention.bytes': long(
     -2,
     'MEDIUM',
     'Bytes of a tiered partition that stay on the local disk; -2 means as much as is retained at all.',
-    { valid: atLeast(-2), update: 'cluster-wide', pending: 'tiered storage' },
+    { valid: atLeast(-2), update: 'cluster-wide' },
   ),
   'log.cleaner.enable': boolean(true, 'MEDIUM', 'Whether compaction runs. Kafka deprecates turning it off.'),
   'log.cleaner.threads': int(1, 'MEDIUM', 'Compactions that may run at a time.', {

@@ -67,7 +67,7 @@ export const replicationKeys = {
     false,
     'MEDIUM',
     'Whether an empty follower of a tiered partition starts after what is already in remote storage.',
-    { update: 'cluster-wide', pending: 'tiered storage' },
+    { update: 'cluster-wide' },
   ),
   'fetch.purgatory.purge.interval.requests': int(1000, 'MEDIUM', 'Number of completed fetches after which Kafka cleans up its purgatory.', {
     pending: 'Java threads',

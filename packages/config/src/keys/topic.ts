@@ -66,13 +66,13 @@ export const topicKeys = {
     -2,
     'MEDIUM',
     'Bytes of a tiered partition that stay on the local disk; -2 means as much as `retention.bytes`.',
-    { valid: atLeast(-2), pending: 'tiered storage' },
+    { valid: atLeast(-2) },
   ),
   'local.retention.ms': long(
     -2,
     'MEDIUM',
     'How long, in milliseconds, records of a tiered topic stay on the local disk; -2 means as long as `retention.ms`.',
-    { valid: atLeast(-2), pending: 'tiered storage' },
+    { valid: atLeast(-2) },
   ),
   'max.compaction.lag.ms': long(unlimited, 'MEDIUM', 'Maximum time in milliseconds after which a record may be compacted.', {
     valid: atLeast(1),
@@ -118,29 +118,25 @@ export const topicKeys = {
     -1,
     'MEDIUM',
     'Size in bytes of the newer records after which a closed segment is copied to remote storage; 0 = at once, -1 = when local retention requires it.',
-    { valid: atLeast(-1), pending: 'tiered storage' },
+    { valid: atLeast(-1) },
   ),
   'remote.copy.lag.ms': long(
     0,
     'MEDIUM',
     'Age in milliseconds at which a closed segment is copied to remote storage; 0 = at once, -1 = when local retention requires it.',
-    { valid: atLeast(-1), pending: 'tiered storage' },
+    { valid: atLeast(-1) },
   ),
   'remote.log.copy.disable': boolean(
     false,
     'MEDIUM',
     'Stops the copying of a tiered topic to remote storage; what is there stays readable.',
-    { pending: 'tiered storage' },
   ),
   'remote.log.delete.on.disable': boolean(
     false,
     'MEDIUM',
     'Whether remote data are deleted when tiered storage is turned off for the topic.',
-    { pending: 'tiered storage' },
   ),
-  'remote.storage.enable': boolean(false, 'MEDIUM', 'Whether older segments of the topic go to remote storage.', {
-    pending: 'tiered storage',
-  }),
+  'remote.storage.enable': boolean(false, 'MEDIUM', 'Whether older segments of the topic go to remote storage.'),
   'retention.bytes': long(
     -1,
     'MEDIUM',

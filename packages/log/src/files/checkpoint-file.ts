@@ -12,7 +12,10 @@ export function encodeCheckpoint(lines: readonly string[]): Uint8Array {
 
 /** The entries as fields, the last two of them numbers, or why the file cannot be trusted. No file and an empty one (just created) have no entries. */
 export function readCheckpoint(disk: Disk, path: string, fieldCount: number): string[][] | string {
-  const bytes = readIfPresent(disk, path)
+  return decodeCheckpoint(readIfPresent(disk, path), fieldCount)
+}
+
+export function decodeCheckpoint(bytes: Uint8Array | undefined, fieldCount: number): string[][] | string {
   if (bytes === undefined || bytes.length === 0) return []
   const text = new TextDecoder().decode(bytes)
   const [version, count, ...lines] = text.split('\n')

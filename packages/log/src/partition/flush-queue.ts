@@ -318,7 +318,7 @@ export class FlushQueue {
   }
 }
 
-function syncFileNow(disk: Disk, path: string): void {
+export function syncFileNow(disk: Disk, path: string): void {
   const file = disk.open(path)
   try {
     file.syncNow()

@@ -1,10 +1,28 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
-import { encodeCheckpoint, readCheckpoint, writeCheckpoint, writeCheckpointNow } from '../files/checkpoint-file.ts'
+import { decodeCheckpoint, encodeCheckpoint, writeCheckpoint, writeCheckpointNow } from '../files/checkpoint-file.ts'
+import { readIfPresent } from '../files/present-file.ts'
 
 export interface EpochStart {
   readonly epoch: number
   readonly startOffset: number
+}
+
+/** The bytes of a `leader-epoch-checkpoint`. */
+export function encodeEpochs(entries: readonly EpochStart[]): Uint8Array {
+  return encodeCheckpoint(linesOf(entries))
+}
+
+/** The entries of a `leader-epoch-checkpoint`, or why it cannot be trusted. */
+export function decodeEpochs(bytes: Uint8Array | undefined): EpochStart[] | string {
+  const lines = decodeCheckpoint(bytes, 2)
+  return typeof lines === 'string'
+    ? lines
+    : lines.map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset: Number(startOffset) }))
+}
+
+function linesOf(entries: readonly EpochStart[]): string[] {
+  return entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)
 }
 
 const FILE_NAME = 'leader-epoch-checkpoint'
@@ -40,10 +58,10 @@ export class LeaderEpochs {
 
   /** Reads the file. Returns the reason if the file is not usable; the epochs are then empty. */
   load(): string | undefined {
-    const lines = readCheckpoint(this.#disk, this.#path, 2)
-    if (typeof lines === 'string') return lines
-    this.#entries = lines.map(([epoch, startOffset]) => ({ epoch: Number(epoch), startOffset: Number(startOffset) }))
-    this.#isStored = lines.length > 0
+    const entries = decodeEpochs(readIfPresent(this.#disk, this.#path))
+    if (typeof entries === 'string') return entries
+    this.#entries = entries
+    this.#isStored = entries.length > 0
     return undefined
   }
 
@@ -117,6 +135,12 @@ export class LeaderEpochs {
     this.#write()
   }
 
+  /** The entries come from elsewhere: from remote storage, or from the log that this one replaces. */
+  replace(entries: readonly EpochStart[]): void {
+    this.#entries = [...entries]
+    this.#write()
+  }
+
   clear(): void {
     if (this.#entries.length === 0) return
     this.#entries = []
@@ -140,7 +164,7 @@ export class LeaderEpochs {
     if (!this.#writing && !this.#unsynced) return
     this.#writes++
     this.#writing = false
-    writeCheckpointNow(this.#disk, this.#path, this.#lines())
+    writeCheckpointNow(this.#disk, this.#path, linesOf(this.#entries))
     this.#disk.syncDirectory(this.#folder.path)
     this.#settled()
   }
@@ -160,7 +184,7 @@ export class LeaderEpochs {
     if (!this.#isStored && this.#waiting.length === 0) {
       // Nothing can be lost with the first entries: no need to wait for the device.
       this.#unsynced = true
-      this.#disk.writeFile(this.#path, this.#encoded())
+      this.#disk.writeFile(this.#path, encodeEpochs(this.#entries))
       this.#isStored = true
       return
     }
@@ -174,7 +198,7 @@ export class LeaderEpochs {
       if (isCurrent()) this.#written(path, error)
     }
     try {
-      writeCheckpoint(this.#disk, path, this.#lines(), isCurrent, written)
+      writeCheckpoint(this.#disk, path, linesOf(this.#entries), isCurrent, written)
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       written(error)
@@ -224,14 +248,6 @@ export class LeaderEpochs {
     const waiting = this.#waiting
     this.#waiting = []
     for (const done of waiting) done(error)
-  }
-
-  #encoded(): Uint8Array {
-    return encodeCheckpoint(this.#lines())
-  }
-
-  #lines(): string[] {
-    return this.#entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)
   }
 
   get #path(): string {

@@ -1,4 +1,4 @@
-import type { LogConfig } from '../log-config.ts'
+import type { RetentionLimits } from '../log-config.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
@@ -15,10 +15,17 @@ export interface RetentionBounds {
   /** Only segments wholly below it may go. */
   readonly highWatermark: number
   readonly nowMs: number
+  readonly limits: RetentionLimits
 }
 
 /** The retention rules in Kafka's order: start offset, size, time. Each runs after the deletions of the previous one. */
 export const RETENTION_RULES: readonly ((log: SegmentedLog, bounds: RetentionBounds) => Deletion)[] = [byStartOffset, bySize, byTime]
+
+/** The oldest segments that exceed one of the limits. */
+export function beyondLimits(log: SegmentedLog, bounds: RetentionBounds): readonly Segment[] {
+  const [large, old] = [bySize(log, bounds).segments, byTime(log, bounds).segments]
+  return large.length > old.length ? large : old
+}
 
 function byStartOffset(log: SegmentedLog, bounds: RetentionBounds): Deletion {
   const segments = deletable(log, bounds, (_segment, next) => next !== undefined && next.baseOffset <= bounds.logStartOffset)
@@ -26,9 +33,9 @@ function byStartOffset(log: SegmentedLog, bounds: RetentionBounds): Deletion {
 }
 
 function bySize(log: SegmentedLog, bounds: RetentionBounds): Deletion {
-  const limit = log.config.retentionBytes
+  const limit = bounds.limits.bytes
   let excess = log.segments.sizeBytes - limit
-  if (!deletes(log.config) || limit < 0 || excess < 0) return { segments: [], reason: 'retention size breach' }
+  if (limit < 0 || excess < 0) return { segments: [], reason: 'retention size breach' }
   const segments = deletable(log, bounds, ({ sizeBytes }) => {
     if (excess - sizeBytes < 0) return false
     excess -= sizeBytes
@@ -38,14 +45,10 @@ function bySize(log: SegmentedLog, bounds: RetentionBounds): Deletion {
 }
 
 function byTime(log: SegmentedLog, bounds: RetentionBounds): Deletion {
-  const limit = log.config.retentionMs
-  if (!deletes(log.config) || limit < 0) return { segments: [], reason: 'retention time breach' }
+  const limit = bounds.limits.ms
+  if (limit < 0) return { segments: [], reason: 'retention time breach' }
   const segments = deletable(log, bounds, (segment) => bounds.nowMs - segment.largestTimestampMs > limit)
   return { segments, reason: 'retention time breach' }
-}
-
-function deletes(config: LogConfig): boolean {
-  return config.cleanupPolicy.includes('delete')
 }
 
 /** The oldest segments for which the rule holds, one after another. An empty active segment stays. */

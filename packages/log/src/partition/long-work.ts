@@ -1,6 +1,7 @@
 import type { Compute, Job } from '@samsa/ports'
 import { errorCodes, Refusal } from '@samsa/protocol'
 import { validationOptions } from './append-validation.ts'
+import type { RecordQuery } from './batch-records.ts'
 import type { AppendOptions, OffsetAtTime, PartitionLog } from '../partition-log-api.ts'
 import { CHECK_JOB } from './records-check.ts'
 import type { CheckedRecords } from './records-check.ts'
@@ -42,10 +43,21 @@ export class LongWork {
     const outcome = log.search(timestampMs, fromOffset)
     if (outcome === undefined || !('records' in outcome)) return done(outcome)
     const { records, query, leaderEpoch, nextOffset } = outcome
+    this.searchBatch(records, query, leaderEpoch, (found) =>
+      found === undefined ? this.search(log, timestampMs, done, nextOffset) : done(found),
+    )
+  }
+
+  /** Searches one batch in a worker. */
+  searchBatch(
+    records: Uint8Array,
+    query: RecordQuery,
+    leaderEpoch: number,
+    done: (found: OffsetAtTime | Refusal | undefined) => void,
+  ): void {
     this.#submit(SEARCH_JOB, { records, query }, (error, found) => {
       if (error !== undefined) done(new Refusal('INVALID_RECORD', error.message))
-      else if (found === undefined) this.search(log, timestampMs, done, nextOffset)
-      else done('fault' in found ? new Refusal('INVALID_RECORD', found.fault) : { ...found, leaderEpoch })
+      else done(found && ('fault' in found ? new Refusal('INVALID_RECORD', found.fault) : { ...found, leaderEpoch }))
     })
   }
 

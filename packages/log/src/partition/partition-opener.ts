@@ -1,6 +1,7 @@
 import type { Clock, Disk, DiskError, Logger } from '@samsa/ports'
 import { ZERO_UUID } from '@samsa/protocol'
 import { LeaderEpochs } from './leader-epochs.ts'
+import { isTiered } from '../log-config.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { Loading } from '../recovery/loading.ts'
 import { loadLog } from '../recovery/log-loader.ts'
@@ -97,6 +98,7 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
         logger,
         topicPartition,
         wasCleanShutdown: options.wasCleanShutdown,
+        isTiered: isTiered(topic, options.config),
         recoveryPoint: options.recoveryPoint,
         logStartOffset: options.logStartOffset,
         cleanedTo: options.cleanedTo ?? 0,

@@ -1,5 +1,4 @@
 import { DiskError, incomplete, isPassing } from '@samsa/ports'
-import type { Clock, Logger } from '@samsa/ports'
 import { errorCodes, Refusal, ZERO_UUID } from '@samsa/protocol'
 import type { LastOfProducer } from '../cleaning/batch-filter.ts'
 import type { CleanedSegmentState } from '../cleaning/cleaned-segment.ts'
@@ -13,6 +12,8 @@ import type { LogPlace } from './log-place.ts'
 import { collectAborted, findByTimestamp, findMaxTimestamp, locate } from './log-reader.ts'
 import type { SearchOutcome } from './log-reader.ts'
 import { RETENTION_RULES } from './log-retention.ts'
+import type { StoredLogOptions } from './stored-log-options.ts'
+import { StoredTier } from './stored-tier.ts'
 import type {
   AbortedTransaction,
   ActiveProducer,
@@ -37,24 +38,6 @@ import type { SegmentedLog } from '../segments/segmented-log.ts'
 const OFFLINE = new Refusal('KAFKA_STORAGE_ERROR')
 const OUT_OF_RANGE = new Refusal('OFFSET_OUT_OF_RANGE')
 
-export interface StoredLogOptions {
-  readonly topic: string
-  readonly partition: number
-  readonly topicId: string
-  readonly place: LogPlace
-  readonly log: SegmentedLog
-  readonly producerState: ProducerState
-  readonly epochs: LeaderEpochs
-  readonly logStartOffset: number
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly isVerificationEnabled: () => boolean
-  readonly onFailed: (error: DiskError) => void
-  readonly onFlush: (log: PartitionLog, durationMs: number) => void
-  /** Called after a truncation. */
-  readonly onCut: (log: StoredLog) => void
-}
-
 /** A partition's log with its segments, producers and epochs (Kafka's UnifiedLog). Every change goes through this class and takes one turn. */
 export class StoredLog implements PartitionLog {
   readonly topic: string
@@ -68,9 +51,10 @@ export class StoredLog implements PartitionLog {
   firstUnstableOffset: number | undefined
   lastFlushMs: number
   readonly flushQueue: FlushQueue
+  readonly tier: StoredTier
   /** Set while compaction runs: it reads sealed segments and may replace them. */
   cleaning: { abort(): void } | undefined
-  readonly #options: StoredLogOptions
+  readonly #options: StoredLogOptions<StoredLog>
   readonly #producers: ProducerState
   readonly #epochs: LeaderEpochs
   readonly #name: string
@@ -78,14 +62,14 @@ export class StoredLog implements PartitionLog {
   #swap: SegmentSwap | undefined
   #isStopped = false
 
-  constructor(options: StoredLogOptions) {
+  constructor(options: StoredLogOptions<StoredLog>) {
     this.topic = options.topic
     this.partition = options.partition
     this.topicId = options.topicId
     this.place = options.place
     this.log = options.log
     this.logStartOffset = options.logStartOffset
-    this.highWatermark = options.logStartOffset
+    this.highWatermark = this.localLogStartOffset
     this.#options = options
     this.#producers = options.producerState
     this.#epochs = options.epochs
@@ -116,6 +100,11 @@ export class StoredLog implements PartitionLog {
       transactionsChanged: () => this.#updateFirstUnstable(),
       failed: (error) => this.fail(error),
     })
+    this.tier = new StoredTier(this, options, {
+      deleteSegments: (segments, reason) => this.#guard(undefined, () => this.#removeSegments(segments, reason)),
+      truncating: (run) => this.#truncating(undefined, run),
+      transactionsChanged: () => this.#updateFirstUnstable(),
+    })
     this.#updateFirstUnstable()
   }
 
@@ -127,6 +116,9 @@ export class StoredLog implements PartitionLog {
   }
   get isFuture(): boolean {
     return this.place.isFuture
+  }
+  get localLogStartOffset(): number {
+    return Math.max(this.logStartOffset, this.log.segments.first.baseOffset)
   }
   get logEndOffset(): number {
     return this.log.logEndOffset
@@ -152,7 +144,9 @@ export class StoredLog implements PartitionLog {
   }
 
   updateConfig(config: LogConfig): void {
+    const wasTiered = this.tier.isEnabled
     this.log.config = config
+    if (wasTiered && !this.tier.isEnabled) this.maybeIncrementLogStartOffset(this.localLogStartOffset, 'segment deletion')
   }
 
   assignTopicId(topicId: string): string | undefined {
@@ -196,7 +190,7 @@ export class StoredLog implements PartitionLog {
     const { isolation } = options
     const { logStartOffset, highWatermark, lastStableOffset, logEndOffset } = this
     if (this.isOffline) return OFFLINE
-    if (offset < logStartOffset || offset > logEndOffset) return OUT_OF_RANGE
+    if (offset < this.localLogStartOffset || offset > logEndOffset) return OUT_OF_RANGE
     const bound = isolation === 'logEnd' ? logEndOffset : isolation === 'highWatermark' ? highWatermark : lastStableOffset
     return this.#guard<ReadOutcome>(OFFLINE, () => {
       const located = locate(this.log, offset, bound, maxBytes, options, (error) => this.fail(error))
@@ -210,27 +204,15 @@ export class StoredLog implements PartitionLog {
 
   search(timestampMs: number | 'latest', fromOffset = this.logStartOffset): SearchOutcome {
     if (this.isOffline) return undefined
-    const from = Math.max(fromOffset, this.logStartOffset)
+    const from = Math.max(fromOffset, this.localLogStartOffset)
     return this.#guard(undefined, () =>
       timestampMs === 'latest' ? findMaxTimestamp(this.log) : findByTimestamp(this.log, timestampMs, from),
     )
   }
 
-  offsetFor(point: OffsetPoint): OffsetAtTime | undefined {
-    switch (point) {
-      case 'earliest':
-      case 'earliestLocal': {
-        const earliest = this.#epochs.earliest
-        const leaderEpoch = earliest !== undefined && earliest.startOffset <= this.logStartOffset ? earliest.epoch : -1
-        return { timestampMs: -1, offset: this.logStartOffset, leaderEpoch }
-      }
-      case 'latest':
-        return { timestampMs: -1, offset: this.logEndOffset, leaderEpoch: this.latestEpoch }
-      // There is no tiered storage, so nothing is uploaded. Kafka reports that as -1.
-      case 'latestTiered':
-      case 'earliestPendingUpload':
-        return { timestampMs: -1, offset: -1, leaderEpoch: -1 }
-    }
+  offsetFor(point: OffsetPoint): OffsetAtTime {
+    const offset = point === 'latest' ? this.logEndOffset : point === 'earliest' ? this.logStartOffset : this.localLogStartOffset
+    return { timestampMs: -1, offset, leaderEpoch: point === 'latest' ? this.latestEpoch : this.#epochs.epochFor(offset) }
   }
 
   endOffsetForEpoch(leaderEpoch: number): { readonly leaderEpoch: number; readonly endOffset: number } | undefined {
@@ -238,7 +220,7 @@ export class StoredLog implements PartitionLog {
   }
 
   updateHighWatermark(offset: number): number {
-    this.highWatermark = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset)
+    this.highWatermark = Math.min(Math.max(offset, this.localLogStartOffset), this.logEndOffset)
     if (this.firstUnstableOffset !== undefined) {
       this.#producers.onHighWatermark(this.highWatermark)
       this.#updateFirstUnstable()
@@ -283,7 +265,8 @@ export class StoredLog implements PartitionLog {
       }
       this.#options.logger.info('Truncating', { partition: this.#name, offset, logEndOffset, highWatermark: this.highWatermark })
       if (offset < log.segments.first.baseOffset) {
-        this.truncateFullyAndStartAt(offset)
+        // A tiered log must not begin later than it did. Its follower starts again from remote storage.
+        this.truncateFullyAndStartAt(Math.min(offset, this.logStartOffset))
         return true
       }
       this.#swap?.finishNow()
@@ -321,7 +304,7 @@ export class StoredLog implements PartitionLog {
       let count = 0
       for (const rule of RETENTION_RULES) {
         const { logStartOffset, highWatermark } = this
-        const { segments, reason } = rule(this.log, { logStartOffset, highWatermark, nowMs })
+        const { segments, reason } = rule(this.log, { logStartOffset, highWatermark, nowMs, limits: this.tier.limitsWithoutCopy })
         if (segments.length > 0) count += this.#deleteSegments(segments, reason, nowMs)
       }
       return count
@@ -335,11 +318,15 @@ export class StoredLog implements PartitionLog {
     const last = doomed.at(-1)
     if (last === undefined) return 0
     const newStart = log.segments.at(log.segments.floorIndex(last.baseOffset) + 1)?.baseOffset ?? this.logEndOffset
-    this.#options.logger.info('Deleting segments', { partition: this.#name, reason, segments: doomed.map(({ baseOffset }) => baseOffset) })
     this.maybeIncrementLogStartOffset(newStart, 'segment deletion')
-    log.removeLater(doomed)
-    for (const { baseOffset } of doomed) this.#deleteSnapshotLater(baseOffset)
+    this.#removeSegments(doomed, reason)
     return doomed.length
+  }
+
+  #removeSegments(doomed: readonly Segment[], reason: string): void {
+    this.#options.logger.info('Deleting segments', { partition: this.#name, reason, segments: doomed.map(({ baseOffset }) => baseOffset) })
+    this.log.removeLater(doomed)
+    for (const { baseOffset } of doomed) this.#deleteSnapshotLater(baseOffset)
   }
 
   #deleteSnapshotLater(offset: number): void {

@@ -1,6 +1,10 @@
+import { DiskError } from '@samsa/ports'
 import { batchHeader, Refusal } from '@samsa/protocol'
+import { readIfPresent } from '../files/present-file.ts'
 import { endMarkerOf } from '../partition/batch-records.ts'
 import { scanBatches } from '../recovery/batch-scan.ts'
+import type { ProducerEntry } from './producer-entry.ts'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
@@ -58,4 +62,44 @@ export function* rebuildProducerState(
   }
   state.mapEndOffset = lastOffset
   state.takeSnapshot()
+}
+
+/**
+ * Returns the snapshot at the start of a segment. Snapshots are not synced, so after a loss of power it may be missing or damaged; then it is
+ * made again from an earlier one and the log.
+ */
+export function* snapshotAt(
+  log: SegmentedLog,
+  state: ProducerState,
+  offset: number,
+  nowMs: number,
+): Generator<undefined, Uint8Array, unknown> {
+  const { disk } = log.home
+  let entries: readonly ProducerEntry[] = []
+  let index = log.segments.floorIndex(offset)
+  const earlier = log.segments.all().slice(0, index + 1)
+  for (; index >= 0; index--) {
+    const { baseOffset } = earlier[index] as Segment
+    const bytes = readIfPresent(disk, state.snapshotPath(baseOffset)) ?? new Uint8Array()
+    const decoded = decodeProducerSnapshot(bytes)
+    if (typeof decoded === 'string') continue
+    if (baseOffset === offset) return bytes
+    entries = decoded
+    break
+  }
+  const replayed = state.fork(entries, nowMs)
+  for (const segment of earlier.slice(Math.max(0, index), -1)) {
+    const scan = scanBatches(segment, 0, segment.sizeBytes, (bytes, at, _position, sizeBytes) => {
+      replayBatch(replayed, bytes, at, sizeBytes, undefined)
+      return true
+    })
+    for (;;) {
+      if (log.segments.first.baseOffset > segment.baseOffset) throw new DiskError('ENOENT', segment.file.path, 'The segment was deleted')
+      if (scan.next().done === true) break
+      yield undefined
+    }
+  }
+  const bytes = encodeProducerSnapshot(replayed.producers)
+  state.storeSnapshot(offset, bytes)
+  return bytes
 }

@@ -214,20 +214,29 @@ export class ProducerState {
   /** Writes a snapshot as of `mapEndOffset`, if that is past the last one. Returns its path. */
   takeSnapshot(): string | undefined {
     if (this.#mapEndOffset <= this.#lastSnapshotOffset) return undefined
-    const path = this.#snapshotPath(this.#mapEndOffset)
-    this.#options.disk.writeFile(path, encodeProducerSnapshot(this.#producers))
-    if (this.#snapshots.at(-1) !== this.#mapEndOffset) {
-      this.#snapshots = [...this.#snapshots.filter((offset) => offset !== this.#mapEndOffset), this.#mapEndOffset].sort((a, b) => a - b)
-    }
+    this.storeSnapshot(this.#mapEndOffset, encodeProducerSnapshot(this.#producers))
     this.#lastSnapshotOffset = this.#mapEndOffset
-    return path
+    return this.snapshotPath(this.#mapEndOffset)
+  }
+
+  storeSnapshot(offset: number, bytes: Uint8Array): void {
+    this.#options.disk.writeFile(this.snapshotPath(offset), bytes)
+    if (this.#snapshots.at(-1) !== offset)
+      this.#snapshots = [...this.#snapshots.filter((each) => each !== offset), offset].sort((a, b) => a - b)
+  }
+
+  /** A separate state that begins with the entries of a snapshot, to replay a part of the log into. It must take no snapshots. */
+  fork(entries: readonly ProducerEntry[], nowMs: number): ProducerState {
+    const state = new ProducerState(this.#options)
+    state.#adopt(entries, nowMs)
+    return state
   }
 
   removeSnapshot(offset: number): void {
     const index = this.#snapshots.indexOf(offset)
     if (index < 0) return
     this.#snapshots.splice(index, 1)
-    const path = this.#snapshotPath(offset)
+    const path = this.snapshotPath(offset)
     if (this.#options.disk.stat(path) !== undefined) this.#options.disk.remove(path)
   }
 
@@ -259,7 +268,7 @@ export class ProducerState {
     for (;;) {
       const offset = this.latestSnapshotOffset
       if (offset === undefined) break
-      const path = this.#snapshotPath(offset)
+      const path = this.snapshotPath(offset)
       const entries = decodeProducerSnapshot(this.#options.disk.readFile(path))
       if (typeof entries !== 'string') {
         this.#adopt(entries, nowMs)
@@ -298,7 +307,7 @@ export class ProducerState {
     this.#unreplicated.clear()
   }
 
-  #snapshotPath(offset: number): string {
+  snapshotPath(offset: number): string {
     return `${this.#options.folder.path}/${offsetName(offset)}${SNAPSHOT_SUFFIX}`
   }
 }

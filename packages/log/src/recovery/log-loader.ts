@@ -34,6 +34,7 @@ export interface LoaderOptions {
   readonly logger: Logger
   readonly topicPartition: string
   readonly wasCleanShutdown: boolean
+  readonly isTiered: boolean
   readonly recoveryPoint: number
   readonly logStartOffset: number
   /** Compaction has reached this offset, even if the topic is no longer compacted. */
@@ -55,7 +56,8 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
       partition: options.topicPartition,
       reason: unusable,
     })
-  yield* openSegments(options, names, unusable !== undefined)
+  // Without epochs nothing of a tiered log can be copied, or found in remote storage.
+  yield* openSegments(options, names, unusable !== undefined || (options.isTiered && epochs.latest === undefined))
   producerState.reloadSnapshots(names.filter((name) => !name.endsWith(DELETED_SUFFIX)))
   yield* repairTransactionIndexes(options)
   log.recoveryPoint = options.recoveryPoint
@@ -81,7 +83,8 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
   log.unflushedEnds.keepOnly(log.recoveryPoint, log.logEndOffset)
   epochs.truncateFromEnd(log.logEndOffset)
   epochs.truncateFromStart(options.logStartOffset)
-  const logStartOffset = Math.max(options.logStartOffset, log.segments.first.baseOffset)
+  // A tiered log begins in remote storage.
+  const logStartOffset = Math.max(options.logStartOffset, options.isTiered ? 0 : log.segments.first.baseOffset)
   producerState.removeStraySnapshots(log.segments.all().map(({ baseOffset }) => baseOffset))
   yield* finishProducerState(options, logStartOffset)
   return logStartOffset

@@ -169,7 +169,7 @@ function recoveryLines(logs: readonly StoredLog[]): { topic: string; partition: 
 /** Only start offsets that differ from the first segment's name. */
 function logStartLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
   return logs
-    .filter(({ logStartOffset, log }) => logStartOffset > log.segments.first.baseOffset)
+    .filter(({ logStartOffset, log }) => logStartOffset !== log.segments.first.baseOffset)
     .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }))
 }
 

@@ -1,0 +1,121 @@
+import { ObjectStoreError } from '@samsa/ports'
+import type { ByteRange } from '@samsa/ports'
+import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { objectKey, positionBefore } from '@samsa/tier'
+import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/tier'
+import type { Loading } from './object-cache.ts'
+import type { Tier } from './tier.ts'
+
+type IndexKind = 'index' | 'timeindex' | 'txnindex'
+
+export interface BatchPlace {
+  readonly position: number
+  readonly sizeBytes: number
+  readonly header: Uint8Array
+}
+
+/** A remote segment as the caches show it. Its records are loaded in chunks of `rsm.config.chunk.bytes`. Methods throw an ObjectStoreError. */
+export class RemoteFile {
+  readonly segment: RemoteSegment
+  readonly #tier: Tier
+  readonly #partition: PartitionId
+  readonly #chunkBytes: number
+
+  constructor(tier: Tier, partition: PartitionId, segment: RemoteSegment) {
+    this.segment = segment
+    this.#tier = tier
+    this.#partition = partition
+    this.#chunkBytes = tier.settings.chunkBytes
+  }
+
+  /** Reads an object or a range of it, past the caches. */
+  async load(kind: ObjectKind, range?: ByteRange): Promise<Uint8Array> {
+    const { store, world, metrics } = this.#tier
+    const key = objectKey(this.#partition, this.segment, kind)
+    const startedMs = world.clock.monotonicMs()
+    const bytes = await store.get(key, range)
+    metrics.readTimeMs.update(Math.trunc(world.clock.monotonicMs() - startedMs))
+    // Before version 4.0 Kafka did not record whether a segment has this index.
+    if (bytes === undefined && kind === 'txnindex') return new Uint8Array()
+    if (bytes === undefined) throw new ObjectStoreError(`${store.url}/${key} is missing`)
+    if (range !== undefined && bytes.length < range.length) throw new ObjectStoreError(`${store.url}/${key} is shorter than it was written`)
+    return bytes
+  }
+
+  index(kind: IndexKind): Loading<Uint8Array> {
+    return this.#tier.indexes.get(`${this.segment.id}.${kind}`, 0, () => this.load(kind))
+  }
+
+  /** The first batch with offsets from `offset` on; undefined if there is none. */
+  *seek(offset: number): Loading<BatchPlace | undefined> {
+    const relativeOffset = offset - this.segment.startOffset
+    let batch = yield* this.batchAt(relativeOffset <= 0 ? 0 : positionBefore(yield* this.index('index'), relativeOffset))
+    while (batch !== undefined && batchHeader.lastOffset(batch.header, 0) < offset)
+      batch = yield* this.batchAt(batch.position + batch.sizeBytes)
+    return batch
+  }
+
+  /** Undefined at the end of the segment. */
+  *batchAt(position: number): Loading<BatchPlace | undefined> {
+    const leftBytes = this.segment.sizeBytes - position
+    if (leftBytes === 0) return undefined
+    const header =
+      position < 0 || leftBytes < RECORD_BATCH_OVERHEAD ? undefined : joined(yield* this.range(position, RECORD_BATCH_OVERHEAD))
+    const sizeBytes = header === undefined ? 0 : batchHeader.sizeBytes(header, 0)
+    if (header !== undefined && sizeBytes >= RECORD_BATCH_OVERHEAD && sizeBytes <= leftBytes) return { position, sizeBytes, header }
+    throw new ObjectStoreError(
+      `${this.#tier.store.url}/${objectKey(this.#partition, this.segment, 'log')} has no batch at byte ${position}`,
+    )
+  }
+
+  /** The bytes of a range, in parts that belong to the cache. */
+  *range(position: number, length: number): Loading<Uint8Array[]> {
+    const { chunks, settings } = this.#tier
+    // Its chunks would push each other out of the cache.
+    if (length > settings.cacheBytes / 4) return [yield* chunks.get(...this.#entry(position, length))]
+    const parts: Uint8Array[] = []
+    for (let start = this.#chunkStart(position); start < position + length; start += this.#chunkBytes) {
+      const chunk = yield* chunks.get(...this.#entry(start))
+      parts.push(chunk.subarray(Math.max(0, position - start), position + length - start))
+    }
+    return parts
+  }
+
+  /** As much of a range as is cached, from its beginning. */
+  cached(position: number, length: number): Uint8Array[] {
+    const parts: Uint8Array[] = []
+    const end = Math.min(position + length, this.segment.sizeBytes)
+    for (let start = this.#chunkStart(position); Math.max(start, position) < end; start += this.#chunkBytes) {
+      const chunk = this.#tier.chunks.peek(this.#entry(start)[0])
+      if (chunk === undefined) break
+      parts.push(chunk.subarray(Math.max(0, position - start), end - start))
+    }
+    return parts
+  }
+
+  /** Starts to load the offset index and a range. Returns how much of the range is beyond the end of the segment; 0 if the cache is busy. */
+  prefetch(position: number, length: number): number {
+    const { chunks, indexes } = this.#tier
+    const end = Math.min(position + length, this.segment.sizeBytes)
+    indexes.prefetch(`${this.segment.id}.index`, 0, () => this.load('index'))
+    for (let start = this.#chunkStart(position); start < end; start += this.#chunkBytes)
+      if (!chunks.prefetch(...this.#entry(start))) return 0
+    return position + length - end
+  }
+
+  #chunkStart(position: number): number {
+    return position - (position % this.#chunkBytes)
+  }
+
+  #entry(
+    position: number,
+    length = Math.min(this.#chunkBytes, this.segment.sizeBytes - position),
+  ): [string, number, () => Promise<Uint8Array>] {
+    return [`${this.segment.id}@${position}+${length}`, length, () => this.load('log', { position, length })]
+  }
+}
+
+/** Copies only if there are several parts. */
+export function joined(parts: readonly Uint8Array[]): Uint8Array {
+  return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts)
+}

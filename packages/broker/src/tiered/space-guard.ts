@@ -1,0 +1,58 @@
+import { DiskError } from '@samsa/ports'
+import type { TieredReplica } from './tiered-replica.ts'
+import type { Tier } from './tier.ts'
+
+/** A volume is nearly full if less than this share of it is free, and less than `MAX_RESERVE_BYTES`. */
+const RESERVE_SHARE = 0.15
+const MAX_RESERVE_BYTES = 512 * 1024 * 1024
+/** No volume is filled faster. The next check comes before its free space can be gone. */
+const FASTEST_BYTES_PER_MS = 2 * 1024 * 1024
+const [MIN_INTERVAL_MS, MAX_INTERVAL_MS] = [25, 1000]
+
+/**
+ * While the remote store is down or slow, nothing can be deleted from the disk. A full disk would take its log directory offline, so producers of
+ * tiered topics are held back before that.
+ */
+export class SpaceGuard {
+  intervalMs = MAX_INTERVAL_MS
+  readonly #tier: Tier
+  readonly #full = new Set<string>()
+
+  constructor(tier: Tier) {
+    this.#tier = tier
+  }
+
+  check(replicas: Iterable<TieredReplica>): void {
+    const checked = new Set<string>()
+    this.intervalMs = MAX_INTERVAL_MS
+    for (const replica of replicas) {
+      const log = replica.partition.openedLog
+      if (log === undefined || log.isOffline) continue
+      if (!checked.has(log.directory)) this.#measure(log.directory)
+      checked.add(log.directory)
+      replica.isOutOfSpace = this.#full.has(log.directory) && log.tier.isCopied
+      if (replica.isOutOfSpace) replica.tasks.copy.request()
+    }
+  }
+
+  #measure(directory: string): void {
+    const { world, log } = this.#tier
+    try {
+      const { totalBytes, usableBytes } = world.disk.space(directory)
+      const isFull = usableBytes < Math.min(RESERVE_SHARE * totalBytes, MAX_RESERVE_BYTES)
+      this.intervalMs = Math.min(this.intervalMs, Math.max(MIN_INTERVAL_MS, usableBytes / FASTEST_BYTES_PER_MS / 2))
+      if (isFull === this.#full.has(directory)) return
+      if (isFull)
+        log.warn('A log directory is nearly full: writes to tiered topics are refused until segments are deleted', {
+          directory,
+          usableBytes,
+        })
+      else log.info('A log directory has room again', { directory, usableBytes })
+      if (isFull) this.#full.add(directory)
+      else this.#full.delete(directory)
+    } catch (error) {
+      // The log notices a failed disk by itself.
+      if (!(error instanceof DiskError)) throw error
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import type { ObjectStore } from '@samsa/ports'
+import type { BrokerCalls } from './broker-calls.ts'
+import type { ReaderParts } from './metadata-reader.ts'
+import type { MetadataTopic } from './metadata-topic.ts'
+import type { ObjectCache } from './object-cache.ts'
+import type { TierQuota } from './quota.ts'
+import type { Pool } from './tasks.ts'
+import type { TierMetrics } from './metrics.ts'
+
+/** What the tiered partitions of a broker share. */
+export interface Tier extends ReaderParts {
+  readonly store: ObjectStore
+  readonly topic: MetadataTopic
+  /** To the leaders of tiered partitions. */
+  readonly leaders: BrokerCalls
+  readonly chunks: ObjectCache
+  readonly indexes: ObjectCache
+  readonly pools: Readonly<Record<'copy' | 'expiry' | 'retention' | 'search', Pool>>
+  readonly quotas: Readonly<Record<'copy' | 'fetch', TierQuota>>
+  readonly metrics: TierMetrics
+  /** The partitions, by `keyOf`, whose segments are being deleted because their topic had turned remote storage off. */
+  readonly purging: Set<string>
+}

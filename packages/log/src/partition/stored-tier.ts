@@ -1,0 +1,211 @@
+import { DiskError } from '@samsa/ports'
+import type { Compute, File } from '@samsa/ports'
+import { present } from '@samsa/stdx'
+import { readIfPresent } from '../files/present-file.ts'
+import { isTiered, localRetention, totalRetention, UNLIMITED } from '../log-config.ts'
+import type { RetentionLimits } from '../log-config.ts'
+import type { ClosedSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
+import type { PartitionLog } from '../partition-log-api.ts'
+import { snapshotAt } from '../producers/producer-replay.ts'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { runLoading } from '../recovery/loading.ts'
+import type { Loading } from '../recovery/loading.ts'
+import type { Segment } from '../segments/segment.ts'
+import type { EpochStart } from './leader-epochs.ts'
+import { syncFileNow } from './flush-queue.ts'
+import { beyondLimits } from './log-retention.ts'
+import type { StoredLogOptions } from './stored-log-options.ts'
+
+const SCAN_BYTES = 8 * 1024 * 1024
+
+type Parts = Pick<StoredLogOptions<unknown>, 'log' | 'producerState' | 'epochs' | 'clock'>
+
+/** The private operations of the log. */
+interface Owner {
+  deleteSegments(segments: readonly Segment[], reason: string): void
+  /** Takes the log offline if `run` throws a DiskError. */
+  truncating(run: () => void): void
+  transactionsChanged(): void
+}
+
+export class StoredTier implements LogTier {
+  readonly #stored: PartitionLog
+  readonly #parts: Parts
+  readonly #owner: Owner
+
+  constructor(stored: PartitionLog, parts: Parts, owner: Owner) {
+    this.#stored = stored
+    this.#parts = parts
+    this.#owner = owner
+  }
+
+  get isEnabled(): boolean {
+    return isTiered(this.#stored.topic, this.#stored.config)
+  }
+
+  get isCopied(): boolean {
+    return this.isEnabled && !this.#stored.config.remoteLogCopyDisable
+  }
+
+  /** The limits beyond which segments are deleted whether or not remote storage has them. */
+  get limitsWithoutCopy(): RetentionLimits {
+    return this.isCopied ? UNLIMITED : totalRetention(this.#stored.config)
+  }
+
+  get epochs(): readonly EpochStart[] {
+    return this.#parts.epochs.entries
+  }
+
+  restoreEpochs(epochs: readonly EpochStart[]): void {
+    if (!this.#stored.isOffline) this.#parts.epochs.replace(epochs)
+  }
+
+  closedSegments(fromOffset: number): ClosedSegment[] {
+    const { log } = this.#parts
+    const first = Math.max(0, log.segments.floorIndex(fromOffset))
+    const closed = log.segments.all().slice(first, -1)
+    return closed.map((segment, at) => ({
+      baseOffset: segment.baseOffset,
+      nextOffset: log.endOf(first + at),
+      sizeBytes: segment.sizeBytes,
+      maxTimestampMs: () => segment.largestTimestampMs,
+    }))
+  }
+
+  prepareCopy(baseOffset: number, compute: Compute, done: (copy: SegmentCopy | Error) => void): void {
+    const { log } = this.#parts
+    const index = log.segments.floorIndex(baseOffset)
+    const segment = present(log.segments.at(index), 'the segment')
+    const nextOffset = log.endOf(index)
+    const steps = function* (tier: StoredTier): Loading<SegmentCopy> {
+      yield* checkBatches(segment)
+      const producerSnapshot = yield* tier.#snapshotAt(nextOffset)
+      return { producerSnapshot, epochs: tier.epochs.filter(({ startOffset }) => startOffset < nextOffset), files: tier.#open(segment) }
+    }
+    this.#run(segment, nextOffset, compute, steps(this), done)
+  }
+
+  applyLocalRetention(copiedEndOffset: number, compute: Compute, done: (error: Error | undefined) => void): void {
+    const { log, clock, producerState } = this.#parts
+    const { disk, folder } = log.home
+    const doomed = this.#deletable(copiedEndOffset)
+    const last = doomed.at(-1)
+    if (last === undefined) return void clock.after(0, () => done(undefined))
+    const startOffset = log.endOf(doomed.length - 1)
+    const { truncations } = log
+    // A transaction may begin in a deleted segment and end in a kept one. Then only this snapshot shows recovery where it began.
+    this.#run(last, startOffset, compute, this.#snapshotAt(startOffset), (snapshot) => {
+      if (snapshot instanceof Error) return done(snapshot)
+      disk.syncFileLater(producerState.snapshotPath(startOffset), (fileError) =>
+        disk.syncDirectoryLater(folder.path, (error = fileError) => {
+          const isSame = log.truncations === truncations && log.segments.first === doomed[0] && !this.#stored.isOffline
+          if (error === undefined && isSame && this.isCopied) this.#owner.deleteSegments(doomed, 'local retention breach')
+          done(error)
+        }),
+      )
+    })
+  }
+
+  startState(): LogStartState | undefined {
+    const { log, producerState } = this.#parts
+    const offset = log.segments.first.baseOffset
+    try {
+      const stored = readIfPresent(log.home.disk, producerState.snapshotPath(offset))
+      const isUsable = stored !== undefined && typeof decodeProducerSnapshot(stored) !== 'string'
+      const producerSnapshot = isUsable ? stored : encodeProducerSnapshot(new Map())
+      return { logStartOffset: this.#stored.logStartOffset, offset, epochs: this.epochs, producerSnapshot }
+    } catch (error) {
+      if (error instanceof DiskError) return undefined
+      throw error
+    }
+  }
+
+  restart({ logStartOffset, offset, epochs, producerSnapshot }: LogStartState): string | undefined {
+    const { log, producerState, clock } = this.#parts
+    const { disk, folder } = log.home
+    const producers = decodeProducerSnapshot(producerSnapshot)
+    if (typeof producers === 'string') return `the producer snapshot is damaged: ${producers}`
+    this.#stored.truncateFullyAndStartAt(logStartOffset)
+    if (!this.#stored.isOffline && offset > logStartOffset) {
+      this.#owner.truncating(() => {
+        // The new segment comes last. After a crash the log is either empty, or begins at the offset with its producers and epochs.
+        disk.syncDirectory(folder.path)
+        producerState.storeSnapshot(offset, producerSnapshot)
+        syncFileNow(disk, producerState.snapshotPath(offset))
+        this.#parts.epochs.replace(epochs.filter(({ startOffset }) => startOffset < offset))
+        this.#parts.epochs.truncateFromStart(logStartOffset)
+        this.#parts.epochs.settleNow()
+        log.truncateFullyAndStartAt(offset, clock.nowMs())
+        disk.syncDirectory(folder.path)
+        producerState.truncateAndReload(logStartOffset, offset, clock.nowMs())
+        this.#owner.transactionsChanged()
+        this.#stored.updateHighWatermark(offset)
+      })
+    }
+    return this.#stored.isOffline ? 'the log is offline' : undefined
+  }
+
+  #deletable(copiedEndOffset: number): Segment[] {
+    const { log, clock } = this.#parts
+    const { logStartOffset, highWatermark, config, isOffline } = this.#stored
+    if (isOffline || !this.isCopied) return []
+    const expired = beyondLimits(log, { logStartOffset, highWatermark, nowMs: clock.nowMs(), limits: localRetention(config) })
+    const copied = expired.filter((segment, index) => segment !== log.active && log.endOf(index) <= copiedEndOffset)
+    if (expired[copied.length] === log.active) this.#stored.roll(clock.nowMs())
+    return copied
+  }
+
+  #snapshotAt(offset: number): Loading<Uint8Array> {
+    const { log, producerState, clock } = this.#parts
+    return snapshotAt(log, producerState, offset, clock.nowMs())
+  }
+
+  /** Runs the steps once the log is durable up to `offset`, for as long as the log keeps the segment and is not truncated. */
+  #run<Result>(segment: Segment, offset: number, compute: Compute, steps: Loading<Result>, done: (result: Result | Error) => void): void {
+    const { log, clock } = this.#parts
+    const stored = this.#stored
+    const { truncations } = log
+    let result: Result | Error = new Error(`the log changed while segment ${segment.baseOffset} was read`)
+    function* guarded(): Loading<void> {
+      try {
+        let input: Parameters<typeof steps.next>[0]
+        while (!stored.isOffline && log.truncations === truncations && log.segments.first.baseOffset <= segment.baseOffset) {
+          const step = steps.next(input)
+          if (step.done === true) return void (result = step.value)
+          input = yield step.value
+        }
+      } catch (error) {
+        if (!(error instanceof DiskError || error instanceof DamagedSegment)) throw error
+        result = error
+      }
+    }
+    stored.whenFlushed(offset, (isDurable) => {
+      if (isDurable) runLoading(clock, compute, guarded(), () => done(result))
+      else clock.after(0, () => done(new Error('the log cannot be flushed')))
+    })
+  }
+
+  #open({ file, offsetIndex, timeIndex, transactionIndex }: Segment): SegmentCopy['files'] {
+    const opened: File[] = []
+    const open = (path: string): File =>
+      present(opened[opened.push(this.#parts.log.home.disk.open(path, { readOnly: true })) - 1], 'a file')
+    try {
+      const aborted = transactionIndex.entries().length > 0 ? open(transactionIndex.path) : undefined
+      return { log: open(file.path), offsetIndex: open(offsetIndex.path), timeIndex: open(timeIndex.path), transactionIndex: aborted }
+    } catch (error) {
+      for (const each of opened) each.close()
+      throw error
+    }
+  }
+}
+
+class DamagedSegment extends Error {}
+
+/** A damaged copy would replace the intact segments of all replicas. */
+function* checkBatches({ file, baseOffset, sizeBytes: end }: Segment): Loading<void> {
+  for (let position = 0, nextOffset = baseOffset; position < end;) {
+    const scan = present(yield { path: file.path, position, end, baseOffset, nextOffset, budgetBytes: SCAN_BYTES }, 'the scan')
+    ;({ position, nextOffset } = scan)
+    if (scan.isDamaged && position < end) throw new DamagedSegment(`${file.path} is damaged at byte ${position}, so it is not copied`)
+  }
+}

@@ -1,0 +1,24 @@
+import { localRetention } from '@samsa/log'
+import type { ClosedSegment, PartitionLog } from '@samsa/log'
+
+/**
+ * The segments to copy now, from `fromOffset` on: closed, without undecided transactions, and older than `remote.copy.lag.ms` or followed by
+ * `remote.copy.lag.bytes` (KIP-1241).
+ */
+export function copyCandidates(log: PartitionLog, fromOffset: number, nowMs: number): ClosedSegment[] {
+  const { remoteCopyLagMs, remoteCopyLagBytes } = log.config
+  const local = localRetention(log.config)
+  const lagMs = remoteCopyLagMs === -1 ? local.ms : remoteCopyLagMs
+  const lagBytes = remoteCopyLagBytes === -1 ? local.bytes : remoteCopyLagBytes
+  const isOld = (ageMs: number): boolean => ageMs < 0 || ageMs >= lagMs
+  const candidates: ClosedSegment[] = []
+  let laterBytes = log.sizeInBytes
+  for (const segment of log.tier.closedSegments(0)) {
+    laterBytes -= segment.sizeBytes
+    if (segment.nextOffset <= fromOffset) continue
+    const isDue = lagMs === 0 || (lagBytes >= 0 && laterBytes >= lagBytes) || (lagMs > 0 && isOld(nowMs - segment.maxTimestampMs()))
+    if (!isDue || segment.nextOffset > log.lastStableOffset) break
+    candidates.push(segment)
+  }
+  return candidates
+}

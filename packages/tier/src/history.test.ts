@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { planExpiry } from './expiry.ts'
+import type { ExpiryInput } from './expiry.ts'
+import { History } from './history.ts'
+import { restoredEpochs } from './lineage.ts'
+import { RemoteSegments } from './remote-segments.ts'
+import type { RemoteSegment, SegmentState } from './segment.ts'
+
+const partition = { topic: 't', topicId: 'id', index: 0 }
+/** `0@0 2@15`: epoch 0 begins at offset 0, epoch 2 at 15. */
+const epochsOf = (text: string) => text.split(' ').map((each) => ({ epoch: parseInt(each), startOffset: Number(each.split('@')[1]) }))
+
+/** A record has 10 bytes, and its offset as its time. */
+function segment(id: string, epochsText: string, endOffset: number, brokerId = 1): RemoteSegment {
+  const epochs = epochsOf(epochsText)
+  const startOffset = epochs[0]?.startOffset ?? 0
+  return {
+    id,
+    startOffset,
+    endOffset,
+    epochs,
+    brokerId,
+    maxTimestampMs: endOffset,
+    sizeBytes: 10 * (endOffset - startOffset + 1),
+    mayHaveAborts: false,
+  }
+}
+
+function segmentsOf(...entries: (readonly [RemoteSegment, ...SegmentState[]])[]): RemoteSegments {
+  const segments = new RemoteSegments(partition)
+  for (const [each, ...states] of entries) {
+    segments.apply({ kind: 'add', partition, segment: each })
+    for (const state of states) segments.apply({ kind: 'update', partition, id: each.id, state })
+  }
+  return segments
+}
+
+/** The leader of epoch 0 copied a, b and c. The leader of epoch 2 had only 15 of its records, and copied d. */
+const [a, b, c, d] = [segment('a', '0@0', 9), segment('b', '0@10', 19), segment('c', '0@20', 29), segment('d', '0@12 2@15', 24)]
+const piecesOf = ({ pieces }: History): string => pieces.map((piece) => `${piece.segment.id}:${piece.from}-${piece.to}`).join(' ')
+
+test('a log reads only what it has in common with a segment', () => {
+  assert.equal(piecesOf(new History([a, b, d, c], epochsOf('0@0'))), 'a:0-9 b:10-19 c:20-29')
+  const history = new History([a, b, d, c], epochsOf('0@0 2@15'))
+  assert.deepEqual([piecesOf(history), history.foreign], ['a:0-9 b:10-14 d:15-24', [c]])
+  assert.deepEqual(
+    [14, 15, 25].map((offset) => history.pieceAt(offset)?.segment.id),
+    ['b', 'd', undefined],
+  )
+})
+
+test('only segments that belong to the log up to their end, without a gap, allow local deletion', () => {
+  const highest = (copied: RemoteSegment[], epochs: string, localLogStartOffset: number, logEndOffset: number): number =>
+    new History(copied, epochsOf(epochs)).highestOffset({ localLogStartOffset, logEndOffset })
+  assert.equal(highest([a, b, c], '0@0', 0, 30), 29)
+  assert.equal(highest([a, b, c], '0@0', 0, 15), 9)
+  assert.equal(highest([a, c], '0@0', 0, 30), 9)
+  assert.equal(highest([a, b, d, c], '0@0 2@15', 0, 30), 9)
+  assert.equal(highest([a, b, d, c], '0@0 2@15', 12, 30), 24)
+})
+
+test('the start of a log moves past deleted segments, but not past those whose epochs are lost', () => {
+  const log = { logStartOffset: 0, localLogStartOffset: 30 }
+  assert.equal(new History([c], epochsOf('0@0')).startOffset(log), 20)
+  assert.equal(new History([], epochsOf('0@0')).startOffset(log), 30)
+  assert.equal(new History([a, b, c], epochsOf('5@30')).startOffset(log), 0)
+  assert.deepEqual(restoredEpochs(epochsOf('2@20 5@30'), 3, [a, b, d, c]), epochsOf('0@3 2@15 5@30'))
+  assert.equal(restoredEpochs(epochsOf('5@40'), 0, [a, b, c]), undefined)
+})
+
+test('a copy that was given up cannot be finished', () => {
+  const segments = segmentsOf([a, 'copied'], [b, 'deleting', 'copied'], [c, 'copied', 'deleting', 'deleted'], [a])
+  assert.deepEqual([segments.copied, segments.stateOf('b'), segments.count], [[a], 'deleting', 2])
+})
+
+test('the leader deletes by size, time and start offset, and leaves the work of others alone', () => {
+  const [failed, running, ofSuccessor] = [segment('failed', '2@25', 29), segment('running', '2@25', 29), segment('other', '2@25', 29, 2)]
+  const later = segment('later', '7@5', 8)
+  const segments = segmentsOf(
+    [a, 'copied'],
+    [b, 'copied'],
+    [c, 'copied'],
+    [d, 'copied'],
+    [later, 'copied'],
+    [failed],
+    [running],
+    [ofSuccessor],
+  )
+  const plan = (more: Partial<ExpiryInput>): string => {
+    const history = new History(segments.copied, epochsOf('0@0 2@15'))
+    const leader = {
+      logStartOffset: 0,
+      highWatermark: 30,
+      highestOffset: 24,
+      uncopiedBytes: 50,
+      leaderEpoch: 2,
+      brokerId: 1,
+      copyingId: 'running',
+    }
+    const { logStartOffset, doomed } = planExpiry({ segments, history, limits: { bytes: -1, ms: -1 }, nowMs: 100, ...leader, ...more })
+    return [logStartOffset, ...doomed.map(({ id }) => id)].join(' ')
+  }
+  assert.equal(plan({}), '0 failed')
+  assert.equal(plan({ limits: { bytes: 201, ms: -1 } }), '0 failed')
+  assert.equal(plan({ limits: { bytes: 200, ms: -1 } }), '10 a failed')
+  assert.equal(plan({ logStartOffset: 20 }), '20 a b failed')
+  assert.equal(plan({ limits: { bytes: -1, ms: 70 } }), '25 a b d c failed')
+})

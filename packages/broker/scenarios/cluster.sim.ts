@@ -4,10 +4,12 @@ import { Clients } from './cluster/clients.ts'
 import type { Workload } from './cluster/clients.ts'
 import { emptyContents, offsetLister, readToEnd, tailingConsumer } from './cluster/consumers.ts'
 import { FaultSchedule } from './cluster/fault-schedule.ts'
+import type { Fault } from './cluster/fault-schedule.ts'
 import { faultGroups } from './cluster/faults.ts'
 import { group } from './cluster/group-members.ts'
 import { operator } from './cluster/operator.ts'
 import { choosePlan, someOf } from './cluster/plan.ts'
+import type { Plan } from './cluster/plan.ts'
 import { idempotentProducer, plainProducer } from './cluster/producers.ts'
 import { newTopic } from './cluster/topics.ts'
 import type { Topic } from './cluster/topics.ts'
@@ -33,17 +35,39 @@ const WORKLOADS: readonly Workload[] = [
   plainProducer('unclean'),
 ]
 
+/** What another scenario adds to this one. */
+export interface Variant {
+  plan(plan: Plan): Plan
+  /** They run in every seed. */
+  readonly workloads: readonly Workload[]
+  readonly faults: readonly [name: string, begin: Fault][]
+  /** The last checks, on the settled cluster. */
+  finish(clients: Clients): Promise<void>
+}
+
 /** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; cluster/README.md lists the choices and the checks. */
-export async function runCluster(seed: number, print?: (line: string) => void, choices = WORKLOADS): Promise<void> {
+export async function runCluster(
+  seed: number,
+  print?: (line: string) => void,
+  choices = WORKLOADS,
+  vary?: (prng: Prng) => Variant,
+): Promise<void> {
   const prng = new Prng(seed).fork()
-  const plan = choosePlan(prng)
+  const variant = vary?.(prng)
+  const chosen = choosePlan(prng)
+  const plan = variant?.plan(chosen) ?? chosen
   print?.(JSON.stringify(plan))
   const cluster = new WatchedCluster(seed, plan, print)
   const schedule = new FaultSchedule(cluster, prng.fork())
   const clients = new Clients(schedule, prng.fork())
-  const workloads = [idempotentProducer, ...someOf(prng, choices, 1, 2), ...(prng.chance(0.6) ? [operator] : [])]
+  const workloads = [
+    idempotentProducer,
+    ...someOf(prng, choices, 1, 2),
+    ...(prng.chance(0.6) ? [operator] : []),
+    ...(variant?.workloads ?? []),
+  ]
   const topics = [...new Set(workloads.flatMap((workload) => workload.topics))]
-  const faults = faultGroups.flatMap((each) => someOf(prng, Object.entries(each), 1, 3))
+  const faults = [...faultGroups.flatMap((each) => someOf(prng, Object.entries(each), 1, 3)), ...(variant?.faults ?? [])]
   cluster.simulation.network.latencyMs = { min: 0.1, max: prng.pick([2, 2, 20]) }
   for (const machine of cluster.simulation.nodes) {
     machine.clockRate = 1 + (2 * prng.float() - 1) * MAX_DRIFT
@@ -56,7 +80,7 @@ export async function runCluster(seed: number, print?: (line: string) => void, c
     const downgrade = { maxVersionLevel: 1, upgradeType: 'SAFE_DOWNGRADE' } as const
     if (prng.chance(0.2)) (await admin.updateFeatures({ 'transaction.version': downgrade })).all()
     for (const workload of workloads) if (workload.prepare !== undefined) await workload.prepare(admin)
-    const created = await admin.createTopics(topics.map(newTopic))
+    const created = await admin.createTopics(topics.map((topic) => newTopic(topic, plan)))
     created.all()
   })
   const checks = workloads.map((workload) => workload.start(clients))
@@ -70,6 +94,7 @@ export async function runCluster(seed: number, print?: (line: string) => void, c
     for (const [topic, seen] of contents) await readToEnd(clients, process, topic, seen)
   })
   for (const check of checks) check((topic) => present(contents.get(topic), 'the topic is audited'))
+  await variant?.finish(clients)
   cluster.print?.(`${cluster.simulation.trace.events} events, hash ${cluster.simulation.trace.hash}`)
 }
 

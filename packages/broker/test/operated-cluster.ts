@@ -8,6 +8,7 @@ import { present } from '@samsa/stdx'
 import type { RpcApi } from '@samsa/wire'
 import { digests } from '@samsa/wire'
 import type { BrokerParts } from '../src/broker-parts.ts'
+import type { NodeHooks } from '../src/index.ts'
 import type { Partition } from '../src/partitions/partition.ts'
 import { batchOf, produce } from './sim-cluster.ts'
 import { CLUSTER_ID, simNodes } from './sim-nodes.ts'
@@ -21,7 +22,7 @@ export class OperatedCluster {
   readonly logLines: string[] = []
   readonly #parts = new Map<number, BrokerParts>()
 
-  private constructor(config: Settings) {
+  protected constructor(config: Settings, hooks: NodeHooks = {}) {
     this.nodes = simNodes(
       1,
       { 1: 'broker', 2: 'broker', 9: 'controller' },
@@ -29,7 +30,7 @@ export class OperatedCluster {
         config: { 'log.dirs': '/data/a,/data/b', 'metadata.log.dir': '/data/meta', ...config },
         configOf: (id) => (id === 9 ? {} : { 'advertised.listeners': `PLAINTEXT://node${id}:9092` }),
         notStarted: [9],
-        hooksOf: (id) => ({ serving: (parts) => void this.#parts.set(id, parts) }),
+        hooksOf: (id) => ({ ...hooks, serving: (parts) => void this.#parts.set(id, parts) }),
         print: (line) => void this.logLines.push(line),
       },
     )

@@ -2,7 +2,7 @@ import { readBatches } from '@samsa/protocol'
 
 /** The part of a partition's log that a consumer needs. */
 export interface ReadableLog {
-  readonly logStartOffset: number
+  readonly localLogStartOffset: number
   readonly lastStableOffset: number
   read(
     offset: number,
@@ -24,10 +24,10 @@ export interface VisibleRecord {
   readonly value: string | null
 }
 
-/** Reads the records that a `read_committed` consumer gets, from the log start to the last stable offset. Throws if a batch is corrupt. */
+/** Reads the records that a `read_committed` consumer gets, from the start of the local log to the last stable offset. Throws if a batch is corrupt. */
 export function readCommitted(log: ReadableLog, maxBytes: number): VisibleRecord[] {
   const found: VisibleRecord[] = []
-  let next = log.logStartOffset
+  let next = log.localLogStartOffset
   while (next < log.lastStableOffset) {
     const outcome = log.read(next, maxBytes, { isolation: 'lastStable', minOneMessage: true })
     if (!('records' in outcome)) throw new Error(`read at ${next}: error ${outcome.errorCode}`)

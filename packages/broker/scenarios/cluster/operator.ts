@@ -32,9 +32,9 @@ const operations: Record<string, (situation: Situation) => Promise<unknown>> = {
     const beforeOffset = Math.max(0, (cluster.logOf(leader, state)?.highWatermark ?? 0) - prng.below(3))
     if (topic === 'expiring' || topic === 'unclean') await admin.deleteRecords([{ topic, partition, beforeOffset }])
   },
-  async 'create a topic again'({ admin }) {
+  async 'create a topic again'({ admin, cluster }) {
     await admin.deleteTopics(['expiring'])
-    await admin.createTopics([newTopic('expiring')])
+    await admin.createTopics([newTopic('expiring', cluster.plan)])
   },
   /** A voter that was removed joins again by itself. */
   async 'change the quorum'({ admin, prng, cluster: { plan } }) {

@@ -1,4 +1,5 @@
 import type { Prng } from '@samsa/stdx'
+import type { NodeHooks } from '../../src/index.ts'
 import type { Roles } from '../../test/sim-nodes.ts'
 
 /** The cluster of one seed. */
@@ -12,6 +13,11 @@ export interface Plan {
   /** `log.flush.interval.messages=1`: a loss of power loses no acknowledged record. */
   readonly flushes: boolean
   readonly config: Readonly<Record<string, string>>
+  /** For all topics of the workloads. */
+  readonly topicConfigs?: Readonly<Record<string, string>>
+  /** For producers whose batches could be larger than a segment. */
+  readonly producerConfig?: { readonly batchSize: number }
+  readonly hooks?: NodeHooks
 }
 
 /** The timeouts are several times shorter than the defaults, so that a few simulated seconds contain many of them. */

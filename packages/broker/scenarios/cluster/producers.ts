@@ -10,7 +10,12 @@ export const idempotentProducer: Workload = {
     const acknowledged: { readonly partition: number; readonly offset: number; readonly value: string }[] = []
     let processes = 0
     clients.start('ledger-producer', async ({ kafka, prng, pause }) => {
-      const producer = kafka.producer({ deliveryTimeoutMs: 120_000, maxBlockMs: 120_000, lingerMs: 0 })
+      const producer = kafka.producer({
+        deliveryTimeoutMs: 120_000,
+        maxBlockMs: 120_000,
+        lingerMs: 0,
+        ...clients.cluster.plan.producerConfig,
+      })
       const process = processes++
       let count = 0
       const send = async (partition: number): Promise<void> => {

@@ -86,7 +86,7 @@ export class ReplicaWatch {
 
   #compare(nodeId: number, name: string, log: PartitionLog, history: History): void {
     const { batches } = history
-    const from = Math.max(this.#comparedOffsets.get(log) ?? 0, log.logStartOffset)
+    const from = Math.max(this.#comparedOffsets.get(log) ?? 0, log.localLogStartOffset)
     if (from >= log.highWatermark) return
     for (const batch of committedBatches(log, from)) {
       const found = describe(batch)
@@ -102,7 +102,7 @@ export class ReplicaWatch {
 
 /** Checks that the replicas of an idle partition give consumers the same records. This includes their indexes of aborted transactions. */
 export function checkEqual(name: string, logs: readonly PartitionLog[]): void {
-  const startOffset = Math.max(...logs.map((log) => log.logStartOffset))
+  const startOffset = Math.max(...logs.map((log) => log.localLogStartOffset))
   const contents = logs.map((log) => {
     const records = readCommitted(log, READ_BYTES).filter(({ offset }) => offset >= startOffset)
     return log.topic === 'compacted' ? stateOf(records) : records

@@ -1,4 +1,5 @@
 import type { NewTopic } from '@samsa/client'
+import type { Plan } from './plan.ts'
 
 export const PARTITIONS = 2
 
@@ -20,8 +21,15 @@ const CONFIGS = {
 
 export type Topic = keyof typeof CONFIGS
 
-export function newTopic(name: Topic): NewTopic {
-  return { name, partitions: PARTITIONS, replicationFactor: 3, configs: { 'internal.segment.bytes': '2000', ...CONFIGS[name] } }
+export function newTopic(name: Topic, { topicConfigs }: Plan): NewTopic {
+  // With tiered storage the leader of `unclean` must be able to copy segments while all its followers are paused.
+  const replicationFactor = name === 'unclean' && topicConfigs !== undefined ? 2 : 3
+  return {
+    name,
+    partitions: PARTITIONS,
+    replicationFactor,
+    configs: { 'internal.segment.bytes': '2000', ...CONFIGS[name], ...topicConfigs },
+  }
 }
 
 export function partitionsOf(topic: Topic): { readonly topic: Topic; readonly partition: number }[] {

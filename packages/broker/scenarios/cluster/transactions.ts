@@ -2,7 +2,7 @@ import type { Producer } from '@samsa/client'
 import { assert } from '@samsa/stdx'
 import { TransactionWatch } from '../transactions/transaction-watch.ts'
 import { valueOf } from './clients.ts'
-import type { ClientProcess, Workload } from './clients.ts'
+import type { ClientProcess, Clients, Workload } from './clients.ts'
 import { tailingConsumer } from './consumers.ts'
 import { PARTITIONS, partitionsOf } from './topics.ts'
 
@@ -13,7 +13,7 @@ export const transactionalProducer: Workload = {
     const watch = new TransactionWatch(() => clients.cluster.simulation.nowMs, clients.cluster.print)
     let count = 0
     clients.start('transfers-producer', (process) =>
-      withProducer(process, 'transfers', async (producer) => {
+      withProducer(clients, process, 'transfers', async (producer) => {
         const { prng, pause } = process
         const session = watch.initialised('transfers', watch.nowMs, 'initialised')
         for (let isLast = false; !isLast;) {
@@ -47,7 +47,7 @@ export const copier: Workload = {
   topics: ['ledger', 'copies'],
   start(clients) {
     clients.start('copies-producer', (process) =>
-      withProducer(process, 'copier', async (producer) => {
+      withProducer(clients, process, 'copier', async (producer) => {
         const consumer = process.kafka.consumer({
           groupId: 'copier',
           enableAutoCommit: false,
@@ -84,12 +84,19 @@ export const copier: Workload = {
 
 /** Runs `work` to its end. After an error it begins again with a new producer, which fences the last one. */
 async function withProducer(
+  { cluster: { plan } }: Clients,
   { kafka, pause, tolerate }: ClientProcess,
   transactionalId: string,
   work: (producer: Producer) => Promise<void>,
 ): Promise<void> {
   for (;;) {
-    const producer = kafka.producer({ transactionalId, transactionTimeoutMs: 3000, deliveryTimeoutMs: 3000, maxBlockMs: 4000 })
+    const producer = kafka.producer({
+      transactionalId,
+      transactionTimeoutMs: 3000,
+      deliveryTimeoutMs: 3000,
+      maxBlockMs: 4000,
+      ...plan.producerConfig,
+    })
     try {
       await producer.initTransactions()
       return await work(producer)

@@ -3,6 +3,7 @@ import type { PartitionRegistration } from '@samsa/metadata'
 import type { Simulation } from '@samsa/sim'
 import type { BrokerParts } from '../../src/broker-parts.ts'
 import type { QuorumHost } from '../../src/controller/quorum-host.ts'
+import type { Partition } from '../../src/partitions/partition.ts'
 import { simNodes } from '../../test/sim-nodes.ts'
 import type { SimNodes } from '../../test/sim-nodes.ts'
 import type { Plan } from './plan.ts'
@@ -40,6 +41,7 @@ export class WatchedCluster {
         'controller.quorum.auto.join.enable': String(plan.quorum !== 'static' && plan.controllers.includes(id)),
       }),
       hooksOf: (id) => ({
+        ...plan.hooks,
         serving: (parts) => void this.#brokers.set(id, parts),
         quorumOpened: (quorum, log) => {
           this.#quorumHosts.set(id, quorum)
@@ -72,8 +74,12 @@ export class WatchedCluster {
     )
   }
 
-  logOf(nodeId: number, { topic, partition }: PartitionState): PartitionLog | undefined {
-    const log = this.#brokers.get(nodeId)?.partitions.get(topic, partition)?.openedLog
+  replicaOf(nodeId: number, { topic, partition }: PartitionState): Partition | undefined {
+    return this.#brokers.get(nodeId)?.partitions.get(topic, partition)
+  }
+
+  logOf(nodeId: number, state: PartitionState): PartitionLog | undefined {
+    const log = this.replicaOf(nodeId, state)?.openedLog
     return log?.isOffline === false && this.nodes.isReady(nodeId) ? log : undefined
   }
 

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes } from '@samsa/protocol'
+import { batchOf, produce } from './sim-cluster.ts'
+import { TieredCluster } from './tiered-cluster.ts'
+
+async function filled(brokerIds: readonly number[] = [1]): Promise<TieredCluster> {
+  const cluster = await TieredCluster.with(brokerIds)
+  await cluster.append(23)
+  await cluster.timeUntil(() => brokerIds.every((id) => cluster.log(id).localLogStartOffset === 20))
+  return cluster
+}
+
+test('DeleteRecords, retention.bytes and retention.ms delete remote segments, and followers learn the new start', async () => {
+  const cluster = await filled([1, 2])
+  await cluster.admin((admin) => admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 7 }]))
+  await cluster.timeUntil(() => cluster.stored().join() === '5,10,15')
+  assert.deepEqual([(await cluster.fetch(6)).errorCode, await cluster.offsets({ atOrAfterMs: 0 })], [errorCodes.OFFSET_OUT_OF_RANGE, [7]])
+  await cluster.configure({ 'retention.bytes': '1300' }, 't')
+  await cluster.run(2000)
+  assert.deepEqual([cluster.stored(), cluster.log(2).logStartOffset], [[15], 15])
+  // The active segment is rolled and copied before it expires.
+  await cluster.configure({ 'retention.ms': '1000' }, 't')
+  await cluster.timeUntil(() => cluster.log(2).logStartOffset === 23 && cluster.bucket.objects.size === 0)
+})
+
+test('local.retention.ms and remote.copy.lag.* decide when a segment leaves the disk and when it is copied', async () => {
+  const cluster = await TieredCluster.with([1], {
+    'local.retention.bytes': '-2',
+    'local.retention.ms': '20000',
+    'remote.copy.lag.ms': '10000',
+  })
+  await cluster.append(16)
+  await cluster.run(2000)
+  assert.deepEqual(cluster.stored(), [])
+  await cluster.configure({ 'remote.copy.lag.bytes': '1000' }, 't')
+  await cluster.run(2000)
+  assert.deepEqual(cluster.stored(), [0, 5])
+  await cluster.run(8000)
+  assert.deepEqual([cluster.stored(), cluster.log().localLogStartOffset], [[0, 5, 10], 0])
+  await cluster.run(10_000)
+  assert.deepEqual([cluster.stored(), cluster.log().localLogStartOffset, cluster.log().logStartOffset], [[0, 5, 10, 15], 16, 0])
+})
+
+test('remote.log.copy.disable keeps the remote part readable; turning remote storage off deletes it (KIP-950)', async () => {
+  const cluster = await filled()
+  await cluster.configure({ 'remote.log.copy.disable': 'true', 'local.retention.bytes': '-2' }, 't')
+  await cluster.append(10, { mark: 'b' })
+  await cluster.run(2000)
+  assert.deepEqual([cluster.stored(), await cluster.marks()], [[0, 5, 10, 15], 'a'.repeat(23) + 'b'.repeat(10)])
+  await cluster.configure({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }, 't')
+  await cluster.timeUntil(() => cluster.bucket.objects.size === 0)
+  assert.deepEqual([await cluster.offsets('earliest', 'latestTiered'), cluster.topicMetric('remotelogsizebytes')], [[20, -1], undefined])
+  await cluster.configure({ 'remote.storage.enable': 'true', 'remote.log.copy.disable': 'false', 'local.retention.bytes': '1' }, 't')
+  await cluster.timeUntil(() => cluster.log().localLogStartOffset === 30)
+  assert.deepEqual([cluster.stored(), await cluster.marks()], [[20, 25], 'aaa' + 'b'.repeat(10)])
+})
+
+test('the segments of a deleted topic are deleted, even if its only broker is down', async () => {
+  const cluster = await filled()
+  await cluster.stop(1)
+  await cluster.admin(async (admin) => (await admin.deleteTopics(['t'])).all())
+  await cluster.timeUntil(() => cluster.bucket.objects.size === 0)
+})
+
+test('a broker with old metadata does not take a new topic for a deleted one', async () => {
+  const cluster = await TieredCluster.with([1], {}, { 'broker.session.timeout.ms': '60000' })
+  await cluster.admin((admin) => admin.alterPartitionReassignments([{ topic: '__remote_log_metadata', partition: 0, replicas: [2] }]))
+  await cluster.run(2000)
+  cluster.nodes.simulation.network.partition(['node2'], ['node9'])
+  await cluster.create('new', [1], { 'remote.storage.enable': 'true', 'internal.segment.bytes': '900' })
+  await cluster.write(1, 'new', { count: 6, bytes: 100 })
+  await cluster.run(5000)
+  assert.deepEqual([cluster.stored(), cluster.parts(2).metadata.topic('new')], [[0], undefined])
+  cluster.nodes.simulation.network.heal()
+  await cluster.run(10_000)
+  assert.ok(!cluster.logLines.some((line) => line.includes('Deleted segments from remote')))
+})
+
+test('producers are held back before a disk is full, and continue when it has room', async () => {
+  const cluster = await TieredCluster.with([1])
+  const { quota } = cluster.nodes.machine(1).volume
+  const write = (): Promise<number> =>
+    cluster.nodes.client(async (connect) => (await produce(connect(1), 't', 0, batchOf(['x'], 0))).errorCode)
+  cluster.bucket.state = 'down'
+  await cluster.append(6)
+  await cluster.run(1000)
+  quota.capacityBytes = quota.usedBytes * 1.1
+  await cluster.run(1100)
+  assert.deepEqual([await write(), cluster.log().isOffline], [errorCodes.KAFKA_STORAGE_ERROR, false])
+  quota.capacityBytes = Infinity
+  await cluster.run(200)
+  assert.equal(await write(), 0)
+})

@@ -16,11 +16,12 @@ const WORKLOADS = [transactionalProducer, copier, shareGroup, plainProducer('exp
 function tiered(prng: Prng): Variant {
   const bucket = new SimBucket()
   const watch = new TierWatch(bucket)
+  const chunkBytes = prng.pick([128, 300, 4096])
   const config = {
     'remote.log.storage.system.enable': true,
     'rsm.config.url': 'file:/unused',
-    'rsm.config.chunk.bytes': prng.pick([128, 300, 4096]),
-    'rsm.config.cache.bytes': 32_768,
+    'rsm.config.chunk.bytes': chunkBytes,
+    'rsm.config.cache.bytes': prng.pick([8, 64]) * chunkBytes,
     'rlmm.config.remote.log.metadata.topic.num.partitions': prng.pick([1, 2]),
     'rlmm.config.remote.log.metadata.consume.wait.ms': 3000,
     'remote.log.manager.task.interval.ms': prng.pick([150, 600]),

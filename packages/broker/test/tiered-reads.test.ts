@@ -67,7 +67,12 @@ test('a reader finds the next chunks loaded, and the cache keeps its size', asyn
   const startedMs = cluster.nodes.simulation.nowMs
   assert.deepEqual((await cluster.fetch(6, { maxBytes: 1 })).values, ['6:a'])
   assert.ok(cluster.nodes.simulation.nowMs - startedMs < 20)
+  const stale = cluster.replica(1, 't').read(cluster.log(), 6, 1, { isolation: 'highWatermark', minOneMessage: true })
   assert.equal(await cluster.marks(), 'a'.repeat(101))
+  assert.ok(
+    'records' in stale && stale.records.sizeBytes === 170 && stale.records.bytes().length === 0,
+    'its memory holds other records now',
+  )
   // The 17,000 bytes are read about once, and the indexes have a limit of their own.
   assert.ok(cluster.bucket.reads < 120, `${cluster.bucket.reads} reads`)
   assert.ok(Number(cluster.nodes.metric(1, 'samsa_tiered_cache_sizebytes')) <= 4096 + 20 * 24)

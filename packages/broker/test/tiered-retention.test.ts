@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes } from '@samsa/protocol'
+import { MemoryDisk } from '@samsa/sim'
 import { batchOf, produce } from './sim-cluster.ts'
 import { TieredCluster } from './tiered-cluster.ts'
 
@@ -56,6 +57,13 @@ test('remote.log.copy.disable keeps the remote part readable; turning remote sto
   assert.deepEqual([cluster.stored(), await cluster.marks()], [[20, 25], 'aaa' + 'b'.repeat(10)])
 })
 
+test('a new default cleanup.policy=compact does not delete the remote part', async () => {
+  const cluster = await filled()
+  await cluster.configure({ 'log.cleanup.policy': 'compact' })
+  await cluster.run(2000)
+  assert.deepEqual([cluster.stored(), await cluster.marks()], [[0, 5, 10, 15], 'a'.repeat(23)])
+})
+
 test('the segments of a deleted topic are deleted, even if its only broker is down', async () => {
   const cluster = await filled()
   await cluster.stop(1)
@@ -77,9 +85,11 @@ test('a broker with old metadata does not take a new topic for a deleted one', a
   assert.ok(!cluster.logLines.some((line) => line.includes('Deleted segments from remote')))
 })
 
-test('producers are held back before a disk is full, and continue when it has room', async () => {
-  const cluster = await TieredCluster.with([1])
-  const { quota } = cluster.nodes.machine(1).volume
+test('producers are held back before a disk is full, and all segments leave it', async () => {
+  const cluster = await TieredCluster.with([1], { 'local.retention.bytes': '-2', 'remote.copy.lag.ms': '-1' })
+  const { volume } = cluster.nodes.machine(1)
+  const { quota } = volume
+  new MemoryDisk(volume).writeFile('/other', new Uint8Array(2_000_000))
   const write = (): Promise<number> =>
     cluster.nodes.client(async (connect) => (await produce(connect(1), 't', 0, batchOf(['x'], 0))).errorCode)
   cluster.bucket.state = 'down'
@@ -88,7 +98,9 @@ test('producers are held back before a disk is full, and continue when it has ro
   quota.capacityBytes = quota.usedBytes * 1.1
   await cluster.run(1100)
   assert.deepEqual([await write(), cluster.log().isOffline], [errorCodes.KAFKA_STORAGE_ERROR, false])
-  quota.capacityBytes = Infinity
-  await cluster.run(200)
+  cluster.bucket.state = 'up'
+  await cluster.timeUntil(() => cluster.log().localLogStartOffset === 6)
+  new MemoryDisk(volume).remove('/other')
+  await cluster.run(100)
   assert.equal(await write(), 0)
 })

@@ -81,12 +81,17 @@ export const DEFAULT_LOG_CONFIG: LogConfig = {
   remoteCopyLagMs: 0,
 }
 
-/** Kafka does not tier these topics, whatever their configuration says. The others of its own are compacted. */
-const NEVER_TIERED: ReadonlySet<string> = new Set(['__remote_log_metadata', '__share_group_state'])
+/** Kafka does not tier these topics, whatever their configuration says. */
+const NEVER_TIERED: ReadonlySet<string> = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+  '__remote_log_metadata',
+])
 
 /** Whether the older segments of a topic are in remote storage (KIP-405). */
 export function isTiered(topic: string, config: LogConfig): boolean {
-  return config.remoteStorageEnable && !config.cleanupPolicy.includes('compact') && !NEVER_TIERED.has(topic)
+  return config.remoteStorageEnable && !NEVER_TIERED.has(topic)
 }
 
 /** -1: without limit. */

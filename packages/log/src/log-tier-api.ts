@@ -1,4 +1,5 @@
 import type { Compute, File } from '@samsa/ports'
+import type { RetentionLimits } from './log-config.ts'
 import type { EpochStart } from './partition/leader-epochs.ts'
 
 /** A segment that is no longer written. It holds the offsets `[baseOffset, nextOffset)`. */
@@ -31,7 +32,7 @@ export interface LogStartState {
 export interface LogTier {
   /** The topic has `remote.storage.enable`. */
   readonly isEnabled: boolean
-  /** It is enabled and `remote.log.copy.disable` is not set. Then only `applyLocalRetention` deletes records that are above the log start offset. */
+  /** It is enabled, not compacted, and `remote.log.copy.disable` is not set. Then only `applyLocalRetention` deletes records that are above the log start offset. */
   readonly isCopied: boolean
   /** The leader epochs of the whole log, including its remote part. */
   readonly epochs: readonly EpochStart[]
@@ -42,10 +43,10 @@ export interface LogTier {
   /** Waits until a closed segment is durable, checks its batches in a worker, and opens its files. Fails if it is damaged, or the log changes under it. */
   prepareCopy(baseOffset: number, compute: Compute, done: (copy: SegmentCopy | Error) => void): void
   /**
-   * Deletes the segments beyond `local.retention.*` that end at or below `copiedEndOffset`. The log start offset stays. Rolls the active segment
+   * Deletes the segments beyond the limits that end at or below `copiedEndOffset`. The log start offset stays. Rolls the active segment
    * if it is next and beyond the limits, so that it can be copied.
    */
-  applyLocalRetention(copiedEndOffset: number, compute: Compute, done: (error: Error | undefined) => void): void
+  applyLocalRetention(copiedEndOffset: number, limits: RetentionLimits, compute: Compute, done: (error: Error | undefined) => void): void
   /** The state with which the first local segment begins. Undefined if the disk fails. */
   startState(): LogStartState | undefined
   /** Empties the log and begins again. It is durable on return. Returns the reason if the snapshot is damaged or the disk fails. */

@@ -18,8 +18,8 @@ export async function* piecesOf(content: Uint8Array | FileRange): AsyncGenerator
 }
 
 /** Reads in the background. Throws if the file ends before the range does. */
-export async function readRange(file: File, position: number, length: number): Promise<Uint8Array> {
-  const bytes = Buffer.allocUnsafeSlow(length)
+export async function readRange(file: File, position: number, length: number, spare?: Uint8Array): Promise<Uint8Array> {
+  const bytes = memoryFor(length, spare)
   for (let at = 0; at < length;) {
     const count = await new Promise<number>((resolve, reject) => {
       file.readCold(bytes, at, length - at, position + at, (error, read) => (error === undefined ? resolve(read) : reject(error)))
@@ -28,6 +28,10 @@ export async function readRange(file: File, position: number, length: number): P
     at += count
   }
   return bytes
+}
+
+export function memoryFor(length: number, spare: Uint8Array | undefined): Uint8Array {
+  return spare !== undefined && spare.length >= length ? spare.subarray(0, length) : Buffer.allocUnsafeSlow(length)
 }
 
 export function storeError(action: string, url: string, cause: unknown): ObjectStoreError {

@@ -37,13 +37,13 @@ export class FolderStore implements ObjectStore {
     })
   }
 
-  get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
+  get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined> {
     return this.#attempt('read', key, async (path) => {
       const file = unlessMissing(() => this.#world.disk.open(path, { readOnly: true }))
       if (file === undefined) return undefined
       try {
         const { position, length } = range ?? { position: 0, length: Infinity }
-        return await readRange(file, position, Math.max(0, Math.min(length, file.size() - position)))
+        return await readRange(file, position, Math.max(0, Math.min(length, file.size() - position)), spare)
       } finally {
         file.close()
       }

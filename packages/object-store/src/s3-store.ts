@@ -11,7 +11,7 @@ import {
 } from '@aws-sdk/client-s3'
 import type { ByteRange, Clock, FileRange, ListedObject, ObjectStore, Timer } from '@samsa/ports'
 
-import { checkKey, piecesOf, storeError } from './content.ts'
+import { checkKey, memoryFor, piecesOf, storeError } from './content.ts'
 import type { S3Options } from './s3-options.ts'
 
 /** Content up to this size is signed, which hashes it in one go, and the SDK repeats its request after a failure. */
@@ -55,14 +55,14 @@ export class S3Store implements ObjectStore {
     })
   }
 
-  get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
+  get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined> {
     return this.#attempt('read', key, async (object) => {
       // HTTP has no empty range.
       const Range = range && `bytes=${range.position}-${range.position + Math.max(1, range.length) - 1}`
       try {
         const { Body, ContentLength } = await this.#client.send(new GetObjectCommand({ ...object, Range }))
         if (!(Body instanceof Readable) || ContentLength === undefined) throw new Error('the response has no length')
-        return (await this.#collect(Body, ContentLength)).subarray(0, range?.length)
+        return (await this.#collect(Body, memoryFor(ContentLength, spare))).subarray(0, range?.length)
       } catch (error) {
         if (error instanceof NoSuchKey) return undefined
         if (error instanceof S3ServiceException && error.$metadata.httpStatusCode === RANGE_NOT_SATISFIABLE) return new Uint8Array()
@@ -108,9 +108,8 @@ export class S3Store implements ObjectStore {
   }
 
   /** The SDK's timeout ends with the headers of the response, so the body gets one of its own. */
-  async #collect(body: Readable, length: number): Promise<Uint8Array> {
+  async #collect(body: Readable, bytes: Uint8Array): Promise<Uint8Array> {
     const watch = (): Timer => this.#clock.after(this.#timeoutMs, () => body.destroy(new Error(`no data for ${this.#timeoutMs} ms`)))
-    const bytes = Buffer.allocUnsafeSlow(length)
     let at = 0
     let silence = watch()
     try {
@@ -123,7 +122,7 @@ export class S3Store implements ObjectStore {
     } finally {
       silence.cancel()
     }
-    if (at < length) throw new Error(`the response ended after ${at} of ${length} bytes`)
+    if (at < bytes.length) throw new Error(`the response ended after ${at} of ${bytes.length} bytes`)
     return bytes
   }
 

@@ -12,8 +12,11 @@ export interface ObjectStore {
    * change, and its file must stay open, until the promise settles.
    */
   put(key: string, content: Uint8Array | FileRange): Promise<void>
-  /** Returns the object or a range of it, or undefined if there is no such object. A range is cut at the end of the object. */
-  get(key: string, range?: ByteRange): Promise<Uint8Array | undefined>
+  /**
+   * Returns the object or a range of it, or undefined if there is no such object. A range is cut at the end of the object. The result may use the
+   * memory of `spare`, if that is large enough.
+   */
+  get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined>
   /** Returns the objects whose keys start with `prefix`, sorted by key. */
   list(prefix: string): Promise<ListedObject[]>
   /** Succeeds also if there is no such object. */

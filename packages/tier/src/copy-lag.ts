@@ -3,9 +3,9 @@ import type { ClosedSegment, PartitionLog } from '@samsa/log'
 
 /**
  * The segments to copy now, from `fromOffset` on: closed, without undecided transactions, and older than `remote.copy.lag.ms` or followed by
- * `remote.copy.lag.bytes` (KIP-1241).
+ * `remote.copy.lag.bytes` (KIP-1241). With `isUrgent` the lag does not apply.
  */
-export function copyCandidates(log: PartitionLog, fromOffset: number, nowMs: number): ClosedSegment[] {
+export function copyCandidates(log: PartitionLog, fromOffset: number, nowMs: number, isUrgent: boolean): ClosedSegment[] {
   const { remoteCopyLagMs, remoteCopyLagBytes } = log.config
   const local = localRetention(log.config)
   const lagMs = remoteCopyLagMs === -1 ? local.ms : remoteCopyLagMs
@@ -16,7 +16,8 @@ export function copyCandidates(log: PartitionLog, fromOffset: number, nowMs: num
   for (const segment of log.tier.closedSegments(0)) {
     laterBytes -= segment.sizeBytes
     if (segment.nextOffset <= fromOffset) continue
-    const isDue = lagMs === 0 || (lagBytes >= 0 && laterBytes >= lagBytes) || (lagMs > 0 && isOld(nowMs - segment.maxTimestampMs()))
+    const isDue =
+      isUrgent || lagMs === 0 || (lagBytes >= 0 && laterBytes >= lagBytes) || (lagMs > 0 && isOld(nowMs - segment.maxTimestampMs()))
     if (!isDue || segment.nextOffset > log.lastStableOffset) break
     candidates.push(segment)
   }

@@ -162,6 +162,8 @@ export class ShareFetch {
     let { maxRecords } = this.#request
     for (const [index, { source, fetchOffset, aborted }] of reads.entries()) {
       const bytes = records[index]
+      // Remote records may leave the cache before they are copied.
+      if (bytes?.length === 0) continue
       const batches = bytes === undefined ? [] : batchesOf(bytes, source.led.partition.log?.highWatermark ?? Infinity, aborted)
       if (bytes === undefined || batches.length === 0) {
         this.#fail(source.target, bytes === undefined ? code.KAFKA_STORAGE_ERROR : code.CORRUPT_MESSAGE)

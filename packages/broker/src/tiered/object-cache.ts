@@ -16,6 +16,11 @@ const FAILURE_MS = 500
 /** One read needs a few entries at a time. They stay, even if they are larger than the cache. */
 const SPARED_ENTRIES = 4
 
+const MAX_SPARES = 16
+
+/** Reads an entry from the store, if possible into the given memory. */
+export type Load = (spare: Uint8Array | undefined) => Promise<Uint8Array>
+
 interface Entry {
   sizeBytes: number
   outcome: Uint8Array | Error | undefined
@@ -34,6 +39,11 @@ export interface CacheOptions {
   readonly maxWaiting: number
   /** Entries that were not used for this long are dropped by `sweep`; -1: never. */
   readonly ttlMs: number
+  /**
+   * The memory of evicted entries of this size is used again, because new memory costs more than reading into it. Views of such an entry become
+   * empty, so a user that keeps them beyond its turn must check their length.
+   */
+  readonly recycledBytes?: number
 }
 
 /** Bytes from the remote store in memory. The least recently used go first. Readers of the same entry share one load. */
@@ -41,6 +51,7 @@ export class ObjectCache {
   readonly #options: CacheOptions
   /** In the order of their use. */
   readonly #entries = new Map<string, Entry>()
+  #spares: Uint8Array[] = []
   #bytes = 0
   #unreadBytes = 0
 
@@ -53,7 +64,7 @@ export class ObjectCache {
   }
 
   /** Throws the error of the load. `sizeBytes` is reserved until the real size is known. */
-  *get(key: string, sizeBytes: number, load: () => Promise<Uint8Array>): Loading<Uint8Array> {
+  *get(key: string, sizeBytes: number, load: Load): Loading<Uint8Array> {
     const { pool, maxWaiting } = this.#options
     let entry = this.#use(key)
     if (entry === undefined && pool.waitingCount >= maxWaiting) throw new ObjectStoreError('Too many reads wait for remote storage')
@@ -61,7 +72,8 @@ export class ObjectCache {
     this.#markRead(entry)
     while (entry.outcome === undefined) yield entry.loaded
     if (entry.outcome instanceof Error) throw entry.outcome
-    return entry.outcome
+    // It may have been evicted and recycled before this reader could continue.
+    return entry.outcome.length < entry.sizeBytes ? yield* this.get(key, sizeBytes, load) : entry.outcome
   }
 
   /** The bytes, if they are loaded. */
@@ -73,7 +85,7 @@ export class ObjectCache {
   }
 
   /** Starts a load, unless that would make reads wait, or more than half of the cache would be unread. Returns false then. */
-  prefetch(key: string, sizeBytes: number, load: () => Promise<Uint8Array>): boolean {
+  prefetch(key: string, sizeBytes: number, load: Load): boolean {
     const { pool, maxBytes } = this.#options
     if (this.#use(key) !== undefined) return true
     if (pool.idleShare === 0 || this.#unreadBytes + sizeBytes > maxBytes() / 2) return false
@@ -91,6 +103,7 @@ export class ObjectCache {
       if (entry.outcome !== undefined && limitMs >= 0 && nowMs - entry.usedMs > limitMs) this.#drop(key, entry)
     }
     this.#shrink()
+    this.#spares = []
   }
 
   #use(key: string): Entry | undefined {
@@ -104,8 +117,9 @@ export class ObjectCache {
     return entry
   }
 
-  #add(key: string, sizeBytes: number, load: () => Promise<Uint8Array>): Entry {
-    const { pool, clock } = this.#options
+  #add(key: string, sizeBytes: number, load: Load): Entry {
+    const { pool, clock, recycledBytes } = this.#options
+    const start = (): Promise<Uint8Array> => load(sizeBytes === recycledBytes ? this.#spares.pop() : undefined)
     const end = (outcome: Uint8Array | Error): void => {
       const realBytes = outcome instanceof Error ? 0 : outcome.length
       this.#bytes += realBytes - entry.sizeBytes
@@ -114,7 +128,7 @@ export class ObjectCache {
       this.#use(key)
       this.#shrink()
     }
-    const entry: Entry = { sizeBytes, outcome: undefined, isUnread: false, usedMs: 0, loaded: pool.run(load).then(end, end) }
+    const entry: Entry = { sizeBytes, outcome: undefined, isUnread: false, usedMs: 0, loaded: pool.run(start).then(end, end) }
     this.#entries.set(key, entry)
     this.#bytes += sizeBytes
     this.#shrink()
@@ -131,8 +145,15 @@ export class ObjectCache {
     let left = this.#entries.size
     for (const [key, entry] of this.#entries) {
       if (this.#bytes <= maxBytes || left-- <= SPARED_ENTRIES) return
-      if (entry.outcome !== undefined) this.#drop(key, entry)
+      if (entry.outcome === undefined) continue
+      this.#drop(key, entry)
+      if (entry.outcome instanceof Uint8Array) this.#recycle(entry.outcome)
     }
+  }
+
+  #recycle({ buffer, length }: Uint8Array): void {
+    const isWhole = buffer instanceof ArrayBuffer && length === this.#options.recycledBytes && buffer.byteLength === length
+    if (isWhole && this.#spares.length < MAX_SPARES) this.#spares.push(new Uint8Array(buffer.transfer()))
   }
 
   #drop(key: string, entry: Entry): void {

@@ -3,7 +3,7 @@ import type { ByteRange } from '@samsa/ports'
 import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { objectKey, positionBefore } from '@samsa/tier'
 import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/tier'
-import type { Loading } from './object-cache.ts'
+import type { Load, Loading } from './object-cache.ts'
 import type { Tier } from './tier.ts'
 
 type IndexKind = 'index' | 'timeindex' | 'txnindex'
@@ -29,11 +29,11 @@ export class RemoteFile {
   }
 
   /** Reads an object or a range of it, past the caches. */
-  async load(kind: ObjectKind, range?: ByteRange): Promise<Uint8Array> {
+  async load(kind: ObjectKind, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array> {
     const { store, world, metrics } = this.#tier
     const key = objectKey(this.#partition, this.segment, kind)
     const startedMs = world.clock.monotonicMs()
-    const bytes = await store.get(key, range)
+    const bytes = await store.get(key, range, spare)
     metrics.readTimeMs.update(Math.trunc(world.clock.monotonicMs() - startedMs))
     // Before version 4.0 Kafka did not record whether a segment has this index.
     if (bytes === undefined && kind === 'txnindex') return new Uint8Array()
@@ -59,8 +59,7 @@ export class RemoteFile {
   *batchAt(position: number): Loading<BatchPlace | undefined> {
     const leftBytes = this.segment.sizeBytes - position
     if (leftBytes === 0) return undefined
-    const header =
-      position < 0 || leftBytes < RECORD_BATCH_OVERHEAD ? undefined : joined(yield* this.range(position, RECORD_BATCH_OVERHEAD))
+    const header = position < 0 || leftBytes < RECORD_BATCH_OVERHEAD ? undefined : yield* this.copyOf(position, RECORD_BATCH_OVERHEAD)
     const sizeBytes = header === undefined ? 0 : batchHeader.sizeBytes(header, 0)
     if (header !== undefined && sizeBytes >= RECORD_BATCH_OVERHEAD && sizeBytes <= leftBytes) return { position, sizeBytes, header }
     throw new ObjectStoreError(
@@ -68,7 +67,7 @@ export class RemoteFile {
     )
   }
 
-  /** The bytes of a range, in parts that belong to the cache. */
+  /** The bytes of a range, in parts that belong to the cache. They become empty when they are evicted. */
   *range(position: number, length: number): Loading<Uint8Array[]> {
     const { chunks, settings } = this.#tier
     // Its chunks would push each other out of the cache.
@@ -78,7 +77,12 @@ export class RemoteFile {
       const chunk = yield* chunks.get(...this.#entry(start))
       parts.push(chunk.subarray(Math.max(0, position - start), position + length - start))
     }
-    return parts
+    if (lengthOf(parts) === length) return parts
+    throw new ObjectStoreError('A read has lost its chunks while it waited for others: rsm.config.cache.bytes is too small')
+  }
+
+  *copyOf(position: number, length: number): Loading<Uint8Array> {
+    return Buffer.concat(yield* this.range(position, length))
   }
 
   /** As much of a range as is cached, from its beginning. */
@@ -107,15 +111,11 @@ export class RemoteFile {
     return position - (position % this.#chunkBytes)
   }
 
-  #entry(
-    position: number,
-    length = Math.min(this.#chunkBytes, this.segment.sizeBytes - position),
-  ): [string, number, () => Promise<Uint8Array>] {
-    return [`${this.segment.id}@${position}+${length}`, length, () => this.load('log', { position, length })]
+  #entry(position: number, length = Math.min(this.#chunkBytes, this.segment.sizeBytes - position)): [string, number, Load] {
+    return [`${this.segment.id}@${position}+${length}`, length, (spare) => this.load('log', { position, length }, spare)]
   }
 }
 
-/** Copies only if there are several parts. */
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
-  return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts)
+export function lengthOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0)
 }

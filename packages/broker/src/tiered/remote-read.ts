@@ -3,7 +3,7 @@ import { batchHeader, RECORD_BATCH_OVERHEAD, Refusal } from '@samsa/protocol'
 import { abortedEntries } from '@samsa/tier'
 import type { History, PartitionId } from '@samsa/tier'
 import type { Loading } from './object-cache.ts'
-import { RemoteFile } from './remote-file.ts'
+import { lengthOf, RemoteFile } from './remote-file.ts'
 import type { BatchPlace } from './remote-file.ts'
 import type { Tier } from './tier.ts'
 
@@ -61,7 +61,7 @@ function wholeBatches(
   first: BatchPlace,
   bound: number,
 ): { parts: Uint8Array[]; sizeBytes: number; nextOffset: number } {
-  const totalBytes = bytes.reduce((sum, { length }) => sum + length, 0)
+  const totalBytes = lengthOf(bytes)
   let nextOffset = batchHeader.lastOffset(first.header, 0) + 1
   let sizeBytes = 0
   let partStart = 0
@@ -141,12 +141,14 @@ class CachedSlice implements RecordsSlice {
   readonly #sent: ((bytes: number) => void) | undefined
 
   constructor(parts: readonly Uint8Array[], sent: ((bytes: number) => void) | undefined) {
-    this.sizeBytes = parts.reduce((sum, { length }) => sum + length, 0)
-    this.#parts = parts
+    this.sizeBytes = lengthOf(parts)
+    this.#parts = parts.filter(({ length }) => length > 0)
     this.#sent = sent
   }
 
   copyTo(into: Uint8Array, at: number): number {
+    // The response has waited for memory, and the cache has moved on. The consumer fetches again.
+    if (lengthOf(this.#parts) < this.sizeBytes) return 0
     let position = at
     for (const part of this.#parts) {
       into.set(part, position)
@@ -162,8 +164,7 @@ class CachedSlice implements RecordsSlice {
 
   bytes(): Uint8Array {
     const bytes = new Uint8Array(this.sizeBytes)
-    this.copyTo(bytes, 0)
-    return bytes
+    return bytes.subarray(0, this.copyTo(bytes, 0))
   }
 
   fileRange(): undefined {

@@ -3,7 +3,7 @@ import { batchHeader, Refusal } from '@samsa/protocol'
 import { offsetBefore } from '@samsa/tier'
 import type { Piece } from '@samsa/tier'
 import { settle } from './object-cache.ts'
-import { joined, RemoteFile } from './remote-file.ts'
+import { RemoteFile } from './remote-file.ts'
 import type { TieredLog } from './remote-read.ts'
 
 export type Found = OffsetAtTime | Refusal | undefined
@@ -49,8 +49,7 @@ async function searchPiece({ tier, partition, log }: TieredLog, piece: Piece, ti
   for (let count = 1; batch !== undefined && batchHeader.baseOffset(batch.header, 0) <= piece.to; count++) {
     const { header, position, sizeBytes } = batch
     if (batchHeader.maxTimestamp(header, 0) >= timestampMs) {
-      // A copy, because a worker would get the whole chunk.
-      const records = new Uint8Array(joined(await settle(file.range(position, sizeBytes))))
+      const records = await settle(file.copyOf(position, sizeBytes))
       const found = await new Promise<Found>((resolve) =>
         tier.longWork.searchBatch(records, query, batchHeader.leaderEpoch(header, 0), resolve),
       )

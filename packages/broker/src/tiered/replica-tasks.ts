@@ -10,6 +10,7 @@ import { Task } from './tasks.ts'
 import type { Tier } from './tier.ts'
 
 const QUOTA_CHECK_MS = 100
+const KEEP_NOTHING = { bytes: 0, ms: -1 }
 
 /** The background work for one replica of a tiered partition. Each task looks at the log anew, so it can be requested at any time. */
 export class ReplicaTasks {
@@ -43,6 +44,10 @@ export class ReplicaTasks {
     this.expiry.request()
   }
 
+  get #isOutOfSpace(): boolean {
+    return this.#partition.remote?.isOutOfSpace === true
+  }
+
   /** Copies one segment, and then lets other partitions have their turn. */
   async #copyNext(): Promise<void> {
     const tier = this.#tier
@@ -55,7 +60,7 @@ export class ReplicaTasks {
     const lagging = log.tier.isCopied ? log.tier.closedSegments(from) : []
     tier.metrics.update(topic, index, { RemoteCopyLagSegments: lagging.length, RemoteCopyLagBytes: sizeOf(lagging) })
     if (!log.tier.isCopied) return
-    const [closed] = copyCandidates(log, from, tier.world.clock.nowMs())
+    const [closed] = copyCandidates(log, from, tier.world.clock.nowMs(), this.#isOutOfSpace)
     // After an unclean election no segment may end where the local log begins. New followers need one.
     if (from < log.localLogStartOffset && lagging.length === 0 && log.sizeInBytes > 0) log.roll(tier.world.clock.nowMs())
     if (closed === undefined) return
@@ -122,8 +127,15 @@ export class ReplicaTasks {
     const { log, history } = current
     log.deleteOldSegments(world.clock.nowMs())
     const error = await new Promise<Error | undefined>((resolve) => {
-      log.tier.applyLocalRetention(history.highestOffset(log) + 1, world.compute, resolve)
+      log.tier.applyLocalRetention(
+        history.highestOffset(log) + 1,
+        this.#isOutOfSpace ? KEEP_NOTHING : localRetention(log.config),
+        world.compute,
+        resolve,
+      )
     })
+    // The active segment may have been rolled.
+    if (this.#isOutOfSpace) this.copy.request()
     if (error !== undefined)
       logger.info('Copied segments stay on the disk for now', { partition: this.#partition.name, reason: error.message })
   }

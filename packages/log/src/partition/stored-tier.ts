@@ -2,7 +2,7 @@ import { DiskError } from '@samsa/ports'
 import type { Compute, File } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import { readIfPresent } from '../files/present-file.ts'
-import { isTiered, localRetention, totalRetention, UNLIMITED } from '../log-config.ts'
+import { isTiered, totalRetention, UNLIMITED } from '../log-config.ts'
 import type { RetentionLimits } from '../log-config.ts'
 import type { ClosedSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
@@ -44,7 +44,9 @@ export class StoredTier implements LogTier {
   }
 
   get isCopied(): boolean {
-    return this.isEnabled && !this.#stored.config.remoteLogCopyDisable
+    const { remoteLogCopyDisable, cleanupPolicy } = this.#stored.config
+    // A new default of the cluster can make a tiered topic compacted. That must not cost it its remote part.
+    return this.isEnabled && !remoteLogCopyDisable && !cleanupPolicy.includes('compact')
   }
 
   /** The limits beyond which segments are deleted whether or not remote storage has them. */
@@ -85,10 +87,10 @@ export class StoredTier implements LogTier {
     this.#run(segment, nextOffset, compute, steps(this), done)
   }
 
-  applyLocalRetention(copiedEndOffset: number, compute: Compute, done: (error: Error | undefined) => void): void {
+  applyLocalRetention(copiedEndOffset: number, limits: RetentionLimits, compute: Compute, done: (error: Error | undefined) => void): void {
     const { log, clock, producerState } = this.#parts
     const { disk, folder } = log.home
-    const doomed = this.#deletable(copiedEndOffset)
+    const doomed = this.#deletable(copiedEndOffset, limits)
     const last = doomed.at(-1)
     if (last === undefined) return void clock.after(0, () => done(undefined))
     const startOffset = log.endOf(doomed.length - 1)
@@ -145,11 +147,11 @@ export class StoredTier implements LogTier {
     return this.#stored.isOffline ? 'the log is offline' : undefined
   }
 
-  #deletable(copiedEndOffset: number): Segment[] {
+  #deletable(copiedEndOffset: number, limits: RetentionLimits): Segment[] {
     const { log, clock } = this.#parts
-    const { logStartOffset, highWatermark, config, isOffline } = this.#stored
+    const { logStartOffset, highWatermark, isOffline } = this.#stored
     if (isOffline || !this.isCopied) return []
-    const expired = beyondLimits(log, { logStartOffset, highWatermark, nowMs: clock.nowMs(), limits: localRetention(config) })
+    const expired = beyondLimits(log, { logStartOffset, highWatermark, nowMs: clock.nowMs(), limits })
     const copied = expired.filter((segment, index) => segment !== log.active && log.endOf(index) <= copiedEndOffset)
     if (expired[copied.length] === log.active) this.#stored.roll(clock.nowMs())
     return copied

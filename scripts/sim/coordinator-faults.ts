@@ -6,7 +6,7 @@ export interface PlantedFault {
   readonly code: string
   readonly broken: string
   /** A file of `packages/broker/scenarios`; `cluster` if absent. */
-  readonly scenario?: 'groups' | 'transactions'
+  readonly scenario?: 'groups' | 'transactions' | 'tiered'
   /** A seed that has caught it. The search begins there. */
   readonly seed: number
 }

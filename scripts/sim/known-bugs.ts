@@ -1,6 +1,7 @@
 import { plant } from '../mutate/plant.ts'
 import { coordinatorFaults } from './coordinator-faults.ts'
 import type { PlantedFault } from './coordinator-faults.ts'
+import { tieredFaults } from './tiered-faults.ts'
 
 /** A bug that Apache Kafka had, as a change of Samsa's code. */
 interface KnownBug extends PlantedFault {
@@ -132,7 +133,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
   },
 }
 
-export const knownBugs: Readonly<Record<string, PlantedFault>> = { ...kafkaBugs, ...coordinatorFaults }
+export const knownBugs: Readonly<Record<string, PlantedFault>> = { ...kafkaBugs, ...coordinatorFaults, ...tieredFaults }
 
 /** Plants a bug in the modules that this process loads from now on. Loading throws if the code has changed. */
 export function plantBug(name: string): void {

@@ -69,6 +69,9 @@ export const sharedCountClassPath = (): Promise<string> => programClassPath('str
 /** The folder of the jars of Apache Kafka's MirrorMaker. */
 export const mirrorMakerJars = (): Promise<string> => fetched('mirror/pom.xml', 'mirror-libs', /^connect-mirror-/)
 
+/** The folder of the jar with LocalTieredStorage, Apache Kafka's plug-in for a folder. */
+export const tieredStorageJars = (): Promise<string> => fetched('tiered-storage/pom.xml', 'tiered-storage-libs', /^kafka-storage-/)
+
 /** Java's Avro and our program that asks it for verdicts. */
 export const avroVerdictsClassPath = (): Promise<string> => programClassPath('avro-compatibility', 'Verdicts', /^avro-/)
 

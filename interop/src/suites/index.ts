@@ -88,6 +88,7 @@ import { streamsEos } from './streams-eos.ts'
 import { streamsLargeStore } from './streams-large-store.ts'
 import { streamsMigration } from './streams-migration.ts'
 import { streamsQueries } from './streams-queries.ts'
+import { tieredSuites } from './tiered/index.ts'
 import { tls } from './tls.ts'
 import { transactionClients } from './transaction-clients.ts'
 import { transactionFrames } from './transaction-frames.ts'
@@ -191,6 +192,7 @@ export const suites: readonly Suite[] = [
   registrySecurity,
   registryPython,
   ...shareSuites,
+  ...tieredSuites,
   ...platformSuites,
   apacheTests,
   ...cdcSuites,

@@ -18,10 +18,24 @@ export class S3Server extends Server {
     'aws.secret.access.key': this.#credentials.secretAccessKey,
   }
 
+  /** For a broker's properties. */
+  readonly tieredSettings = {
+    'rsm.config.url': `s3://${Bucket}/tiered`,
+    'rsm.config.s3.endpoint': this.url,
+    'rsm.config.s3.access.key.id': this.#credentials.accessKeyId,
+    'rsm.config.s3.secret.access.key': this.#credentials.secretAccessKey,
+  }
+
   static async start(): Promise<S3Server> {
     const server = await new S3Server(await freePort()).start()
     await server.#client.send(new CreateBucketCommand({ Bucket }))
     return server
+  }
+
+  /** The sizes of all objects. */
+  async sizes(): Promise<number[]> {
+    const pages = await Array.fromAsync(paginateListObjectsV2({ client: this.#client }, { Bucket }))
+    return pages.flatMap(({ Contents = [] }) => Contents.map(({ Size = 0 }) => Size))
   }
 
   /** The objects by key, in the order of the keys, without the connector's journals. */

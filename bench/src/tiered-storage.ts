@@ -1,0 +1,106 @@
+// node bench/src/tiered-storage.ts [--hot] [--smoke]: reads from a remote folder on Apache Kafka (LocalTieredStorage) and on Samsa, in alternating turns;
+// with --hot, reads of local segments of a tiered topic beside those of a Samsa node without tiered storage.
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { Kafka } from '@samsa/client'
+import { mustRun } from '../../interop/src/harness/children.ts'
+import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+import type { Target } from '../../interop/src/harness/nodes.ts'
+import { folderTiering, untilRemote } from '../../interop/src/harness/tiered.ts'
+import { compareInPairs } from './pairs.ts'
+import { usageOf } from './process-tree.ts'
+import { median } from './table.ts'
+
+const isSmoke = process.argv.includes('--smoke')
+const isHot = process.argv.includes('--hot')
+const MiB = 1024 * 1024
+const PARTITIONS = 4
+const RECORD_BYTES = 1024
+/** For each partition. A cold topic is four times the size of Samsa's cache, so no turn finds what the last one has read. */
+const RECORDS = (isSmoke ? 4 : isHot ? 32 : 128) * 1024
+const SEGMENT_BYTES = (isSmoke ? 1 : 32) * MiB
+
+class Side {
+  readonly node: BrokerNode
+  readonly kafka: Kafka
+  readonly #figures = new Map<string, number[]>()
+
+  private constructor(node: BrokerNode) {
+    this.node = node
+    this.kafka = new Kafka({ bootstrapServers: node.bootstrap })
+  }
+
+  static async start(target: Target, isTiered: boolean): Promise<Side> {
+    const side = new Side(await BrokerNode.prepare(target, { heapMb: 1024 }))
+    sides.push(side)
+    if (isTiered) side.node.configure(await folderTiering(join(side.node.dir, 'cold')))
+    await side.node.format()
+    await side.node.start()
+    return side
+  }
+
+  /** Writes a little more than is read, so that all of that is in closed segments. */
+  async fill(topic: string, configs: Readonly<Record<string, string>>): Promise<void> {
+    const admin = this.kafka.admin()
+    ;(
+      await admin.createTopics([{ name: topic, partitions: PARTITIONS, configs: { 'segment.bytes': `${SEGMENT_BYTES}`, ...configs } }])
+    ).all()
+    await using producer = this.kafka.producer({ batchSize: 64 * 1024 })
+    const value = randomBytes(RECORD_BYTES)
+    const records = Array.from({ length: 1024 * PARTITIONS }, (_, at) => ({ partition: at % PARTITIONS, value }))
+    for (let sent = 0; sent < RECORDS + SEGMENT_BYTES / RECORD_BYTES; sent += 1024) await producer.sendBatch(topic, records)
+    for (let partition = 0; partition < PARTITIONS && 'local.retention.bytes' in configs; partition++)
+      await untilRemote(admin, topic, RECORDS, partition)
+  }
+
+  async read(topic: string): Promise<Record<string, number>> {
+    await using consumer = this.kafka.consumer({ checkCrcs: false, maxPollRecords: 10_000 })
+    const open = new Set(Array.from({ length: PARTITIONS }, (_, partition) => partition))
+    const [startMs, { cpuSeconds }] = [performance.now(), usageOf(this.node.pid)]
+    consumer.assign(Array.from(open, (partition) => ({ topic, partition, offset: 0 })))
+    while (open.size > 0) {
+      for (const { partition, offset } of await consumer.poll({ timeoutMs: 1000 }))
+        if (offset === RECORDS - 1 && open.delete(partition)) consumer.pause([{ topic, partition }])
+    }
+    const megabytes = (PARTITIONS * RECORDS * RECORD_BYTES) / 1e6
+    const figures = {
+      'MB/s': megabytes / ((performance.now() - startMs) / 1000),
+      'broker CPU s/GB': (1000 * (usageOf(this.node.pid).cpuSeconds - cpuSeconds)) / megabytes,
+    }
+    for (const [name, value] of Object.entries(figures))
+      this.#figures.set(topic + name, [...(this.#figures.get(topic + name) ?? []), value])
+    return figures
+  }
+
+  median(topic: string, name: string): string {
+    return median(this.#figures.get(topic + name) ?? []).toPrecision(3)
+  }
+}
+
+async function compare(title: string, topic: string, pair: readonly [Side, Side], pairs: number): Promise<void> {
+  for (const { node } of pair) await mustRun('taskset', ['-apc', '0', `${node.pid}`])
+  await mustRun('taskset', ['-apc', '1', `${process.pid}`])
+  for (const [name, { median: ratio, low, high }] of await compareInPairs(pair, pairs, (side) => side.read(topic))) {
+    const medians = pair.map((side) => side.median(topic, name)).join(' | ')
+    console.log(`| ${title} ${name} | ${medians} | ${ratio.toFixed(2)} (${low.toFixed(2)}-${high.toFixed(2)}) |`)
+  }
+}
+
+const sides: Side[] = []
+try {
+  const pair = [await Side.start(isHot || isSmoke ? 'samsa' : 'kafka', !isHot), await Side.start('samsa', true)] as const
+  console.log(`| | ${isHot ? 'Samsa without tiered storage' : 'Apache Kafka'} | Samsa | ratio |`)
+  if (isHot) {
+    await Promise.all([pair[0].fill('hot', {}), pair[1].fill('hot', { 'remote.storage.enable': 'true' })])
+    await compare('hot read', 'hot', pair, isSmoke ? 1 : 80)
+  } else {
+    await Promise.all(pair.map((side) => side.fill('cold', { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' })))
+    await compare('cold read', 'cold', pair, isSmoke ? 1 : 16)
+  }
+} finally {
+  for (const { kafka, node } of sides) {
+    await kafka.close()
+    await node.kill()
+    node.remove()
+  }
+}

@@ -11,6 +11,8 @@ export const TOPIC_CONFIGS = {
   'remote.storage.enable': 'true',
   'internal.segment.bytes': '10000',
   'local.retention.bytes': '1',
+  // Markers have the present time, and would roll segments of older records.
+  'segment.ms': '9000000000000',
   'index.interval.bytes': '2000',
 }
 
@@ -48,7 +50,7 @@ export class Ledger {
           partition: 0,
           key: `${number}`,
           value: Buffer.alloc(1000, 'x'),
-          timestamp: FIRST_TIME_MS + 1000 * number,
+          timestampMs: FIRST_TIME_MS + 1000 * number,
         }
         lastOffset = (await producer.send(record)).offset
         if (isKept) this.committed.push(number)

@@ -343,6 +343,13 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'counts as sent', faults: [{ file: 'alerts/channels.ts', code: 'status >= 300', broken: 'false' }] },
     { line: 'outlives', faults: [{ file: 'monitor.ts', code: 'await this.#state.catchUp().catch(failed)', broken: '' }] },
   ],
+  balance: [
+    { line: 'breaks a hard goal', faults: [{ file: 'planner/layout.ts', code: 'this.effect(rank, changes) > 0', broken: 'false' }] },
+    { line: 'is empty', faults: [{ file: 'planner/plan.ts', code: 'hasChanged = true', broken: 'hasChanged = false' }] },
+    { line: 'in the journal', faults: [{ file: 'throttling.ts', code: '!noted.has(configResourceKey(change))', broken: 'false' }] },
+    { line: 'unhealthy or busy', faults: [{ file: 'survey.ts', code: 'this.meter.recentTraffic > busyTraffic', broken: 'false' }] },
+    { line: 'One balancer', heldBy: 'scenarios/balance.sim.ts' },
+  ],
   resources: [
     { line: 'has created is deleted', faults: [{ file: 'steps.ts', code: '!isOwnWork || removal', broken: 'removal' }] },
     { line: 'another owner', faults: [{ file: 'steps.ts', code: 'options.takeOver !== true', broken: 'false' }] },

@@ -4,6 +4,7 @@ import { permissions } from './access/permissions.ts'
 import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
 import { asCode } from './as-code.ts'
+import { balance } from './balance.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -173,6 +174,7 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   asCode,
+  balance,
   realInput,
   ...consolePageSuites,
   ...mirrorSuites,

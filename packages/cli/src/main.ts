@@ -35,6 +35,7 @@ export async function run(args: readonly string[]): Promise<number> {
 const KNOWN_ERRORS = new Set([
   'RoleError',
   'LeaseError',
+  'BalanceError',
   'ResourceError',
   'ConnectRestError',
   'KafkaClientError',

@@ -1,6 +1,7 @@
 import { Argument, Command, Option } from 'commander'
 import { access } from './access/command-line.ts'
 import { asCode } from './as-code/command-line.ts'
+import { balance } from './balance/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
@@ -32,6 +33,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
     .exitOverride()
   start(root, terminal, exit)
   cluster(root, terminal, exit)
+  balance(root, terminal, exit)
   secure(root, terminal)
   doctor(root, terminal, exit)
   storage(root, terminal, exit)

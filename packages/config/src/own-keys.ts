@@ -45,6 +45,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   ['connect.listener', 'The same for a Connect worker. Its other keys start with connect.'],
   ['monitor.listener', 'The same for the lag monitor. Its other keys start with monitor.'],
+  ['balance.enable', 'true runs the balancer in this broker (docs/balance.md). Its other keys start with balance.'],
   ['http.allowed.hosts', 'Host names besides localhost under which HTTP services without logins answer, such as that of a proxy.'],
   [
     'metadata.log.start.empty',
@@ -53,7 +54,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The services in the process of a node check these keys themselves. */
-export const SERVICE_KEY = /^(?:console|connect|monitor)\./
+export const SERVICE_KEY = /^(?:balance|console|connect|monitor)\./
 
 /** The plain form of what Kafka reads from JAAS (docs/authentication.md). These keys can have the prefix of a listener and a mechanism. */
 export const OWN_SASL_KEY = /^sasl\.(?:username|password|jaas\.file|kerberos\.keytab|kerberos\.principal|plain\.user\..+)$/

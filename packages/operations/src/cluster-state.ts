@@ -19,7 +19,7 @@ export interface BrokerState {
   readonly rack: string | null
   /** `down`: fenced. `unreachable`: not fenced, but it has not answered. */
   readonly state: 'up' | 'down' | 'unreachable'
-  readonly directories: readonly Omit<LogDirDescription, 'isCordoned'>[]
+  readonly directories: readonly (Omit<LogDirDescription, 'isCordoned'> & { readonly isCordoned?: boolean })[]
 }
 
 export interface ControllerState {

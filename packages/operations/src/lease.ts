@@ -68,6 +68,11 @@ export class Lease {
     return !this.#conditions.isClosed && this.#nowMs() < this.#usableUntilMs
   }
 
+  /** Whether another process has been waiting for a fifth of the duration. A holder with much work should then release the lease. */
+  get isAwaited(): boolean {
+    return claimsIn(this.#topic).some(({ key, isRenewed }) => key !== this.#key && isRenewed)
+  }
+
   /** Throws a LeaseError if another process may hold the lease. Call it before each change. */
   check(): void {
     if (!this.isHeld) throw new LeaseError(`The lease in ${this.#topic.name} could not be renewed in time`)
@@ -87,7 +92,7 @@ export class Lease {
     for (;;) {
       if (this.#usableUntilMs - this.#nowMs() > durationMs * (USABLE_SHARE - 1 / RENEWALS_PER_DURATION)) await this.#topic.read()
       else if (!(await this.#renew())) continue
-      const first = this.#firstClaim()
+      const [first] = claimsIn(this.#topic)
       if (first?.key === this.#key && this.isHeld) return
       const holder = first?.holder ?? 'another process'
       if (this.#nowMs() >= endMs || signal?.aborted === true) throw new LeaseError(`The lease in ${this.#topic.name} is held by ${holder}`)
@@ -119,18 +124,19 @@ export class Lease {
     this.#conditions.close()
   }
 
-  #firstClaim(): { key: string; holder: string } | undefined {
-    const claims = [...this.#topic.entries].flatMap(([key, entry]) => {
-      if (!key.startsWith(PREFIX) || !isLive(this.#topic, entry)) return []
-      const { holder, ticket = entry.offset } = entry.value as Claim
-      return { key, holder, ticket }
-    })
-    return claims.sort((a, b) => a.ticket - b.ticket)[0]
-  }
-
   #nowMs(): number {
     return this.#topic.cluster.world.clock.monotonicMs()
   }
+}
+
+/** The claims that have not expired, the oldest first. */
+function claimsIn(topic: StateTopic): { key: string; holder: string; ticket: number; isRenewed: boolean }[] {
+  const claims = [...topic.entries].flatMap(([key, entry]) => {
+    if (!key.startsWith(PREFIX) || !isLive(topic, entry)) return []
+    const { holder, ticket } = entry.value as Claim
+    return { key, holder, ticket: ticket ?? entry.offset, isRenewed: ticket !== undefined }
+  })
+  return claims.sort((a, b) => a.ticket - b.ticket)
 }
 
 function isLive(topic: StateTopic, { value, timeMs }: StateEntry): boolean {

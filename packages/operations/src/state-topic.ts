@@ -22,13 +22,16 @@ const text = new TextDecoder()
 export class StateTopic {
   readonly cluster: Cluster
   readonly name: string
+  readonly #configs: Readonly<Record<string, string>>
   readonly #entries = new Map<string, StateEntry>()
   readonly #reader: PartitionReader
   #latestTimeMs = 0
   #reading: Promise<unknown> = Promise.resolve()
   #producer: Producer | undefined
 
-  constructor(cluster: Cluster, name: string) {
+  /** `configs` are added to those of a new topic. */
+  constructor(cluster: Cluster, name: string, configs: Readonly<Record<string, string>> = {}) {
+    this.#configs = { ...CONFIGS, ...configs }
     this.cluster = cluster
     this.name = name
     this.#reader = new PartitionReader(cluster, { maxWaitMs: RETRY_MS })
@@ -50,7 +53,7 @@ export class StateTopic {
     const { name } = this
     if (!(await this.#exists())) {
       const replicationFactor = Math.min(3, (await admin.describeCluster()).nodes.length)
-      const created = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: CONFIGS }])).get(name)
+      const created = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: this.#configs }])).get(name)
       if (created instanceof Error && !KafkaClientError.is(created, 'TOPIC_ALREADY_EXISTS')) throw created
       return await this.#until(() => this.#exists())
     }

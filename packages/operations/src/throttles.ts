@@ -1,6 +1,5 @@
 // The configuration changes that limit the traffic of reassignments (KIP-73, KIP-113).
 import type { ConfigAlteration, PartitionReassignment } from '@samsa/client'
-import type { Assignment } from './replica-plan.ts'
 import { partitionName } from './partition-name.ts'
 
 export const LEADER_RATE = 'leader.replication.throttled.rate'
@@ -8,6 +7,13 @@ const FOLLOWER_RATE = 'follower.replication.throttled.rate'
 const LOG_DIR_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const LEADER_REPLICAS = 'leader.replication.throttled.replicas'
 const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas'
+
+export interface Assignment {
+  readonly topic: string
+  readonly partition: number
+  /** The preferred leader is the first. */
+  readonly replicas: readonly number[]
+}
 
 interface Movement {
   readonly topic: string

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Admin, ConfigError } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
 import { ANSWER_MS, failures, isRefusal, readClusterState } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { withCluster } from '../connection.ts'
@@ -24,12 +25,12 @@ const REPORT_MS = 5000
 export class ClusterSession {
   readonly terminal: Terminal
   readonly local: LocalCluster | undefined
+  readonly timeoutS: number
   readonly #connection: ConnectionOptions
-  readonly #timeoutS: number
 
   constructor(terminal: Terminal, { dir, bootstrapServer, commandConfig, timeout }: SessionOptions) {
     this.terminal = terminal
-    this.#timeoutS = timeout
+    this.timeoutS = timeout
     const given = { bootstrapServer, commandConfig }
     const found = dir === undefined ? LocalCluster.find(DEFAULT_FOLDER) : LocalCluster.open(dir)
     const isSelected = found?.isSelectedBy(given) === true
@@ -44,6 +45,11 @@ export class ClusterSession {
 
   async admin<T>(use: (admin: Admin) => Promise<T>): Promise<T> {
     return await withCluster(this.#connection, (cluster) => use(new Admin(cluster)), { apiTimeoutMs: 60_000, warn() {} })
+  }
+
+  /** One connection for a command that repeats its requests itself. */
+  async cluster<T>(use: (cluster: Cluster) => Promise<T>): Promise<T> {
+    return await withCluster(this.#connection, use, { warn() {} })
   }
 
   async state(): Promise<ClusterState> {
@@ -64,8 +70,8 @@ export class ClusterSession {
       const nowMs = clock.monotonicMs()
       if (typeof state !== 'string' && !seen.has(reason)) progressAtMs = nowMs
       seen.add(reason)
-      if (nowMs - progressAtMs >= this.#timeoutS * 1000)
-        throw new CommandError(`No progress for ${this.#timeoutS} s: ${reason}\n  samsa cluster status shows what to do.`)
+      if (nowMs - progressAtMs >= this.timeoutS * 1000)
+        throw new CommandError(`No progress for ${this.timeoutS} s: ${reason}\n  samsa cluster status shows what to do.`)
       if (reason !== reported.reason && nowMs - reported.atMs >= REPORT_MS) {
         this.say(`  Waiting: ${reason}`)
         reported = { reason, atMs: nowMs }

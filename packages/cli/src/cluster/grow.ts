@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import type { BalanceRequest } from '@samsa/balance'
 import { configResourceKey } from '@samsa/client'
 import type { Admin, ConfigResource } from '@samsa/client'
 import { failures } from '@samsa/operations'
@@ -68,13 +69,16 @@ export async function grow(session: ClusterSession, options: GrowOptions): Promi
   const { replicationFactor: minReplicas = Math.min(USUAL_REPLICAS, state.brokers.length) } = options
   if (minReplicas > state.brokers.length)
     throw new CommandError(`--replication-factor ${minReplicas} is too high: the cluster has ${brokers}`)
-  const goal = { racks: new Map(state.brokers.map(({ id, rack }) => [id, rack])), minReplicas }
-  await moveReplicas(session, state, goal, options)
+  const request: BalanceRequest = {
+    add: state.brokers.map(({ id }) => id),
+    replicaCount: ({ replicas }) => Math.max(replicas.length, minReplicas),
+  }
+  await moveReplicas(session, request, options)
   if (dryRun) return
   await raiseDefaults(session, state, minReplicas)
   // Clients may have created topics with the old defaults in the meantime.
   const later = await session.healthy()
-  await moveReplicas(session, later, goal, options)
+  await moveReplicas(session, request, options)
   // This comes last: writes would fail while the new replicas are not in sync.
   if (await session.admin((admin) => raiseMinIsr(admin, later, minIsrFor(minReplicas))))
     session.say(`Raised ${MIN_ISR} to ${minIsrFor(minReplicas)}.`)

@@ -1,3 +1,4 @@
+import { forgetBroker, STATE_TOPICS } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { ZERO_UUID } from '@samsa/protocol'
@@ -7,7 +8,7 @@ import { CommandError } from '../terminal.ts'
 import { nameOf } from '../tools/reassign/plan.ts'
 import { counted, listed } from '../words.ts'
 import type { ClusterSession } from './cluster-session.ts'
-import { moveReplicas, targetsOf } from './replica-moves.ts'
+import { moveReplicas } from './replica-moves.ts'
 import type { MoveOptions } from './replica-moves.ts'
 
 /** `samsa cluster remove`: moves all replicas off a node. When the node has stopped, also removes it from the quorum and unregisters it. */
@@ -29,6 +30,7 @@ export async function removeNode(session: ClusterSession, id: number, options: M
   }
   await session.admin((admin) => unregister(admin, state, id))
   await session.until(({ brokers }) => (brokers.some((each) => each.id === id) ? `Broker ${id} is still registered.` : undefined))
+  await session.cluster((cluster) => forgetBroker(cluster, id))
   await terminal.out(`Removed node ${id} from the cluster.\n`)
 }
 
@@ -37,8 +39,8 @@ function isUp(nodes: readonly { readonly id: number; readonly state: string }[] 
 }
 
 async function drain(session: ClusterSession, state: ClusterState, id: number, options: MoveOptions): Promise<void> {
-  const others = state.brokers.filter((each) => each.id !== id && each.state === 'up')
-  await moveReplicas(session, state, { racks: new Map(others.map((each) => [each.id, each.rack])), minReplicas: 1, leaving: id }, options)
+  const isBroker = state.brokers.some((each) => each.id === id) || state.partitions.some(({ replicas }) => replicas.includes(id))
+  await moveReplicas(session, { remove: isBroker ? [id] : [], isRepair: true }, options)
 }
 
 /** The reason why the cluster cannot do without the node; undefined if it can. */
@@ -58,7 +60,10 @@ export function refuseRemoval(state: ClusterState, id: number): string | undefin
   const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
   if (offline.length > 0)
     return `partitions without a leader cannot be copied: ${listed(offline.map(nameOf))}. samsa cluster status shows what to do`
-  const crowded = targetsOf(state).filter(({ replicas }) => replicas.includes(id) && replicas.length > others.length)
+  const crowded = partitions.filter(({ topic, replicas, removing }) => {
+    const target = replicas.filter((each) => !removing.includes(each))
+    return target.includes(id) && target.length > others.length && !STATE_TOPICS.includes(topic)
+  })
   if (crowded.length === 0) return undefined
   const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
   return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`

@@ -6,7 +6,7 @@ import { createLogging, createNodeWorld, limitYoungGeneration, loadIsalCrc32c, l
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
 import { NodeServices } from '../services/node-services.ts'
-import { planServices } from '../services/service-plan.ts'
+import { hasBalancer, planServices } from '../services/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../services/service-plan.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
 import { addressText, isLoopback, isWildcard, listenAddress } from '../start/listen-address.ts'
@@ -59,6 +59,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
   const plan = planServices(config, options)
+  const hasServices = hasBalancer(config) || plan.length > 0
   if (options.demo === true) checkDemo(config, plan)
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
@@ -93,7 +94,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
-  services = plan.length === 0 ? undefined : new NodeServices({ config, node, logging, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+  services = hasServices ? new NodeServices({ config, node, logging, metricsUrl, kafkaPort: portOf(options.port ?? []) }) : undefined
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)

@@ -12,12 +12,20 @@ import { CONNECT_GROUP, SERVICES } from './catalog.ts'
 import type { ServiceName } from './catalog.ts'
 import { nodeFacts } from './node-facts.ts'
 import type { NodeFacts } from './node-facts.ts'
+import { hasBalancer } from './service-plan.ts'
 import type { PlannedService } from './service-plan.ts'
 import { ServiceThread } from './service-thread.ts'
 import type { HostedName } from './service-thread.ts'
 
 /** The console calls the monitor directly. Schemas and connectors can keep a thread busy, so they have their own. */
-const THREADS = { console: 'console', monitor: 'console', registry: 'registry', connect: 'connect', demo: 'demo' } as const
+const THREADS = {
+  console: 'console',
+  monitor: 'console',
+  registry: 'registry',
+  connect: 'connect',
+  demo: 'demo',
+  balance: 'balance',
+} as const
 /** The first clients of the broker have priority over services that have no client yet. */
 const UNASKED_START_MS = 500
 const RESTART_MS = 5000
@@ -63,7 +71,7 @@ export class NodeServices {
   /** Connectors and the demo use the registry until they have stopped. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    for (const name of ['demo', 'connect']) await this.#threads.get(name)?.close()
+    for (const name of ['demo', 'connect', 'balance']) await this.#threads.get(name)?.close()
     for (const listener of this.#listeners) listener.close(() => {})
     await Promise.all(Array.from(this.#threads.values(), (thread) => thread.close()))
   }
@@ -112,6 +120,7 @@ export class NodeServices {
     // An invalid setting is then reported at the start, and not at the first visit.
     if (properties.keys().some((key) => key.startsWith('console.') && key !== 'console.listener')) names.push('console')
     for (const name of names) if (name in this.facts.addresses) setTimeout(() => this.start(name), delayMs).unref()
+    if (hasBalancer(this.#parts.config)) setTimeout(() => this.start('balance'), delayMs).unref()
   }
 
   #threadOf(name: HostedName): ServiceThread {

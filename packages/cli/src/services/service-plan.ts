@@ -41,6 +41,13 @@ export function planServices(config: BrokerConfig, options: PlanOptions): Planne
   })
 }
 
+/** The balancer is a service without a port. Throws a CommandError for an invalid value. */
+export function hasBalancer({ properties, isBroker }: BrokerConfig): boolean {
+  const value = properties.get('balance.enable')?.trim().toLowerCase() ?? 'false'
+  if (value !== 'true' && value !== 'false') throw new CommandError(`balance.enable must be true or false, not ${value}`)
+  return value === 'true' && isBroker
+}
+
 function isOpened({ properties }: BrokerConfig, name: ServiceName): boolean {
   return properties.get(`${name}.authentication.method`)?.trim().toUpperCase() === 'NONE'
 }

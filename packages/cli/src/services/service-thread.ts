@@ -10,7 +10,7 @@ import { ThreadLink } from './thread-link.ts'
 import { LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
 
-export type HostedName = ServiceName | 'demo'
+export type HostedName = ServiceName | 'demo' | 'balance'
 
 export interface WorkerSettings {
   readonly saslMechanism: string | undefined

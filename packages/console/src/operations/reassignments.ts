@@ -1,14 +1,7 @@
+import { planBalance } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { ConfigAlteration } from '@samsa/client'
-import {
-  ANSWER_MS,
-  LEADER_RATE,
-  partitionName,
-  planReplicas,
-  replicationThrottles,
-  unthrottledBroker,
-  unthrottledTopic,
-} from '@samsa/operations'
+import { ANSWER_MS, LEADER_RATE, partitionName, replicationThrottles, unthrottledBroker, unthrottledTopic } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
 import * as v from 'valibot'
 import type { Input, Move } from '../api/api.ts'
@@ -87,22 +80,26 @@ export const reassignmentOperations: Operations<Names> = {
 async function plan(call: Call, { topics, brokers, replicationFactor }: Input<'planReassignment'>): Promise<Move[]> {
   const { nodes } = await call.admin.describeCluster()
   const chosen = brokers?.map((id) => nodes.find((node) => node.id === id) ?? refuse(400, `Broker ${id} does not run`)) ?? nodes
-  const racks = new Map(chosen.map(({ id, rack }) => [id, rack]))
+  const open = [...new Set(chosen)].map(({ id, rack }) => ({ id, rack, role: 'open' as const }))
   const all = new Map((await visibleTopics(call)).map((topic) => [topic.name, topic.partitions]))
   const moving = new Set((await call.admin.listPartitionReassignments()).map(partitionName))
   const present = [...new Set(topics ?? all.keys())]
     .flatMap((topic) => all.get(topic) ?? refuse(404, `There is no topic ${topic}`))
     .filter((each) => !moving.has(partitionName(each)))
+  const sizes = await replicaSizes(call)
   const kept = present.map(({ topic, partition, replicas, isr }) => {
     const needed = replicationFactor ?? replicas.length
-    if (needed > racks.size) refuse(400, `${topic} needs ${needed} brokers, but the plan has ${racks.size}`)
+    if (needed > open.length) refuse(400, `${topic} needs ${needed} brokers, but the plan has ${open.length}`)
     const inSyncFirst = replicas.toSorted((a, b) => Number(isr.includes(b)) - Number(isr.includes(a)))
-    return { topic, partition, replicas: needed < replicas.length ? inSyncFirst.slice(0, needed) : replicas }
+    const load = {
+      sizeBytes: Math.max(0, ...(sizes.get(partitionName({ topic, partition }))?.values() ?? [])),
+      trafficIn: 0,
+      trafficOut: 0,
+    }
+    return { topic, partition, replicas: needed < replicas.length ? inSyncFirst.slice(0, needed) : replicas, replicaCount: needed, ...load }
   })
-  const targets = new Map(
-    [...kept, ...planReplicas(kept, { racks, minReplicas: replicationFactor ?? 1 })].map((each) => [partitionName(each), each]),
-  )
-  const sizes = await replicaSizes(call)
+  const { moves } = planBalance({ brokers: open, partitions: kept }, { maxReplicas: Infinity })
+  const targets = new Map([...kept, ...moves].map((each) => [partitionName(each), each]))
   return present
     .map((each) => moveOf(targets.get(partitionName(each)) ?? each, each.replicas, sizes))
     .filter(({ from, replicas }) => from.join() !== replicas.join())

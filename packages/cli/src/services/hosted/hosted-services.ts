@@ -13,6 +13,7 @@ const MODULES: Record<HostedName, () => Promise<{ start(context: ServiceContext)
   registry: () => import('./registry.ts'),
   connect: () => import('./connect.ts'),
   monitor: () => import('./monitor.ts'),
+  balance: () => import('./balance.ts'),
   demo: () => import('./demo.ts'),
 }
 
@@ -55,7 +56,7 @@ class HostedServices {
   }
 
   #run(name: HostedName, restartMs: number): Promise<Service> {
-    const title = name === 'demo' ? 'The demo' : SERVICES[name].title
+    const title = name === 'demo' ? 'The demo' : name === 'balance' ? 'The balancer' : SERVICES[name].title
     const started = this.#start(name).catch((error: unknown) => this.#unavailable(title, error))
     this.#services.set(name, started)
     void started.then(async (service) => {

@@ -1,0 +1,236 @@
+import type { Cluster } from '@samsa/client'
+import { isRefusal, Lease, partitionName } from '@samsa/operations'
+import type { ClusterState } from '@samsa/operations'
+import { AssertionFailure, counted, formatBytes } from '@samsa/stdx'
+import { nextBatch } from './batches.ts'
+import { findHotPartitions, hotText } from './hot-partitions.ts'
+import type { HotPartition } from './hot-partitions.ts'
+import { byName, hasReached, Mover } from './mover.ts'
+import { sumOf } from './planner/layout.ts'
+import type { BalancePlan, Move } from './planner/model.ts'
+import { planBalance } from './planner/plan.ts'
+import { BalanceError } from './settings.ts'
+import type { BalanceSettings } from './settings.ts'
+import { freeOn, Survey } from './survey.ts'
+import type { BalanceRequest } from './survey.ts'
+
+export interface BalancerOptions extends BalanceRequest {
+  readonly settings: BalanceSettings
+  /** Describes this balancer to others that wait for it. */
+  readonly name: string
+  /** Gets progress, and the reasons for waiting. */
+  readonly report: (line: string) => void
+  /** Called when a move begins. */
+  readonly onMove?: ((move: Move) => void) | undefined
+  /** Cancels the moves in progress, removes their throttles, and ends the run. */
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface DryRun extends BalancePlan {
+  /** Why nothing would move now. */
+  readonly obstacle: string | undefined
+  readonly hot: readonly HotPartition[]
+}
+
+/** A plan without moves, a reason to wait, or the number of moves that were made. */
+type Round = BalancePlan | string | number
+
+const RETRY_MS = 1000
+/** A single run ends after this many plans, also if the load keeps changing. */
+const MOST_PLANS = 10
+/** A move that fills more of the free space waits for those that make room. */
+const USABLE_SHARE = 0.9
+
+/** Measures a cluster, plans, and moves replicas in throttled batches. It uses only Kafka's requests. Each instance serves one call. */
+export class Balancer {
+  readonly #options: BalancerOptions
+  readonly #survey: Survey
+  readonly #lastNews = new Map<string, string>()
+  #progressMs = 0
+  #completedPlans = 0
+
+  constructor(cluster: Cluster, options: BalancerOptions) {
+    this.#options = options
+    this.#survey = new Survey(cluster, options.settings, options, options.signal)
+  }
+
+  /** Measures for one interval, and returns what `run` would do. It changes nothing. */
+  async dryRun(): Promise<DryRun> {
+    const state = await this.#begin()
+    const { plan, hot } = this.#plan(state)
+    return { ...plan, hot, obstacle: this.#survey.obstacle(state) }
+  }
+
+  /** Measures for one interval. */
+  async hotPartitions(): Promise<HotPartition[]> {
+    await this.#survey.measure()
+    return findHotPartitions(this.#survey.modelOf(await this.#survey.observe()).partitions, this.#options.settings.minTraffic)
+  }
+
+  /** Resolves to the last plan, whose `unmet` has what could not be reached. Throws a BalanceError if it cannot continue for `patienceMs`. */
+  async run(patienceMs: number): Promise<BalancePlan> {
+    const survey = this.#survey
+    const { remove = [], add = [] } = this.#options
+    try {
+      await this.#begin()
+      for (const id of [...remove, ...add]) await survey.journal.setLeaving(id, remove.includes(id))
+      this.#progressMs = survey.nowMs
+      while (!survey.isStopped) {
+        const round = await this.#round(patienceMs, MOST_PLANS).catch(reasonToRetry)
+        if (typeof round === 'object') return round
+        if (typeof round === 'number' && round > 0) continue
+        const reason = typeof round === 'string' ? round : 'The cluster keeps changing.'
+        if (survey.nowMs - this.#progressMs > patienceMs) throw new BalanceError(`No progress for ${patienceMs / 1000} s: ${reason}`)
+        if (typeof round === 'string' && !survey.isStopped) this.#news('wait', `Waiting: ${round}`)
+        await survey.sleep(typeof round === 'string' ? RETRY_MS : RETRY_MS / 10)
+      }
+      throw new BalanceError('Stopped before the cluster was balanced')
+    } finally {
+      await survey.journal.topic.close()
+    }
+  }
+
+  /** Plans once in each interval until the signal is aborted. Rejects only if a login or a permission is refused. */
+  async runContinuously(): Promise<void> {
+    const survey = this.#survey
+    try {
+      for (let isMeasured = false; !survey.isStopped;) {
+        const next = async (): Promise<Round> => {
+          if (!isMeasured) await survey.measure()
+          isMeasured = true
+          return await this.#round(0)
+        }
+        const round = await next().catch((error: unknown) => (error instanceof BalanceError ? error.message : reasonToRetry(error)))
+        if (survey.isStopped) return
+        if (typeof round === 'string') this.#news('wait', `Waiting: ${round}`)
+        if (typeof round === 'object') {
+          const unmet = round.unmet.map(({ goal }) => goal).join(', ')
+          this.#news('wait', unmet === '' ? 'The cluster is balanced.' : `No move helps now. These goals are not met: ${unmet}.`)
+        }
+        await survey.sleep(Math.max(RETRY_MS, survey.settings.intervalMs))
+      }
+    } finally {
+      await survey.journal.topic.close()
+    }
+  }
+
+  /** Cancels the moves that a killed balancer has left, and removes its throttles. Returns false if there were none. */
+  async cleanUp(patienceMs: number): Promise<boolean> {
+    const { journal } = this.#survey
+    try {
+      await journal.topic.read()
+      if (!journal.isUnfinished(await this.#survey.observe())) return false
+      await this.#withLease(patienceMs, (mover) => mover.finish(journal.batch ?? [], 'An operator has cancelled them.'))
+      return true
+    } finally {
+      await journal.topic.close()
+    }
+  }
+
+  async #begin(): Promise<ClusterState> {
+    const { remove = [], add = [] } = this.#options
+    await this.#survey.measure()
+    const state = await this.#survey.refresh()
+    const exists = (id: number): boolean =>
+      state.brokers.some((each) => each.id === id) || state.partitions.some((each) => each.replicas.includes(id))
+    const unknown = [...remove, ...add].find((id) => !exists(id))
+    if (unknown !== undefined) throw new BalanceError(`There is no broker ${unknown}`)
+    if (remove.some((id) => add.includes(id))) throw new BalanceError('A broker cannot be added and removed at once')
+    return state
+  }
+
+  #plan(state: ClusterState): { plan: BalancePlan; hot: HotPartition[] } {
+    const { settings, isRepair } = this.#options
+    const model = this.#survey.modelOf(state)
+    return { plan: planBalance(model, { ...settings, isMinimal: isRepair }), hot: findHotPartitions(model.partitions, settings.minTraffic) }
+  }
+
+  /** The plan is made without the lease, because the thread cannot renew it meanwhile. */
+  async #round(waitMs: number, mostPlans = Infinity): Promise<Round> {
+    const survey = this.#survey
+    const { journal } = survey
+    const state = await survey.refresh()
+    if (journal.isUnfinished(state)) {
+      return await this.#withLease(waitMs, async (mover) => {
+        if (!journal.isUnfinished(state)) return 0
+        this.#options.report('Finishing the work of an earlier run.')
+        const { reason, done } = await mover.finish(journal.batch ?? [])
+        if (done.length > 0) this.#progressMs = survey.nowMs
+        return reason ?? done.length
+      })
+    }
+    const obstacle = survey.obstacle(state)
+    if (obstacle !== undefined) return obstacle
+    await journal.forgetGoneBrokers(state)
+    const { version } = journal
+    const { plan, hot } = this.#plan(state)
+    const hotNames = hot.map(partitionName).sort().join()
+    if (hot.length > 0 && this.#lastNews.get('hot') !== hotNames)
+      this.#options.report(`${hot.slice(0, 5).map(hotText).join(' ')} samsa balance hot shows the keys.`)
+    this.#lastNews.set('hot', hotNames)
+    const isRequired = plan.moves.some(({ reasons }) => reasons.some(({ goal }) => goal === 'leaving' || goal === 'replica-count'))
+    if (plan.moves.length === 0 || (this.#completedPlans >= mostPlans && !isRequired)) return plan
+    const open = survey.openBrokers(state).join()
+    return await this.#withLease(waitMs, async (mover, lease) =>
+      journal.version === version ? await this.#carryOut(plan, open, mover, lease) : 0,
+    )
+  }
+
+  /** Ends early if the brokers change, or if an operator's command waits for the lease. */
+  async #carryOut({ moves }: BalancePlan, open: string, mover: Mover, lease: Lease): Promise<Round> {
+    const survey = this.#survey
+    const { report, onMove, settings } = this.#options
+    this.#lastNews.delete('wait')
+    report(`Moving ${counted(moves.length, 'partition')}: ${formatBytes(sumOf(moves, (move) => move.bytesToCopy))} to copy.`)
+    let made = 0
+    for (let pending = moves; !survey.isStopped && !(made > 0 && lease.isAwaited);) {
+      const state = await survey.observe()
+      const now = byName(state)
+      pending = pending.filter((move) => hasReached(now.get(partitionName(move)), move.from))
+      if (pending.length === 0) this.#completedPlans++
+      if (pending.length === 0 || survey.openBrokers(state).join() !== open) break
+      const obstacle = survey.obstacle(state)
+      if (obstacle !== undefined) return made || obstacle
+      const batch = new Set(
+        nextBatch(pending, settings.concurrentMoves, new Map(state.brokers.map((each) => [each.id, USABLE_SHARE * freeOn(each)]))),
+      )
+      if (batch.size === 0) return made || 'The brokers lack the free space for the next move.'
+      for (const move of batch) onMove?.(move)
+      const { done, reason } = await mover.run(state, [...batch])
+      made += done.length
+      if (done.length > 0) this.#progressMs = survey.nowMs
+      if (reason !== undefined) {
+        report(`Cancelled ${counted(batch.size - done.length, 'move')}: ${reason}`)
+        return reason
+      }
+      pending = pending.filter((move) => !batch.has(move))
+      report(`Moved ${made} of ${counted(moves.length, 'partition')}.`)
+    }
+    return made
+  }
+
+  async #withLease<T>(waitMs: number, work: (mover: Mover, lease: Lease) => Promise<T>): Promise<T> {
+    const { name: holder, signal, report } = this.#options
+    const onWait = (other: string): void => this.#news('wait', `Waiting for ${other}.`)
+    const lease = await Lease.acquire(this.#survey.journal.topic, { holder, waitMs, signal, onWait })
+    try {
+      return await work(new Mover(this.#survey, lease, report), lease)
+    } finally {
+      await lease.release()
+    }
+  }
+
+  /** Reports a line unless it was the last of its kind. */
+  #news(kind: string, line: string): void {
+    if (this.#lastNews.get(kind) !== line) this.#options.report(line)
+    this.#lastNews.set(kind, line)
+  }
+}
+
+/** Timeouts, lost connections and a lost lease pass. The journal has what the next round must finish. */
+function reasonToRetry(error: unknown): string {
+  if (!(error instanceof Error)) throw error
+  const { message } = error
+  if ([TypeError, AssertionFailure, BalanceError].some((type) => error instanceof type) || isRefusal(error)) throw error
+  return message
+}

@@ -1,0 +1,88 @@
+// Each throttle is in the journal before it is set, with the change that undoes it.
+import { configResourceKey, KafkaClientError } from '@samsa/client'
+import type { Admin, ConfigAlteration } from '@samsa/client'
+import { partitionName, replicationThrottles } from '@samsa/operations'
+import type { ClusterState, Lease } from '@samsa/operations'
+import type { Step } from './journal.ts'
+import type { Survey } from './survey.ts'
+
+const CHECKS = 50
+const CHECK_MS = 100
+
+export async function setThrottles(survey: Survey, lease: Lease, state: ClusterState, steps: readonly Step[]): Promise<void> {
+  const { admin, journal, settings } = survey
+  const targets = steps.filter(({ from, replicas }) => replicas.some((id) => !from.includes(id)))
+  if (settings.throttle === Infinity || targets.length === 0) return
+  const present = targets.map((step) => ({ ...step, replicas: step.from }))
+  const { topics, brokers } = replicationThrottles(
+    { moving: [], targets, present },
+    Math.round(settings.throttle + ordinaryTraffic(survey, targets)),
+  )
+  const wanted = [...topics, ...brokers.filter(({ name }) => state.brokers.some((each) => `${each.id}` === name && each.state === 'up'))]
+  const valueOf = await ownValues(admin, wanted)
+  // An operator's `*` already covers the replicas. Other lists are left over from earlier reassignments.
+  const changes = wanted.map((each) => ({ ...each, configs: each.configs.filter(({ name }) => valueOf(each, name) !== '*') }))
+  const noted = new Set(journal.throttles.map(configResourceKey))
+  await Promise.all(
+    changes.map(async (change) => {
+      const configs = change.configs.map(({ name }) => {
+        const value = change.type === 'BROKER' ? valueOf(change, name) : undefined
+        return value === undefined ? ({ name, operation: 'DELETE' } as const) : ({ name, operation: 'SET', value } as const)
+      })
+      if (!noted.has(configResourceKey(change))) await journal.setThrottle(change, { ...change, configs })
+    }),
+  )
+  lease.check()
+  for (const error of (await admin.incrementalAlterConfigs(changes)).errors().values()) if (!isDeleted(error)) throw error
+}
+
+/** The throttle of a broker that is down stays in the journal until the broker returns or is unregistered. */
+export async function clearThrottles(survey: Survey, lease: Lease, state: ClusterState): Promise<void> {
+  const { admin, journal } = survey
+  const stateOf = ({ type, name }: ConfigAlteration) => (type === 'TOPIC' ? 'up' : state.brokers.find(({ id }) => `${id}` === name)?.state)
+  const undos = journal.throttles.filter((each) => stateOf(each) === 'up')
+  const gone = journal.throttles.filter((each) => stateOf(each) === undefined)
+  lease.check()
+  if (undos.length > 0)
+    for (const error of (await admin.incrementalAlterConfigs(undos)).errors().values()) if (!isDeleted(error)) throw error
+  // Until a broker reports the change, the next batch would take our rate for an operator's, and restore it.
+  const ofBrokers = undos.filter(({ type }) => type === 'BROKER')
+  for (let check = 1; ofBrokers.length > 0; check++) {
+    const valueOf = await ownValues(admin, ofBrokers)
+    if (ofBrokers.every((undo) => undo.configs.every(({ name, value }) => valueOf(undo, name) === value))) break
+    if (check === CHECKS) throw new Error('The brokers still report the throttles that were removed')
+    await survey.sleep(CHECK_MS, false)
+  }
+  lease.check()
+  await Promise.all([...undos, ...gone].map((undo) => journal.setThrottle(undo, undefined)))
+}
+
+/** The replication of new records counts against a throttle too (KIP-73). Returns the most that a broker has of it for these partitions. */
+function ordinaryTraffic({ meter }: Survey, steps: readonly Step[]): number {
+  const byBroker = new Map<number, number>()
+  for (const step of steps) {
+    const all = new Set([...step.from, ...step.replicas])
+    const traffic = meter.trafficOf(partitionName(step)).trafficIn * (all.size - 1)
+    for (const id of all) byBroker.set(id, (byBroker.get(id) ?? 0) + traffic)
+  }
+  return Math.max(...byBroker.values())
+}
+
+/** Returns a function for the values that are set for the topic or broker itself. */
+async function ownValues(
+  admin: Admin,
+  resources: readonly ConfigAlteration[],
+): Promise<(resource: ConfigAlteration, key: string) => string | undefined> {
+  const configNames = [...new Set(resources.flatMap(({ configs }) => configs.map(({ name }) => name)))]
+  const described = await admin.describeConfigs(resources, { configNames })
+  for (const error of described.errors().values()) if (!isDeleted(error)) throw error
+  return (resource, key) => {
+    const entries = described.get(configResourceKey(resource))
+    const entry = Array.isArray(entries) ? entries.find(({ name }) => name === key) : undefined
+    return entry?.source === `DYNAMIC_${resource.type}_CONFIG` ? (entry.value ?? undefined) : undefined
+  }
+}
+
+function isDeleted(error: Error): boolean {
+  return KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')
+}

@@ -1,0 +1,161 @@
+import { hostname } from 'node:os'
+import { BalanceError, Balancer, balanceSettings, hotText, moveLines, sampleKeys } from '@samsa/balance'
+import type { BalancePlan, BalancerOptions, BrokerLoad, HotPartition, KeySample } from '@samsa/balance'
+import { Admin } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
+import { formatBytes } from '@samsa/stdx'
+import { ClusterSession } from '../cluster/cluster-session.ts'
+import type { SessionOptions } from '../cluster/cluster-session.ts'
+import { table } from '../table.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { counted } from '../words.ts'
+
+interface Options extends SessionOptions {
+  readonly override: readonly string[]
+  readonly output?: string
+  readonly remove?: readonly number[]
+  readonly add?: readonly number[]
+  readonly replicationFactor?: number
+  readonly topic?: readonly string[]
+  readonly throttle?: number
+  readonly continuous?: boolean
+}
+
+type SampledPartition = HotPartition & { readonly sample: KeySample | undefined }
+
+/** A command that ends measures for this time by default. */
+const MEASURE_MS = '10000'
+const SAMPLED_PARTITIONS = 10
+
+/** `samsa balance plan`. The exit code is 1 if a hard goal cannot be met. */
+export async function plan(terminal: Terminal, options: Options): Promise<number> {
+  return await withBalancer(terminal, options, {}, async (balancer, cluster) => {
+    const planned = await balancer.dryRun()
+    const { moves, obstacle } = planned
+    const hottest = await withKeys(cluster, planned.hot)
+    const bytes = moves.reduce((sum, move) => sum + move.bytesToCopy, 0)
+    const text = [
+      ...moves.map((move) => `${moveLines(move).join('\n    ')}\n`),
+      `${moves.length === 0 ? '' : '\n'}${loadTable(planned)}\n`,
+      moves.length === 0 ? 'Nothing to move.\n' : `${counted(moves.length, 'move')}, ${formatBytes(bytes)} to copy.\n`,
+      unmetText(planned),
+      obstacle === undefined ? '' : `Nothing would move now: ${obstacle}\n`,
+      ...hottest.map(keysText),
+    ]
+    await terminal.out(options.output === 'json' ? `${JSON.stringify({ ...planned, hot: hottest })}\n` : text.join(''))
+    return exitCodeOf(planned)
+  })
+}
+
+/** `samsa balance run`. The exit code is 1 if a hard goal cannot be met. */
+export async function run(terminal: Terminal, options: Options): Promise<number> {
+  const { interrupted: signal } = terminal
+  const onMove: BalancerOptions['onMove'] = (move) => terminal.err(`${moveLines(move).join('\n    ')}\n`)
+  return await withBalancer(terminal, options, { signal, onMove }, async (balancer) => {
+    if (options.continuous === true) {
+      terminal.err('Balancing continuously. Ctrl-C stops it.\n')
+      await balancer.runContinuously()
+      return 0
+    }
+    const last = await balancer
+      .run(options.timeout * 1000)
+      .catch((error: unknown) => (signal.aborted && error instanceof BalanceError ? undefined : Promise.reject(error)))
+    if (last === undefined) return 130
+    const now = { ...last, brokers: last.brokers.map((each) => ({ ...each, after: each.before })) }
+    const end =
+      last.moves.length > 0 ? 'The load keeps changing, and more moves would help.\n' : unmetText(last) || 'The cluster is balanced.\n'
+    await terminal.out(`${loadTable(now)}\n${end}`)
+    return exitCodeOf(last)
+  })
+}
+
+/** `samsa balance hot`. */
+export async function hot(terminal: Terminal, options: Options): Promise<void> {
+  const found = await withBalancer(terminal, options, {}, async (balancer, cluster) => withKeys(cluster, await balancer.hotPartitions()))
+  await terminal.out(options.output === 'json' ? `${JSON.stringify(found)}\n` : found.map(keysText).join('') || 'No partition is hot.\n')
+}
+
+/** `samsa balance cancel`. */
+export async function cancel(terminal: Terminal, options: Options): Promise<void> {
+  const hasCleaned = await withBalancer(terminal, options, {}, (balancer) => balancer.cleanUp(options.timeout * 1000))
+  await terminal.out(
+    hasCleaned ? 'No move of a balancer is in progress, and its throttles are removed.\n' : 'There is nothing to cancel.\n',
+  )
+}
+
+export function balancerName(command: string): string {
+  return `${command} (process ${process.pid} on ${hostname()})`
+}
+
+async function withBalancer<T>(
+  terminal: Terminal,
+  options: Options,
+  more: Partial<BalancerOptions>,
+  use: (balancer: Balancer, cluster: Cluster) => Promise<T>,
+): Promise<T> {
+  const { remove, add, replicationFactor, topic: topics, throttle, continuous } = options
+  if ((replicationFactor === undefined) !== (topics === undefined))
+    throw new CommandError('--replication-factor and --topic need each other')
+  const overrides = options.override.map((text): [string, string] => {
+    const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
+    if (key === undefined) throw new CommandError(`--override takes key=value, not ${text}`)
+    return [key, value]
+  })
+  const settings = balanceSettings({
+    ...(continuous !== true && { 'interval.ms': MEASURE_MS }),
+    ...Object.fromEntries(overrides),
+    ...(throttle !== undefined && { throttle: `${throttle}` }),
+  })
+  const session = new ClusterSession(terminal, options)
+  return await session.cluster(async (cluster) => {
+    const admin = new Admin(cluster)
+    // This fails at once for a wrong address or topic. A continuous balancer would keep trying.
+    await admin.describeCluster()
+    if (topics !== undefined) (await admin.describeTopics(topics)).all()
+    const replicaCount: BalancerOptions['replicaCount'] = ({ topic }) => (topics?.includes(topic) === true ? replicationFactor : undefined)
+    const own = { settings, name: balancerName('samsa balance'), report: (line: string) => session.say(line) }
+    return await use(new Balancer(cluster, { ...own, remove, add, replicaCount, ...more }), cluster)
+  })
+}
+
+function exitCodeOf({ unmet }: BalancePlan): number {
+  return unmet.some(({ isHard }) => isHard) ? 1 : 0
+}
+
+function unmetText({ unmet }: BalancePlan): string {
+  return unmet.map(({ goal, isHard, text }) => `The ${isHard ? 'hard ' : ''}goal ${goal} is not met: ${text}.\n`).join('')
+}
+
+function loadTable({ brokers }: BalancePlan): string {
+  const rate = (bytes: number): string => `${formatBytes(bytes)}/s`
+  const rows = brokers.map(({ id, rack, role, before, after }) => {
+    const cell = (key: keyof BrokerLoad, text: (value: number) => string = String): string =>
+      [...new Set([text(before[key]), text(after[key])])].join(' -> ')
+    const name = role === 'open' ? `${id}` : `${id} (${role === 'closed' ? 'down' : role})`
+    return [
+      name,
+      rack ?? '-',
+      cell('replicas'),
+      cell('leaders'),
+      cell('diskBytes', formatBytes),
+      cell('networkIn', rate),
+      cell('networkOut', rate),
+    ]
+  })
+  return table(['BROKER', 'RACK', 'REPLICAS', 'LEADERS', 'DISK', 'IN', 'OUT'], rows)
+}
+
+async function withKeys(cluster: Cluster, partitions: readonly HotPartition[]): Promise<SampledPartition[]> {
+  const sampled: SampledPartition[] = []
+  for (const each of partitions.slice(0, SAMPLED_PARTITIONS)) sampled.push({ ...each, sample: await sampleKeys(cluster, each) })
+  return sampled
+}
+
+function keysText({ sample, ...partition }: SampledPartition): string {
+  const lines = sample?.keys.map(
+    ({ key, share }) =>
+      `${key === null ? 'no key' : `key ${key}`}: ${Math.round(100 * share)} % of the bytes of the last ${counted(sample.records, 'record')}`,
+  )
+  return `${[hotText(partition), ...(lines ?? [`The keys need the permission Read on ${partition.topic}.`])].join('\n    ')}\n`
+}

@@ -1,0 +1,28 @@
+import { Balancer, balanceSettings, moveLines } from '@samsa/balance'
+import type { Move } from '@samsa/balance'
+import { Cluster } from '@samsa/client'
+import { addressText } from '../../start/listen-address.ts'
+import type { Service, ServiceContext } from './service.ts'
+
+/** It has the identity of the node, so it never reads or logs the keys of records. */
+export function start({ broker, facts, log, properties }: ServiceContext): Service {
+  const settings = balanceSettings(Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'enable')))
+  const cluster = new Cluster({ ...broker.clusterOf(facts, 'samsa-balance'), warn() {} })
+  const stopping = new AbortController()
+  const balancer = new Balancer(cluster, {
+    settings,
+    name: `the balancer of the node at ${addressText(facts.forBrokers)}`,
+    signal: stopping.signal,
+    report: (line) => log.info(line),
+    onMove: (move: Move) => log.info(moveLines(move).join('; ')),
+  })
+  const failed = balancer.runContinuously().catch((error: unknown) => error)
+  return {
+    failed,
+    async close() {
+      stopping.abort()
+      await failed
+      await cluster.close()
+    },
+  }
+}

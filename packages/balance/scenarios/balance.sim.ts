@@ -29,6 +29,8 @@ export const scenario: Scenario = {
       ;(await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '1', configs: [OPERATORS_RATE] }])).all()
     })
     const writer = startWriter(cluster, weights)
+    // The first records would count as traffic, and raise the throttle.
+    await simulation.run(1500)
     const balancers = ['a', 'b'].map((name) => cluster.start(name, (world) => cluster.balancerOn(world, name).runContinuously()))
     await simulation.run(prng.between(0, 8000))
     brokers.push(startBroker(4))

@@ -10,7 +10,8 @@ import { Balancer, balanceSettings } from '../src/index.ts'
 import type { BalancerOptions } from '../src/index.ts'
 import { MoveWatch } from './move-watch.ts'
 
-const SETTINGS = { 'interval.ms': '4000', 'grace.ms': '3000', throttle: '20000', 'min.disk.bytes': '100000', 'min.traffic': '3000' }
+const CLUSTER_ID = 'Zm9vYmFyYmF6cXV4MDEyMw'
+const SETTINGS = { 'interval.ms': '4000', 'grace.ms': '3000', throttle: '4000', 'min.disk.bytes': '100000', 'min.traffic': '3000' }
 
 /** A controller with a `MoveWatch`, brokers, balancers and clients in a simulation. */
 export class SimulatedCluster {
@@ -84,6 +85,6 @@ export class SimulatedCluster {
       'auto.leader.rebalance.enable': 'false',
     }
     const config = new BrokerConfig(new Map(Object.entries({ ...common, ...own })))
-    return this.start(name, (world) => startNode({ world, config, logging: simLogging(), hooks }).ready)
+    return this.start(name, (world) => startNode({ world, config, logging: simLogging(), hooks, newClusterId: CLUSTER_ID }).ready)
   }
 }

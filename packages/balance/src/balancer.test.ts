@@ -56,6 +56,7 @@ test('a stop cancels the batch, a killed balancer is cleaned up, and a removed b
   await cluster.run(async (world) => assert.ok(await cluster.balancerOn(world, 'a').cleanUp(60_000)))
   assert.deepEqual([placesIn(cluster), cluster.watch.throttles()], [['1', '1', '1'], []])
 
+  await cluster.run((world) => assert.rejects(cluster.balancerOn(world, 'a', slow, { remove: [1, 2, 3] }).run(60_000), /too few brokers/))
   await cluster.run((world) => cluster.balancerOn(world, 'a', { throttle: '1e6' }, { remove: [1] }).run(60_000))
   await cluster.run(async (world) => assert.deepEqual((await cluster.balancerOn(world, 'a').dryRun()).moves, []))
   assert.ok(cluster.watch.partitions().every(({ replicas }) => !replicas.includes(1)))

@@ -67,17 +67,18 @@ export class Balancer {
     return findHotPartitions(this.#survey.modelOf(await this.#survey.observe()).partitions, this.#options.settings.minTraffic)
   }
 
-  /** Resolves to the last plan, whose `unmet` has what could not be reached. Throws a BalanceError if it cannot continue for `patienceMs`. */
+  /** Resolves to the last plan, whose `unmet` has what could not be reached. Throws a BalanceError if the request is impossible, or after `patienceMs` without progress. */
   async run(patienceMs: number): Promise<BalancePlan> {
     const survey = this.#survey
     const { remove = [], add = [] } = this.#options
     try {
-      await this.#begin()
+      const state = await this.#begin()
+      if (remove.length > 0 || this.#options.replicaCount !== undefined) this.#checkRequest(this.#plan(state).plan)
       for (const id of [...remove, ...add]) await survey.journal.setLeaving(id, remove.includes(id))
       this.#progressMs = survey.nowMs
       while (!survey.isStopped) {
         const round = await this.#round(patienceMs, MOST_PLANS).catch(reasonToRetry)
-        if (typeof round === 'object') return round
+        if (typeof round === 'object') return this.#checkRequest(round)
         if (typeof round === 'number' && round > 0) continue
         const reason = typeof round === 'string' ? round : 'The cluster keeps changing.'
         if (survey.nowMs - this.#progressMs > patienceMs) throw new BalanceError(`No progress for ${patienceMs / 1000} s: ${reason}`)
@@ -137,6 +138,17 @@ export class Balancer {
     if (unknown !== undefined) throw new BalanceError(`There is no broker ${unknown}`)
     if (remove.some((id) => add.includes(id))) throw new BalanceError('A broker cannot be added and removed at once')
     return state
+  }
+
+  /** Throws a BalanceError if the plan does not do what the operator has asked for. */
+  #checkRequest(plan: BalancePlan): BalancePlan {
+    const { remove = [], replicaCount } = this.#options
+    const keepsReplicas = plan.brokers.some(({ id, after }) => remove.includes(id) && after.replicas > 0)
+    const unmet = plan.unmet.find(({ goal }) =>
+      goal === 'leaving' ? keepsReplicas : goal === 'replica-count' && replicaCount !== undefined,
+    )
+    if (unmet !== undefined) throw new BalanceError(`There are too few brokers, or they are too full: ${unmet.text}`)
+    return plan
   }
 
   #plan(state: ClusterState): { plan: BalancePlan; hot: HotPartition[] } {

@@ -4,6 +4,7 @@ import type { ClusterState, StateEntry } from '@samsa/operations'
 import type { Move } from './planner/model.ts'
 
 const TOPIC = '_samsa_balance'
+const THROTTLE_KEY = /^(?:leader|follower)\.replication\.throttled\.(?:rate|replicas)$/
 
 export type Step = Omit<Move, 'reasons'>
 
@@ -30,7 +31,9 @@ export class Journal {
   }
 
   get throttles(): ConfigAlteration[] {
-    return this.#under('throttle/').map(([, { value }]) => value as ConfigAlteration)
+    const undos = this.#under('throttle/').map(([, { value }]) => value as ConfigAlteration)
+    // The permission to write this topic must not be one to change any config.
+    return undos.map((undo) => ({ ...undo, configs: undo.configs.filter(({ name }) => THROTTLE_KEY.test(name)) }))
   }
 
   get leaving(): number[] {

@@ -108,13 +108,14 @@ export class Survey {
     const brokers = this.brokersOf(state)
     const sizes = replicaSizes(state)
     const cooling = this.journal.cooling(this.openBrokers(state), this.settings.cooldownMs)
-    const staying = brokers.filter(({ role }) => role !== 'leaving').length
+    const roomFor = (replicas: readonly number[]): number =>
+      brokers.filter(({ id, role }) => role === 'open' || (role === 'closed' && replicas.includes(id))).length || replicas.length
     const partitions = state.partitions.map((each) => {
       const { topic, partition } = each
       const name = partitionName(each)
       const replicas = each.replicas.filter((id) => !each.removing.includes(id))
       const asked = this.request.replicaCount?.({ topic, partition, replicas })
-      const own = Math.max(1, Math.min(staying, Math.max(asked ?? replicas.length, this.request.isRepair === true ? 1 : 3)))
+      const own = Math.min(roomFor(replicas), Math.max(asked ?? replicas.length, this.request.isRepair === true ? 1 : 3))
       return {
         topic,
         partition,

@@ -1,7 +1,6 @@
 import { Balancer, balanceSettings } from '@samsa/balance'
 import type { BalanceRequest } from '@samsa/balance'
 import { balancerName } from '../balance/commands.ts'
-import { CommandError } from '../terminal.ts'
 import type { ClusterSession } from './cluster-session.ts'
 
 export interface MoveOptions {
@@ -23,10 +22,8 @@ export async function moveReplicas(session: ClusterSession, request: BalanceRequ
     })
     return await (dryRun === true ? balancer.dryRun() : balancer.run(patienceMs))
   })
-  const refusal = unmet.find(({ goal }) => goal === 'leaving' || goal === 'replica-count')
-  if (refusal !== undefined)
-    throw new CommandError(`The replicas cannot be placed: ${refusal.text}. samsa balance plan shows the brokers' load`)
   if (dryRun !== true) return await session.electPreferredLeaders()
+  for (const { goal, isHard, text } of unmet) if (isHard) session.say(`The hard goal ${goal} is not met: ${text}.`)
   const partitions = moves.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }))
   await session.terminal.out(`${JSON.stringify({ version: 1, partitions })}\n`)
 }

@@ -117,12 +117,12 @@ async function newBroker({ cluster, admin, shell, log }: Scene): Promise<void> {
   const sizes = [...(await admin.describeLogDirs([1, 2, 3, 4])).all().values()].map((directories) =>
     directories
       .flatMap(({ replicas }) => replicas)
-      .reduce((sum, { topic, sizeBytes }) => sum + (topic === 'bulk' ? sizeBytes / MIB : 0), 0),
+      .reduce((sum, { sizeBytes }) => sum + sizeBytes / MIB, 0),
   )
-  log.note(`MiB of bulk by broker: ${sizes.map(Math.round).join(', ')}`)
+  log.note(`MiB by broker: ${sizes.map(Math.round).join(', ')}`)
   log.check(
     'the disks are even',
-    sizes.every((size) => Math.abs(size - 18) < 4),
+    Math.max(...sizes) < 1.3 * Math.min(...sizes),
     sizes.join(),
   )
   log.check(

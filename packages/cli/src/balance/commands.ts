@@ -27,6 +27,7 @@ type SampledPartition = HotPartition & { readonly sample: KeySample | undefined 
 /** A command that ends measures for this time by default. */
 const MEASURE_MS = '10000'
 const SAMPLED_PARTITIONS = 10
+const NOTABLE_SHARE = 0.05
 
 /** `samsa balance plan`. The exit code is 1 if a hard goal cannot be met. */
 export async function plan(terminal: Terminal, options: Options): Promise<number> {
@@ -153,7 +154,7 @@ async function withKeys(cluster: Cluster, partitions: readonly HotPartition[]): 
 }
 
 function keysText({ sample, ...partition }: SampledPartition): string {
-  const lines = sample?.keys.map(
+  const lines = sample?.keys.filter(({ share }, at) => at === 0 || share >= NOTABLE_SHARE).map(
     ({ key, share }) =>
       `${key === null ? 'no key' : `key ${key}`}: ${Math.round(100 * share)} % of the bytes of the last ${counted(sample.records, 'record')}`,
   )

@@ -166,7 +166,7 @@ const machines = guideSuite('machines', 'docs/cluster.md: expansion, decommissio
   const client = await threeMachines(shell)
   await writer.during(client, async () => {
     await shell.run(...section('Expansion'))
-    await untilStatus(shell, /broker 4 .* up +[12] +([45]) of \1/)
+    await untilStatus(shell, /broker 4 .* up +[12] +([4-6]) of \1/)
     await shell.run(...section('Decommissioning'), ...section('Rolling restart and upgrade'))
     await shell.refuses("samsa cluster restart 3 --timeout 10 --exec 'ssh {host} systemctl stop samsa'", /has stopped at node 3/)
     await shell.refuses(

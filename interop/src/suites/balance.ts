@@ -115,16 +115,10 @@ async function newBroker({ cluster, admin, shell, log }: Scene): Promise<void> {
   await shell.run(...blocksOf(PAGE, 'Moving'), `samsa balance run ${QUICKLY.join(' ')} cooldown.ms=0`)
   const layout = await layoutOf(admin)
   const sizes = [...(await admin.describeLogDirs([1, 2, 3, 4])).all().values()].map((directories) =>
-    directories
-      .flatMap(({ replicas }) => replicas)
-      .reduce((sum, { sizeBytes }) => sum + sizeBytes / MIB, 0),
+    directories.flatMap(({ replicas }) => replicas).reduce((sum, { sizeBytes }) => sum + sizeBytes / MIB, 0),
   )
   log.note(`MiB by broker: ${sizes.map(Math.round).join(', ')}`)
-  log.check(
-    'the disks are even',
-    Math.max(...sizes) < 1.3 * Math.min(...sizes),
-    sizes.join(),
-  )
+  log.check('the disks are even', Math.max(...sizes) < 1.3 * Math.min(...sizes), sizes.join())
   log.check(
     'each partition is in both racks',
     [...layout.values()].every((replicas) => new Set(replicas.map((id) => id % 2)).size === 2),

@@ -62,6 +62,22 @@ test('a stop cancels the batch, a killed balancer is cleaned up, and a removed b
   assert.ok(cluster.watch.partitions().every(({ replicas }) => !replicas.includes(1)))
 })
 
+test('a broker that is down stops all moves until it is removed', async () => {
+  const cluster = new SimulatedCluster(1)
+  const [dead] = [3, 1, 2].map((id) => cluster.startBroker(id))
+  await cluster.simulation.run(3000)
+  const assignments = new Map([0, 1, 2, 3].map((partition) => [partition, [3, 1]]))
+  await cluster.run((world) => new Admin(cluster.clusterOn(world)).createTopics([{ name: 't', assignments }]))
+  dead?.kill()
+  await cluster.run(async (world) => {
+    await assert.rejects(cluster.balancerOn(world, 'a').run(15_000), /Broker 3 .* is down/)
+    assert.equal(cluster.watch.begunMoves, 0)
+    cluster.watch.leaving.add(3)
+    await cluster.balancerOn(world, 'a', {}, { remove: [3] }).run(15_000)
+  })
+  assert.deepEqual([placesIn(cluster).sort(), cluster.watch.throttles()], [['1,2', '1,2', '2,1', '2,1'], []])
+})
+
 test('a batch respects the slots and the free space of each broker', () => {
   const move = (from: number, to: number) => ({ topic: 't', partition: 10 * from + to, from: [from], replicas: [to], bytesToCopy: 5e6 })
   const room = new Map([

@@ -154,9 +154,11 @@ async function withKeys(cluster: Cluster, partitions: readonly HotPartition[]): 
 }
 
 function keysText({ sample, ...partition }: SampledPartition): string {
-  const lines = sample?.keys.filter(({ share }, at) => at === 0 || share >= NOTABLE_SHARE).map(
-    ({ key, share }) =>
-      `${key === null ? 'no key' : `key ${key}`}: ${Math.round(100 * share)} % of the bytes of the last ${counted(sample.records, 'record')}`,
-  )
+  const lines = sample?.keys
+    .filter(({ share }, at) => at === 0 || share >= NOTABLE_SHARE)
+    .map(
+      ({ key, share }) =>
+        `${key === null ? 'no key' : `key ${key}`}: ${Math.round(100 * share)} % of the bytes of the last ${counted(sample.records, 'record')}`,
+    )
   return `${[hotText(partition), ...(lines ?? [`The keys need the permission Read on ${partition.topic}.`])].join('\n    ')}\n`
 }

@@ -121,6 +121,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     try {
       await this.declareTopics()
       await this.#inbox?.open()
+      await this.#environment.producers.recover(this.admin)
       if (this.#closing !== undefined) throw new Error('The application is closed')
       await Promise.all([...this.#listeners].flatMap(([listener, { autoStart }]) => (autoStart === false ? [] : [listener.start()])))
     } catch (error) {

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { AbortableTransactionError, KafkaClientError, toolkit } from '@samsa/client'
-import type { Kafka, Producer, ProducerConfig } from '@samsa/client'
+import type { Admin, Kafka, Producer, ProducerConfig } from '@samsa/client'
 
 export type AnyProducer = Producer<unknown, unknown>
 
@@ -26,6 +26,7 @@ export class Producers {
   readonly #scope = new AsyncLocalStorage<Scope>()
   /** By the number in the transactional id. A number is used again, because its next producer ends what the last one left open. */
   readonly #pool: { producer: AnyProducer | undefined; isBusy: boolean }[] = []
+  #recovery: Promise<void> | undefined
   #isClosed = false
 
   constructor(kafka: Kafka, config: ProducerConfig<unknown, unknown>, transactionalIdPrefix: string | undefined) {
@@ -53,6 +54,24 @@ export class Producers {
   }
 
   /**
+   * Aborts the transactions that a crashed process with this prefix has left open. Their offsets would hold up the listeners until the transactions time
+   * out, and no producer of the pool would end them before, because those are only created for a record. A failure only costs that time.
+   */
+  async recover(admin: Admin): Promise<void> {
+    if (this.#prefix === undefined) return
+    await (this.#recovery ??= this.#abortLeftovers(admin, this.#pool.length))
+  }
+
+  /** The numbers have no gaps, so the first unknown id is the end. */
+  async #abortLeftovers(admin: Admin, number: number): Promise<void> {
+    const id = `${this.#prefix}${number}`
+    const found = (await admin.describeTransactions([id], { timeoutMs: ABORT_TIMEOUT_MS })).get(id)
+    if (found === undefined || found instanceof Error) return
+    if (found.state === 'Ongoing') await admin.fenceProducers([id], { timeoutMs: ABORT_TIMEOUT_MS })
+    await this.#abortLeftovers(admin, number + 1)
+  }
+
+  /**
    * Runs `work` in a new transaction, after `prepare`. If `work` throws or one of its records fails, aborts and rejects with that error. Rejects with a
    * TransactionFailedError after all other failures.
    */
@@ -67,7 +86,7 @@ export class Producers {
     slot.isBusy = true
     let outcome: Outcome<T>
     try {
-      if (isNew) await producer.initTransactions()
+      if (isNew) await Promise.allSettled([this.#recovery]).then(async () => await producer.initTransactions())
       producer.beginTransaction()
       await prepare?.(producer)
       outcome = await this.#complete(producer, work)

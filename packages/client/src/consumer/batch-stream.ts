@@ -1,6 +1,7 @@
 import type { ConsumerEngine, Reader } from './consumer-engine.ts'
 import type { PartitionRecords } from './consumer-records.ts'
 import type { TakenRecords } from './fetcher.ts'
+import { watchEnds } from './partition-ends.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { StreamOptions } from './record-stream.ts'
 
@@ -12,6 +13,8 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
   readonly #limit: number
   readonly #signal: AbortSignal | undefined
+  /** Undefined until the ends are known. */
+  #isAtEnd: (() => boolean) | undefined
   #handedOut:
     | { readonly state: PartitionState; readonly version: number; readonly nextOffset: number; readonly leaderEpoch: number }
     | undefined
@@ -22,13 +25,15 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
     this.#wrap = wrap
     this.#limit = limit
     this.#signal = options.signal
+    if (options.untilEnd !== true) this.#isAtEnd = () => false
   }
 
   async next(): Promise<IteratorResult<PartitionRecords<K, V>, undefined>> {
     this.leave()
     if (this.#isDone) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
-      const options = { limit: this.#limit, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal }
+      const isOver = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
+      const options = { limit: this.#limit, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
       for (;;) {
         const [taken] = await this.#engine.collect(options)
         if (taken !== undefined) {
@@ -37,7 +42,7 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
           this.#handedOut = { state, version: state.version, nextOffset, leaderEpoch: value.leaderEpoch }
           return { done: false, value }
         }
-        if (this.#engine.isClosing) {
+        if (this.#engine.isClosing || isOver()) {
           this.#isDone = true
           return { done: true, value: undefined }
         }

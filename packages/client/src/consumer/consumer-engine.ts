@@ -226,6 +226,8 @@ export class ConsumerEngine {
         for (const each of taken) this.meters.records += each.count
         return taken
       }
+      // `take` has moved the positions past markers and aborted records.
+      if (isOver?.() === true) return []
       const leftMs = untilMs - this.nowMs
       if (leftMs <= 0) {
         // A caller that polls with a timeout of 0 in a loop must not block the sockets.

@@ -182,13 +182,13 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   }
 
   records(options: StreamOptions = {}): RecordStream<K, V> {
-    checkOptions('records()', options, ['signal'])
+    checkOptions('records()', options, ['signal', 'untilEnd'])
     return new RecordStream(this.#engine, (taken) => this.#wrap(taken), options)
   }
 
   /** Iterates over batches: all fetched records of one partition at a time. This is the fastest way to read. `max.poll.records` only limits a batch if it is set. */
   batches(options: StreamOptions = {}): BatchStream<K, V> {
-    checkOptions('batches()', options, ['signal'])
+    checkOptions('batches()', options, ['signal', 'untilEnd'])
     return new BatchStream(this.#engine, (taken) => this.#wrap(taken), this.#batchLimit, options)
   }
 

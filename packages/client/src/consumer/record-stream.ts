@@ -2,11 +2,17 @@ import type { ConsumerEngine, Reader } from './consumer-engine.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import type { PartitionRecords, RecordIterator } from './consumer-records.ts'
 import type { TakenRecords } from './fetcher.ts'
+import { watchEnds } from './partition-ends.ts'
 import type { PartitionState } from './partition-state.ts'
 
 export interface StreamOptions {
   /** Aborts the iteration: the wait for records rejects with the reason of the signal. */
   readonly signal?: AbortSignal
+  /**
+   * Ends the iteration when it has returned all records that the partitions had at its start; it may also return later ones. With `read_committed` it
+   * waits for the transactions that were open then. The partitions must come from `assign`.
+   */
+  readonly untilEnd?: boolean
 }
 
 interface Chunk<K, V> {
@@ -28,6 +34,8 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
   readonly #signal: AbortSignal | undefined
+  /** Undefined until the ends are known. */
+  #isAtEnd: (() => boolean) | undefined
   #chunk: Chunk<K, V> | undefined
   #isDone = false
   #asked = 0
@@ -36,6 +44,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     this.#engine = engine
     this.#wrap = wrap
     this.#signal = options.signal
+    if (options.untilEnd !== true) this.#isAtEnd = () => false
   }
 
   next(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
@@ -72,10 +81,11 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     if (this.#isDone) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
       try {
+        const isAtEnd = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
         for (;;) {
-          const record = await this.#advance()
+          const record = await this.#advance(isAtEnd)
           if (record !== undefined) return { done: false, value: record }
-          if (this.#engine.isClosing) {
+          if (this.#engine.isClosing || isAtEnd()) {
             this.#isDone = true
             return { done: true, value: undefined }
           }
@@ -88,7 +98,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     })
   }
 
-  async #advance(): Promise<ConsumerRecord<K, V> | undefined> {
+  async #advance(isOver: () => boolean): Promise<ConsumerRecord<K, V> | undefined> {
     this.#settle()
     if (this.#chunk !== undefined) {
       this.#signal?.throwIfAborted()
@@ -98,7 +108,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
       const record = this.#current()
       if (record !== undefined) return record
     }
-    const options = { limit: Infinity, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal }
+    const options = { limit: Infinity, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
     const [taken] = await this.#engine.collect(options)
     if (taken === undefined) return undefined
     const { state, nextOffset, leaderEpoch } = taken

@@ -27,6 +27,14 @@ interface Manifest {
   readonly exports?: Exports
 }
 
+/** What is used here of Yarn's module `pnpapi`. */
+interface PlugAndPlay {
+  readonly topLevel: object
+  findPackageLocator(path: string): object | null
+  getPackageInformation(locator: object): { readonly packageLocation: string; readonly packageDependencies: ReadonlyMap<string, unknown> }
+  resolveToUnqualified(name: string, issuer: string): string
+}
+
 /** The locations in one entry of `plugin.path`: a file, a package, or a folder with files, packages or `node_modules`. Throws if it is missing. */
 export function locationsAt(path: string): PluginLocation[] {
   if (statSync(path).isFile()) return fileAt(path)
@@ -36,8 +44,17 @@ export function locationsAt(path: string): PluginLocation[] {
 
 /** Samsa's own connector packages that are installed beside this one. They need no `plugin.path`. */
 export function ownLocations(): PluginLocation[] {
-  const folders = createRequire(import.meta.url).resolve.paths('@samsa/connect') ?? []
+  const require = createRequire(import.meta.url)
+  if (process.versions['pnp'] !== undefined) return ownPlugAndPlayFolders(require('pnpapi')).flatMap(packageAt)
+  const folders = require.resolve.paths('@samsa/connect') ?? []
   return folders.map((folder) => packagesIn(join(folder, '@samsa'))).find(({ length }) => length > 0) ?? []
+}
+
+/** Yarn's Plug'n'Play has no `node_modules`. These are the dependencies of the workspace in which the process runs. */
+function ownPlugAndPlayFolders(pnp: PlugAndPlay): string[] {
+  const workspace = pnp.getPackageInformation(pnp.findPackageLocator(`${process.cwd()}/`) ?? pnp.topLevel)
+  const installed = [...workspace.packageDependencies].filter(([name, reference]) => name.startsWith('@samsa/') && reference !== null)
+  return installed.map(([name]) => pnp.resolveToUnqualified(name, workspace.packageLocation))
 }
 
 /** Imports a location. Rejects if its code fails. */

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
-import { join, relative } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { promisify } from 'node:util'
 
 const PACKAGE = join(import.meta.dirname, '../..')
@@ -11,11 +11,12 @@ const PACKAGE = join(import.meta.dirname, '../..')
 const PACKED = join(import.meta.dirname, 'web')
 const BUILD_TIMEOUT_MS = 120_000
 
-/** The files below a folder, relative to it and sorted. */
+/** The files below an absolute folder, relative to it and sorted. */
 export async function filesIn(folder: string): Promise<string[]> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true })
   const files = entries.filter((entry) => entry.isFile())
-  return files.map((file) => relative(folder, join(file.parentPath, file.name)).replaceAll('\\', '/')).sort()
+  // Within an archive of Yarn's Plug'n'Play, `parentPath` is relative to the folder.
+  return files.map((file) => relative(folder, resolve(folder, file.parentPath, file.name)).replaceAll('\\', '/')).sort()
 }
 
 /** The folder for the build of the current sources. Its name is their hash; package.json stands for the libraries. */

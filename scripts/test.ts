@@ -15,7 +15,7 @@ const args = process.argv.slice(2)
 const flags = args.filter((arg) => arg.startsWith('--'))
 const filters = args.filter((arg) => !arg.startsWith('--'))
 const files = globSync('{packages,interop,bench}/{*/src,*/test,src}/**/*.test.ts', { cwd: root })
-  .concat(globSync('scripts/**/*.test.ts', { cwd: root }))
+  .concat(globSync('{examples,scripts}/**/*.test.ts', { cwd: root }))
   .filter((file) => !file.includes('node_modules') && (filters.length === 0 || filters.some((filter) => file.includes(filter))))
   .sort()
 

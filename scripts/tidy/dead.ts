@@ -35,6 +35,8 @@ function* entries(sources: ReadonlyMap<string, Source>): Generator<string> {
   // Scripts refer by path to the files that they copy into packages or projects.
   for (const { path, text } of sources.values())
     if (path.startsWith('scripts/')) for (const match of text.matchAll(/\bscripts\/pack\/[\w-]+\.ts\b/g)) yield match[0]
+  // The runner finds examples by their folders.
+  for (const path of sources.keys()) if (/^examples\/(?!runner\/)/.test(path)) yield path
   // Generators and other programs of a package are started by hand.
   for (const { path, text } of sources.values())
     if (/^(scripts|interop\/src|bench\/src)\/[^/]+$/.test(path) || text.startsWith('#!')) yield path

@@ -39,6 +39,7 @@ export function loadSources(): Map<string, Source> {
   const patterns = [
     'packages/*/{src,test,scenarios}/**/*.ts',
     'packages/*/web/**/*.{ts,tsx}',
+    'examples/**/*.ts',
     'scripts/**/*.ts',
     'interop/src/**/*.ts',
     'bench/src/**/*.ts',

@@ -23,6 +23,7 @@ import { connectorSuites } from './connectors/index.ts'
 import { connectWorkerSuites } from './connect-worker/index.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
+import { exampleSuites } from './examples.ts'
 import { files } from './files.ts'
 import { frames } from './frames.ts'
 import { frameworkSuites } from './frameworks.ts'
@@ -192,6 +193,7 @@ export const suites: readonly Suite[] = [
   registryPython,
   ...shareSuites,
   ...platformSuites,
+  ...exampleSuites,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

@@ -1,0 +1,38 @@
+// A quick look. The suites `example-*` of interop run all examples, with kills and also on Apache Kafka.
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { promisify } from 'node:util'
+
+import { exampleNames } from './runner/names.ts'
+
+const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8')
+const example = (...args: string[]) => promisify(execFile)(process.execPath, [join(import.meta.dirname, 'run.ts'), ...args])
+
+test('each example has fewer than 300 lines, and a page that says when not to use it', () => {
+  assert.ok(exampleNames.length >= 10)
+  for (const name of exampleNames) {
+    const files = globSync(`${name}/*.{ts,sql,json}`, { cwd: import.meta.dirname })
+    const lines = files.flatMap((file) => read(file).trimEnd().split('\n')).length
+    assert.ok(lines < 300, `${name} has ${lines} lines`)
+    assert.match(read(`${name}/README.md`), new RegExp(`npm run example -- ${name}\\n[^]*^## When not to use it`, 'm'))
+    assert.ok(read('README.md').includes(`(${name}/README.md)`), `README.md does not list ${name}`)
+  }
+})
+
+test('the programs import nothing of the runner, so they can be copied', () => {
+  for (const name of exampleNames)
+    for (const file of globSync(`${name}/*.ts`, { cwd: import.meta.dirname }))
+      if (!file.endsWith('scenario.ts')) assert.doesNotMatch(read(file), /from '\.\.\//, file)
+})
+
+test('event sourcing ends right while it is killed at every step', async () => {
+  const { stdout } = await example('event-sourcing', '--kill')
+  assert.match(stdout, /kill -9 after Kafka's EndTxn[^]*event-sourcing ended right/)
+})
+
+test('an unknown name is answered with the known ones', async () => {
+  await assert.rejects(example('cqr'), { code: 2, stderr: /no example "cqr"[^]*cqrs/ })
+})

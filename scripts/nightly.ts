@@ -17,6 +17,8 @@ const passed = await runSteps([
   ['quorum', 'env', ['RAFT_SEEDS=1000', node, '--test', 'packages/raft/src/raft-cluster.test.ts']],
   ['fairness', 'env', ['LOAD_PARTITIONS=20000', node, '--test', 'packages/broker/test/load/one-client.test.ts']],
   ['known bugs', node, ['scripts/sim-bugs.ts']],
+  ['packages', node, ['scripts/pack-check.ts']],
+  ['release', node, ['scripts/release-check.ts']],
   ['interop', node, ['interop/src/main.ts', '--nightly']],
 ])
 if (!passed) process.exitCode = 1

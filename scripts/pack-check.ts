@@ -8,6 +8,10 @@ import { join } from 'node:path'
 
 import { root } from './command.ts'
 import { archiveFaults } from './pack/archive-check.ts'
+import { loadingPrograms } from './pack/loading.ts'
+import { isConnectPlugin } from './pack/manifest.ts'
+import type { Publication } from './pack/manifest.ts'
+import { publications } from './pack/publications.ts'
 import { walkthroughs, writeFiles } from './pack/walkthrough.ts'
 
 const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline', '--loglevel', 'error']
@@ -18,18 +22,6 @@ const OPEN_TELEMETRY = [
   '@opentelemetry/sdk-trace-base@2.12.1',
   '@opentelemetry/api@1.10.0',
 ]
-/** Each package alone: a name that it exports, and the first major version of Node that it is for. */
-const PACKAGES = [
-  { name: '@samsa/client', archive: 'samsa-client', symbol: 'Kafka', node: 22 },
-  { name: '@samsa/kafkajs', archive: 'samsa-kafkajs', symbol: 'Kafka', node: 22 },
-  { name: '@samsa/serde', archive: 'samsa-serde', symbol: 'TypedKafka', node: 22 },
-  { name: '@samsa/listeners', archive: 'samsa-listeners', symbol: 'KafkaApplication', node: 22 },
-  { name: '@samsa/nestjs', archive: 'samsa-nestjs', symbol: 'KafkaModule', node: 22 },
-  { name: '@samsa/streams', archive: 'samsa-streams', symbol: 'StreamsBuilder', node: 22 },
-  { name: '@samsa/testing', archive: 'samsa-testing', symbol: 'startKafka', node: 22 },
-  { name: '@samsa/connect', archive: 'samsa-connect-0', symbol: 'sourceConnector', node: 24 },
-  { name: 'samsa', archive: 'samsa-0', symbol: 'run', node: 24 },
-] as const
 const OTHER_NODES = ['20.20.2', '22.15.0', '22.24.0', '26.15.0']
 /** TypeScript's versions with the module settings of each; 7 has no `node10`. */
 const COMPILERS = [
@@ -46,7 +38,8 @@ try {
   const faults = tarballs().flatMap(archiveFaults)
   if (faults.length > 0) throw new Error(faults.join('\n'))
   const nodes = [process.execPath, ...(isShort ? [] : OTHER_NODES.map(installNode))]
-  for (const each of PACKAGES) checkAlone(each, nodes)
+  // A plugin needs a worker; release-check.ts installs each with one.
+  for (const each of publications()) if (!isConnectPlugin(each.folder)) checkAlone(each, nodes)
   checkTogether(nodes)
   if (!isShort) {
     checkRunners()
@@ -65,12 +58,12 @@ try {
   else rmSync(folder, { recursive: true })
 }
 
-function checkAlone({ name, archive, symbol, node: oldest }: (typeof PACKAGES)[number], nodes: readonly string[]): void {
+function checkAlone({ name, archive, node: needed }: Publication, nodes: readonly string[]): void {
+  const oldest = Number.parseInt(needed)
   const project = newProject(`alone-${archive}`)
   run(project, 'npm', ...INSTALL, ...tarballs(archive))
-  writeFileSync(join(project, 'a.cjs'), `console.log(typeof require('${name}').${symbol})`)
-  writeFileSync(join(project, 'a.mjs'), `import { ${symbol} } from '${name}'\nconsole.log(typeof ${symbol})`)
-  const programs = [['a.cjs'], ['a.mjs'], ...(name === 'samsa' ? [['node_modules/.bin/samsa', '--help']] : [])]
+  for (const [file, text] of Object.entries(loadingPrograms(name))) writeFileSync(join(project, file), text)
+  const programs = [['load.cjs'], ['load.mjs'], ...(name === 'samsa' ? [['node_modules/.bin/samsa', '--help']] : [])]
   for (const node of nodes) {
     const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()
     const isOld = Number.parseInt(version.slice(1)) < oldest

@@ -9,80 +9,11 @@ import { builtPage } from '../packages/console/src/front-end/builds.ts'
 import { root } from './command.ts'
 import { bundle } from './pack/bundle.ts'
 import { bundleDeclarations, declare } from './pack/declarations.ts'
-import { isConnectPlugin, manifestOf, publishedManifest } from './pack/manifest.ts'
+import { manifestOf, publishedManifest } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
+import { publications } from './pack/publications.ts'
 
-const LIBRARY_NODE = '22.15'
-const PLATFORM_NODE = '24.0'
-const PUBLICATIONS: readonly Publication[] = [
-  {
-    folder: 'client',
-    description: 'Producer, consumer and admin for Apache Kafka and everything that speaks its protocol',
-    guide: 'docs/client.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'client', 'producer', 'consumer', 'streaming'],
-  },
-  {
-    folder: 'kafkajs',
-    description: "kafkajs's API on @samsa/client",
-    guide: 'docs/kafkajs.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'kafkajs', 'client', 'producer', 'consumer'],
-  },
-  {
-    folder: 'serde',
-    description: 'Avro, JSON Schema and Protobuf with a schema registry, and topics that the compiler checks',
-    guide: 'docs/schemas.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'schema-registry', 'avro', 'protobuf', 'json-schema', 'zod'],
-  },
-  {
-    folder: 'listeners',
-    description: 'Kafka listeners for any Node.js program: retry topics, dead letters, transactions, request and reply',
-    guide: 'docs/listeners.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'listener', 'retry', 'dead-letter', 'fastify'],
-  },
-  {
-    folder: 'nestjs',
-    description: "Kafka for NestJS: @KafkaListener, a template, a testing module, and a replacement for Nest's Kafka transport",
-    guide: 'docs/nestjs.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'nestjs', 'microservices', 'transport', 'listener'],
-  },
-  {
-    folder: 'streams',
-    description: 'Kafka Streams in TypeScript: joins, windows, state and exactly-once for Apache Kafka',
-    guide: 'docs/streams.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'kafka-streams', 'stream-processing', 'exactly-once'],
-  },
-  {
-    folder: 'testing',
-    description: "A whole Kafka broker inside the test's process, with faults and a clock",
-    guide: 'docs/testing.md',
-    node: LIBRARY_NODE,
-    keywords: ['kafka', 'testing', 'broker', 'embedded', 'mock'],
-  },
-  {
-    folder: 'connect',
-    description: 'Kafka Connect in TypeScript: the API for connectors, the worker and a test kit',
-    guide: 'docs/connect.md',
-    node: PLATFORM_NODE,
-    keywords: ['kafka', 'kafka-connect', 'connector', 'etl'],
-  },
-  ...globSync('*/package.json', { cwd: join(root, 'packages') })
-    .map(dirname)
-    .filter(isConnectPlugin)
-    .map(pluginPublication),
-  {
-    folder: 'samsa',
-    description: "Apache Kafka's platform in TypeScript: a node, its tools, no JVM",
-    guide: 'README.md',
-    node: PLATFORM_NODE,
-    keywords: ['kafka', 'broker', 'server', 'streaming', 'cli'],
-  },
-]
+const PUBLICATIONS = publications()
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { out: { type: 'string', default: '.publish' } } })
 const unknown = positionals.find((name) => !PUBLICATIONS.some(({ folder }) => folder === name))
@@ -98,17 +29,6 @@ for (const publication of PUBLICATIONS) {
 }
 rmSync(declared, { recursive: true })
 
-function pluginPublication(folder: string): Publication {
-  const { description = "A plugin for Samsa's Kafka Connect", keywords = [] } = manifestOf(folder)
-  return {
-    folder,
-    description,
-    keywords: ['kafka', 'kafka-connect', ...keywords],
-    guide: `packages/${folder}/README.md`,
-    node: PLATFORM_NODE,
-  }
-}
-
 /** Lays the package out and makes its tarball; returns the tarball's path. */
 async function pack(publication: Publication): Promise<string> {
   const { folder } = publication
@@ -123,12 +43,8 @@ async function pack(publication: Publication): Promise<string> {
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'))
   const commands = Object.fromEntries(Object.keys(bin).map((command) => [command, launcher(target, command, publication.node)]))
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(publishedManifest(publication, code, commands), undefined, 2)}\n`)
-  const packed = execFileSync('npm', ['pack', '--json', '--pack-destination', out, '--loglevel', 'error'], {
-    cwd: target,
-    encoding: 'utf8',
-  })
-  const [tarball]: { filename: string }[] = JSON.parse(packed)
-  return join(out, tarball?.filename ?? '')
+  execFileSync('npm', ['pack', '--pack-destination', out, '--loglevel', 'error'], { cwd: target })
+  return join(out, publication.archive)
 }
 
 /** Packages within the sources, which others look for by name, are JavaScript already. */

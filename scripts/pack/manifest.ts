@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 
 import { root } from '../command.ts'
@@ -8,16 +9,24 @@ export interface Manifest {
   readonly license: string
   readonly description?: string
   readonly keywords?: readonly string[]
+  readonly engines?: { readonly node: string }
+  /** `guide` is the file that becomes the README, if that is not docs/FOLDER.md or the package's own. */
+  readonly samsa?: { readonly guide: string }
   readonly bin?: Readonly<Record<string, string>>
   readonly dependencies?: Readonly<Record<string, string>>
   readonly optionalDependencies?: Readonly<Record<string, string>>
   readonly peerDependencies?: Readonly<Record<string, string>>
+  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>
   readonly [key: string]: unknown
 }
 
 /** The metadata of a published package. */
 export interface Publication {
   readonly folder: string
+  readonly name: string
+  readonly version: string
+  /** The name of its tarball. */
+  readonly archive: string
   readonly description: string
   /** The file of the repository that becomes its README. */
   readonly guide: string
@@ -72,6 +81,8 @@ export function publishedManifest(publication: Publication, code: string, bin: R
     description: publication.description,
     keywords: publication.keywords,
     license,
+    ...origin(publication.folder),
+    publishConfig: { access: 'public' },
     type: 'commonjs',
     main: './dist/index.js',
     types: './dist/index.d.ts',
@@ -83,6 +94,17 @@ export function publishedManifest(publication: Publication, code: string, bin: R
     peerDependencies: { ...peerDependencies, ...Object.fromEntries(peers) },
     peerDependenciesMeta: Object.fromEntries(peers.map(([dependency]) => [dependency, { optional: true }])),
     engines: { node: `>=${publication.node}` },
+  }
+}
+
+/** Where a package comes from: the repository that the root's manifest names, and the commit if the checkout has no changes. */
+function origin(folder: string): object {
+  const { repository }: { repository?: { url: string } } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
+  const git = (...args: string[]): string | undefined => spawnSync('git', args, { cwd: root, encoding: 'utf8' }).stdout?.trim()
+  const gitHead = git('status', '--porcelain') === '' && git('rev-parse', 'HEAD')
+  return {
+    ...(repository ? { repository: { type: 'git', url: repository.url, directory: `packages/${folder}` } } : {}),
+    ...(gitHead ? { gitHead } : {}),
   }
 }
 

@@ -1,4 +1,5 @@
 import { Argument, Command, Option } from 'commander'
+import { VERSION } from '@samsa/stdx'
 import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
@@ -14,8 +15,6 @@ import { secure } from './security/command-line.ts'
 import { streams } from './streams/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
-
-const VERSION = '0.1.0'
 
 const TOPIC_VERBS = ['list', 'create', 'describe', 'alter', 'delete'] as const
 const GROUP_VERBS = ['list', 'describe', 'reset', 'delete'] as const

@@ -1,5 +1,6 @@
 import { ApiVersionsRequest, ApiVersionsResponse, errors, MetadataRequest, parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { VERSION } from '@samsa/stdx'
 import { LoginError, RpcClient, RpcError, saslLogin } from '@samsa/wire'
 import type { RpcApi, SaslClient } from '@samsa/wire'
 import { TLS_FAILED } from '@samsa/ports'
@@ -28,7 +29,7 @@ export interface BrokerFeatures {
 
 const API_VERSIONS = { request: ApiVersionsRequest, response: ApiVersionsResponse }
 const FIRST_API_VERSIONS = { ...API_VERSIONS, answeredIn }
-const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' }
+const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
 const OURS = parseVersions(ApiVersionsRequest.validVersions)
 
 /** One connection to a broker whose API versions are known. */

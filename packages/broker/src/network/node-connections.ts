@@ -1,6 +1,7 @@
 import { ApiVersionsRequest, ApiVersionsResponse, parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Network } from '@samsa/ports'
+import { VERSION } from '@samsa/stdx'
 import { RpcClient } from '@samsa/wire'
 import type { RpcApi, RpcError, Traffic } from '@samsa/wire'
 
@@ -105,7 +106,7 @@ export class NodeConnections {
     })
     const connection: OpenConnection = { client, versions: undefined, waiting: [] }
     this.#open.set(address, connection)
-    const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' }
+    const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
     client.send({ request: ApiVersionsRequest, response: ApiVersionsResponse }, 3, about, (error, response) => {
       if (response !== undefined) {
         connection.versions = new Map(response.apiKeys.map(({ apiKey, maxVersion }) => [apiKey, maxVersion]))

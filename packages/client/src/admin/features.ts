@@ -1,4 +1,5 @@
 import * as protocol from '@samsa/protocol'
+import { VERSION } from '@samsa/stdx'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
@@ -30,7 +31,7 @@ export async function describeFeatures(
 ): Promise<FeatureMetadata> {
   return await context.attempt('describeFeatures', options, async () => {
     const connection = options.nodeId === undefined ? await context.anyNode() : await context.node(options.nodeId)
-    const response = await connection.call(API_VERSIONS, { clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' })
+    const response = await connection.call(API_VERSIONS, { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION })
     if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
     return {
       finalized: new Map(

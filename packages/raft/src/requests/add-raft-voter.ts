@@ -1,6 +1,6 @@
 import { errorByCode, errors, Refusal, ZERO_UUID } from '@samsa/protocol'
 import type { AddRaftVoterRequest, ApiVersionsResponse } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
+import { present, VERSION } from '@samsa/stdx'
 import type { OutgoingRequest } from '../messages.ts'
 import type { Replica } from '../replica.ts'
 import type { AnyRole } from '../roles/any-role.ts'
@@ -54,7 +54,7 @@ export function answerAddRaftVoter(
 }
 
 const done = { errorCode: errors.NONE.code, errorMessage: null }
-const aboutThisClient = { clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' }
+const aboutThisClient = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
 
 export function hasDefaultListener(replica: Replica, endpoints: readonly Endpoint[]): boolean {
   return endpoints.some(({ listener }) => listener === replica.defaultListener)

@@ -1,0 +1,141 @@
+// npm run release:check [-- --keep] [MANAGER …] [PACKAGE …]: releases a clone of HEAD to a registry on loopback. Then each package manager installs
+// each package from there into an empty project, which uses it from CommonJS and from an ES module. It reads from npm's registry and never writes to it.
+import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+
+import { mustRun, run } from '../interop/src/harness/children.ts'
+import { freePort } from '../interop/src/harness/nodes.ts'
+import { root } from './command.ts'
+import { publications } from './pack/publications.ts'
+import { checkInstallations } from './release/installations.ts'
+import { startRegistry } from './release/local-registry.ts'
+import { packageManagers, TOOLS } from './release/package-managers.ts'
+
+const VERSION = '99.0.0'
+const LIMIT_MS = 1_800_000
+
+interface Published {
+  readonly gitHead: string
+  readonly dist: { readonly tarball: string }
+}
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { keep: { type: 'boolean' } } })
+const folder = mkdtempSync(join(tmpdir(), 'samsa-release-'))
+process.on('exit', () => (values.keep ? console.log(`kept in ${folder}`) : rmSync(folder, { recursive: true, maxRetries: 3 })))
+const tools = join(folder, 'tools')
+let clone = join(folder, 'clone')
+
+mkdirSync(tools)
+await mustRun('npm', ['install', '--prefix', tools, '--ignore-scripts', '--prefer-offline', ...TOOLS], { timeoutMs: LIMIT_MS })
+await using registry = await startRegistry(tools, folder)
+await prepareClone()
+await checkRefusals()
+await checkRelease()
+await checkProvenance()
+
+const managers = selected(packageManagers(tools, folder, registry.url), ({ name }) => name)
+const packages = selected(publications(), (each) => each.folder)
+const failures = await checkInstallations({ folder, registry: registry.url, version: VERSION, managers, packages })
+console.log(`${managers.length * packages.length} installations, ${failures} failed`)
+if (failures > 0) process.exitCode = 1
+
+async function prepareClone(): Promise<void> {
+  await mustRun('git', ['clone', '--quiet', '--no-tags', root, clone], { timeoutMs: LIMIT_MS })
+  await inClone('git', 'config', 'user.name', 'Releaser')
+  await inClone('git', 'config', 'user.email', 'releaser@example.org')
+  await inClone('npm', 'pkg', 'set', 'repository.url=git+https://example.org/samsa.git')
+  writeFileSync(join(clone, 'CHANGELOG.md'), '# Changelog\n\n## Unreleased\n\n- A change.\n')
+  await inClone('git', 'commit', '--all', '--message', 'Prepare the check')
+  await inClone('npm', 'ci', '--prefer-offline')
+}
+
+async function checkRefusals(): Promise<void> {
+  const head = await inClone('git', 'rev-parse', 'HEAD')
+  await release([], /needs the identity token/)
+  writeFileSync(join(clone, 'stray'), '')
+  await release(['--unsigned'], /The checkout has changes/)
+  rmSync(join(clone, 'stray'))
+  assert.equal(await inClone('git', 'rev-parse', 'HEAD'), head)
+  console.log('ok      a release without an identity, or with changes, is refused')
+}
+
+async function checkRelease(): Promise<void> {
+  // The first attempt has no login, and fails at its first archive.
+  await release(['--unsigned'], /was not published/, { npm_config_userconfig: join(folder, 'no-login') })
+  assert.equal(await inClone('git', 'describe'), `v${VERSION}`)
+  assert.match(readFileSync(join(clone, 'CHANGELOG.md'), 'utf8'), /## Unreleased\n\n## 99\.0\.0 \(\d{4}-\d\d-\d\d\)\n\n- A change/)
+  await inClone('npm', 'run', 'deps:check')
+
+  await checkSigningFails()
+  const [first] = publications()
+  const archive = first?.archive.replace(first.version, VERSION)
+  await inClone(
+    'npm',
+    'publish',
+    `.publish/${archive}`,
+    `--userconfig=${registry.npmrc}`,
+    `--registry=${registry.url}`,
+    `--@samsa:registry=${registry.url}`,
+  )
+  await release(['--unsigned'], new RegExp(`; ${publications().length - 1} of them are new`))
+  console.log('ok      the same command continues a release that was interrupted')
+}
+
+/** In a job of CI, npm must ask for a token for Sigstore, and publish nothing if it gets none. */
+async function checkSigningFails(): Promise<void> {
+  const asked: string[] = []
+  const port = await freePort()
+  await using server = createServer((request, response) => void response.writeHead(403).end(asked.push(String(request.url)) && ''))
+  await once(server.listen(port, '127.0.0.1'), 'listening')
+  const job = { GITHUB_ACTIONS: 'true', ACTIONS_ID_TOKEN_REQUEST_URL: `http://127.0.0.1:${port}/`, ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'none' }
+  await release([], /would name another commit/, { ...job, GITHUB_SHA: 'another' })
+  await release([], /was not published/, { ...job, GITHUB_SHA: await inClone('git', 'rev-parse', 'HEAD') })
+  assert.match(asked.join(), /audience=sigstore/)
+  console.log('ok      npm asks for an identity for Sigstore, and publishes nothing without it')
+}
+
+async function checkProvenance(): Promise<void> {
+  const { subject }: { subject: { digest: { sha512: string } }[] } = JSON.parse(
+    readFileSync(join(clone, '.publish/provenance.json'), 'utf8'),
+  )
+  for (const [index, { name }] of publications().entries()) {
+    const { gitHead, dist } = (await (await fetch(`${registry.url}${name}/latest`)).json()) as Published
+    assert.equal(gitHead, await inClone('git', 'rev-parse', 'HEAD'))
+    const bytes = await (await fetch(dist.tarball)).bytes()
+    assert.equal(createHash('sha512').update(bytes).digest('hex'), subject[index]?.digest.sha512, name)
+  }
+  // Without the results of earlier builds, and in another folder.
+  await inClone('git', 'clean', '-dfx', '--exclude=node_modules')
+  renameSync(clone, (clone = join(folder, 'another-clone')))
+  await release(['--verify'], /; 0 of them are new/)
+  console.log('ok      the registry has the archives of the statement, and the tag builds the same bytes again')
+
+  await inClone('git', 'commit', '--amend', '--message', 'Another commit')
+  await inClone('git', 'tag', '--force', `v${VERSION}`)
+  await release(['--verify'], /has another @samsa\/.* than this commit builds/)
+  console.log('ok      another commit under the same tag is noticed')
+}
+
+async function release(flags: readonly string[], expected: RegExp, variables: NodeJS.ProcessEnv = {}): Promise<void> {
+  const env = { ...process.env, GITHUB_ACTIONS: '', GITLAB_CI: '', npm_config_userconfig: registry.npmrc, ...variables }
+  const args = ['run', 'release', '--', VERSION, '--registry', registry.url, ...flags]
+  const { code, stdout, stderr } = await run('npm', args, { cwd: clone, env, timeoutMs: LIMIT_MS })
+  assert.match(stdout + stderr, expected)
+  assert.equal(code === 0, stdout.includes('of them are new'), `exit code ${code}`)
+}
+
+async function inClone(program: string, ...args: string[]): Promise<string> {
+  return (await mustRun(program, args, { cwd: clone, timeoutMs: LIMIT_MS })).stdout.trim()
+}
+
+/** Those that the command line names, or else all. */
+function selected<T>(all: readonly T[], nameOf: (each: T) => string): readonly T[] {
+  const named = all.filter((each) => positionals.includes(nameOf(each)))
+  return named.length > 0 ? named : all
+}

@@ -1,0 +1,29 @@
+import { spawnSync } from 'node:child_process'
+
+/** An npm registry, through npm itself, with the login that npm has for it. */
+export class Registry {
+  readonly #flags: readonly string[]
+
+  constructor(url: string) {
+    if (!/^https?:$/.test(URL.parse(url)?.protocol ?? '')) throw new Error('--registry needs a URL that begins with http:// or https://')
+    // A registry for the scope in a user's .npmrc would win over --registry.
+    this.#flags = [`--registry=${url}`, `--@samsa:registry=${url}`]
+  }
+
+  /** The hash of a published version, such as `sha512-…`; undefined if the registry does not have it. */
+  integrityOf(name: string, version: string): string | undefined {
+    const args = ['view', `${name}@${version}`, 'dist.integrity', '--json', '--prefer-online', '--min-release-age=0', ...this.#flags]
+    const { stdout, stderr } = spawnSync('npm', args, { encoding: 'utf8' })
+    const answer: string | { error?: { code?: string } } = JSON.parse(stdout.trim() || '{}')
+    if (typeof answer === 'string') return answer
+    if (answer.error?.code === 'E404') return undefined
+    throw new Error(`The registry did not say whether it has ${name}@${version}\n${stderr}`)
+  }
+
+  /** npm may ask for a one-time password. */
+  publish(archive: string, tag: string, isSigned: boolean): void {
+    const args = ['publish', archive, `--tag=${tag}`, `--provenance=${isSigned}`, '--loglevel=warn', ...this.#flags]
+    if (spawnSync('npm', args, { stdio: 'inherit' }).status !== 0)
+      throw new Error(`${archive} was not published. Remove the cause and run the same command again: it continues here.`)
+  }
+}

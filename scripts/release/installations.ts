@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 import { startKafka } from '@samsa/testing'
@@ -13,7 +13,7 @@ import { freePort } from '../../interop/src/harness/nodes.ts'
 import { root } from '../command.ts'
 import { loadingPrograms } from '../pack/loading.ts'
 import { CONNECT, isConnectPlugin, manifestOf } from '../pack/manifest.ts'
-import type { Publication } from '../pack/manifest.ts'
+import type { Manifest, Publication } from '../pack/manifest.ts'
 import type { PackageManager } from './package-managers.ts'
 
 const LIMIT_MS = 600_000
@@ -60,9 +60,18 @@ export async function checkInstallations({ folder, registry, version, managers, 
 
 /** What a project must bring: a worker for a plugin, and the peer dependencies that are not optional. */
 function companionsOf({ folder }: Publication, version: string): string[] {
-  const { peerDependencies = {}, peerDependenciesMeta = {} } = manifestOf(folder)
-  const peers = Object.entries(peerDependencies).filter(([name]) => peerDependenciesMeta[name]?.optional !== true)
-  return [...(isConnectPlugin(folder) ? [`${CONNECT}@${version}`] : []), ...peers.map(([name, range]) => `${name}@${range}`)]
+  const peers = new Map(isConnectPlugin(folder) ? [[CONNECT, version]] : [])
+  // Yarn installs no peers by itself, and so not the peers of peers either.
+  const add = ({ peerDependencies = {}, peerDependenciesMeta = {} }: Manifest): void => {
+    for (const name of Object.keys(peerDependencies)) {
+      if (peers.has(name) || peerDependenciesMeta[name]?.optional === true) continue
+      const installed: Manifest = JSON.parse(readFileSync(`${root}node_modules/${name}/package.json`, 'utf8'))
+      peers.set(name, installed.version)
+      add(installed)
+    }
+  }
+  add(manifestOf(folder))
+  return Array.from(peers, ([name, wanted]) => `${name}@${wanted}`)
 }
 
 function newProject(cwd: string, manager: PackageManager, registry: string, env: NodeJS.ProcessEnv): Project {

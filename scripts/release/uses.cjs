@@ -19,7 +19,12 @@ async function exchange(kafka) {
 
 async function startWorker(connect) {
   const converters = { 'key.converter': 'StringConverter', 'value.converter': 'StringConverter' }
-  const properties = { ...converters, 'bootstrap.servers': bootstrapServers, listeners: 'http://127.0.0.1:0', 'offset.storage.file.filename': '' }
+  const properties = {
+    ...converters,
+    'bootstrap.servers': bootstrapServers,
+    listeners: 'http://127.0.0.1:0',
+    'offset.storage.file.filename': '',
+  }
   return await connect.startWorker({ mode: 'standalone', properties })
 }
 
@@ -43,10 +48,22 @@ exports['@samsa/kafkajs'] = async ({ Kafka }) => {
 }
 
 exports['@samsa/listeners'] = async ({ KafkaApplication }) => {
-  const app = new KafkaApplication({ client: { bootstrapServers }, groupId: topic, topics: [{ name: topic }], replyTopic: `${topic}-replies` })
+  const app = new KafkaApplication({
+    client: { bootstrapServers },
+    groupId: topic,
+    topics: [{ name: topic }],
+    replyTopic: `${topic}-replies`,
+  })
   app.listen({ topics: topic, replyTo: true }, ({ value }) => value * 2)
   await app.start()
   assert.equal((await app.template.request({ topic, value: 21 }, { timeoutMs: 120_000 })).value, 42)
+  await app.close()
+}
+
+exports['@samsa/nestjs'] = async ({ KafkaModule, KafkaTemplate }) => {
+  const module = KafkaModule.forRoot({ client: { bootstrapServers }, topics: [{ name: topic }] })
+  const app = await require('@nestjs/core').NestFactory.createApplicationContext(module, { logger: ['error'] })
+  assert.equal((await app.get(KafkaTemplate).send({ topic, value: 'lamp' })).offset, 0)
   await app.close()
 }
 
@@ -71,7 +88,10 @@ exports['@samsa/streams'] = async ({ KafkaStreams, StreamsBuilder }) => {
   const { promise: counted, resolve } = Promise.withResolvers()
   const builder = new StreamsBuilder()
   const words = builder.stream('words').groupBy((_key, word) => word)
-  words.count({ store: 'counts', caching: false }).toStream().foreach((word, count) => resolve(`${word} ${count}`))
+  words
+    .count({ store: 'counts', caching: false })
+    .toStream()
+    .foreach((word, count) => resolve(`${word} ${count}`))
   const streams = new KafkaStreams(builder.build(), { applicationId: topic, bootstrapServers, stateDir: 'state' })
   await streams.start()
   assert.equal(await Promise.race([counted, streams.stopped()]), 'lamp 1')
@@ -91,10 +111,16 @@ exports['@samsa/connect'] = async (connect) => {
 
 /** A worker finds the plugin without a setting. */
 exports.plugin = async (api) => {
-  const classes = Object.values(api).flat().flatMap((each) => (['source', 'sink'].includes(each?.kind) ? [each.className] : []))
+  const classes = Object.values(api)
+    .flat()
+    .flatMap((each) => (['source', 'sink'].includes(each?.kind) ? [each.className] : []))
   assert.notDeepEqual(classes, [])
   const worker = await startWorker(require('@samsa/connect'))
   const found = await (await fetch(`${worker.url}/connector-plugins`)).json()
-  for (const name of classes) assert.ok(found.some((each) => each.class === name), `the worker has not found ${name}`)
+  for (const name of classes)
+    assert.ok(
+      found.some((each) => each.class === name),
+      `the worker has not found ${name}`,
+    )
   await worker.stop()
 }

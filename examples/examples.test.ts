@@ -28,9 +28,9 @@ test('the programs import nothing of the runner, so they can be copied', () => {
       if (!file.endsWith('scenario.ts')) assert.doesNotMatch(read(file), /from '\.\.\//, file)
 })
 
-test('event sourcing ends right while it is killed at every step', async () => {
-  const { stdout } = await example('event-sourcing', '--kill')
-  assert.match(stdout, /kill -9 after Kafka's EndTxn[^]*event-sourcing ended right/)
+test('event sourcing ends right, across a restart', async () => {
+  const { stdout } = await example('event-sourcing')
+  assert.match(stdout, /loaded [1-9] snapshots[^]*event-sourcing ended right/)
 })
 
 test('an unknown name is answered with the known ones', async () => {

@@ -55,7 +55,11 @@ export class WorkerModules {
     resolveId: (id) => (id === JOBS ? id : undefined),
     load: (id) => {
       if (id !== JOBS) return undefined
-      return Array.from(this.#jobs, (module) => `export { default as ${jobName(module)} } from ${JSON.stringify(module)}`).join('\n')
+      // Modules are transformed in parallel, and a release must build the same bytes each time.
+      return [...this.#jobs]
+        .sort()
+        .map((module) => `export { default as ${jobName(module)} } from ${JSON.stringify(module)}`)
+        .join('\n')
     },
   }
 

@@ -8,7 +8,7 @@ const rows: readonly (readonly string[])[] = [
   ['stdx', 'config-value'],
   ['ports', 'protocol', 'config', 'metrics'],
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
-  ['wire', 'http', 'node-runtime', 'sim', 'certificates'],
+  ['wire', 'http', 'node-runtime', 'sim', 'certificates', 'object-store'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
   ['mirror', 'connect-*'],

@@ -18,6 +18,8 @@ export type {
   OutgoingBytes,
   RemoteAddress,
 } from './network.ts'
+export { ObjectStoreError } from './object-store.ts'
+export type { ByteRange, ListedObject, ObjectStore } from './object-store.ts'
 export type { Random } from './random.ts'
 export { TLS_FAILED, TlsSettingsError } from './tls.ts'
 export type { Certificate, CertificateStore, TlsContext, TlsSession, TlsSettings, TlsVersion } from './tls.ts'

@@ -1,0 +1,37 @@
+import { ObjectStoreError } from '@samsa/ports'
+import type { File, FileRange } from '@samsa/ports'
+
+/** Copying a piece to the page cache or a socket takes well under a millisecond. */
+const PIECE_BYTES = 512 * 1024
+
+export function checkKey(key: string): void {
+  if (key.split('/').some((name) => name === '' || name === '.' || name === '..' || name.includes('\0')))
+    throw new ObjectStoreError(`${JSON.stringify(key)} is not a valid key: each name between slashes must be other than "", "." and ".."`)
+}
+
+/** Yields the content in pieces, each in memory of its own. Throws if a file ends before its range does. */
+export async function* piecesOf(content: Uint8Array | FileRange): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < content.byteLength; at += PIECE_BYTES) {
+    const length = Math.min(PIECE_BYTES, content.byteLength - at)
+    yield 'file' in content ? await readRange(content.file, content.position + at, length) : content.subarray(at, at + length)
+  }
+}
+
+/** Reads in the background. Throws if the file ends before the range does. */
+export async function readRange(file: File, position: number, length: number): Promise<Uint8Array> {
+  const bytes = Buffer.allocUnsafeSlow(length)
+  for (let at = 0; at < length;) {
+    const count = await new Promise<number>((resolve, reject) => {
+      file.readCold(bytes, at, length - at, position + at, (error, read) => (error === undefined ? resolve(read) : reject(error)))
+    })
+    if (count === 0) throw new Error(`${file.path} ends at byte ${position + at}, before byte ${position + length}`)
+    at += count
+  }
+  return bytes
+}
+
+export function storeError(action: string, url: string, cause: unknown): ObjectStoreError {
+  // A refused connection to a name with several addresses is an AggregateError without a message.
+  const reason = cause instanceof AggregateError ? cause.errors[0] : cause
+  return new ObjectStoreError(`Cannot ${action} ${url}: ${reason instanceof Error ? reason.message : String(reason)}`, { cause })
+}

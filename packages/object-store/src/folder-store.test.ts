@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { after, test } from 'node:test'
+
+import { createNodeWorld } from '@samsa/node-runtime'
+
+import { openObjectStore, parseStoreUrl } from './open.ts'
+
+const world = createNodeWorld()
+const folder = mkdtempSync(`${tmpdir()}/object-store-`)
+after(() => rmSync(folder, { recursive: true }))
+
+test('a folder store puts, gets, lists and deletes objects', async () => {
+  const store = await openObjectStore(`file:${folder}/one`, world)
+  const bytes = randomBytes(1_300_000)
+  assert.deepEqual(await store.list(''), [])
+  await store.put('a/b/c', bytes)
+  await store.put('a.b', new Uint8Array())
+  await store.put('b', bytes.subarray(0, 3))
+  assert.deepEqual(await store.get('a/b/c'), bytes)
+  assert.deepEqual(await store.get('a/b/c', { position: 1_299_990, length: 100 }), bytes.subarray(1_299_990))
+  assert.equal((await store.get('b', { position: 9, length: 1 }))?.length, 0)
+  assert.deepEqual(await store.list('a'), [
+    { key: 'a.b', sizeBytes: 0 },
+    { key: 'a/b/c', sizeBytes: 1_300_000 },
+  ])
+  await store.delete('a/b/c')
+  await store.delete('a/b/c')
+  assert.equal(await store.get('a/b/c'), undefined)
+  assert.deepEqual(await store.list('a/'), [])
+  await assert.rejects(store.get('../two/x'), /not a valid key/)
+})
+
+test('a range of a file is put whole or not at all', async () => {
+  const store = await openObjectStore(`file://${folder}/two`, world)
+  const bytes = randomBytes(700_000)
+  writeFileSync(`${folder}/source`, bytes)
+  const file = world.disk.open(`${folder}/source`)
+  await store.put('x', { file, position: 10, byteLength: 600_000 })
+  await assert.rejects(store.put('x', { file, position: 0, byteLength: 800_000 }), /Cannot write file:.*two\/x: .* ends at byte 700000/)
+  file.close()
+  assert.deepEqual(await store.get('x'), bytes.subarray(10, 600_010))
+  assert.deepEqual(readdirSync(`${folder}/two`), ['x'])
+})
+
+test('a URL names a folder or a bucket', () => {
+  assert.deepEqual(parseStoreUrl('file:cold'), { kind: 'folder', path: 'cold' })
+  assert.deepEqual(parseStoreUrl('s3://lake'), { kind: 's3', bucket: 'lake', prefix: '' })
+  assert.deepEqual(parseStoreUrl('s3://lake/a/b/'), { kind: 's3', bucket: 'lake', prefix: 'a/b/' })
+  for (const url of ['cold', 'file:', 'file://host/x', 's3://', 's3://key:secret@lake'])
+    assert.throws(() => parseStoreUrl(url), /^(?!.*secret).*is not the URL of a store/)
+})

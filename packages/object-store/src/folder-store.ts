@@ -1,0 +1,129 @@
+import { DiskError } from '@samsa/ports'
+import type { ByteRange, Completion, FileRange, ListedObject, ObjectStore, World } from '@samsa/ports'
+
+import { checkKey, piecesOf, readRange, storeError } from './content.ts'
+
+const PARTIAL = '.partial'
+
+export type FolderWorld = Pick<World, 'disk' | 'clock' | 'random'>
+
+/** Keeps each object in the file `root/key`. Several processes may share the folder. */
+export class FolderStore implements ObjectStore {
+  readonly url: string
+  readonly #root: string
+  readonly #world: FolderWorld
+
+  constructor(root: string, world: FolderWorld) {
+    this.#root = root.replace(/(?<=.)\/+$/, '')
+    this.#world = world
+    this.url = `file:${this.#root}`
+  }
+
+  put(key: string, content: Uint8Array | FileRange): Promise<void> {
+    const { disk, random } = this.#world
+    return this.#attempt('write', key, async (path) => {
+      const changed = [parentOf(path)]
+      for (let folder = parentOf(path); disk.stat(folder) === undefined; folder = parentOf(folder)) changed.push(parentOf(folder))
+      disk.makeDirectory(parentOf(path))
+      const partial = `${path}.${random.below(2 ** 31)}${PARTIAL}`
+      try {
+        await this.#write(partial, content)
+        disk.rename(partial, path)
+      } catch (error) {
+        if (disk.stat(partial) !== undefined) disk.remove(partial)
+        throw error
+      }
+      for (const folder of changed) await completed((done) => disk.syncDirectoryLater(folder, done))
+    })
+  }
+
+  get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
+    return this.#attempt('read', key, async (path) => {
+      const file = unlessMissing(() => this.#world.disk.open(path, { readOnly: true }))
+      if (file === undefined) return undefined
+      try {
+        const { position, length } = range ?? { position: 0, length: Infinity }
+        return await readRange(file, position, Math.max(0, Math.min(length, file.size() - position)))
+      } finally {
+        file.close()
+      }
+    })
+  }
+
+  async list(prefix: string): Promise<ListedObject[]> {
+    const { disk } = this.#world
+    const start = prefix.slice(0, prefix.lastIndexOf('/') + 1)
+    if (start !== '') checkKey(start.slice(0, -1))
+    const found: ListedObject[] = []
+    const folders = [start]
+    let seen = 0
+    try {
+      for (const folder of folders) {
+        for (const name of unlessMissing(() => disk.list(`${this.#root}/${folder}`.slice(0, -1))) ?? []) {
+          const key = folder + name
+          if (!key.startsWith(prefix) || name.endsWith(PARTIAL)) continue
+          const stat = disk.stat(`${this.#root}/${key}`)
+          if (stat?.isDirectory === true) folders.push(`${key}/`)
+          else if (stat !== undefined) found.push({ key, sizeBytes: stat.sizeBytes })
+          if (++seen % 128 === 0) await this.#nextTurn()
+        }
+      }
+    } catch (error) {
+      throw storeError('list', `${this.url}/${prefix}`, error)
+    }
+    return found.sort((a, b) => (a.key < b.key ? -1 : 1))
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#attempt('delete', key, async (path) => unlessMissing(() => this.#world.disk.remove(path)))
+  }
+
+  close(): void {}
+
+  async #write(path: string, content: Uint8Array | FileRange): Promise<void> {
+    const file = this.#world.disk.open(path, { create: true })
+    try {
+      let position = 0
+      for await (const piece of piecesOf(content)) {
+        // The pieces of a file come in turns of their own.
+        if (position > 0 && !('file' in content)) await this.#nextTurn()
+        file.write([piece], position)
+        position += piece.length
+      }
+      await completed((done) => file.sync(done))
+    } finally {
+      file.close()
+    }
+  }
+
+  async #attempt<Result>(action: string, key: string, call: (path: string) => Promise<Result>): Promise<Result> {
+    checkKey(key)
+    try {
+      return await call(`${this.#root}/${key}`)
+    } catch (error) {
+      throw storeError(action, `${this.url}/${key}`, error)
+    }
+  }
+
+  #nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.#world.clock.after(0, resolve))
+  }
+}
+
+function parentOf(path: string): string {
+  const slash = path.lastIndexOf('/')
+  return slash < 0 ? '.' : path.slice(0, Math.max(1, slash))
+}
+
+function completed(start: (done: Completion) => void): Promise<void> {
+  return new Promise((resolve, reject) => start((error) => (error === undefined ? resolve() : reject(error))))
+}
+
+function unlessMissing<Result>(call: () => Result): Result | undefined {
+  try {
+    return call()
+  } catch (error) {
+    if (error instanceof DiskError && (error.code === 'ENOENT' || error.code === 'ENOTDIR')) return undefined
+    throw error
+  }
+}

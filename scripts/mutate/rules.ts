@@ -30,6 +30,13 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'returns no damaged batch',
+      faults: [
+        { file: 'integrity/batch-sequence.ts', code: "return 'epoch'", broken: 'void 0' },
+        { file: 'integrity/checked-lookup.ts', code: 'return isSound ?', broken: 'return true ?' },
+      ],
+    },
+    {
       line: 'An append is in the page cache when',
       faults: [
         {

@@ -1,4 +1,6 @@
 export type { CleanableLog, CleaningLimits, CleaningOutcome, CleaningStats, Compaction } from './cleaning/compaction-api.ts'
+export { BEING_REPAIRED } from './integrity/integrity-api.ts'
+export type { ClosedSegment, Copy, Damage, ScanResult } from './integrity/integrity-api.ts'
 export { DEFAULT_LOG_CONFIG, logConfigOf } from './log-config.ts'
 export type { LogConfig, TopicConfigValue } from './log-config.ts'
 export { LongWork } from './partition/long-work.ts'

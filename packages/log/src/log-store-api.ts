@@ -1,6 +1,7 @@
 import type { Clock, Compute, Disk, DiskError, LoggerLevels, Random } from '@samsa/ports'
 import type { Refusal } from '@samsa/protocol'
 import type { Compaction } from './cleaning/compaction-api.ts'
+import type { Integrity } from './integrity/integrity-api.ts'
 import type { LogConfig } from './log-config.ts'
 import type { MetaProperties } from './files/meta-properties.ts'
 import type { PartitionLog } from './partition-log-api.ts'
@@ -38,6 +39,8 @@ export interface LogStoreOptions {
   readonly recoveryThreadsPerDirectory?: number
   /** Most `.log` files kept open at once; the least recently used sealed ones are closed. 4096. */
   readonly maxOpenFiles?: number
+  /** Reads check the records that may have come from the device. The caller of `integrity.watch` must then examine what they report. */
+  readonly checksReads?: boolean
   /** A directory failed: it is offline, its logs answer KAFKA_STORAGE_ERROR. Called once per directory, in the failing turn. */
   readonly onDirectoryFailed?: (directory: LogDirectoryState, error: DiskError) => void
   /** After every fdatasync of a log, for Kafka's LogFlushRateAndTimeMs. */
@@ -112,6 +115,7 @@ export interface LogStore {
   /** Runs retention over all logs now, except compacted ones: as in Kafka, the cleaner does those, since it knows when nothing else works on them. */
   deleteOldSegments(): void
   readonly compaction: Compaction
+  readonly integrity: Integrity
   /** Writes recovery points, log start offsets and high watermarks now. */
   checkpoint(): void
   /** Clean stop: flush, snapshots, trimmed indexes, checkpoints, then `.kafka_cleanshutdown` with the epoch; locks are released. */

@@ -68,7 +68,7 @@ export interface ReadSuccess {
   readonly abortedTransactions: readonly AbortedTransaction[] | null
 }
 
-/** The errors are OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE if the segment is damaged, and KAFKA_STORAGE_ERROR. */
+/** The errors are OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE if the segment is damaged, and KAFKA_STORAGE_ERROR, which includes `BEING_REPAIRED`. */
 export type ReadOutcome = ReadSuccess | Refusal
 
 /**
@@ -80,8 +80,8 @@ export interface RecordsSlice {
   /** Recently written, assumed to be in the page cache: a synchronous copy will not wait for the device. */
   readonly hot: boolean
   /**
-   * Fills `into` at `at` by a synchronous read. Returns the bytes copied: `sizeBytes`, less if the file is shorter (truncated meanwhile),
-   * or -1 when the disk failed; the directory is offline by then.
+   * Fills `into` at `at` by a synchronous read. Returns the bytes copied: `sizeBytes`, less (even 0) if the file was truncated meanwhile
+   * or a check has left out damaged or incomplete batches, or -1 when the disk failed; the directory is offline by then.
    */
   copyTo(into: Uint8Array, at: number): number
   /** The same through the thread pool; the file stays open until `done`. -1 means that the disk failed. `into` must not be touched until then. */

@@ -15,6 +15,8 @@ export interface BatchRange {
   readonly bufferBytes: number
   /** An int32 that is set to 1 to stop the job. */
   readonly stop: SharedArrayBuffer
+  /** The offsets of the segment. With them, batches are checked: a rebuilt batch gets a new CRC, which would hide its damage for good. */
+  readonly offsets?: { readonly from: number; readonly to: number }
 }
 
 /** Whole batches of a file range, a buffer's worth at a time. Returns the position after the last batch that was visited; the visitor ends the reading by returning false. */
@@ -28,6 +30,7 @@ export function readBatchesFrom(
   const stop = new Int32Array(range.stop)
   let buffer = Buffer.allocUnsafeSlow(Math.max(bufferBytes, RECORD_BATCH_OVERHEAD))
   let { position } = range
+  let nextOffset = range.offsets?.from ?? 0
   const stopAt = Math.min(range.end, position + range.budgetBytes)
   while (position < stopAt && Atomics.load(stop, 0) === 0) {
     const read = file.read(buffer, 0, Math.min(buffer.length, range.end - position), position)
@@ -40,6 +43,12 @@ export function readBatchesFrom(
       if (batchHeader.magic(buffer, used) !== 2)
         throw new CorruptSegmentError(`${file.path} has a batch of another format at ${position + used}`)
       if (used + sizeBytes > read) break
+      if (range.offsets !== undefined) {
+        const isInOrder = batchHeader.baseOffset(buffer, used) >= nextOffset && batchHeader.lastOffset(buffer, used) < range.offsets.to
+        if (!isInOrder || batchHeader.crc(buffer, used) !== batchHeader.computeCrc(buffer, used))
+          throw new CorruptSegmentError(`${file.path} has a damaged batch at position ${position + used}`)
+        nextOffset = batchHeader.lastOffset(buffer, used) + 1
+      }
       if (!visit(buffer, used, sizeBytes)) {
         chunkDone()
         return position + used

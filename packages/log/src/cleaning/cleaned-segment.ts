@@ -163,7 +163,7 @@ export class CleanedSegment {
 }
 
 /** Keys and values one after another. */
-function encodeEntries(layout: EntryLayout, entries: readonly number[]): Uint8Array {
+export function encodeEntries(layout: EntryLayout, entries: readonly number[]): Uint8Array {
   const bytes = new Uint8Array((entries.length / 2) * layout.entryBytes)
   for (let index = 0, at = 0; index < entries.length; index += 2, at += layout.entryBytes) {
     layout.write(bytes, at, entries[index] as number, entries[index + 1] as number)

@@ -81,6 +81,7 @@ export class LogCleaning {
   #counts = NO_COUNTS
   #map: OffsetMapState | undefined
   #maxEntries = 0
+  #input: Segment | undefined
   #output: number | undefined
   #swap: SegmentSwap | undefined
   #isAborted = false
@@ -189,7 +190,10 @@ export class LogCleaning {
   #failed(failure: JobFailure): void {
     if (this.#isOver) return
     if (this.#mustEnd) return this.#end({ state: 'aborted' })
-    if (failure.failed === 'corrupt') return this.#end({ state: 'failed', reason: failure.message })
+    if (failure.failed === 'corrupt') {
+      if (this.#input !== undefined) this.#options.log.log.home.checks?.suspect(this.#input)
+      return this.#end({ state: 'failed', reason: failure.message })
+    }
     this.#options.log.fail(new DiskError(failure.code, failure.path, failure.message))
     this.#end({ state: 'aborted' })
   }
@@ -261,6 +265,7 @@ export class LogCleaning {
           input: {
             path: segment.file.path,
             position,
+            offsets: this.#reading(segment),
             ...(seek === undefined ? {} : { seek }),
             end: segment.sizeBytes,
             budgetBytes: limits.sliceBytes,
@@ -285,6 +290,13 @@ export class LogCleaning {
       } while (position < segment.sizeBytes)
     }
     return map
+  }
+
+  /** Notes the segment that the next slice reads, and returns its offsets. */
+  #reading(segment: Segment): { from: number; to: number } {
+    const { log } = this.#options.log
+    this.#input = segment
+    return { from: segment.baseOffset, to: log.endOf(log.segments.floorIndex(segment.baseOffset)) }
   }
 
   *#sizesOf(segments: readonly Segment[]): Generator<Step, SizedSegment[], Answer> {
@@ -327,6 +339,7 @@ export class LogCleaning {
           input: {
             path: segment.file.path,
             position,
+            offsets: this.#reading(segment),
             end: segment.sizeBytes,
             budgetBytes: limits.sliceBytes,
             bufferBytes: limits.ioBufferBytes,

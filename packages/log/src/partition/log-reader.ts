@@ -1,5 +1,8 @@
 import type { DiskError } from '@samsa/ports'
 import { batchHeader, Refusal } from '@samsa/protocol'
+import { checkedStart, confirmedUpperBound } from '../integrity/checked-lookup.ts'
+import { CheckedSlice } from '../integrity/checked-slice.ts'
+import { BEING_REPAIRED } from '../integrity/integrity-api.ts'
 import type { AbortedTransaction, OffsetAtTime, ReadOptions, RecordsSlice } from '../partition-log-api.ts'
 import { findBriefly } from './batch-records.ts'
 import type { RecordQuery } from './batch-records.ts'
@@ -21,43 +24,73 @@ const NOTHING: LocatedRecords = { records: EMPTY_SLICE, upperBound: () => 0 }
 
 /**
  * Finds the bytes from the batch that holds `offset` (or the first after it) up to `bound`, at most `maxBytes` of them. A first batch larger
- * than that comes whole if `minOneMessage`, otherwise nothing does. Returns undefined if the segment is damaged before the offset.
+ * than that comes whole if `minOneMessage`, otherwise nothing does. Returns a refusal if the segment is damaged at or before the offset.
  */
 export function locate(
   log: SegmentedLog,
   offset: number,
   bound: number,
   maxBytes: number,
-  { minOneMessage, mayEndEarly, lastOffset }: ReadOptions,
+  options: ReadOptions,
   onFailed: (error: DiskError) => void,
-): LocatedRecords | undefined {
+): LocatedRecords | Refusal {
   const { segments } = log
+  const { checks } = log.home
   if (offset >= bound) return NOTHING
+  if (options.isolation === 'lastStable' && checks?.awaitsTransactions === true) return BEING_REPAIRED
   for (let index = Math.max(0, segments.floorIndex(offset)); ; index++) {
     const segment = segments.at(index)
     if (segment === undefined) return NOTHING
-    const position = segment.positionOf(offset)
-    if (position >= segment.sizeBytes) {
-      if (!segment.isWholeFrom(offset)) return undefined
-      // Compaction may have left nothing at or above the offset here.
-      continue
+    if (checks === undefined || checks.isFresh(segment, offset)) {
+      const position = segment.positionOf(offset)
+      if (position < segment.sizeBytes) {
+        const length = lengthFrom(log, index, position, offset, bound, maxBytes, options)
+        if (length <= 0) return NOTHING
+        const records = new SegmentSlice(segment, position, length, onFailed)
+        // Small reads at the end of the log do not ask the system.
+        if (checks === undefined || (records.isCached ?? segment === log.active)) return located(log, index, records, position)
+        if (records.isCached === false) checks.distrust()
+      } else if (checks === undefined) {
+        if (!segment.isWholeFrom(offset)) return new Refusal('CORRUPT_MESSAGE')
+        // Compaction may have left nothing at or above the offset here.
+        continue
+      }
     }
-    const last = lastOffset === undefined || lastOffset + 1 >= bound ? undefined : segment.find(Math.max(offset, lastOffset))
-    const available =
-      Math.min(log.boundPosition(segment, index, bound), last === undefined ? Infinity : last.position + last.sizeBytes) - position
-    if (available <= 0) return NOTHING
-    let length = Math.min(available, maxBytes)
-    const cutAt = mayEndEarly && length < available && length >= LONG_READ_BYTES ? segment.startOfBatchAt(position + length) : -1
-    if (cutAt > position) length = cutAt - position
-    else if (length < available) {
-      const firstSize = segment.file.batchSizeAt(position)
-      if (length < firstSize) length = minOneMessage ? Math.min(firstSize, available) : 0
-    }
-    if (length <= 0) return NOTHING
-    const end = position + length
-    const upperBound = (): number => segment.offsetIndex.upperBoundOffset(end) ?? log.endOf(index)
-    return { records: new SegmentSlice(segment, position, length, onFailed), upperBound }
+    const start = checkedStart(checks, segment, offset)
+    if (start instanceof Refusal) return start
+    if (start.position >= segment.sizeBytes) continue
+    const sizeBytes = lengthFrom(log, index, start.position, offset, bound, maxBytes, options)
+    if (sizeBytes <= 0) return NOTHING
+    const records = new CheckedSlice({ ...start, log, checks, segment, offset, sizeBytes, onFailed })
+    return { records, upperBound: () => confirmedUpperBound(segment, start.position + sizeBytes) ?? log.endOf(index) }
   }
+}
+
+function lengthFrom(
+  log: SegmentedLog,
+  index: number,
+  position: number,
+  offset: number,
+  bound: number,
+  maxBytes: number,
+  { minOneMessage, mayEndEarly, lastOffset }: ReadOptions,
+): number {
+  const segment = log.segments.at(index) as Segment
+  const last = lastOffset === undefined || lastOffset + 1 >= bound ? undefined : segment.find(Math.max(offset, lastOffset))
+  const available =
+    Math.min(log.boundPosition(segment, index, bound), last === undefined ? Infinity : last.position + last.sizeBytes) - position
+  const length = Math.min(available, maxBytes)
+  if (available <= 0 || length === available) return length
+  const cutAt = mayEndEarly && length >= LONG_READ_BYTES ? segment.startOfBatchAt(position + length) : -1
+  if (cutAt > position) return cutAt - position
+  const firstSize = segment.file.batchSizeAt(position)
+  if (length >= firstSize) return length
+  return minOneMessage ? Math.min(firstSize, available) : 0
+}
+
+function located(log: SegmentedLog, index: number, records: RecordsSlice, position: number): LocatedRecords {
+  const { offsetIndex } = log.segments.at(index) as Segment
+  return { records, upperBound: () => offsetIndex.upperBoundOffset(position + records.sizeBytes) ?? log.endOf(index) }
 }
 
 /** The aborted transactions that overlap `[from, to)`. */

@@ -1,5 +1,7 @@
 import type { Clock, Disk, DiskError, Logger } from '@samsa/ports'
 import { ZERO_UUID } from '@samsa/protocol'
+import { ReadChecks } from '../integrity/read-checks.ts'
+import type { StoreIntegrity } from '../integrity/store-integrity.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { Loading } from '../recovery/loading.ts'
@@ -30,6 +32,8 @@ export interface LogSurroundings {
   readonly onFailed: (directory: string, error: DiskError) => void
   readonly onFlush: (log: PartitionLog, durationMs: number) => void
   readonly onCut: (log: StoredLog) => void
+  /** Without it reads are not checked. */
+  readonly integrity?: StoreIntegrity | undefined
 }
 
 export interface OpenLogOptions {
@@ -118,6 +122,11 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
     onFlush: around.onFlush,
     onCut: around.onCut,
   })
+  if (around.integrity !== undefined) {
+    const checks: ReadChecks = new ReadChecks(log, epochs, (segment) => around.integrity?.suspect(stored, segment, checks))
+    home.checks = checks
+    for (const segment of log.damagedInReplay) checks.suspect(segment)
+  }
   // After a crash it is unknown which names and checkpoints had reached the device.
   if (options.isNew || !options.wasCleanShutdown) {
     stored.flushQueue.folderCreated()

@@ -200,7 +200,7 @@ export class StoredLog implements PartitionLog {
     const bound = isolation === 'logEnd' ? logEndOffset : isolation === 'highWatermark' ? highWatermark : lastStableOffset
     return this.#guard<ReadOutcome>(OFFLINE, () => {
       const located = locate(this.log, offset, bound, maxBytes, options, (error) => this.fail(error))
-      if (located === undefined) return new Refusal('CORRUPT_MESSAGE')
+      if (located instanceof Refusal) return located
       const { records, upperBound } = located
       const abortedTransactions =
         isolation !== 'lastStable' ? null : records.sizeBytes === 0 ? [] : collectAborted(this.log, offset, upperBound())
@@ -287,13 +287,11 @@ export class StoredLog implements PartitionLog {
         return true
       }
       this.#swap?.finishNow()
-      const nowMs = this.#options.clock.nowMs()
-      for (const segment of log.truncateTo(offset, nowMs)) this.#producers.removeSnapshot(segment.baseOffset)
+      for (const segment of log.truncateTo(offset, this.#options.clock.nowMs())) this.#producers.removeSnapshot(segment.baseOffset)
       this.flushQueue.truncated(offset)
       this.#epochs.truncateFromEnd(offset)
       this.logStartOffset = Math.min(this.logStartOffset, offset)
-      drain(rebuildProducerState(log, this.#producers, this.logStartOffset, offset, nowMs))
-      this.#updateFirstUnstable()
+      this.#replayTo(offset)
       if (this.highWatermark > log.logEndOffset) this.updateHighWatermark(log.logEndOffset)
       this.#options.onCut(this)
       return true
@@ -313,6 +311,20 @@ export class StoredLog implements PartitionLog {
       this.updateHighWatermark(offset)
       this.#options.onCut(this)
     })
+  }
+
+  /** Builds the producer state again, without the snapshots above `offset`. */
+  replayProducers(offset: number): void {
+    this.#truncating(undefined, () => {
+      this.#producers.truncateAndReload(this.logStartOffset, offset, this.#options.clock.nowMs())
+      this.#replayTo(this.logEndOffset, this.log.doubtfulOffset)
+      this.updateHighWatermark(this.highWatermark)
+    })
+  }
+
+  #replayTo(offset: number, reindexed?: number): void {
+    Array.from(rebuildProducerState(this.log, this.#producers, this.logStartOffset, offset, this.#options.clock.nowMs(), reindexed))
+    this.#updateFirstUnstable()
   }
 
   deleteOldSegments(nowMs: number): number {
@@ -484,8 +496,4 @@ export class StoredLog implements PartitionLog {
       return onFailure
     }
   }
-}
-
-function drain(steps: Generator<undefined, void, unknown>): void {
-  while (steps.next().done !== true);
 }

@@ -1,6 +1,6 @@
 import { batchHeader, Refusal } from '@samsa/protocol'
 import { endMarkerOf } from '../partition/batch-records.ts'
-import { scanBatches } from '../recovery/batch-scan.ts'
+import { isIntact, scanBatches } from '../recovery/batch-scan.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
@@ -33,7 +33,9 @@ export function replayBatch(state: ProducerState, bytes: Uint8Array, at: number,
 
 /**
  * Brings the state to `lastOffset`: from the newest usable snapshot, then through the log. Snapshots are taken at the last two segments' starts,
- * so that the next recovery of a torn tail is short, and at the end.
+ * so that the next recovery of a torn tail is short, and at the end. Damaged batches are left out, and their segments are noted in
+ * `log.damagedInReplay`. No snapshot is taken after them, since the state may be wrong until they are repaired.
+ * From `reindexedOffset` on, the transaction indexes are written again.
  */
 export function* rebuildProducerState(
   log: SegmentedLog,
@@ -41,6 +43,7 @@ export function* rebuildProducerState(
   logStartOffset: number,
   lastOffset: number,
   nowMs: number,
+  reindexedOffset = Infinity,
 ): Generator<undefined, void, unknown> {
   state.truncateAndReload(logStartOffset, lastOffset, nowMs)
   const segments = log.segments.all()
@@ -49,13 +52,27 @@ export function* rebuildProducerState(
     if (state.mapEndOffset >= lastOffset || segment.baseOffset >= lastOffset) break
     const start = Math.max(segment.baseOffset, state.mapEndOffset, logStartOffset)
     state.mapEndOffset = start
-    if (index >= segments.length - 2) state.takeSnapshot()
+    if (index >= segments.length - 2 && log.damagedInReplay.size === 0) state.takeSnapshot()
     const end = log.boundPosition(segment, index, lastOffset)
-    yield* scanBatches(segment, segment.positionOf(start), end, (bytes, at, _position, sizeBytes) => {
-      replayBatch(state, bytes, at, sizeBytes, undefined)
+    const endOffset = segments[index + 1]?.baseOffset ?? lastOffset
+    let nextOffset = segment.baseOffset
+    let isSound = true
+    if (endOffset > reindexedOffset) segment.transactionIndex.truncateTo(reindexedOffset)
+    const reached = yield* scanBatches(segment, segment.indexedPosition(start), end, (bytes, at, _position, sizeBytes) => {
+      const isInOrder = batchHeader.baseOffset(bytes, at) >= nextOffset && batchHeader.lastOffset(bytes, at) < endOffset
+      if (!isInOrder || !isIntact(bytes, at, sizeBytes)) isSound = false
+      else {
+        nextOffset = batchHeader.lastOffset(bytes, at) + 1
+        if (nextOffset > start) replayBatch(state, bytes, at, sizeBytes, nextOffset > reindexedOffset ? segment : undefined)
+      }
       return true
     })
+    if (endOffset > reindexedOffset) segment.transactionIndex.file.syncNow()
+    if (isSound && reached >= end) continue
+    log.doubtfulOffset = Math.min(log.doubtfulOffset, lastOffset)
+    log.damagedInReplay.add(segment)
+    log.home.checks?.suspect(segment)
   }
   state.mapEndOffset = lastOffset
-  state.takeSnapshot()
+  if (log.damagedInReplay.size === 0) state.takeSnapshot()
 }

@@ -53,7 +53,8 @@ export default function scanForRecovery(input: ScanInput, { disk }: JobContext):
             position + used + sizeBytes > end ||
             !isIntact(buffer, used, sizeBytes) ||
             batchHeader.baseOffset(buffer, used) < nextOffset ||
-            lastOffset - baseOffset > MAX_RELATIVE_OFFSET
+            lastOffset - baseOffset > MAX_RELATIVE_OFFSET ||
+            (batchHeader.baseOffset(buffer, used) > nextOffset && overlapsNext(buffer.subarray(used, read), sizeBytes, nextOffset))
           if (isDamaged) break
           kept.push(buffer.slice(used, used + (batchHeader.isControl(buffer, used) ? sizeBytes : RECORD_BATCH_OVERHEAD)))
           nextOffset = lastOffset + 1
@@ -72,6 +73,12 @@ export default function scanForRecovery(input: ScanInput, { disk }: JobContext):
       file.close()
     }
   })
+}
+
+/** The CRC does not cover the base offset. One that has grown leaves a gap before its batch, and reaches into the next one. */
+function overlapsNext(bytes: Uint8Array, sizeBytes: number, nextOffset: number): boolean {
+  if (sizeBytes + 8 > bytes.length) return false
+  return batchHeader.baseOffset(bytes, sizeBytes) === nextOffset + batchHeader.lastOffsetDelta(bytes, 0) + 1
 }
 
 export const SCAN_JOB: Job<ScanInput, ScanOutput | JobFailure> = {

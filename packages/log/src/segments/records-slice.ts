@@ -22,9 +22,13 @@ export class SegmentSlice implements RecordsSlice {
   }
 
   get hot(): boolean {
-    const { file, heat } = this.#segment
-    if (this.sizeBytes >= ASKED_BYTES) this.#isCached ??= file.get().isCached?.(this.#position, this.sizeBytes)
-    return this.#isCached ?? heat.isHot
+    return this.isCached ?? this.#segment.heat.isHot
+  }
+
+  /** Undefined if the slice is small, or the system does not report it. */
+  get isCached(): boolean | undefined {
+    if (this.sizeBytes >= ASKED_BYTES) this.#isCached ??= this.#segment.file.get().isCached?.(this.#position, this.sizeBytes)
+    return this.#isCached
   }
 
   copyTo(into: Uint8Array, at: number): number {

@@ -34,6 +34,10 @@ export class SegmentFile implements FileHolder {
     return `${this.#folder.path}/${this.#name.base}${LOG_SUFFIX}${this.#name.suffix}`
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
   /** The open file; valid in this turn, or for as long as it is retained. */
   get(): File {
     this.lastUse = this.#openFiles.nextUse()

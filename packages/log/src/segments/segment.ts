@@ -3,6 +3,8 @@ import type { Disk } from '@samsa/ports'
 import { batchHeader } from '@samsa/protocol'
 import { OFFSET_INDEX_SUFFIX, offsetName, SEGMENT_SUFFIXES, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX } from '../files/file-name.ts'
 import type { SegmentName } from '../files/file-name.ts'
+import type { ReadChecks } from '../integrity/read-checks.ts'
+import { SegmentHealth } from '../integrity/segment-health.ts'
 import { IndexFile } from './index-file.ts'
 import { OffsetIndex } from './offset-index.ts'
 import { RecentBatches } from './recent-batches.ts'
@@ -25,6 +27,8 @@ export interface SegmentHome {
   readonly folder: { readonly path: string }
   readonly written: WrittenBytes
   readonly monotonicMs: () => number
+  /** Set once the log is loaded, if its reads are checked. */
+  checks?: ReadChecks
 }
 
 export interface SegmentLimits {
@@ -40,7 +44,7 @@ export interface BatchPosition {
 /** A `.log` file with its indexes: all batches from `baseOffset` to the next segment's (Kafka's LogSegment). */
 export class Segment {
   readonly baseOffset: number
-  readonly file: SegmentFile
+  file: SegmentFile
   readonly offsetIndex: OffsetIndex
   readonly timeIndex: TimeIndex
   readonly transactionIndex: TransactionIndex
@@ -56,6 +60,7 @@ export class Segment {
   /** An fdatasync is under way: what it covers is not safe yet. */
   isSyncing = false
   readonly recent = new RecentBatches()
+  #health: SegmentHealth | undefined
   readonly #home: SegmentHome
   readonly #name: SegmentName
   readonly #segmentIndexBytes: number
@@ -113,6 +118,27 @@ export class Segment {
       if (disk.stat(base + kind + this.#name.suffix) !== undefined) disk.rename(base + kind + this.#name.suffix, base + kind)
     }
     this.#name.suffix = ''
+  }
+
+  get health(): SegmentHealth {
+    return (this.#health ??= new SegmentHealth())
+  }
+
+  /** A repair has renamed another `.log` file into place. Readers that have retained the old one keep it. */
+  fileReplaced(sizeBytes: number): void {
+    this.file.close()
+    this.file = new SegmentFile(this.#home.disk, this.#home.openFiles, this.#home.folder, this.#name)
+    this.sizeBytes = sizeBytes
+    this.recent.clear()
+    this.health.damage = []
+  }
+
+  /** The same for the indexes of a sealed segment. */
+  indexesReplaced(): void {
+    this.unloadIndexes()
+    this.transactionIndex.unload()
+    this.#largest = undefined
+    this.#firstTimestampMs = undefined
   }
 
   /** Something of this segment may not survive a loss of power. The indexes of the active one are rebuilt, so they do not count. */
@@ -233,18 +259,28 @@ export class Segment {
     return found
   }
 
-  /** Where the last indexed batch that ends at or below `offset` begins; 0 if there is none. An index that points elsewhere is rebuilt. */
+  /** Where the last indexed batch that ends at or below `offset` begins; 0 if there is none. */
   indexedPosition(offset: number): number {
-    const entry = this.offsetIndex.floor(offset)
-    if (entry === undefined) return 0
-    let agrees = false
-    this.file.scanHeaders(entry.position, this.sizeBytes, (bytes, at) => {
-      agrees = batchHeader.lastOffset(bytes, at) === entry.lastOffset
+    for (let entry = this.offsetIndex.floor(offset); entry !== undefined; entry = this.offsetIndex.floor(entry.lastOffset - 1)) {
+      if (this.#lastOffsetAt(entry.position) === entry.lastOffset) return entry.position
+      const { checks } = this.#home
+      if (checks === undefined) {
+        this.rebuildIndexes()
+        return this.offsetIndex.floor(offset)?.position ?? 0
+      }
+      // The batch may be the damaged one. A scan decides that, and until then an earlier entry serves.
+      if (this.health.damage.length === 0) checks.suspect(this)
+    }
+    return 0
+  }
+
+  #lastOffsetAt(position: number): number | undefined {
+    let lastOffset: number | undefined
+    this.file.scanHeaders(position, this.sizeBytes, (bytes, at) => {
+      lastOffset = batchHeader.lastOffset(bytes, at)
       return false
     })
-    if (agrees) return entry.position
-    this.rebuildIndexes()
-    return this.offsetIndex.floor(offset)?.position ?? 0
+    return lastOffset
   }
 
   /** Rebuilds the offset and time indexes from the batch headers. The transaction index is kept. */
@@ -315,6 +351,7 @@ export class Segment {
     this.file.get().truncate(position)
     this.sizeBytes = position
     this.recent.clear()
+    this.#health = undefined
     this.#firstTimestampMs = undefined
     if (position === 0) this.createdMs = nowMs
     this.#bytesSinceIndexEntry = 0

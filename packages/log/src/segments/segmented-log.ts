@@ -30,6 +30,10 @@ export class SegmentedLog {
   folderDirty = false
   /** Counts truncations, so that a flush under way does not raise the recovery point past one. */
   truncations = 0
+  /** The producer state lacks batches of these segments. It is built again when they are repaired. */
+  readonly damagedInReplay = new Set<Segment>()
+  /** The transaction indexes from here on were written with that state. */
+  doubtfulOffset = Infinity
   readonly #options: SegmentedLogOptions
 
   constructor(options: SegmentedLogOptions) {
@@ -63,7 +67,10 @@ export class SegmentedLog {
       if (endOffset > this.recoveryPoint) this.unflushedEnds.add(endOffset)
     }
     if (active.baseOffset === base && active.sizeBytes === 0) this.#dropNow(active)
-    else active.seal()
+    else {
+      active.seal()
+      if (this.home.checks !== undefined) active.health.closedModifiedMs = active.modifiedMs
+    }
     const segment = this.createSegment(base, nowMs)
     this.segments.add(segment)
     this.logEndOffset = base
@@ -123,7 +130,7 @@ export class SegmentedLog {
     this.active.truncateTo(offset, nowMs)
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
-    this.truncations++
+    this.#truncated(offset)
     return removed
   }
 
@@ -135,8 +142,17 @@ export class SegmentedLog {
     this.segments.add(this.createSegment(offset, nowMs))
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
-    this.truncations++
+    this.#truncated(offset)
     return removed
+  }
+
+  #truncated(offset: number): void {
+    this.truncations++
+    this.home.checks?.truncatedTo(offset)
+  }
+
+  nextTurn(run: () => void): void {
+    this.#options.later(0, run)
   }
 
   /** Takes segments out of the log: renamed `.deleted` now, removed after `file.delete.delay.ms`. */

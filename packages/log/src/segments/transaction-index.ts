@@ -27,6 +27,17 @@ export function encodeAborted(entries: readonly AbortedEntry[]): Uint8Array {
   return bytes
 }
 
+/** Returns undefined for an unknown version. */
+export function decodeAborted(bytes: Uint8Array, at: number): AbortedEntry | undefined {
+  if (readInt16(bytes, at) !== VERSION) return undefined
+  return {
+    producerId: readInt64(bytes, at + 2),
+    firstOffset: readInt64(bytes, at + 10),
+    lastOffset: readInt64(bytes, at + 18),
+    lastStableOffset: readInt64(bytes, at + 26),
+  }
+}
+
 /** `.txnindex`: the aborted transactions whose marker is in this segment. The file exists only where something was aborted. */
 export class TransactionIndex {
   readonly file: IndexFile
@@ -80,6 +91,11 @@ export class TransactionIndex {
     this.file.resize(count * ABORTED_ENTRY_BYTES)
   }
 
+  /** The next use reads the file again. */
+  unload(): void {
+    if (this.#unwrittenCount === 0) this.#entries = undefined
+  }
+
   reset(): void {
     this.#entries = []
     this.#unwrittenCount = 0
@@ -104,16 +120,12 @@ export class TransactionIndex {
     const bytes = this.file.read()
     const entries: AbortedEntry[] = []
     for (let at = 0; at + ABORTED_ENTRY_BYTES <= bytes.length; at += ABORTED_ENTRY_BYTES) {
-      if (readInt16(bytes, at) !== VERSION) {
+      const entry = decodeAborted(bytes, at)
+      if (entry === undefined) {
         this.#isReadable = false
         break
       }
-      entries.push({
-        producerId: readInt64(bytes, at + 2),
-        firstOffset: readInt64(bytes, at + 10),
-        lastOffset: readInt64(bytes, at + 18),
-        lastStableOffset: readInt64(bytes, at + 26),
-      })
+      entries.push(entry)
     }
     this.#entries = entries
     return entries

@@ -6,6 +6,7 @@ import { DELETE_FOLDER_SUFFIX, folderName, FUTURE_FOLDER_SUFFIX, markedFolderNam
 import { REMOVAL_JOB } from '../files/file-removal.ts'
 import type { RemovalInput } from '../files/file-removal.ts'
 import { adviceOn } from '../files/meta-properties.ts'
+import { StoreIntegrity } from '../integrity/store-integrity.ts'
 import { FirstFiles } from './first-files.ts'
 import { LogDirectory } from './log-directory.ts'
 import type { CreateLogOptions, LoadOptions, LogDirectoryState, LogDirectoryUsage, LogStore, LogStoreOptions } from '../log-store-api.ts'
@@ -46,6 +47,7 @@ class DirectoryLogStore implements LogStore {
   readonly #timers = new Set<Timer>()
   readonly #tasks: StoreTasks
   readonly compaction: StoreCompaction
+  readonly integrity: StoreIntegrity
   readonly #firstFiles: FirstFiles
   #closing = false
   #stopLoading: () => void = () => {}
@@ -61,7 +63,9 @@ class DirectoryLogStore implements LogStore {
     this.#logger = options.logging.logger('kafka.log.LogManager')
     this.directories = options.directories.map((path) => new LogDirectory(disk, path, this.#logger, (at, error) => this.#fail(at, error)))
     this.#openDirectories()
+    this.integrity = new StoreIntegrity({ clock, compute: options.world.compute, logger: this.#logger })
     this.#around = {
+      integrity: options.checksReads === true ? this.integrity : undefined,
       disk,
       clock,
       logger: this.#logger,

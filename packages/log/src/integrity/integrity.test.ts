@@ -1,0 +1,271 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes, readBatches } from '@samsa/protocol'
+import { Prng } from '@samsa/stdx'
+import { buildTestBatch } from '../../test/log-world.ts'
+import { StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+import { BEING_REPAIRED } from '../index.ts'
+import type { CleaningOutcome, ClosedSegment, LogConfig, PartitionLog, ReadOutcome, ScanResult } from '../index.ts'
+
+const FOLDER = '/data/words-0'
+const FIRST = `${FOLDER}/00000000000000000000`
+const COMPACT: Partial<LogConfig> = { cleanupPolicy: ['compact'] }
+
+/** A replica with a closed segment of `count` batches of two records, in two leader epochs. Every second batch has the same keys. */
+class Replica extends StoreWorld {
+  readonly suspects = new Set<ClosedSegment>()
+
+  constructor(count = 4, config: Partial<LogConfig> = {}, value = 'v') {
+    super(['/data'], { indexIntervalBytes: 100, ...config }, { checksReads: true })
+    const log = this.create('words', 0, TOPIC_ID)
+    for (let at = 0; at <= count; at++) {
+      if (at === count) log.roll(0)
+      const keys = at % 2 === 0 ? [`a${at}`, `b${at}`] : ['xx', 'yy']
+      const batch = buildTestBatch({ keys, values: [value, value] }, 1000 + at)
+      assert.equal(log.append(batch, { origin: 'client', leaderEpoch: at < 2 ? 0 : 1, nowMs: 1000 + at }).errorCode, 0)
+    }
+    this.#watch()
+    this.disk.settle()
+  }
+
+  get log(): PartitionLog {
+    return this.store.log('words', 0) as PartitionLog
+  }
+
+  get segment(): ClosedSegment {
+    return this.store.integrity.closedSegments(this.log)[0] as ClosedSegment
+  }
+
+  restart(): this {
+    this.close(1)
+    return this.reopen()
+  }
+
+  reopen(): this {
+    this.open()
+    this.#watch()
+    return this
+  }
+
+  file(suffix = '.log'): Buffer {
+    return Buffer.from(this.disk.readFile(FIRST + suffix))
+  }
+
+  read(offset: number, maxBytes = 1_000_000): ReadOutcome {
+    return this.log.read(offset, maxBytes, { isolation: 'logEnd', minOneMessage: true })
+  }
+
+  bytes(offset: number, maxBytes?: number): Buffer {
+    const read = this.read(offset, maxBytes)
+    return Buffer.from('records' in read ? read.records.bytes() : [])
+  }
+
+  wait<Result>(start: (done: (result: Result) => void) => void): Result {
+    const results: Result[] = []
+    start((result) => void results.push(result))
+    for (let turn = 0; results.length === 0; turn++) {
+      assert.ok(turn < 1000, 'never done')
+      this.pass(0)
+    }
+    return results[0] as Result
+  }
+
+  examine(): ScanResult | undefined {
+    return this.wait((done) => this.segment.examine(done))
+  }
+
+  /** Repairs from another replica, in copies of `maxBytes`. */
+  heal(from: Replica | undefined, maxBytes?: number): boolean {
+    for (const damage of this.examine()?.damage ?? []) {
+      const patch = this.segment.patch(damage)
+      while (from !== undefined && patch.wantedOffset !== undefined && patch.take({ records: from.bytes(patch.wantedOffset, maxBytes) }));
+    }
+    return this.wait((done) => this.segment.commit(done))
+  }
+
+  clean(): CleaningOutcome {
+    const limits = { dedupeBufferBytes: 10_000, loadFactor: 0.9, ioBufferBytes: 1000, sliceBytes: 10_000, pace: () => 0 }
+    return this.wait((done) => this.store.compaction.clean(this.log, limits, this.clock.timeMs, done))
+  }
+
+  #watch(): void {
+    this.log.updateHighWatermark(this.log.logEndOffset)
+    this.store.integrity.watch((segment) => this.suspects.add(segment))
+  }
+}
+
+const SOUND = { damage: [], damagedIndexes: [] }
+const offsetsOf = (bytes: Uint8Array): number[] => Array.from(readBatches(bytes), (batch) => batch.baseOffset)
+
+test('no flipped bit of a segment reaches a reader, and each is found and repaired', () => {
+  const [replica, other] = [new Replica(), new Replica()]
+  const original = replica.file()
+  const batchBytes = original.length / 4
+  for (let bit = 0; bit < original.length * 8; bit++) {
+    replica.volume.corrupt(`${FIRST}.log`, bit >> 3, 1 << (bit & 7))
+    for (let offset = 0; offset < 8; offset++) {
+      const [bytes, from] = [replica.bytes(offset), (offset >> 1) * batchBytes]
+      assert.ok(bytes.equals(original.subarray(from, from + bytes.length)), `bit ${bit}, offset ${offset}`)
+      if (from + batchBytes <= bit >> 3) assert.ok(bytes.length > 0, `bit ${bit} hides offset ${offset}`)
+    }
+    // The fields outside the CRC need no copy.
+    assert.ok(replica.heal((bit >> 3) % batchBytes < 17 ? undefined : other))
+    assert.ok(replica.file().equals(original), `bit ${bit}`)
+  }
+  assert.deepEqual(replica.examine(), SOUND)
+})
+
+test('each flipped bit of an index is found, misleads no read, and the index is rebuilt', () => {
+  const replica = new Replica(6)
+  const log = replica.file()
+  for (const suffix of ['.index', '.timeindex']) {
+    const original = replica.file(suffix)
+    assert.ok(original.length >= 16)
+    for (let bit = 0; bit < original.length * 8; bit++) {
+      replica.volume.corrupt(FIRST + suffix, bit >> 3, 1 << (bit & 7))
+      replica.store.checkpoint()
+      for (let offset = 0; offset < 12; offset += 3) assert.ok(replica.bytes(offset).equals(log.subarray(((offset >> 1) * log.length) / 6)))
+      assert.deepEqual(replica.examine(), { damage: [], damagedIndexes: [suffix] }, `bit ${bit}`)
+      assert.ok(replica.wait((done) => replica.segment.rebuildIndexes(done)))
+      assert.ok(replica.file(suffix).equals(original))
+    }
+  }
+})
+
+test('readers wait for a repair, get an error if the records are lost, and can continue behind them', () => {
+  const replica = new Replica(4, { indexIntervalBytes: 4096 })
+  const original = replica.file()
+  replica.volume.corrupt(`${FIRST}.log`, original.length / 4 + 11, 4)
+  assert.deepEqual([offsetsOf(replica.bytes(0)), offsetsOf(replica.bytes(2))], [[0], []])
+  assert.equal(replica.read(2), BEING_REPAIRED)
+  replica.pass(0)
+  assert.deepEqual([...replica.suspects], [replica.segment])
+  const [damage] = replica.examine()?.damage ?? []
+  assert.partialDeepStrictEqual(damage, { firstOffset: 2, nextOffset: 4 })
+  assert.equal(replica.read(3), BEING_REPAIRED)
+  if (damage !== undefined) damage.isLost = true
+  assert.equal(replica.read(3).errorCode, errorCodes.CORRUPT_MESSAGE)
+  assert.deepEqual(offsetsOf(replica.bytes(4)), [4, 6])
+})
+
+test('a file that has lost its end, at any byte, gets it back in pieces', () => {
+  const other = new Replica(6)
+  const original = other.file()
+  for (const sizeBytes of [0, 30, original.length / 6, original.length / 2 + 70]) {
+    const replica = new Replica(6)
+    replica.close(1)
+    replica.disk.writeFile(`${FIRST}.log`, original.subarray(0, sizeBytes))
+    replica.reopen()
+    assert.equal(replica.bytes(10).length, 0)
+    assert.ok(replica.heal(other, 1))
+    assert.ok(replica.file().equals(original))
+    assert.ok(replica.bytes(0).equals(original))
+  }
+})
+
+test('pages that the device cannot read are overwritten, and the directory stays online', () => {
+  const [replica, other] = [new Replica(), new Replica()]
+  let isBad = true
+  replica.volume.fault = (action, path) => {
+    if (action === 'write') isBad = false
+    return isBad && action === 'read' && path === `${FIRST}.log` ? 'EIO' : undefined
+  }
+  assert.ok(replica.heal(other))
+  assert.deepEqual([isBad, replica.failures, replica.examine()], [false, [], SOUND])
+})
+
+test('a copy with another leader epoch, a gap or damage is refused', () => {
+  const replica = new Replica()
+  replica.volume.corrupt(`${FIRST}.log`, 70)
+  const patch = replica.segment.patch(replica.examine()?.damage[0] ?? assert.fail())
+  const other = new Replica()
+  const changed = (at: number): Uint8Array => other.bytes(0).map((byte, index) => (index === at ? byte ^ 1 : byte))
+  for (const records of [changed(15), changed(7), changed(70), other.bytes(2)]) assert.equal(patch.take({ records }), false)
+  assert.ok(patch.take({ records: other.bytes(0) }))
+})
+
+test('a wrong checkpoint of leader epochs does not make the batches damaged', () => {
+  const replica = new Replica()
+  replica.close(1)
+  replica.disk.writeFile(`${FOLDER}/leader-epoch-checkpoint`, Buffer.from('0\n1\n1 0\n'))
+  assert.deepEqual(replica.reopen().examine(), SOUND)
+  assert.ok(replica.bytes(0).equals(replica.file()))
+})
+
+for (const cleaned of ['damaged', 'other'] as const) {
+  test(`a compacted log is repaired if only the ${cleaned} replica was cleaned, and survives a loss of power at any step`, () => {
+    for (let steps = 0, isDone = false; !isDone; steps++) {
+      const replicas = { damaged: new Replica(6, COMPACT), other: new Replica(6, COMPACT) }
+      const { damaged, other } = replicas
+      assert.equal(replicas[cleaned].clean().state, 'cleaned')
+      damaged.restart().volume.corrupt(`${FIRST}.log`, damaged.file().length / (cleaned === 'other' ? 6 : 4) + 70)
+      let left = steps
+      damaged.volume.fault = (action) => (action !== 'read' && action !== 'stat' && left-- <= 0 ? 'EROFS' : undefined)
+      isDone = damaged.heal(other) && left >= 0
+      damaged.volume.fault = undefined
+      damaged.losePower(new Prng(steps))
+      damaged.reopen()
+      if (!isDone) assert.ok(damaged.heal(other))
+      assert.deepEqual(damaged.examine()?.damage, [])
+      assert.deepEqual(offsetsOf(damaged.bytes(0)), cleaned === 'other' ? [0, 4, 6, 8, 10] : [0, 2, 4, 6, 8, 10])
+      assert.deepEqual(offsetsOf(damaged.bytes(9)), [8, 10])
+    }
+  })
+}
+
+test('the cleaner reports damage instead of giving it a new CRC', () => {
+  const replica = new Replica(6, COMPACT)
+  replica.volume.corrupt(`${FIRST}.log`, replica.file().length - 2, 1)
+  assert.equal(replica.clean().state, 'failed')
+  replica.pass(0)
+  assert.equal(replica.suspects.size, 1)
+})
+
+test('new records are sent from their file until they are old, leave the page cache, or another program writes to the file', () => {
+  const changes: ((replica: Replica, evict: () => void) => void)[] = [
+    (replica) => replica.pass(11 * 60_000),
+    (replica) => replica.restart(),
+    (_replica, evict) => evict(),
+    (replica) => replica.disk.open(`${FIRST}.log`).write([Uint8Array.of(0)], 0),
+  ]
+  for (const change of changes) {
+    const replica = new Replica(2, {}, 'v'.repeat(20_000))
+    const isSentFromFile = (isCached = true): boolean => {
+      replica.bytes(0)
+      for (const file of replica.disk.openFiles) Object.assign(file, { isCached: () => isCached })
+      const read = replica.read(0)
+      return 'records' in read && read.records.fileRange() !== undefined
+    }
+    replica.pass(10)
+    assert.ok(isSentFromFile())
+    change(replica, () => isSentFromFile(false))
+    assert.equal(isSentFromFile(), false)
+  }
+})
+
+test('damage in the active segment is found after a start, and the segment is rolled for its repair', () => {
+  const replica = new Replica().restart()
+  replica.volume.corrupt(`${FOLDER}/00000000000000000008.log`, 70)
+  assert.equal(replica.bytes(8).length, 0)
+  replica.pass(0)
+  assert.deepEqual(
+    Array.from(replica.suspects, ({ baseOffset }) => baseOffset),
+    [8],
+  )
+})
+
+test('neighbours whose base offsets have grown alike are found', () => {
+  const [replica, other] = [new Replica(10), new Replica(10)]
+  for (const batch of [1, 2]) replica.volume.corrupt(`${FIRST}.log`, (batch * other.file().length) / 10 + 7, 8)
+  assert.equal(replica.bytes(2).length, 0)
+  assert.ok(replica.heal(other))
+  assert.deepEqual(replica.file(), other.file())
+})
+
+test('the gaps of a log that is no longer compacted are no damage', () => {
+  const replica = new Replica(12, COMPACT)
+  replica.clean()
+  replica.log.updateConfig({ ...replica.config, cleanupPolicy: ['delete'] })
+  assert.deepEqual(replica.examine(), SOUND)
+  assert.deepEqual(replica.bytes(0), replica.file())
+})

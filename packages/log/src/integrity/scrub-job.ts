@@ -1,0 +1,170 @@
+import type { Job, JobContext } from '@samsa/ports'
+import { batchHeader, MAGIC_AT, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { withFailures } from '../cleaning/job-outcome.ts'
+import type { JobFailure } from '../cleaning/job-outcome.ts'
+import { LOG_SUFFIX } from '../files/file-name.ts'
+import { BatchSequence, LARGE_BATCH_BYTES } from './batch-sequence.ts'
+import type { FileWindow } from './file-window.ts'
+import { IndexCheck } from './index-check.ts'
+import type { IndexCheckState } from './index-check.ts'
+import type { Damage, Fault } from './integrity-api.ts'
+import { withSegment } from './segment-reader.ts'
+import type { SegmentFacts } from './segment-reader.ts'
+
+const SEARCH_BYTES = 64 * 1024
+/** This many batches must confirm a gap in a log that is not compacted. */
+const GAP_WITNESSES = 4
+
+export interface ScrubInput {
+  readonly facts: SegmentFacts
+  /** The approximate number of bytes to read. */
+  readonly budgetBytes: number
+  /** Where the last slice ended. */
+  readonly progress: ScrubProgress | undefined
+}
+
+export interface ScrubProgress {
+  readonly position: number
+  readonly nextOffset: number
+  readonly indexes: IndexCheckState
+}
+
+export interface ScrubOutput {
+  readonly progress: ScrubProgress
+  readonly damage: readonly Damage[]
+  /** Set by the last slice. */
+  readonly damagedIndexes: readonly string[] | undefined
+  /** The batches agree with each other, but not with the facts. The slice has stopped, and the scan must begin again with other facts. */
+  readonly wrongFact: 'epochs' | 'hasGaps' | undefined
+}
+
+/** Checks a slice of a closed segment. After a damaged batch it searches for the next sound one. */
+export default function scrubSlice({ facts, budgetBytes, progress }: ScrubInput, { disk }: JobContext): ScrubOutput | JobFailure {
+  return withFailures(() =>
+    withSegment(disk, facts, (read) => {
+      const batches = new Batches(facts, read(LOG_SUFFIX))
+      const indexes = new IndexCheck(facts, read, progress?.indexes)
+      const sequence = new BatchSequence(progress?.nextOffset ?? facts.baseOffset, facts)
+      const damage: Damage[] = []
+      let position = progress?.position ?? 0
+      let wrongFact: ScrubOutput['wrongFact']
+      for (const stopAt = Math.min(facts.sizeBytes, position + budgetBytes); position < stopAt && wrongFact === undefined;) {
+        const found = batches.accept(position, sequence)
+        if (typeof found === 'string') {
+          if (found === 'epoch' && batches.nextHasSameWrongEpoch(position, sequence)) wrongFact = 'epochs'
+          if (found === 'offset' && !facts.hasGaps && batches.followsRealGap(position, sequence.nextOffset)) wrongFact = 'hasGaps'
+          const next = batches.nextSound(position, found, sequence.nextOffset)
+          damage.push({ fault: found, position, firstOffset: sequence.nextOffset, ...next, isLost: false })
+          position = next.end
+          sequence.nextOffset = next.nextOffset
+        } else {
+          indexes.add(found, position)
+          position += found.length
+        }
+      }
+      const { nextOffset } = sequence
+      const isLast = position >= facts.sizeBytes
+      if (isLast && indexes.showsMissingEnd(nextOffset)) {
+        damage.push({ fault: 'missing', position, end: position, firstOffset: nextOffset, nextOffset: facts.endOffset, isLost: false })
+      }
+      const damagedIndexes = isLast ? indexes.damaged() : undefined
+      return { progress: { position, nextOffset, indexes: indexes.state }, damage, damagedIndexes, wrongFact }
+    }),
+  )
+}
+
+export const SCRUB_JOB: Job<ScrubInput, ScrubOutput | JobFailure> = { name: 'scrub a segment', module: import.meta.url, run: scrubSlice }
+
+/** The batches of a file that may be damaged anywhere. */
+class Batches {
+  readonly #facts: SegmentFacts
+  readonly #file: FileWindow | undefined
+
+  constructor(facts: SegmentFacts, file: FileWindow | undefined) {
+    this.#facts = facts
+    this.#file = file
+  }
+
+  /** Returns the batch at `position` if it is sound. */
+  accept(position: number, sequence: BatchSequence): Uint8Array | Fault {
+    const sizeBytes = this.#header(position)?.sizeBytes
+    if (sizeBytes === undefined) return 'missing'
+    const end = position + sizeBytes
+    if (sizeBytes < RECORD_BATCH_OVERHEAD || end > this.#facts.sizeBytes) return 'length'
+    if (sizeBytes > LARGE_BATCH_BYTES && end < this.#facts.sizeBytes && this.#header(end)?.magic !== 2) return 'length'
+    const bytes = this.#bytes(position, sizeBytes + 8)
+    if (bytes.length < sizeBytes) return 'missing'
+    const followingOffset = (): number => (bytes.length < sizeBytes + 8 ? Infinity : batchHeader.baseOffset(bytes, sizeBytes))
+    return sequence.accept(bytes, 0, followingOffset) ?? bytes.subarray(0, sizeBytes)
+  }
+
+  nextHasSameWrongEpoch(position: number, sequence: BatchSequence): boolean {
+    const own = this.#header(position)
+    const next = own && this.#header(position + own.sizeBytes)
+    return next !== undefined && next.epoch === own?.epoch && next.epoch !== sequence.epochAt(next.baseOffset)
+  }
+
+  /** Behind a wrong base offset, the batches return to the offsets that they would have without a gap. Behind a real gap they do not. */
+  followsRealGap(position: number, expectedOffset: number): boolean {
+    const { sizeBytes, endOffset } = this.#facts
+    const sequence = new BatchSequence(expectedOffset, { endOffset, hasGaps: true, epochs: [] })
+    let gapless = expectedOffset
+    for (let at = position, count = 0; count < GAP_WITNESSES; count++) {
+      if (at === sizeBytes) return gapless < endOffset
+      const batch = this.accept(at, sequence)
+      if (typeof batch === 'string' || batchHeader.baseOffset(batch, 0) === gapless) return false
+      gapless += batchHeader.lastOffsetDelta(batch, 0) + 1
+      at += batch.length
+    }
+    return true
+  }
+
+  /** Where the sound batches continue after the damaged one at `position`, or the end of the segment. */
+  nextSound(position: number, fault: Fault, firstOffset: number): { end: number; nextOffset: number } {
+    const { sizeBytes, endOffset, hasGaps } = this.#facts
+    const own = this.#header(position)
+    let claimedEnd = position + Math.max(own?.sizeBytes ?? 0, RECORD_BATCH_OVERHEAD)
+    let from = position + 1
+    // Between gaps nothing shows which of the two overlapping batches is wrong.
+    if (fault === 'overlap') from = claimedEnd += Math.max(this.#header(claimedEnd)?.sizeBytes ?? 0, 1)
+    for (const end of this.#candidates(claimedEnd, Math.min(from, claimedEnd))) {
+      const header = this.#header(end)
+      if (header === undefined || header.baseOffset <= firstOffset || header.baseOffset >= endOffset) continue
+      if (typeof this.accept(end, new BatchSequence(hasGaps ? firstOffset : header.baseOffset, this.#facts)) === 'string') continue
+      // Without a sound predecessor, a neighbour must confirm its base offset.
+      const following = end + header.sizeBytes === sizeBytes ? endOffset : this.#header(end + header.sizeBytes)?.baseOffset
+      if (hasGaps || header.baseOffset === own?.nextOffset || header.nextOffset === following) {
+        return { end, nextOffset: header.baseOffset }
+      }
+    }
+    return { end: sizeBytes, nextOffset: endOffset }
+  }
+
+  /** The position that the damaged batch's length gives, then all positions that have the magic byte. */
+  *#candidates(claimed: number, from: number): Generator<number, void> {
+    yield claimed
+    for (let position = from; ;) {
+      const bytes = this.#bytes(position + MAGIC_AT, SEARCH_BYTES)
+      if (bytes.length === 0) return
+      const found = bytes.indexOf(2)
+      position += found < 0 ? bytes.length : found
+      if (found >= 0) yield position++
+    }
+  }
+
+  #header(position: number): Record<'baseOffset' | 'nextOffset' | 'sizeBytes' | 'epoch' | 'magic', number> | undefined {
+    const bytes = this.#bytes(position, RECORD_BATCH_OVERHEAD)
+    if (bytes.length < RECORD_BATCH_OVERHEAD) return undefined
+    return {
+      baseOffset: batchHeader.baseOffset(bytes, 0),
+      nextOffset: batchHeader.lastOffset(bytes, 0) + 1,
+      sizeBytes: batchHeader.sizeBytes(bytes, 0),
+      epoch: batchHeader.leaderEpoch(bytes, 0),
+      magic: batchHeader.magic(bytes, 0),
+    }
+  }
+
+  #bytes(position: number, length: number): Uint8Array {
+    return this.#file?.at(position, Math.min(length, this.#facts.sizeBytes - position)) ?? new Uint8Array(0)
+  }
+}

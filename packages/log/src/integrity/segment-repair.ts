@@ -1,0 +1,243 @@
+import { DiskError } from '@samsa/ports'
+import type { Clock, Compute, Logger } from '@samsa/ports'
+import { LOG_SUFFIX, offsetName, SEGMENT_SUFFIXES } from '../files/file-name.ts'
+import type { StoredLog } from '../partition/stored-log.ts'
+import type { Segment } from '../segments/segment.ts'
+import type { ClosedSegment, Damage, Patch, ScanResult } from './integrity-api.ts'
+import type { ReadChecks } from './read-checks.ts'
+import { REPAIR_SUFFIX, REWRITE_JOB } from './rewrite-job.ts'
+import type { Splice } from './rewrite-job.ts'
+import { SCRUB_JOB } from './scrub-job.ts'
+import type { ScrubProgress } from './scrub-job.ts'
+import { SegmentPatch } from './segment-patch.ts'
+import type { SegmentFacts } from './segment-reader.ts'
+
+const SLICE_BYTES = 8 * 1024 * 1024
+
+export interface RepairSurroundings {
+  readonly clock: Clock
+  readonly compute: Compute
+  readonly logger: Logger
+}
+
+/** Scans and repairs a closed segment. Workers read it by its path, so each step first checks that the path still means the same bytes. */
+export class SegmentRepair implements ClosedSegment {
+  readonly log: StoredLog
+  readonly #segment: Segment
+  readonly #checks: ReadChecks
+  readonly #around: RepairSurroundings
+  #patches: SegmentPatch[] = []
+  #hasWritten = false
+
+  constructor(log: StoredLog, segment: Segment, checks: ReadChecks, around: RepairSurroundings) {
+    this.log = log
+    this.#segment = segment
+    this.#checks = checks
+    this.#around = around
+  }
+
+  get baseOffset(): number {
+    return this.#segment.baseOffset
+  }
+
+  get path(): string {
+    return this.#segment.file.path
+  }
+
+  get isGone(): boolean {
+    const { isOffline, log } = this.log
+    return isOffline || log.segments.floor(this.baseOffset) !== this.#segment || log.active === this.#segment
+  }
+
+  get damage(): readonly Damage[] {
+    return this.#readable(this.#segment.health.damage)
+  }
+
+  scan(pace: (bytes: number) => number, done: (result: ScanResult | undefined) => void): void {
+    this.#scan(pace, (result) => done(result && { ...result, damage: this.#readable(result.damage) }))
+  }
+
+  examine(done: (result: ScanResult | undefined) => void): void {
+    const { health } = this.#segment
+    this.#scan(
+      () => 0,
+      (result) => {
+        if (result === undefined) return done(undefined)
+        const lost = new Set(health.damage.filter(({ isLost }) => isLost).map(({ firstOffset }) => firstOffset))
+        health.damage = result.damage.map((damage) => ({ ...damage, isLost: lost.has(damage.firstOffset) }))
+        health.suspectOffsets.clear()
+        if (health.damage.length > 0) health.closedModifiedMs = undefined
+        this.#patches = []
+        if (this.damage.length === 0) this.#replayIfMissed()
+        done({ damage: this.damage, damagedIndexes: result.damagedIndexes })
+      },
+    )
+  }
+
+  /** The replay meets the segments that are still damaged again, and notes them. */
+  #replayIfMissed(): void {
+    const { damagedInReplay } = this.log.log
+    if (!damagedInReplay.has(this.#segment)) return
+    const offset = Math.min(...Array.from(damagedInReplay, ({ baseOffset }) => baseOffset))
+    damagedInReplay.clear()
+    this.log.replayProducers(offset)
+    if (damagedInReplay.size === 0) this.log.log.doubtfulOffset = Infinity
+  }
+
+  #scan(pace: (bytes: number) => number, done: (result: ScanResult | undefined) => void): void {
+    const { clock, compute, logger } = this.#around
+    const isSame = this.#watch()
+    const damage: Damage[] = []
+    const next = (progress: ScrubProgress | undefined): void => {
+      if (!isSame()) return done(undefined)
+      compute.submit(SCRUB_JOB, { facts: this.#facts(), budgetBytes: SLICE_BYTES, progress }, (error, output) => {
+        if (!isSame()) return done(undefined)
+        if (output === undefined || 'failed' in output) {
+          logger.warn('Cannot check a segment', { path: this.path, reason: output?.message ?? error?.message })
+          return done(undefined)
+        }
+        if (output.wrongFact === 'epochs') {
+          logger.warn('The leader epochs of a segment differ from leader-epoch-checkpoint, and are not checked', { path: this.path })
+          this.#segment.health.ignoresEpochs = true
+        } else if (output.wrongFact === 'hasGaps') this.#segment.health.hasGaps = true
+        if (output.wrongFact !== undefined) return this.#scan(pace, done)
+        for (const each of output.damage) damage.push(each)
+        const { damagedIndexes } = output
+        const delayMs = pace(output.progress.position - (progress?.position ?? 0))
+        if (damagedIndexes === undefined) clock.after(delayMs, () => next(output.progress))
+        else done({ damage, damagedIndexes: damage.length > 0 ? [] : damagedIndexes })
+      })
+    }
+    next(undefined)
+  }
+
+  patch(damage: Damage): Patch {
+    const { log } = this
+    const segment = this.#segment
+    const { health } = segment
+    const patch = new SegmentPatch(
+      {
+        bounds: this.#checks.boundsOf(segment),
+        logStartOffset: log.logStartOffset,
+        sizeBytes: () => segment.sizeBytes,
+        read: (position, length) => this.#read(position, length),
+        write: (bytes, position, isLast) => !this.isGone && health.damage.includes(damage) && this.#write(bytes, position, isLast),
+        abortedTransactions: (from, to) => log.abortedTransactions(from, to),
+        repaired: () => (health.damage = health.damage.filter((each) => each !== damage)),
+      },
+      damage,
+    )
+    this.#patches.push(patch)
+    return patch
+  }
+
+  commit(done: (isDone: boolean) => void): void {
+    const splices = this.#patches.splice(0).flatMap(({ splice }) => splice ?? [])
+    if (splices.length > 0) return this.#rewrite(splices, done)
+    if (!this.#hasWritten || this.isGone) return done(!this.isGone)
+    this.#hasWritten = false
+    this.#segment.file.sync((error) => {
+      if (error !== undefined) this.log.fail(error)
+      done(error === undefined)
+    })
+  }
+
+  rebuildIndexes(done: (isDone: boolean) => void): void {
+    this.#rewrite([], done)
+  }
+
+  #rewrite(splices: readonly Splice[], done: (isDone: boolean) => void): void {
+    const isSame = this.#watch()
+    if (!isSame()) return done(false)
+    const facts = this.#facts()
+    const input = { facts, splices, indexIntervalBytes: this.log.config.indexIntervalBytes }
+    this.#around.compute.submit(REWRITE_JOB, input, (error, suffixes) => {
+      // The cleaner reads by position. Ending its round may complete a swap of this segment.
+      if (isSame()) this.log.cleaning?.abort()
+      if (Array.isArray(suffixes) && isSame()) return done(this.#guard(() => this.#replaceFiles(facts, suffixes, splices)))
+      // A full disk ends only this attempt.
+      if (isSame() && !Array.isArray(suffixes)) {
+        this.#around.logger.warn('Cannot rewrite a segment', { path: this.path, reason: suffixes?.message ?? error?.message })
+      }
+      this.log.log.removeFilesLater(SEGMENT_SUFFIXES.map((suffix) => offsetName(this.baseOffset) + suffix + REPAIR_SUFFIX))
+      done(false)
+    })
+  }
+
+  /** Each rename is atomic. If a crash leaves the old offset index with the new log, reads and scans notice that it does not match. */
+  #replaceFiles({ base }: SegmentFacts, suffixes: readonly string[], splices: readonly Splice[]): void {
+    const segment = this.#segment
+    const { disk, folder } = this.log.log.home
+    for (const suffix of suffixes) {
+      const old = suffix === LOG_SUFFIX ? disk.open(base + suffix) : undefined
+      try {
+        disk.rename(base + suffix + REPAIR_SUFFIX, base + suffix)
+        if (old === undefined) continue
+        segment.fileReplaced(splices.reduce((sum, { position, end, bytes }) => sum + bytes.length - (end - position), segment.sizeBytes))
+        // Freeing a large file takes long. With a sync in progress, its last descriptor is closed in the background.
+        old.sync(() => {})
+      } finally {
+        old?.close()
+      }
+    }
+    segment.indexesReplaced()
+    disk.syncDirectory(folder.path)
+  }
+
+  #read(position: number, length: number): Uint8Array | undefined {
+    if (this.isGone) return undefined
+    const bytes = new Uint8Array(length)
+    try {
+      return bytes.subarray(0, this.#segment.file.get().read(bytes, 0, length, position))
+    } catch (error) {
+      // The device cannot read the range. Writing it may well succeed.
+      if (error instanceof DiskError) return undefined
+      throw error
+    }
+  }
+
+  #write(bytes: Uint8Array, position: number, isLast: boolean): boolean {
+    return this.#guard(() => {
+      this.#segment.file.get().write([bytes], position)
+      if (isLast) this.#segment.sizeBytes = position + bytes.length
+      this.#segment.recent.clear()
+      this.#hasWritten = true
+    })
+  }
+
+  #guard(run: () => void): boolean {
+    try {
+      run()
+      return true
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      this.log.fail(error)
+      return false
+    }
+  }
+
+  /** Returns a test of whether the segment's files are still the same. While compaction swaps a segment in, they have other names. */
+  #watch(): () => boolean {
+    const { path } = this
+    const { file, sizeBytes } = this.#segment
+    const { truncations } = this.log.log
+    const isSameFile = (): boolean => this.path === path && this.#segment.file === file && this.#segment.sizeBytes === sizeBytes
+    return () => !this.isGone && path.endsWith(LOG_SUFFIX) && isSameFile() && this.log.log.truncations === truncations
+  }
+
+  #readable(damage: readonly Damage[]): Damage[] {
+    return damage.filter(({ nextOffset }) => nextOffset > this.log.logStartOffset)
+  }
+
+  #facts(): SegmentFacts {
+    const { baseOffset, sizeBytes } = this.#segment
+    const base = `${this.log.place.path}/${offsetName(baseOffset)}`
+    return {
+      ...this.#checks.boundsOf(this.#segment),
+      base,
+      baseOffset,
+      sizeBytes,
+      hasSoundSnapshot: this.log.log.damagedInReplay.size === 0,
+    }
+  }
+}

@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: There is no leader for {{ $value }} partitions.
           description: samsa cluster status names the brokers to start.
+      - alert: SamsaDamagedRecords
+        expr: samsa_log_damaged_ranges > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has damaged records that it cannot repair.'
+          description: samsa cluster status names the partitions and offsets.
       - alert: SamsaUnderMinIsr
         expr: kafka_server_replicamanager_underminisrpartitioncount > 0
         for: 1m

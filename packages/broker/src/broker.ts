@@ -19,7 +19,6 @@ import { applyBrokerConfigs } from './broker-configs.ts'
 import { addBrokerGauges } from './broker-gauges.ts'
 import type { BrokerParts } from './broker-parts.ts'
 import { BrokerServers } from './broker-servers.ts'
-import { startCleaner } from './cleaner/start-cleaner.ts'
 import { BrokerProbes } from './controller/broker-probes.ts'
 import { openControllerChannels } from './controller/controller-channels.ts'
 import type { ControllerChannels } from './controller/controller-channels.ts'
@@ -48,6 +47,7 @@ import { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
 import type { BrokerState } from './lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from './partitions/cordoned-directories.ts'
 import { DirectoryAssignments } from './lifecycle/directory-assignments.ts'
+import { startLogUpkeep } from './log-upkeep.ts'
 import { MetadataView } from './metadata-view.ts'
 import { checkLogDirCount, isOnlyController, warnOfIgnoredProperties } from './node-checks.ts'
 import type { NodeHooks } from './node-hooks.ts'
@@ -208,6 +208,7 @@ export class Broker implements MetadataPublisher {
     await this.#whenImage((image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch)
     checkLogDirCount(config.static, this.#metadata.image)
     const parts = await this.#loadLogs(store, channels, lifecycle, clusterId)
+    startLogUpkeep(parts, this.#betweenBrokers, this.#owned)
     warnOfIgnoredProperties(config, this.#log)
     addBrokerGauges(registry, parts, lifecycle)
     this.#owned.add(() => this.#leaveCluster(lifecycle))
@@ -417,8 +418,6 @@ export class Broker implements MetadataPublisher {
       applier.reconfigureAll(this.#metadata.image)
       if (now.text('cordoned.log.dirs') !== before.text('cordoned.log.dirs')) lifecycle.heartbeatNow()
     })
-    const cleaner = startCleaner({ clock: world.clock, store, config, logging, registry })
-    if (cleaner !== undefined) this.#owned.own(cleaner)
     const replicaParts = { store, logMoves: moves, failovers: replication.failovers, markers }
     return this.#partsWith({ ...replicaParts, ...sharing, clusterId, controller: channels.forwarding, groups, transactions, producerIds })
   }

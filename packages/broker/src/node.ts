@@ -1,4 +1,4 @@
-import { DynamicBrokerConfig, schemaValidationConfig } from '@samsa/config'
+import { DynamicBrokerConfig, schemaValidationConfig, scrubConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
@@ -121,7 +121,7 @@ class SingleNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
-    const [problem] = schemaValidationConfig(config.properties).problems
+    const [problem] = [...schemaValidationConfig(config.properties).problems, ...scrubConfig(config.properties).problems]
     if (problem !== undefined) throw new NodeStartError(problem)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()

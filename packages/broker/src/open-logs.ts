@@ -1,3 +1,4 @@
+import { scrubConfig } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { openLogStore } from '@samsa/log'
 import type { LoadOptions, LogDirectoryState, LogStore } from '@samsa/log'
@@ -36,6 +37,7 @@ export function openLogs(
     producerIdExpirationCheckIntervalMs: fixed.get('producer.id.expiration.check.interval.ms'),
     maxTransactionTimeoutMs: fixed.get('transaction.max.timeout.ms'),
     transactionVerificationEnabled: () => config.current.get('transaction.partition.verification.enable'),
+    checksReads: scrubConfig(fixed.properties).isEnabled,
     onFlush: (_log, durationMs) => flushTime.update(Math.trunc(durationMs)),
     onDirectoryFailed,
   })

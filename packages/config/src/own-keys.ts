@@ -4,6 +4,9 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ['audit.log.file.max.bytes', 'The size at which the audit file replaces FILE.1; 0 means never. The default is 1 GiB.'],
   ['audit.log.topic', 'A topic for the audit log. It is created if it does not exist.'],
   ['audit.log.events', 'What the audit log records: any of denials, changes, logins and data. The default is all but data.'],
+  ['log.scrub.enable', 'false turns off the checks and repairs of stored records (docs/self-healing.md). The default is true.'],
+  ['log.scrub.interval.ms', 'The time after which a closed segment is checked again. The default is 7 days. Dynamic.'],
+  ['log.scrub.bytes.per.second', 'The rate of these checks on an idle broker; a busy one takes an eighth. The default is 16 MiB. Dynamic.'],
   ['schema.validation.value.TOPIC', 'What the broker checks in the values of a topic: none, id or payload (docs/schemas.md). Dynamic.'],
   ['schema.validation.key.TOPIC', 'The same for its keys.'],
   [

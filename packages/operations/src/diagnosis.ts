@@ -8,7 +8,7 @@ const LOW_SPACE = { fraction: 0.05, bytes: 10 * 1024 ** 3 }
 
 /** What is wrong with a cluster and what to do, the worst first. */
 export function diagnose(state: ClusterState): Finding[] {
-  return worstFirst([...failures(state), ...lowSpace(state), ...risks(state)])
+  return worstFirst([...failures(state), ...damage(state), ...lowSpace(state), ...risks(state)])
 }
 
 /** The findings about nodes and replicas that are missing. Without any, the cluster can spare a node. */
@@ -89,6 +89,27 @@ function conditionOf(partition: PartitionState): 'offline' | 'readOnly' | 'under
 
 function outOfSync({ replicas, isr, adding }: PartitionState): number[] {
   return replicas.filter((id) => !isr.includes(id) && !adding.includes(id))
+}
+
+function* damage({ brokers }: ClusterState): Generator<Finding> {
+  for (const { id, directories } of brokers) {
+    const ranges = directories.flatMap(({ damagedRanges = [] }) => damagedRanges)
+    const { lost, waiting } = Object.groupBy(ranges, ({ isLost }) => (isLost ? 'lost' : 'waiting'))
+    const text = (some: typeof ranges): string =>
+      listed(some.map((range) => `${partitionName(range)} from offset ${range.firstOffset} to ${range.nextOffset - 1}`))
+    if (lost !== undefined) {
+      yield critical(
+        `Broker ${id} has damaged records of which no replica has a copy: ${text(lost)}. Consumers get an error there.`,
+        'Move the groups past these offsets with samsa groups reset, and check the disk. See docs/self-healing.md.',
+      )
+    }
+    if (waiting !== undefined) {
+      yield warning(
+        `Broker ${id} is repairing damaged records: ${text(waiting)}. Consumers wait there.`,
+        'If this lasts, start the other replicas of these partitions. Check the disk.',
+      )
+    }
+  }
 }
 
 function* lowSpace({ brokers }: ClusterState): Generator<Finding> {

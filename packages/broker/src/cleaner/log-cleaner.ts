@@ -37,7 +37,7 @@ interface Survey {
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttle: IoThrottle
-  /** The logs that could not be cleaned, by `topic-partition`. They are skipped until the next start. */
+  /** The logs that could not be cleaned, by `topic-partition`. They are skipped until the next start or repair. */
   readonly #uncleanable = new Map<string, PartitionLog>()
   /** The log that each thread cleans; undefined for an idle thread. */
   readonly #rounds: (PartitionLog | undefined)[] = []
@@ -89,6 +89,11 @@ export class LogCleaner {
   uncleanableIn(directory: string): readonly PartitionLog[] {
     this.#forgetDeleted()
     return [...this.#uncleanable.values()].filter((log) => log.directory === directory)
+  }
+
+  /** Damage in the log was repaired. */
+  retry(log: PartitionLog): void {
+    this.#uncleanable.delete(nameOf(log))
   }
 
   #wakeAfter(delayMs: number): void {

@@ -81,7 +81,8 @@ export class ShardLoader<Record> {
 
   #apply(bytes: Buffer, count: number): void {
     if (this.#isCancelled) return
-    if (count < 0) return this.#retry()
+    // No bytes come from a damaged batch. The next read reports whether it can be repaired.
+    if (count < 0 || (count === 0 && bytes.length > 0)) return this.#retry()
     const before = this.#position
     const problem = this.#applyBatches(bytes.subarray(0, count))
     if (problem !== undefined) this.#done(problem)

@@ -1,5 +1,6 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
+import { BEING_REPAIRED } from '@samsa/log'
 import type { AbortedTransaction, Isolation, PartitionLog, RecordsSlice } from '@samsa/log'
 import { ZERO_UUID } from '@samsa/protocol'
 import { divergingEpoch } from '@samsa/replication'
@@ -11,6 +12,9 @@ import type { Partition } from '../partitions/partition.ts'
 import type { FetchTarget } from './fetch-target.ts'
 import { preferredReplica } from './preferred-replica.ts'
 import type { RackedConsumer } from './preferred-replica.ts'
+
+/** The replica id of a reader that is neither a follower nor an application. */
+export const DEBUGGING_REPLICA = -2
 
 /** The parameters of a fetch request. */
 export interface FetchParameters {
@@ -25,6 +29,8 @@ export interface FetchParameters {
   readonly consumer: RackedConsumer | undefined
   /** Before version 11 consumers can only read from the leader (KIP-392). */
   readonly leaderOnly: boolean
+  /** It has the id `DEBUGGING_REPLICA`, as a broker that repairs a segment has. The permission of a follower is enough for it. */
+  readonly mayBeRepair?: boolean
 }
 
 export interface FetchingFollower {
@@ -154,6 +160,8 @@ function readPartition(
   if (typeof diverging === 'number') return failed(target, partition, diverging)
   if (diverging !== undefined) return { ...empty(target, partition, log), divergingEpoch: diverging }
   const outcome = log.read(fetchOffset, maxBytes, { isolation: parameters.isolation, minOneMessage, mayEndEarly: parameters.minBytes <= 1 })
+  // Some clients pass a storage error on to the application. The fetch waits, and the repair wakes it.
+  if (outcome === BEING_REPAIRED) return empty(target, partition, log)
   if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
   // As in Kafka, a negative limit is an error only if there are records to read.
   if (maxBytes < 0 && fetchOffset < log[END_OF[parameters.isolation]]) {
@@ -182,8 +190,9 @@ function readPartition(
 }
 
 /** Every read is checked, so a fetch session ends its deliveries as soon as an ACL is removed. */
-function isAllowed({ topic }: FetchTarget, { access, follower }: FetchParameters): boolean {
+function isAllowed({ topic }: FetchTarget, { access, follower, mayBeRepair }: FetchParameters): boolean {
   if (follower !== undefined) return access.allows('ClusterAction', 'Cluster', CLUSTER_NAME)
+  if (mayBeRepair === true && access.has('ClusterAction', 'Cluster', CLUSTER_NAME)) return true
   return topic === undefined || access.allows('Read', 'Topic', topic)
 }
 

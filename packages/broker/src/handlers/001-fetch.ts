@@ -11,7 +11,7 @@ import type { FetchContext } from '../fetch/fetch-context.ts'
 import type { ReportedPartition } from '../fetch/fetch-session.ts'
 import type { FetchTarget } from '../fetch/fetch-target.ts'
 import type { IdlePartitions } from '../fetch/idle-partitions.ts'
-import { partitionReads, readPartitions } from '../fetch/partition-read.ts'
+import { DEBUGGING_REPLICA, partitionReads, readPartitions } from '../fetch/partition-read.ts'
 import type { FetchParameters, PartitionRead } from '../fetch/partition-read.ts'
 import { RACK_AWARE_SELECTOR } from '../fetch/preferred-replica.ts'
 import { inTurns } from '../in-turns.ts'
@@ -142,6 +142,7 @@ function parametersOf(
     consumer:
       !isFollower && apiVersion >= 11 && request.rackId !== '' && isRackAware(config) ? { rack: request.rackId, listenerName } : undefined,
     leaderOnly: isFollower || apiVersion < 11,
+    mayBeRepair: brokerId === DEBUGGING_REPLICA,
   }
 }
 

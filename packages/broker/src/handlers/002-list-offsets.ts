@@ -6,6 +6,7 @@ import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
+import { DEBUGGING_REPLICA } from '../fetch/partition-read.ts'
 
 const LATEST = -1
 const EARLIEST = -2
@@ -15,7 +16,6 @@ const LATEST_TIERED = -5
 const EARLIEST_PENDING_UPLOAD = -6
 
 const CONSUMER_REPLICA = -1
-const DEBUGGING_REPLICA = -2
 const READ_COMMITTED = 1
 
 /** The special timestamps with their names in the log package, and the first version that supports them. */

@@ -1,16 +1,18 @@
 import type { LogDirectoryState, PartitionLog } from '@samsa/log'
-import { DescribeLogDirsRequest, DescribeLogDirsResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { DESCRIBE_LOG_DIRS_WITH_DAMAGE, DescribeLogDirsRequest } from '@samsa/protocol'
+import type { DescribeLogDirsResponse, Input } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
 import { cluster } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
 import { shownCordonedPaths } from '../partitions/cordoned-directories.ts'
 
+const MAX_DAMAGED_RANGES = 100
+
 /** 1 throttled after answering · 2 flexible · 3 error code · 4 volume sizes (KIP-827) · 5 cordoned directories (KIP-1066). */
-export const describeLogDirs = apiHandler<BrokerParts, typeof DescribeLogDirsRequest, typeof DescribeLogDirsResponse>({
+export const describeLogDirs = apiHandler<BrokerParts, typeof DescribeLogDirsRequest, typeof DESCRIBE_LOG_DIRS_WITH_DAMAGE.response>({
   request: DescribeLogDirsRequest,
-  response: DescribeLogDirsResponse,
+  response: DESCRIBE_LOG_DIRS_WITH_DAMAGE.response,
   needs: [cluster('Describe')],
   handle(parts, request) {
     const asked =
@@ -18,7 +20,14 @@ export const describeLogDirs = apiHandler<BrokerParts, typeof DescribeLogDirsReq
         ? undefined
         : new Set(request.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => `${topic}-${partition}`)))
     const cordoned = shownCordonedPaths(parts.config, parts.metadata.image)
-    return { results: parts.store.directories.map((directory) => describe(parts, directory, asked, cordoned)) }
+    const results = parts.store.directories.map((directory) => describe(parts, directory, asked, cordoned))
+    const damagedRanges = Array.from(parts.store.logs()).flatMap((log) => {
+      const place = { logDir: log.directory, topic: log.topic, partition: log.partition }
+      return parts.store.integrity
+        .damageOf(log)
+        .map(({ firstOffset, nextOffset, isLost }) => ({ ...place, firstOffset, nextOffset, isLost }))
+    })
+    return { results, damagedRanges: damagedRanges.slice(0, MAX_DAMAGED_RANGES) }
   },
 })
 

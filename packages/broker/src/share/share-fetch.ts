@@ -1,3 +1,4 @@
+import { BEING_REPAIRED } from '@samsa/log'
 import type { AbortedTransaction, RecordsSlice } from '@samsa/log'
 import type { Timer } from '@samsa/ports'
 import type { ShareFetchRequest } from '@samsa/protocol'
@@ -131,6 +132,7 @@ export class ShareFetch {
       const read = log.read(plan.firstOffset, maxBytes - bytes, { isolation, minOneMessage: bytes === 0, lastOffset: plan.lastOffset })
       // An ACL may have been removed while the fetch waited.
       if (!access.has('Read', 'Topic', topic)) this.#fail(target, code.TOPIC_AUTHORIZATION_FAILED)
+      else if (read === BEING_REPAIRED) continue
       else if (!('records' in read)) this.#fail(target, read.errorCode)
       else if (read.records.sizeBytes > 0) {
         reads.push({ source, fetchOffset: plan.firstOffset, slice: read.records, aborted: read.abortedTransactions })
@@ -157,6 +159,8 @@ export class ShareFetch {
     let { maxRecords } = this.#request
     for (const [index, { source, fetchOffset, aborted }] of reads.entries()) {
       const bytes = records[index]
+      // The first batch is damaged, and the next read reports whether it can be repaired.
+      if (bytes?.length === 0) continue
       const batches = bytes === undefined ? [] : batchesOf(bytes, source.led.partition.log?.highWatermark ?? Infinity, aborted)
       if (bytes === undefined || batches.length === 0) {
         this.#fail(source.target, bytes === undefined ? code.KAFKA_STORAGE_ERROR : code.CORRUPT_MESSAGE)

@@ -26,6 +26,12 @@ export interface LogDirDescription {
   readonly totalBytes: number | undefined
   readonly usableBytes: number | undefined
   readonly isCordoned: boolean
+  /** Only from Samsa, and only if there are any: records that are damaged and not repaired. `isLost`: no replica has a copy. */
+  readonly damagedRanges?: readonly (TopicPartition & {
+    readonly firstOffset: number
+    readonly nextOffset: number
+    readonly isLost: boolean
+  })[]
 }
 
 export interface PartitionReplica extends TopicPartition {
@@ -45,7 +51,7 @@ export interface ReplicaLogDirInfo {
   readonly futureOffsetLag: number
 }
 
-const DESCRIBE_LOG_DIRS = { request: protocol.DescribeLogDirsRequest, response: protocol.DescribeLogDirsResponse }
+const DESCRIBE_LOG_DIRS = protocol.DESCRIBE_LOG_DIRS_WITH_DAMAGE
 const ALTER_REPLICA_LOG_DIRS = { request: protocol.AlterReplicaLogDirsRequest, response: protocol.AlterReplicaLogDirsResponse }
 const TOP_LEVEL_ERROR_VERSION = 3
 
@@ -69,7 +75,11 @@ export async function describeLogDirs(
         answers.failed(nodeId, new KafkaClientError(errors.CLUSTER_AUTHORIZATION_FAILED.code))
         return
       }
-      if (response.errorCode === 0) answers.done(nodeId, response.results.map(logDir))
+      const described = response.results.map(logDir).map((directory) => {
+        const damagedRanges = response.damagedRanges.filter((range) => range.logDir === directory.path)
+        return damagedRanges.length === 0 ? directory : { ...directory, damagedRanges }
+      })
+      if (response.errorCode === 0) answers.done(nodeId, described)
       else answers.failed(nodeId, new KafkaClientError(response.errorCode))
     },
   })

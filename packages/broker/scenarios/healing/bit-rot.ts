@@ -1,0 +1,141 @@
+import { readBatches } from '@samsa/protocol'
+import { MemoryDisk } from '@samsa/sim'
+import type { Prng } from '@samsa/stdx'
+import type { SimNodes } from '../../test/sim-nodes.ts'
+
+const DIRECTORY = '/data/a'
+/** Base offset, length, leader epoch and magic. */
+const BYTES_OUTSIDE_CRC = 17
+
+/** Flips bits in closed segments and their indexes, and checks the files afterwards without the broker's help. */
+export class BitRot {
+  readonly #nodes: SimNodes
+  readonly #prng: Prng
+  readonly #print: ((line: string) => void) | undefined
+  /** Every batch of the topics that are not compacted, by topic and base offset. */
+  readonly #originals = new Map<string, Buffer>()
+  /** The nodes on which a batch is damaged. One always keeps a sound copy. */
+  readonly #hit = new Map<string, Set<number>>()
+  readonly #flippedIndexes = new Map<string, { readonly id: number; readonly path: string; readonly bytes: Buffer }>()
+
+  constructor(nodes: SimNodes, prng: Prng, print?: (line: string) => void) {
+    this.#nodes = nodes
+    this.#prng = prng
+    this.#print = print
+  }
+
+  remember(topic: string): void {
+    for (const path of this.#segments(1, topic)) {
+      const bytes = this.#read(1, path)
+      for (const { baseOffset, start, end } of readBatches(bytes)) this.#originals.set(`${topic} ${baseOffset}`, bytes.subarray(start, end))
+    }
+  }
+
+  /** Flips about `count` bits in sound files. `indexes`: the suffixes of the indexes that may be hit. */
+  strike(topics: readonly string[], count: number, indexes: readonly string[]): void {
+    const prng = this.#prng
+    const spared = prng.pick(this.#nodes.ids)
+    this.#hit.clear()
+    // A loss of power must not bring back an older recovery point.
+    for (const id of this.#nodes.ids) this.#disk(id).syncDirectory(DIRECTORY)
+    // All are chosen first, since a damaged file cannot be parsed.
+    const flips = Array.from({ length: count }, () => {
+      const [id, topic] = [prng.pick(this.#nodes.ids) ?? 1, prng.pick(topics) ?? '']
+      const path = prng.pick(this.#flushedSegments(id, topic))
+      // The replicas of a compacted log have different batches, so one of them stays whole.
+      if (path === undefined || (topic === 'compacted' && id === spared)) return undefined
+      return prng.chance(0.15) ? this.#inIndex(id, path.replace('.log', prng.pick(indexes) ?? '')) : this.#inLog(id, topic, path)
+    })
+    for (const { id, path, position, mask } of flips.filter((each) => each !== undefined)) {
+      this.#print?.(`flip: node ${id}, ${path}, byte ${position}, mask ${mask}`)
+      this.#nodes.machine(id).volume.corrupt(path, position, mask)
+      if (!path.endsWith('.log')) this.#flippedIndexes.set(`${id} ${path}`, { id, path, bytes: this.#read(id, path) })
+    }
+  }
+
+  /** What is still damaged; undefined if nothing. */
+  damage(topics: readonly string[]): string | undefined {
+    for (const [key, { id, path, bytes }] of this.#flippedIndexes) {
+      if (this.#disk(id).stat(path) !== undefined && bytes.equals(this.#read(id, path))) return `the index ${key}`
+      this.#flippedIndexes.delete(key)
+    }
+    for (const id of this.#nodes.ids) {
+      for (const topic of topics) {
+        const problem = this.#damageOf(id, topic)
+        if (problem !== undefined) return `${problem} on node ${id}`
+      }
+    }
+    return undefined
+  }
+
+  #damageOf(id: number, topic: string): string | undefined {
+    let nextOffset = 0
+    for (const path of this.#segments(id, topic)) {
+      const bytes = this.#read(id, path)
+      for (let at = 0; at < bytes.length;) {
+        const end = at + 12 + (bytes.length - at < 61 ? 0 : bytes.readInt32BE(at + 8))
+        const isWhole = end - at >= 61 && end <= bytes.length && bytes[at + 16] === 2
+        const [batch] = isWhole ? readBatches(bytes.subarray(at, end)) : []
+        if (batch?.isCrcValid !== true || batch.baseOffset < nextOffset) return `${path} at ${at}`
+        const original = topic === 'compacted' ? undefined : this.#originals.get(`${topic} ${nextOffset}`)
+        if (original?.equals(bytes.subarray(at, end)) === false) return `${path} at ${at}`
+        if (batch.partitionLeaderEpoch < 0 || batch.partitionLeaderEpoch > 30 || batch.baseOffset > 10_000) return `${path} at ${at}`
+        nextOffset = batch.nextOffset
+        at = end
+      }
+    }
+    return undefined
+  }
+
+  #inLog(id: number, topic: string, path: string): Flip | undefined {
+    const prng = this.#prng
+    const bytes = this.#read(id, path)
+    const batch = prng.pick([...readBatches(bytes)])
+    if (batch === undefined) return undefined
+    const hit = this.#hit.get(`${topic} ${batch.baseOffset}`) ?? new Set()
+    if (hit.has(id) || hit.size === 2) return undefined
+    this.#hit.set(`${topic} ${batch.baseOffset}`, hit.add(id))
+    const at = prng.below(prng.chance(0.5) ? BYTES_OUTSIDE_CRC : batch.end - batch.start)
+    // A batch that moves within a gap of compaction is not noticed (docs/self-healing.md).
+    if (topic === 'compacted' && (at === 6 || at === 7)) return undefined
+    return { id, path, position: batch.start + at, mask: 1 << prng.below(8) }
+  }
+
+  #inIndex(id: number, path: string): Flip | undefined {
+    const sizeBytes = this.#disk(id).stat(path)?.sizeBytes ?? 0
+    const key = `${id} ${path}`
+    if (sizeBytes === 0 || this.#hit.has(key)) return undefined
+    this.#hit.set(key, new Set())
+    return { id, path, position: this.#prng.below(sizeBytes), mask: 1 << this.#prng.below(8) }
+  }
+
+  /** Recovery cuts a log at damage above its recovery point, as it does a torn write. */
+  #flushedSegments(id: number, topic: string): string[] {
+    const checkpoint = this.#read(id, `${DIRECTORY}/recovery-point-offset-checkpoint`).toString()
+    const recoveryPoint = Number(new RegExp(`^${topic} 0 (\\d+)`, 'm').exec(checkpoint)?.[1] ?? 0)
+    const paths = this.#segments(id, topic)
+    return paths.filter((_, at) => Number(paths[at + 1]?.slice(-24, -4)) <= recoveryPoint)
+  }
+
+  #segments(id: number, topic: string): string[] {
+    const folder = `${DIRECTORY}/${topic}-0`
+    return this.#disk(id)
+      .list(folder)
+      .flatMap((name) => (name.endsWith('.log') ? [`${folder}/${name}`] : []))
+  }
+
+  #read(id: number, path: string): Buffer {
+    return Buffer.from(this.#disk(id).readFile(path))
+  }
+
+  #disk(id: number): MemoryDisk {
+    return new MemoryDisk(this.#nodes.machine(id).volume)
+  }
+}
+
+interface Flip {
+  readonly id: number
+  readonly path: string
+  readonly position: number
+  readonly mask: number
+}

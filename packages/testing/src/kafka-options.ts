@@ -37,6 +37,8 @@ export interface KafkaOptions {
   readonly listeners?: Readonly<Record<string, number>>
   /** Also starts a schema registry, on a free port: see `registryUrl`. */
   readonly registry?: boolean
+  /** Files of `samsa snapshot`. Each gives a topic with the same offsets, timestamps and group offsets; one with schemas starts the registry. */
+  readonly snapshot?: string | URL | readonly (string | URL)[]
   /** Receives the lines of the broker log. By default nothing is logged. */
   readonly log?: (line: KafkaLogLine) => void
   /** The level for `log`; the default is INFO. */
@@ -44,7 +46,7 @@ export interface KafkaOptions {
 }
 
 const MAX_BROKERS = 32
-const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'registry', 'log', 'logLevel']
+const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'registry', 'snapshot', 'log', 'logLevel']
 const LEVELS: readonly LogLevel[] = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF']
 
 /** Throws if a setting is unknown, because it would have no effect. */

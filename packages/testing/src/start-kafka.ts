@@ -8,9 +8,11 @@ import { TestKafka } from './test-kafka.ts'
  *     const client = new Kafka({ brokers: [kafka.bootstrapServers] })
  */
 export async function startKafka(options: KafkaOptions = {}): Promise<TestKafka> {
-  const kafka = new TestKafka(options)
+  const snapshots = options.snapshot === undefined ? [] : (await import('./snapshots.ts')).readSnapshots(options.snapshot)
+  const kafka = new TestKafka(snapshots.some(({ schemas }) => schemas.length > 0) ? { ...options, registry: true } : options)
   try {
     await kafka.start()
+    for (const snapshot of snapshots) await TestKafka.load(kafka, snapshot)
     if (options.topics !== undefined && options.topics.length > 0) await kafka.createTopics(options.topics)
   } catch (error) {
     await kafka.close()

@@ -1,3 +1,4 @@
+import type { Snapshot } from '@samsa/backup'
 import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -65,6 +66,11 @@ export class TestKafka implements AsyncDisposable {
       nowMs: () => time.nowMs(),
       advance: (duration) => time.advance(durationMs(duration)).then(() => nodes.settled()),
     }
+  }
+
+  /** For `startKafka`. */
+  static async load(kafka: TestKafka, snapshot: Snapshot): Promise<void> {
+    await (await import('./snapshots.ts')).loadSnapshot(kafka, kafka.#nodes, kafka.#world, snapshot)
   }
 
   /** `host:port` of the first listener of each broker, separated by commas, for the `bootstrap.servers` of a client. */

@@ -1,0 +1,77 @@
+import { KafkaClientError, partitionKey, toolkit } from '@samsa/client'
+import type { BrokerConnection, Cluster, TopicPartition } from '@samsa/client'
+import { BatchReader, controlRecordTypeOf, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
+import { BackupError } from './backup-error.ts'
+
+const FETCH = { request: FetchRequest, response: FetchResponse }
+/** The last version with topic names. */
+const FETCH_BY_NAME = 12
+const FETCH_BYTES = 4 * 1024 * 1024
+
+export interface Fetched {
+  /** Committed records and commit markers, with valid CRCs. The first batch may begin below the offset. */
+  readonly batches: readonly RecordBatch[]
+  /** Where the next fetch begins. The same offset if there is nothing to read now. */
+  readonly nextOffset: number
+}
+
+/** Sends a request to the leader of a partition, again after retriable errors. */
+export function atLeader<Result>(
+  cluster: Cluster,
+  { topic, partition }: TopicPartition,
+  send: (connection: BrokerConnection) => Promise<Result>,
+): Promise<Result> {
+  return cluster.retrying(`a request to the leader of ${topic}-${partition}`, async () => {
+    try {
+      const leaderId = (await cluster.topic(topic)).partitions[partition]?.leaderId ?? -1
+      if (leaderId < 0) throw new KafkaClientError(errorCodes.LEADER_NOT_AVAILABLE)
+      return await send(await cluster.node(leaderId))
+    } catch (error) {
+      cluster.forget(topic)
+      throw error
+    }
+  })
+}
+
+/** Throws for an error code other than 0. */
+export function checkCode(errorCode: number, place: TopicPartition, detail?: string | null): void {
+  if (errorCode !== 0)
+    throw new KafkaClientError(errorCode, `${partitionKey(place.topic, place.partition)}: ${detail ?? errorByCode(errorCode).message}`)
+}
+
+/** One fetch with `read_committed`, of batches that begin below `endOffset`. Unlike a consumer it keeps the batches whole, and the commit markers. */
+export async function fetchCommitted(cluster: Cluster, place: TopicPartition, offset: number, endOffset: number): Promise<Fetched> {
+  const partitions = [{ partition: place.partition, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES }]
+  const request = { maxWaitMs: 200, minBytes: 1, maxBytes: FETCH_BYTES, isolationLevel: 1, topics: [{ topic: place.topic, partitions }] }
+  const answer = await atLeader(cluster, place, async (connection) => {
+    const response = await connection.call(FETCH, request, { atMost: FETCH_BY_NAME })
+    const found = response.responses[0]?.partitions[0]
+    if (found?.errorCode === errorCodes.CORRUPT_MESSAGE) throw damaged(place, offset)
+    checkCode(response.errorCode || (found?.errorCode ?? 0), place)
+    return found
+  })
+  const aborted = new toolkit.AbortedTransactions(answer?.abortedTransactions)
+  const reader = new BatchReader(answer?.records ?? new Uint8Array(0))
+  const batches: RecordBatch[] = []
+  let nextOffset = offset
+  for (let view = reader.next(); view !== undefined; view = reader.next()) {
+    const batch = new RecordBatch(view.buffer, view.start)
+    if (batch.baseOffset >= endOffset) return { batches, nextOffset: Math.max(nextOffset, endOffset) }
+    if (!batch.isCrcValid) throw damaged(place, nextOffset)
+    const isAborted = aborted.includes(batch)
+    if (batch.nextOffset <= nextOffset) continue
+    nextOffset = batch.nextOffset
+    if (batch.isControlBatch ? isCommitMarker(batch) : !isAborted && batch.recordCount > 0) batches.push(batch)
+  }
+  if (reader.error !== undefined) throw damaged(place, nextOffset)
+  return { batches, nextOffset }
+}
+
+function isCommitMarker(batch: RecordBatch): boolean {
+  const cursor = batch.cursor()
+  return cursor.next() && controlRecordTypeOf(cursor.key()) === 'COMMIT'
+}
+
+function damaged(place: TopicPartition, offset: number): BackupError {
+  return new BackupError(`The records of ${partitionKey(place.topic, place.partition)} at offset ${offset} are damaged in the cluster`)
+}

@@ -1,0 +1,104 @@
+import { KafkaClientError, partitionKey, toolkit } from '@samsa/client'
+import type { Admin, Cluster, TopicPartition } from '@samsa/client'
+import { crc32c, MetadataRequest, MetadataResponse } from '@samsa/protocol'
+import { BackupError } from '../backup-error.ts'
+import { fetchCommitted } from '../partition-requests.ts'
+import { sideBySide } from '../side-by-side.ts'
+import type { RunTopic } from '../store/runs.ts'
+import { describeTopics, offsetRanges, partitionsOf } from '../topic-facts.ts'
+import type { Configs, OffsetRange, TopicFacts } from '../topic-facts.ts'
+import type { TargetPartition } from './partition-restore.ts'
+
+/** Practically unlimited. As no operator would choose it, it also marks a topic whose restore has not ended. */
+const UNFINISHED_MS = '9000000000000001'
+/** With these a topic keeps any timestamp. */
+const WHILE_RESTORING: Configs = {
+  'message.timestamp.type': 'CreateTime',
+  'message.timestamp.before.max.ms': UNFINISHED_MS,
+  'message.timestamp.after.max.ms': UNFINISHED_MS,
+}
+
+/** Clusters give out producer ids from 0 upwards, and never reach these. */
+export function producerIdFor({ topicId }: RunTopic): number {
+  return 2 ** 52 + crc32c(Buffer.from(topicId))
+}
+
+export interface Wanted {
+  readonly name: string
+  readonly source: RunTopic
+  readonly replicationFactor: number
+  readonly configs: Configs
+}
+
+export interface TargetTopic extends TopicFacts {
+  readonly partitions: readonly TargetPartition[]
+}
+
+/** Reads a topic that exists. Throws unless it is empty or has only records of a restore of the same source. */
+export async function inspectTarget(cluster: Cluster, admin: Admin, { name, source }: Wanted): Promise<TargetTopic> {
+  const [facts] = (await describeTopics(admin, [name])) as [TopicFacts]
+  const advice = `Delete it, or restore under another name with --rename ${source.name}=NAME.`
+  if (facts.partitionCount !== source.partitions.length) {
+    throw new BackupError(`The topic ${name} exists with ${facts.partitionCount} partitions, not ${source.partitions.length}. ${advice}`)
+  }
+  const rangeOf = await offsetRanges(admin, partitionsOf(facts))
+  const inspect = async (place: TopicPartition, { startOffset, endOffset }: OffsetRange): Promise<TargetPartition> => {
+    if (endOffset === 0 || (startOffset === endOffset && isUnfinished(facts))) return { ...place, endOffset, lastRecord: undefined }
+    const batch = startOffset < endOffset ? (await fetchCommitted(cluster, place, endOffset - 1, endOffset)).batches[0] : undefined
+    if (batch?.producerId !== producerIdFor(source) || batch.lastSequence !== (endOffset - 1) % 2 ** 31) {
+      throw new BackupError(`The topic ${name} exists, and ${partitionKey(place.topic, place.partition)} has been written to. ${advice}`)
+    }
+    return { ...place, endOffset, lastRecord: [...batch.records()].at(-1) }
+  }
+  return { ...facts, partitions: await sideBySide(partitionsOf(facts), (place) => inspect(place, rangeOf(place))) }
+}
+
+/** Returns the names of the configs that the cluster does not know. They are left out. */
+export async function createTarget(
+  cluster: Cluster,
+  admin: Admin,
+  { name, source, replicationFactor, configs }: Wanted,
+): Promise<string[]> {
+  const given = new Map(Object.entries({ ...configs, ...WHILE_RESTORING }))
+  const unknown: string[] = []
+  for (;;) {
+    const topic = { name, partitions: source.partitions.length, replicationFactor, configs: Object.fromEntries(given) }
+    const outcome = (await admin.createTopics([topic])).get(name)
+    // It exists if the answer to the first request was lost. It is inspected next.
+    if (!(outcome instanceof Error) || KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) break
+    const key = /Unknown topic config name: ([\w.-]*\w)/.exec(outcome.message)?.[1] ?? ''
+    if (!given.delete(key)) throw new BackupError(`Cannot create the topic ${name}: ${outcome.message}`, { cause: outcome })
+    if (key in configs) unknown.push(key)
+  }
+  await knownToAll(cluster, name)
+  return unknown
+}
+
+/** Brokers learn of a new topic one after another, and any of them may be asked next. */
+async function knownToAll(cluster: Cluster, name: string): Promise<void> {
+  const { clock } = cluster.world
+  const deadlineMs = clock.monotonicMs() + cluster.apiTimeoutMs
+  const request = { topics: [{ name }], allowAutoTopicCreation: false }
+  await cluster.retrying('metadata', () => cluster.refresh([]))
+  for (const nodeId of [...cluster.brokers.keys()]) {
+    const isBehind = async (): Promise<boolean> => {
+      const { topics } = await (await cluster.node(nodeId)).call({ request: MetadataRequest, response: MetadataResponse }, request)
+      return topics[0]?.errorCode !== 0
+    }
+    while (clock.monotonicMs() < deadlineMs && (await isBehind().catch(() => false))) await toolkit.pause(clock, 20)
+  }
+}
+
+/** Gives a topic that the restore has created its own timestamp configs. */
+export async function finishTarget(admin: Admin, target: TargetTopic, { configs }: Wanted): Promise<void> {
+  if (!isUnfinished(target)) return
+  const changes = Object.keys(WHILE_RESTORING).map((name) => {
+    const value = configs[name]
+    return value === undefined ? ({ name, operation: 'DELETE' } as const) : ({ name, operation: 'SET', value } as const)
+  })
+  ;(await admin.incrementalAlterConfigs([{ type: 'TOPIC', name: target.name, configs: changes }])).all()
+}
+
+export function isUnfinished({ configs }: TopicFacts): boolean {
+  return configs['message.timestamp.before.max.ms'] === UNFINISHED_MS
+}

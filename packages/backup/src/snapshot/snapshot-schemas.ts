@@ -1,0 +1,83 @@
+import { readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import type { SchemaId } from '@samsa/protocol'
+import { RegistryError } from '@samsa/serde'
+import type { RegisteredSchema, SchemaRegistryClient, SubjectVersion } from '@samsa/serde'
+import { decodeBytes } from './snapshot-file.ts'
+import type { Snapshot, SnapshotBytes } from './snapshot-file.ts'
+
+/** Keys or values with more different ids than this are binary data that only begins like an id. */
+const MAX_IDS = 1000
+
+/** The ids and guids in the records, in Confluent's wire format. */
+export function schemaIdsOf({ records }: Snapshot): SchemaId[] {
+  const idOf = (bytes: SnapshotBytes): SchemaId | undefined =>
+    typeof bytes === 'string' || bytes === null ? undefined : readSchemaId(decodeBytes({ base64: bytes.base64.slice(0, 24) }) as Buffer)
+  const ids = (['key', 'value'] as const).flatMap((part) => {
+    const found = new Set(
+      records.map((each) => idOf(each.headers?.findLast(([key]) => key === SCHEMA_ID_HEADERS[part])?.[1] ?? each[part])),
+    )
+    return found.size > MAX_IDS ? [] : [...found]
+  })
+  return [...new Set(ids)].filter((id) => id !== undefined && id !== 0) as SchemaId[]
+}
+
+/** All versions of the topic's two subjects, the versions that its records use, and those that they refer to. `unknown`: ids without a schema. */
+export async function schemasOf(
+  registry: SchemaRegistryClient,
+  snapshot: Snapshot,
+): Promise<{ schemas: RegisteredSchema[]; unknown: SchemaId[] }> {
+  const schemas: RegisteredSchema[] = []
+  const seen = new Set<string>()
+  const add = async ({ subject, version }: SubjectVersion): Promise<void> => {
+    if (seen.has(`${version} ${subject}`)) return
+    seen.add(`${version} ${subject}`)
+    const { id, guid, schemaType, schema, references, metadata, ruleSet } = await registry.version(subject, version, { deleted: true })
+    for (const reference of references ?? []) await add(reference)
+    const isLive = (await unlessMissing(registry.versions(subject)))?.includes(version) === true
+    schemas.push({ subject, version, id, guid, schemaType, schema, references, metadata, ruleSet, ...(!isLive && { deleted: true }) })
+  }
+  for (const subject of [`${snapshot.topic}-key`, `${snapshot.topic}-value`]) {
+    for (const version of (await unlessMissing(registry.versions(subject, { deleted: true }))) ?? []) await add({ subject, version })
+  }
+  const unknown: SchemaId[] = []
+  for (const id of schemaIdsOf(snapshot)) {
+    if (schemas.some((each) => each.id === id || each.guid === id)) continue
+    const versions = await versionsWith(registry, id)
+    if (versions.length === 0) unknown.push(id)
+    for (const each of versions) await add(each)
+  }
+  return { schemas, unknown }
+}
+
+async function versionsWith(registry: SchemaRegistryClient, id: SchemaId): Promise<SubjectVersion[]> {
+  if (typeof id === 'number') {
+    return (
+      (await unlessMissing(registry.request<SubjectVersion[]>('GET', `/schemas/ids/${id}/versions`, { query: { deleted: true } }))) ?? []
+    )
+  }
+  const places = await unlessMissing(registry.request<{ context: string; id: number }[]>('GET', `/schemas/guids/${id}/ids`))
+  const place = places?.find(({ context }) => context === '.')
+  return place === undefined ? [] : await versionsWith(registry, place.id)
+}
+
+/** Registers the schemas with their ids and versions. */
+export async function importSchemas(registry: SchemaRegistryClient, schemas: readonly RegisteredSchema[]): Promise<void> {
+  const subjects = new Set(schemas.map(({ subject }) => subject))
+  for (const subject of subjects) await registry.setMode('IMPORT', subject, { force: true })
+  for (const { subject, version, id, schemaType, schema, references, metadata, ruleSet } of schemas) {
+    await registry.register(subject, { version, id, schemaType, schema, references, metadata, ruleSet })
+  }
+  for (const { subject, version, deleted } of schemas.toReversed())
+    if (deleted) await unlessMissing(registry.deleteVersion(subject, version))
+  for (const subject of subjects) await unlessMissing(registry.request('DELETE', `/mode/${encodeURIComponent(subject)}`))
+}
+
+/** A plain 404 is a wrong URL, and stays an error. */
+async function unlessMissing<Result>(response: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await response
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
+    throw error
+  }
+}

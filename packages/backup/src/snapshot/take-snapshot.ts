@@ -1,0 +1,101 @@
+import { Admin, offsetsFor } from '@samsa/client'
+import type { Cluster, TopicPartition } from '@samsa/client'
+import type { Record } from '@samsa/protocol'
+import { formatBytes } from '@samsa/stdx'
+import { BackupError } from '../backup-error.ts'
+import { readGroupOffsets } from '../group-offsets.ts'
+import { fetchCommitted } from '../partition-requests.ts'
+import { describeTopics, partitionsOf } from '../topic-facts.ts'
+import type { OffsetRange, TopicFacts } from '../topic-facts.ts'
+import { encodeBytes } from './snapshot-file.ts'
+import type { Snapshot, SnapshotRecord } from './snapshot-file.ts'
+
+/** An offset, or the first record at or after a time. */
+export type SnapshotBound = number | { readonly atOrAfterMs: number }
+
+export interface SnapshotOptions {
+  readonly topic: string
+  /** By default all. The others are empty, at their end offsets. */
+  readonly partitions?: readonly number[] | undefined
+  readonly from?: SnapshotBound | undefined
+  /** Not included. */
+  readonly to?: SnapshotBound | undefined
+  /** At most this many offsets of each partition, from the end of the range. */
+  readonly last?: number | undefined
+  /** By default all that have offsets in the topic. */
+  readonly groups?: readonly string[] | undefined
+  /** Of keys, values and headers; 64 MiB. A larger range is refused. */
+  readonly maxBytes?: number | undefined
+}
+
+/** Reads the committed records of a range, with the offsets of the groups. `schemasOf` finds the schemas. */
+export async function takeSnapshot(cluster: Cluster, options: SnapshotOptions): Promise<Snapshot> {
+  const { topic, maxBytes = 64 * 1024 * 1024 } = options
+  const admin = new Admin(cluster, async () => {})
+  const [facts] = (await describeTopics(admin, [topic])) as [TopicFacts]
+  const unknown = options.partitions?.find((partition) => partition >= facts.partitionCount)
+  if (unknown !== undefined) throw new BackupError(`The topic ${topic} has no partition ${unknown}`)
+  const offsets = options.groups?.length === 0 ? [] : ((await readGroupOffsets(admin)).get(topic) ?? [])
+  const absent = options.groups?.find((name) => !offsets.some(({ group }) => group === name))
+  if (absent !== undefined) throw new BackupError(`The group ${absent} has no offsets in ${topic}`)
+  const partitions = await rangesOf(cluster, facts, options)
+  const records: SnapshotRecord[] = []
+  let bytes = 0
+  for (const [partition, range] of partitions.entries()) {
+    for await (const [record, isLogAppendTime] of recordsOf(cluster, { topic, partition }, range)) {
+      const { offset, timestamp, key, value, headers } = record
+      bytes += [key, value, ...headers.map((header) => header.value)].reduce((sum, each) => sum + (each?.length ?? 0), 100)
+      if (bytes > maxBytes) throw new BackupError(`The range has more than ${formatBytes(maxBytes)}. Narrow it, or raise --max-bytes.`)
+      records.push({
+        partition,
+        offset,
+        timestamp,
+        ...(isLogAppendTime && { isLogAppendTime }),
+        key: encodeBytes(key),
+        value: encodeBytes(value),
+        ...(headers.length > 0 && { headers: headers.map((header) => [header.key, encodeBytes(header.value)] as const) }),
+      })
+    }
+  }
+  const groups = offsets.filter(({ group }) => options.groups?.includes(group) ?? true)
+  return { topic, configs: facts.configs, partitions, groups, schemas: [], records }
+}
+
+async function rangesOf(cluster: Cluster, facts: TopicFacts, { from, to, last, partitions }: SnapshotOptions): Promise<OffsetRange[]> {
+  const all = partitionsOf(facts).map(({ partition }) => partition)
+  const [starts, ends] = [await offsetsFor(cluster, facts.name, all, 'earliest'), await offsetsFor(cluster, facts.name, all, 'latest', 1)]
+  const resolve = async (bound: SnapshotBound): Promise<number[]> => {
+    const found = typeof bound === 'number' ? undefined : await offsetsFor(cluster, facts.name, all, bound, 1)
+    return all.map((partition) => {
+      const offset = typeof bound === 'number' ? bound : (found?.get(partition) ?? -1)
+      return Math.min(Math.max(offset < 0 ? Infinity : offset, starts.get(partition) ?? 0), ends.get(partition) ?? 0)
+    })
+  }
+  const [lower, upper] = [await resolve(from ?? 0), await resolve(to ?? Infinity)]
+  return upper.map((endOffset, partition) => {
+    const startOffset =
+      partitions?.includes(partition) === false ? endOffset : Math.max(lower[partition] ?? 0, endOffset - (last ?? Infinity))
+    return { startOffset: Math.min(startOffset, endOffset), endOffset }
+  })
+}
+
+async function* recordsOf(
+  cluster: Cluster,
+  place: TopicPartition,
+  { startOffset, endOffset }: OffsetRange,
+): AsyncGenerator<[record: Record, isLogAppendTime: boolean], void> {
+  const { clock } = cluster.world
+  for (let offset = startOffset, progressMs = clock.monotonicMs(); offset < endOffset;) {
+    const { batches, nextOffset } = await fetchCommitted(cluster, place, offset, endOffset)
+    for (const batch of batches.filter(({ isControlBatch }) => !isControlBatch)) {
+      for (const record of batch.records()) {
+        if (record.offset >= offset && record.offset < endOffset) yield [record, batch.timestampType === 'LogAppendTime']
+      }
+    }
+    if (nextOffset > offset) progressMs = clock.monotonicMs()
+    else if (clock.monotonicMs() - progressMs > cluster.apiTimeoutMs) {
+      throw new BackupError(`The broker returns no records for ${place.topic}-${place.partition} at offset ${offset}`)
+    }
+    offset = nextOffset
+  }
+}

@@ -1,0 +1,65 @@
+import { partitionKey } from '@samsa/client'
+import type { Admin, TopicPartition } from '@samsa/client'
+import { BackupError } from './backup-error.ts'
+
+export type Configs = Readonly<Record<string, string>>
+
+export interface OffsetRange {
+  readonly startOffset: number
+  readonly endOffset: number
+}
+
+export interface TopicFacts {
+  readonly name: string
+  readonly topicId: string
+  readonly replicationFactor: number
+  readonly partitionCount: number
+  /** Those that are set on the topic itself. */
+  readonly configs: Configs
+  /** With the defaults of the cluster. */
+  readonly effectiveConfigs: Configs
+}
+
+export async function describeTopics(admin: Admin, names: readonly string[]): Promise<TopicFacts[]> {
+  if (names.length === 0) return []
+  const topics = await admin.describeTopics(names)
+  const configs = await admin.describeConfigs(names.map((name) => ({ type: 'TOPIC', name })))
+  return names.map((name) => {
+    const found = topics.get(name)
+    if (found instanceof Error) throw new BackupError(`Cannot read the topic ${name}: ${found.message}`, { cause: found })
+    const { topicId, partitions } = topics.one(name)
+    const entries = [...configs.one(`TOPIC ${name}`).values()].filter(({ value }) => value !== null)
+    const recordOf = (some: typeof entries): Configs => Object.fromEntries(some.map((entry) => [entry.name, entry.value ?? '']))
+    return {
+      name,
+      topicId,
+      // A partition that is being moved has more.
+      replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
+      partitionCount: partitions.length,
+      configs: recordOf(entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')),
+      effectiveConfigs: recordOf(entries),
+    }
+  })
+}
+
+export function partitionsOf({ name, partitionCount }: Pick<TopicFacts, 'name' | 'partitionCount'>): TopicPartition[] {
+  return Array.from({ length: partitionCount }, (_, partition) => ({ topic: name, partition }))
+}
+
+/** Returns a look-up of the log start and the high watermark. All partitions are asked at once, so their ends are of nearly the same moment. */
+export async function offsetRanges(admin: Admin, places: readonly TopicPartition[]): Promise<(place: TopicPartition) => OffsetRange> {
+  const list = (offset: 'earliest' | 'latest') => admin.listOffsets(places.map((place) => ({ ...place, offset })))
+  const starts = await list('earliest')
+  const ends = await list('latest')
+  return (place) => ({
+    startOffset: starts.one(partitionKey(place.topic, place.partition)).offset,
+    endOffset: ends.one(partitionKey(place.topic, place.partition)).offset,
+  })
+}
+
+/** Without the configs that name brokers, or need more replicas than the new topic has. */
+export function portableConfigs(configs: Configs, replicationFactor: number): Configs {
+  const isPortable = ([name, value]: readonly [string, string]): boolean =>
+    !name.endsWith('.throttled.replicas') && (name !== 'min.insync.replicas' || Number(value) <= replicationFactor)
+  return Object.fromEntries(Object.entries(configs).filter(isPortable))
+}

@@ -3,6 +3,7 @@ import { mixedAccess } from './access/mixed-access.ts'
 import { permissions } from './access/permissions.ts'
 import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
+import { backupSuites } from './backup.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -70,6 +71,7 @@ import { mixedValidation } from './registry/mixed-validation.ts'
 import { registryGuide } from './registry/registry-guide.ts'
 import { registryJudge } from './registry/registry-judge.ts'
 import { registryKills } from './registry/registry-kills.ts'
+import { selfHealingSuites } from './self-healing.ts'
 import { registryPython } from './registry/registry-python.ts'
 import { registrySecurity } from './registry/registry-security.ts'
 import { rollingRestart } from './rolling-restart.ts'
@@ -169,6 +171,8 @@ export const suites: readonly Suite[] = [
   compactionLarge,
   compactionCoordinators,
   crash,
+  ...selfHealingSuites,
+  ...backupSuites,
   fuzz,
   storageTool,
   realInput,

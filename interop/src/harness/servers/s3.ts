@@ -36,6 +36,12 @@ export class S3Server extends Server {
     return objects
   }
 
+  async count(prefix: string): Promise<number> {
+    let count = 0
+    for await (const { KeyCount = 0 } of paginateListObjectsV2({ client: this.#client }, { Bucket, Prefix: prefix })) count += KeyCount
+    return count
+  }
+
   protected async command() {
     const { accessKeyId, secretAccessKey } = this.#credentials
     return {

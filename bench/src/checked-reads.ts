@@ -1,0 +1,56 @@
+// What the checks of self-healing cost a consumer that reads a topic from its start: node bench/src/checked-reads.ts [MiB] [rounds]
+import { randomBytes } from 'node:crypto'
+import { Kafka } from '@samsa/client'
+import { kcat } from '../../interop/src/harness/artifacts.ts'
+import { mustRun } from '../../interop/src/harness/children.ts'
+import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+import { usageOf } from './process-tree.ts'
+
+const [mebibytes = 512, rounds = 5] = process.argv.slice(2).map(Number)
+const TOPIC = 'read'
+/** The scrubber stays out of the measurement. */
+const settings = { 'log.segment.bytes': `${64 << 20}`, 'log.initial.task.delay.ms': '3600000' }
+
+const nodes = new Map([
+  ['Samsa', await BrokerNode.start('samsa', { settings })],
+  ['Samsa, log.scrub.enable=false', await BrokerNode.start('samsa', { settings: { ...settings, 'log.scrub.enable': 'false' } })],
+  ['Apache Kafka', await BrokerNode.start('kafka', { settings })],
+])
+
+async function fill({ bootstrap }: BrokerNode): Promise<void> {
+  await using kafka = new Kafka({ bootstrapServers: bootstrap })
+  ;(await kafka.admin().createTopics([{ name: TOPIC, partitions: 1, replicationFactor: 1 }])).all()
+  const producer = kafka.producer({ batchSize: 16_384 })
+  const records = Array.from({ length: 1024 }, () => ({ topic: TOPIC, value: randomBytes(1024) }))
+  for (let written = 0; written < mebibytes; written++) await producer.sendAll(records)
+}
+
+/** The broker's CPU seconds per GiB, and the consumer's MiB per second. */
+async function read(node: BrokerNode): Promise<[number, number]> {
+  const [before, startedMs] = [usageOf(node.pid).cpuSeconds, performance.now()]
+  const args = ['-C', '-q', '-b', node.bootstrap, '-t', TOPIC, '-o', 'beginning', '-c', `${mebibytes * 1024}`, '-f', '']
+  await mustRun(await kcat(), [...args, '-X', 'queued.min.messages=10000000', '-X', 'queued.max.messages.kbytes=1000000'], {
+    timeoutMs: 120_000,
+  })
+  return [((usageOf(node.pid).cpuSeconds - before) * 1024) / mebibytes, (mebibytes * 1000) / (performance.now() - startedMs)]
+}
+
+async function measure(title: string): Promise<void> {
+  const results = new Map(Array.from(nodes.keys(), (name) => [name, [] as [number, number][]]))
+  // The first round warms up.
+  for (let round = 0; round <= rounds; round++) for (const [name, node] of nodes) results.get(name)?.push(await read(node))
+  for (const [name, [, ...all]] of results) {
+    const median = (at: 0 | 1): number => all.map((each) => each[at]).sort((a, b) => a - b)[all.length >> 1] ?? 0
+    process.stdout.write(`| ${title} | ${name} | ${median(0).toFixed(2)} | ${median(1).toFixed(0)} |\n`)
+  }
+}
+
+try {
+  for (const node of nodes.values()) await fill(node)
+  process.stdout.write('| records | broker | CPU, s per GiB | MiB/s |\n|---|---|---|---|\n')
+  await measure('just written')
+  for (const node of nodes.values()) if (node.target === 'samsa') await node.stop().then(() => node.start())
+  await measure('after a restart')
+} finally {
+  for (const node of nodes.values()) await node.kill()
+}

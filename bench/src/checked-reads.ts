@@ -6,10 +6,9 @@ import { mustRun } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
 import { usageOf } from './process-tree.ts'
 
-const [mebibytes = 512, rounds = 5] = process.argv.slice(2).map(Number)
-const TOPIC = 'read'
+const [mebibytes = 256, rounds = 5] = process.argv.slice(2).map(Number)
 /** The scrubber stays out of the measurement. */
-const settings = { 'log.segment.bytes': `${64 << 20}`, 'log.initial.task.delay.ms': '3600000' }
+const settings = { 'log.segment.bytes': `${32 << 20}`, 'log.initial.task.delay.ms': '3600000' }
 
 const nodes = new Map([
   ['Samsa', await BrokerNode.start('samsa', { settings })],
@@ -17,28 +16,29 @@ const nodes = new Map([
   ['Apache Kafka', await BrokerNode.start('kafka', { settings })],
 ])
 
-async function fill({ bootstrap }: BrokerNode): Promise<void> {
+async function fill({ bootstrap }: BrokerNode, topic: string): Promise<void> {
   await using kafka = new Kafka({ bootstrapServers: bootstrap })
-  ;(await kafka.admin().createTopics([{ name: TOPIC, partitions: 1, replicationFactor: 1 }])).all()
+  ;(await kafka.admin().createTopics([{ name: topic, partitions: 1, replicationFactor: 1 }])).all()
   const producer = kafka.producer({ batchSize: 16_384 })
-  const records = Array.from({ length: 1024 }, () => ({ topic: TOPIC, value: randomBytes(1024) }))
+  const records = Array.from({ length: 1024 }, () => ({ topic: topic, value: randomBytes(1024) }))
   for (let written = 0; written < mebibytes; written++) await producer.sendAll(records)
 }
 
 /** The broker's CPU seconds per GiB, and the consumer's MiB per second. */
-async function read(node: BrokerNode): Promise<[number, number]> {
+async function read(node: BrokerNode, topic: string): Promise<[number, number]> {
   const [before, startedMs] = [usageOf(node.pid).cpuSeconds, performance.now()]
-  const args = ['-C', '-q', '-b', node.bootstrap, '-t', TOPIC, '-o', 'beginning', '-c', `${mebibytes * 1024}`, '-f', '']
+  const args = ['-C', '-q', '-b', node.bootstrap, '-t', topic, '-o', 'beginning', '-c', `${mebibytes * 1024}`, '-f', '']
   await mustRun(await kcat(), [...args, '-X', 'queued.min.messages=10000000', '-X', 'queued.max.messages.kbytes=1000000'], {
     timeoutMs: 120_000,
   })
   return [((usageOf(node.pid).cpuSeconds - before) * 1024) / mebibytes, (mebibytes * 1000) / (performance.now() - startedMs)]
 }
 
-async function measure(title: string): Promise<void> {
+/** `prepare` returns the topic to read. Its pages must be in the cache. */
+async function measure(title: string, prepare: (node: BrokerNode, round: number) => Promise<string>): Promise<void> {
   const results = new Map(Array.from(nodes.keys(), (name) => [name, [] as [number, number][]]))
   // The first round warms up.
-  for (let round = 0; round <= rounds; round++) for (const [name, node] of nodes) results.get(name)?.push(await read(node))
+  for (let round = 0; round <= rounds; round++) for (const [name, node] of nodes) results.get(name)?.push(await read(node, await prepare(node, round)))
   for (const [name, [, ...all]] of results) {
     const median = (at: 0 | 1): number => all.map((each) => each[at]).sort((a, b) => a - b)[all.length >> 1] ?? 0
     process.stdout.write(`| ${title} | ${name} | ${median(0).toFixed(2)} | ${median(1).toFixed(0)} |\n`)
@@ -46,11 +46,10 @@ async function measure(title: string): Promise<void> {
 }
 
 try {
-  for (const node of nodes.values()) await fill(node)
   process.stdout.write('| records | broker | CPU, s per GiB | MiB/s |\n|---|---|---|---|\n')
-  await measure('just written')
+  await measure('just written', (node, round) => fill(node, `t${round}`).then(() => `t${round}`))
   for (const node of nodes.values()) if (node.target === 'samsa') await node.stop().then(() => node.start())
-  await measure('after a restart')
+  await measure('after a restart', () => Promise.resolve(`t${rounds}`))
 } finally {
   for (const node of nodes.values()) await node.kill()
 }

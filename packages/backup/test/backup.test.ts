@@ -9,13 +9,14 @@ import type { TestKafka } from '@samsa/testing'
 import { backUp, restore, verifyBackup } from '../src/index.ts'
 import type { BackupOptions, RestoreOptions } from '../src/index.ts'
 
+const KEEPING = { config: { 'log.retention.ms': -1 } }
 const world = createNodeWorld()
 let source: TestKafka
 let target: TestKafka
 let clusters: Record<'source' | 'target', Cluster>
 
 before(async () => {
-  ;[source, target] = await Promise.all([startKafka(), startKafka()])
+  ;[source, target] = await Promise.all([startKafka(KEEPING), startKafka(KEEPING)])
   const connect = ({ bootstrapServers }: TestKafka): Cluster => new Cluster({ world, bootstrapServers })
   clusters = { source: connect(source), target: connect(target) }
 })

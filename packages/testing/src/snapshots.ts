@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { commitOffsets, importSchemas, parseSnapshot, portableConfigs, snapshotBatches } from '@samsa/backup'
 import type { Snapshot } from '@samsa/backup'
+import type { Kafka, KafkaConfig } from '@samsa/client'
 import { definitionOf } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { present } from '@samsa/stdx'
 import { OWN_CLIENT_ID } from './faults/faults.ts'
+import type { TopicOptions } from './kafka-options.ts'
 import { poll } from './rpc.ts'
-import type { TestKafka } from './test-kafka.ts'
 import type { TestNodes } from './test-nodes.ts'
 
 const REPLICATION_MS = 30_000
@@ -16,12 +17,20 @@ const TOPIC = 2
 /** The records are old, and must stay as they are. */
 const KEEPING = { 'retention.ms': '-1', 'retention.bytes': '-1' }
 
+/** What is needed of `TestKafka`. */
+interface Host {
+  readonly registryUrl: string
+  readonly clock: { nowMs(): number }
+  createTopic(name: string, options: Omit<TopicOptions, 'name'>): Promise<void>
+  client(config: KafkaConfig): Kafka
+}
+
 export function readSnapshots(files: string | URL | readonly (string | URL)[]): Snapshot[] {
   return [files].flat().map((file) => parseSnapshot(readFileSync(file, 'utf8'), String(file)))
 }
 
 /** Creates the topic of a snapshot with its records, schemas and groups. No request can choose offsets, so the logs are written directly. */
-export async function loadSnapshot(kafka: TestKafka, nodes: TestNodes, world: World, snapshot: Snapshot): Promise<void> {
+export async function loadSnapshot(kafka: Host, nodes: TestNodes, world: World, snapshot: Snapshot): Promise<void> {
   const { topic, partitions, groups, schemas } = snapshot
   const known = Object.entries(portableConfigs(snapshot.configs, 1)).filter(
     ([name]) => definitionOf(TOPIC)?.keys.has(name) === true && !/^(remote|local)\./.test(name),

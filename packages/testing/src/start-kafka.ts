@@ -8,11 +8,9 @@ import { TestKafka } from './test-kafka.ts'
  *     const client = new Kafka({ brokers: [kafka.bootstrapServers] })
  */
 export async function startKafka(options: KafkaOptions = {}): Promise<TestKafka> {
-  const snapshots = options.snapshot === undefined ? [] : (await import('./snapshots.ts')).readSnapshots(options.snapshot)
-  const kafka = new TestKafka(snapshots.some(({ schemas }) => schemas.length > 0) ? { ...options, registry: true } : options)
+  const kafka = new TestKafka(options)
   try {
     await kafka.start()
-    for (const snapshot of snapshots) await TestKafka.load(kafka, snapshot)
     if (options.topics !== undefined && options.topics.length > 0) await kafka.createTopics(options.topics)
   } catch (error) {
     await kafka.close()

@@ -1,4 +1,3 @@
-import type { Snapshot } from '@samsa/backup'
 import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -44,6 +43,7 @@ export class TestKafka implements AsyncDisposable {
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
   #registry: RegistryServer | undefined
+  #isNew = true
 
   constructor(options: KafkaOptions) {
     checkKafkaOptions(options)
@@ -66,11 +66,6 @@ export class TestKafka implements AsyncDisposable {
       nowMs: () => time.nowMs(),
       advance: (duration) => time.advance(durationMs(duration)).then(() => nodes.settled()),
     }
-  }
-
-  /** For `startKafka`. */
-  static async load(kafka: TestKafka, snapshot: Snapshot): Promise<void> {
-    await (await import('./snapshots.ts')).loadSnapshot(kafka, kafka.#nodes, kafka.#world, snapshot)
   }
 
   /** `host:port` of the first listener of each broker, separated by commas, for the `bootstrap.servers` of a client. */
@@ -165,10 +160,16 @@ export class TestKafka implements AsyncDisposable {
   async start(): Promise<void> {
     const stopped = this.#nodes.brokers.filter(({ isRunning }) => !isRunning)
     if (stopped.length === 0) throw new Error('The broker is already running')
+    const files = this.#isNew ? this.#options.snapshot : undefined
+    this.#isNew = false
+    const loader = files === undefined ? undefined : await import('./snapshots.ts')
+    const snapshots = loader?.readSnapshots(files ?? []) ?? []
     await this.#nodes.start(stopped)
     if (this.brokers.length > 1) await this.inSync()
-    if (this.#options.registry === true) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
+    const needsRegistry = this.#options.registry === true || snapshots.some(({ schemas }) => schemas.length > 0)
+    if (needsRegistry) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
     for (const node of this.#nodes.brokers) node.registryUrl = this.#registry?.url
+    for (const snapshot of snapshots) await loader?.loadSnapshot(this, this.#nodes, this.#world, snapshot)
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */

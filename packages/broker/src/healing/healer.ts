@@ -7,6 +7,7 @@ import type { RepairSources } from './repair-source.ts'
 
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 10_000
+const QUICK_CHANGES = 10
 /** Other replicas may be repairing the same segment. After this time without progress, the damage is reported as an error. */
 const PATIENCE_MS = 30_000
 
@@ -27,7 +28,8 @@ interface Case {
   retryMs: number
   progressMs: number
   needsScan: boolean
-  hasChanged: boolean
+  /** How often records or indexes were written. */
+  changes: number
   /** The worst that was logged of each range, by its next offset. */
   readonly reported: Map<number, 'found' | 'waiting' | 'lost'>
 }
@@ -61,7 +63,7 @@ export class Healer {
       known.dueMs = Math.min(known.dueMs, nowMs + FIRST_RETRY_MS)
     } else {
       const times = { dueMs: nowMs, retryMs: FIRST_RETRY_MS, progressMs: nowMs }
-      this.#cases.set(segment, { ...times, needsScan: true, hasChanged: false, reported: new Map() })
+      this.#cases.set(segment, { ...times, needsScan: true, changes: 0, reported: new Map() })
     }
     this.#schedule()
   }
@@ -112,10 +114,10 @@ export class Healer {
         if (!(await new Promise<boolean>((done) => segment.rebuildIndexes(done)))) return false
         logger.warn('Rebuilt damaged indexes', { partition: nameOf(segment), path: segment.path, indexes: damagedIndexes })
         counts.rebuiltIndexes += damagedIndexes.length
-        state.hasChanged = true
+        state.changes++
       }
       if (damage.length === 0) {
-        if (state.hasChanged) onHealed(segment.log)
+        if (state.changes > 0) onHealed(segment.log)
         return true
       }
     }
@@ -140,7 +142,7 @@ export class Healer {
       if (outcome.isComplete) {
         state.reported.delete(damage.nextOffset)
         repaired.push({ ...facts, from: outcome.helpers.join(', ') || 'its neighbours in the file' })
-      } else if (sources.length === 0 || (!hasProgress && clock.monotonicMs() - state.progressMs >= PATIENCE_MS)) {
+      } else if (sources.length === 0 || (repaired.length === 0 && clock.monotonicMs() - state.progressMs >= PATIENCE_MS)) {
         this.#giveUp(segment, state, damage, outcome)
       }
       // Without a source nothing above has left this turn.
@@ -149,7 +151,10 @@ export class Healer {
     if (!(await new Promise<boolean>((done) => segment.commit(done))) || !hasProgress) return
     for (const facts of repaired) logger.info('Repaired damaged records', { ...facts })
     counts.repairedRanges += repaired.length
-    Object.assign(state, { retryMs: 0, progressMs: clock.monotonicMs(), needsScan: true, hasChanged: true })
+    state.needsScan = true
+    // A scan confirms the repair at once, unless repairs of this segment do not last.
+    if (++state.changes <= QUICK_CHANGES) state.retryMs = 0
+    if (repaired.length > 0) state.progressMs = clock.monotonicMs()
     onChanged(segment.log)
   }
 

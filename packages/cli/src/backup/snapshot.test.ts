@@ -18,7 +18,7 @@ let source: TestKafka
 const record = (name: string, fields: object[] = []): string => JSON.stringify({ type: 'record', name, fields })
 
 before(async () => {
-  source = await startKafka({ registry: true, topics: [{ name: 'orders', partitions: 3, configs: { 'max.message.bytes': 99_999 } }] })
+  source = await startKafka({ registry: true, config: { 'log.retention.ms': -1 }, topics: [{ name: 'orders', partitions: 3, configs: { 'max.message.bytes': 99_999 } }] })
   const registry = new SchemaRegistryClient({ url: source.registryUrl })
   await registry.register('unrelated', { schema: record('Unrelated') })
   await registry.register('money', { schema: record('Money') })
@@ -75,7 +75,7 @@ for (const brokers of [1, 3]) {
     await consumer.close()
     assert.deepEqual(await kafka.produce('orders', { partition: 0, value: 'new' }), [{ partition: 0, offset: 18 }])
     if (brokers > 1) await (await kafka.leaderOf('orders')).crash()
-    else await kafka.clock.advance({ minutes: 6 }).then(() => kafka.restart({ crash: true }))
+    else await kafka.clock.advance({ seconds: 35 }).then(() => kafka.restart({ crash: true }))
     assert.deepEqual(
       await kafka.records('orders', { partition: 1 }),
       expected.filter(({ partition }) => partition === 1),

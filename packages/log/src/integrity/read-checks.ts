@@ -42,9 +42,10 @@ export class ReadChecks {
     return closedModifiedMs !== undefined && closedModifiedMs === segment.modifiedMs
   }
 
-  /** A part of the log has left the page cache. Read-ahead may bring other parts back, so being cached proves nothing any more. */
-  distrust(): void {
-    this.#older = this.#newer = this.#markNow()
+  /** A part of the segment has left the page cache. Read-ahead may bring other parts back, so being cached proves nothing any more. */
+  distrust(segment: Segment): void {
+    if (segment === this.#log.active) this.#older = this.#newer = this.#markNow()
+    else segment.health.closedModifiedMs = undefined
   }
 
   /** Whether it is unknown which transactions were aborted, until damaged batches that a replay has missed are repaired or given up. */

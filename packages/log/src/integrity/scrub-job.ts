@@ -133,7 +133,7 @@ class Batches {
       if (typeof this.accept(end, new BatchSequence(hasGaps ? firstOffset : header.baseOffset, this.#facts)) === 'string') continue
       // Without a sound predecessor, a neighbour must confirm its base offset.
       const following = end + header.sizeBytes === sizeBytes ? endOffset : this.#header(end + header.sizeBytes)?.baseOffset
-      if (hasGaps || header.baseOffset === own?.nextOffset || header.nextOffset === following) {
+      if (hasGaps || header.baseOffset === firstOffset + (own?.span ?? 0) || header.baseOffset + header.span === following) {
         return { end, nextOffset: header.baseOffset }
       }
     }
@@ -152,12 +152,12 @@ class Batches {
     }
   }
 
-  #header(position: number): Record<'baseOffset' | 'nextOffset' | 'sizeBytes' | 'epoch' | 'magic', number> | undefined {
+  #header(position: number): Record<'baseOffset' | 'span' | 'sizeBytes' | 'epoch' | 'magic', number> | undefined {
     const bytes = this.#bytes(position, RECORD_BATCH_OVERHEAD)
     if (bytes.length < RECORD_BATCH_OVERHEAD) return undefined
     return {
       baseOffset: batchHeader.baseOffset(bytes, 0),
-      nextOffset: batchHeader.lastOffset(bytes, 0) + 1,
+      span: batchHeader.lastOffsetDelta(bytes, 0) + 1,
       sizeBytes: batchHeader.sizeBytes(bytes, 0),
       epoch: batchHeader.leaderEpoch(bytes, 0),
       magic: batchHeader.magic(bytes, 0),

@@ -49,7 +49,7 @@ export function locate(
         const records = new SegmentSlice(segment, position, length, onFailed)
         // Small reads at the end of the log do not ask the system.
         if (checks === undefined || (records.isCached ?? segment === log.active)) return located(log, index, records, position)
-        if (records.isCached === false) checks.distrust()
+        if (records.isCached === false) checks.distrust(segment)
       } else if (checks === undefined) {
         if (!segment.isWholeFrom(offset)) return new Refusal('CORRUPT_MESSAGE')
         // Compaction may have left nothing at or above the offset here.

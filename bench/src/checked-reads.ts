@@ -38,7 +38,8 @@ async function read(node: BrokerNode, topic: string): Promise<[number, number]> 
 async function measure(title: string, prepare: (node: BrokerNode, round: number) => Promise<string>): Promise<void> {
   const results = new Map(Array.from(nodes.keys(), (name) => [name, [] as [number, number][]]))
   // The first round warms up.
-  for (let round = 0; round <= rounds; round++) for (const [name, node] of nodes) results.get(name)?.push(await read(node, await prepare(node, round)))
+  for (let round = 0; round <= rounds; round++)
+    for (const [name, node] of nodes) results.get(name)?.push(await read(node, await prepare(node, round)))
   for (const [name, [, ...all]] of results) {
     const median = (at: 0 | 1): number => all.map((each) => each[at]).sort((a, b) => a - b)[all.length >> 1] ?? 0
     process.stdout.write(`| ${title} | ${name} | ${median(0).toFixed(2)} | ${median(1).toFixed(0)} |\n`)

@@ -18,7 +18,11 @@ let source: TestKafka
 const record = (name: string, fields: object[] = []): string => JSON.stringify({ type: 'record', name, fields })
 
 before(async () => {
-  source = await startKafka({ registry: true, config: { 'log.retention.ms': -1 }, topics: [{ name: 'orders', partitions: 3, configs: { 'max.message.bytes': 99_999 } }] })
+  source = await startKafka({
+    registry: true,
+    config: { 'log.retention.ms': -1 },
+    topics: [{ name: 'orders', partitions: 3, configs: { 'max.message.bytes': 99_999 } }],
+  })
   const registry = new SchemaRegistryClient({ url: source.registryUrl })
   await registry.register('unrelated', { schema: record('Unrelated') })
   await registry.register('money', { schema: record('Money') })

@@ -5,6 +5,7 @@ import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
 import { asCode } from './as-code.ts'
 import { balance } from './balance.ts'
+import { backupSuites } from './backup.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -73,6 +74,7 @@ import { mixedValidation } from './registry/mixed-validation.ts'
 import { registryGuide } from './registry/registry-guide.ts'
 import { registryJudge } from './registry/registry-judge.ts'
 import { registryKills } from './registry/registry-kills.ts'
+import { selfHealingSuites } from './self-healing.ts'
 import { registryPython } from './registry/registry-python.ts'
 import { registrySecurity } from './registry/registry-security.ts'
 import { rollingRestart } from './rolling-restart.ts'
@@ -173,6 +175,8 @@ export const suites: readonly Suite[] = [
   compactionLarge,
   compactionCoordinators,
   crash,
+  ...selfHealingSuites,
+  ...backupSuites,
   fuzz,
   storageTool,
   asCode,

@@ -3,6 +3,7 @@ import { VERSION } from '@samsa/stdx'
 import { access } from './access/command-line.ts'
 import { asCode } from './as-code/command-line.ts'
 import { balance } from './balance/command-line.ts'
+import { backup } from './backup/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
@@ -43,6 +44,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   transactions(root, terminal, exit)
   access(root, terminal)
   asCode(root, terminal, exit)
+  backup(root, terminal, exit)
   mirror(root, terminal, exit)
   registry(root, terminal)
   schemas(root, terminal, exit)

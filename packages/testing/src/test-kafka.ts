@@ -43,6 +43,7 @@ export class TestKafka implements AsyncDisposable {
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
   #registry: RegistryServer | undefined
+  #isNew = true
 
   constructor(options: KafkaOptions) {
     checkKafkaOptions(options)
@@ -159,10 +160,16 @@ export class TestKafka implements AsyncDisposable {
   async start(): Promise<void> {
     const stopped = this.#nodes.brokers.filter(({ isRunning }) => !isRunning)
     if (stopped.length === 0) throw new Error('The broker is already running')
+    const files = this.#isNew ? this.#options.snapshot : undefined
+    this.#isNew = false
+    const loader = files === undefined ? undefined : await import('./snapshots.ts')
+    const snapshots = loader?.readSnapshots(files ?? []) ?? []
     await this.#nodes.start(stopped)
     if (this.brokers.length > 1) await this.inSync()
-    if (this.#options.registry === true) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
+    const needsRegistry = this.#options.registry === true || snapshots.some(({ schemas }) => schemas.length > 0)
+    if (needsRegistry) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
     for (const node of this.#nodes.brokers) node.registryUrl = this.#registry?.url
+    for (const snapshot of snapshots) await loader?.loadSnapshot(this, this.#nodes, this.#world, snapshot)
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */

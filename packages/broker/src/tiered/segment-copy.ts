@@ -1,5 +1,5 @@
 import { encodeEpochs } from '@samsa/log'
-import type { ClosedSegment, PartitionLog, SegmentCopy } from '@samsa/log'
+import type { CopyableSegment, PartitionLog, SegmentCopy } from '@samsa/log'
 import { objectKey } from '@samsa/tier'
 import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/tier'
 import { deleteObjects } from './segment-deletion.ts'
@@ -8,7 +8,7 @@ import type { Tier } from './tier.ts'
 export interface CopyOrder {
   readonly partition: PartitionId
   readonly log: PartitionLog
-  readonly closed: ClosedSegment
+  readonly closed: CopyableSegment
   /** The id of the new remote segment. */
   readonly id: string
   /** False once this broker no longer leads in the same epoch. The files may be truncated then. */

@@ -4,7 +4,7 @@ import { present } from '@samsa/stdx'
 import { readIfPresent } from '../files/present-file.ts'
 import { isTiered, totalRetention, UNLIMITED } from '../log-config.ts'
 import type { RetentionLimits } from '../log-config.ts'
-import type { ClosedSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
+import type { CopyableSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
 import { snapshotAt } from '../producers/producer-replay.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
@@ -62,7 +62,7 @@ export class StoredTier implements LogTier {
     if (!this.#stored.isOffline) this.#parts.epochs.replace(epochs)
   }
 
-  closedSegments(fromOffset: number): ClosedSegment[] {
+  closedSegments(fromOffset: number): CopyableSegment[] {
     const { log } = this.#parts
     const first = Math.max(0, log.segments.floorIndex(fromOffset))
     const closed = log.segments.all().slice(first, -1)

@@ -13,8 +13,13 @@ const MAX_SCHEMA_CHARACTERS = 1024 * 1024
 /** Keeps the compiled schemas of the containers that it has read, and refuses more than 100. */
 export class AvroContainerReader {
   readonly #reads = new Map<string, Read>()
+  readonly #logicalTypes: boolean
   #schemas = 0
   #schemaCharacters = 0
+
+  constructor({ logicalTypes = true } = {}) {
+    this.#logicalTypes = logicalTypes
+  }
 
   /** Returns the values. `decompress` gets `avro.codec` and each block. Throws an InvalidValueError or an InvalidSchemaError. */
   read(bytes: Buffer, decompress: (codec: string, block: Buffer) => Buffer): unknown[] {
@@ -43,7 +48,7 @@ export class AvroContainerReader {
     if (++this.#schemas > MAX_SCHEMAS || this.#schemaCharacters > MAX_SCHEMA_CHARACTERS)
       fail('the containers have too many or too large schemas')
     const schema = parseSchema({ type: 'AVRO', text })
-    const read = schema.type === 'AVRO' ? avroDecoder(schema.root, schema.root, true) : fail('the schema is not Avro')
+    const read = schema.type === 'AVRO' ? avroDecoder(schema.root, schema.root, this.#logicalTypes) : fail('the schema is not Avro')
     this.#reads.set(text, read)
     return read
   }

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync, readdirSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { present } from '@samsa/stdx'
+import { ancestry, append, dataFiles, expireSnapshots, markOf, openCatalog } from './index.ts'
+import type { Table } from './index.ts'
+import { readManifestList } from './manifests.ts'
+
+const schema = { type: 'struct', 'schema-id': 0, fields: [{ id: 1, name: 'a', required: false, type: 'int' }] } as const
+const spec = { 'spec-id': 0, fields: [] }
+
+async function lake(properties: Record<string, string>) {
+  const folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-iceberg-'))
+  const world = createNodeWorld()
+  let skippedMs = 0
+  const clock = { nowMs: () => Date.now() + skippedMs, monotonicMs: () => 0, after: world.clock.after.bind(world.clock) }
+  const catalog = openCatalog({ warehouse: folder.path }, { ...world, clock })
+  const add = (base: Table, name: string, marks = {}) => {
+    const file = { content: 0, file_path: name, file_format: 'PARQUET', partition: {}, record_count: 1n, file_size_in_bytes: 1n }
+    skippedMs += 1000
+    return append(catalog, base, { files: [{ file, spec }], marks })
+  }
+  const metadataFiles = (): string[] => readdirSync(join(folder.path, 'lake/t/metadata'))
+  return { ...folder, catalog, add, metadataFiles, first: await catalog.create('lake.t', { schema, spec, properties }) }
+}
+
+const namesIn = async (table: Table): Promise<string[]> => (await Array.fromAsync(dataFiles(table), (file) => file.file_path)).sort()
+
+test('of two commits on one version, one succeeds', async () => {
+  using test = await lake({})
+  const outcomes = await Promise.all([test.add(test.first, 'a'), test.add(test.first, 'b')])
+  assert.equal(outcomes.filter(Boolean).length, 1)
+  assert.deepEqual(await namesIn(present(await test.catalog.load('lake.t'), 'it exists')), [outcomes[0] ? 'a' : 'b'])
+})
+
+test('merges and expiry keep all files and marks, and leave nothing unused', async () => {
+  using test = await lake({
+    'commit.manifest.min-count-to-merge': '3',
+    'history.expire.max-snapshot-age-ms': '1500',
+    'write.metadata.previous-versions-max': '2',
+    'write.metadata.delete-after-commit.enabled': 'true',
+  })
+  let table = test.first
+  for (const name of 'abcdefg')
+    table = await expireSnapshots(test.catalog, present(await test.add(table, name, name === 'a' && { mark: 'x' }), 'no conflict'))
+  assert.deepEqual([(await namesIn(table)).join(''), markOf(table.metadata, 'mark')], ['abcdefg', 'x'])
+  const snapshots = ancestry(table.metadata)
+  const manifests = (await Promise.all(snapshots.map((snapshot) => readManifestList(table, snapshot)))).flat()
+  const used = new Set(
+    [...snapshots.map((each) => each['manifest-list']), ...manifests.map((each) => each.manifest_path)].map((path) => basename(path)),
+  )
+  assert.ok(snapshots.length <= 2 && manifests.length <= 4)
+  assert.deepEqual(new Set(test.metadataFiles().filter((name) => name.endsWith('.avro'))), used)
+
+  // The name of the second version is free again.
+  await assert.rejects(test.add(test.first, 'stale'), /has changed many times/)
+  assert.equal(test.metadataFiles().filter((name) => name.endsWith('.json')).length, 3)
+})
+
+test('local files outside the warehouse are refused', async () => {
+  using test = await lake({ 'write.metadata.path': tmpdir() })
+  await assert.rejects(test.add(test.first, 'a'), /it is outside/)
+  await assert.rejects(test.catalog.load('lake./../t'), /is not a table name/)
+})

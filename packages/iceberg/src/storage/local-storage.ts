@@ -1,0 +1,90 @@
+import { link, mkdir, mkdtemp, open, readdir, readFile, rename, rm } from 'node:fs/promises'
+import { dirname, join, resolve, sep } from 'node:path'
+import { IcebergError, UnavailableError } from '../errors.ts'
+import type { Storage } from './storage.ts'
+
+const PASSING_ERRORS: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'EMFILE', 'ENFILE', 'ESTALE'])
+
+const codeOf = (error: unknown): unknown => (error as NodeJS.ErrnoException).code
+const pathOf = (location: string): string => resolve(location.replace(/^file:\/*/, '/'))
+
+/** The files below one folder. Its file system must have hard links. */
+export class LocalStorage implements Storage {
+  readonly #root: string
+
+  constructor(root: string) {
+    this.#root = pathOf(root)
+  }
+
+  read(location: string): Promise<Buffer | undefined> {
+    return this.#at('read', location, (path) => unless('ENOENT', readFile(path)))
+  }
+
+  write(location: string, bytes: Uint8Array): Promise<void> {
+    return this.#at('write', location, (path) => publish(path, bytes, rename))
+  }
+
+  /** Unlike `rename`, `link` does not replace a file. */
+  create(location: string, bytes: Uint8Array): Promise<boolean> {
+    return this.#at('write', location, async (path) => {
+      const linked = publish(path, bytes, link).then(() => true)
+      return (await unless('EEXIST', linked)) ?? false
+    })
+  }
+
+  list(folder: string, prefix: string): Promise<string[]> {
+    return this.#at(
+      'list',
+      folder,
+      async (path) => (await unless('ENOENT', readdir(path)))?.filter((name) => name.startsWith(prefix)) ?? [],
+    )
+  }
+
+  delete(location: string): Promise<void> {
+    return this.#at('delete', location, (path) => rm(path, { force: true }))
+  }
+
+  localPath(location: string): Promise<string> {
+    return this.#at('read', location, (path) => Promise.resolve(path))
+  }
+
+  close(): void {}
+
+  async #at<T>(verb: string, location: string, action: (path: string) => Promise<T>): Promise<T> {
+    const path = pathOf(location)
+    if (!path.startsWith(join(this.#root, sep))) throw new IcebergError(`Cannot ${verb} ${location}: it is outside ${this.#root}`)
+    try {
+      return await action(path)
+    } catch (cause) {
+      throw new (PASSING_ERRORS.has(codeOf(cause)) ? UnavailableError : IcebergError)(`Cannot ${verb} ${path}: ${String(cause)}`, { cause })
+    }
+  }
+}
+
+async function unless<T>(code: string, work: Promise<T>): Promise<T | undefined> {
+  try {
+    return await work
+  } catch (error) {
+    if (codeOf(error) === code) return undefined
+    throw error
+  }
+}
+
+async function publish(path: string, bytes: Uint8Array, move: (from: string, to: string) => Promise<void>): Promise<void> {
+  const folder = dirname(path)
+  const firstCreated = await mkdir(folder, { recursive: true })
+  const scratch = await mkdtemp(join(folder, '.writing-'))
+  try {
+    await using file = await open(join(scratch, 'file'), 'w')
+    await file.writeFile(bytes)
+    await file.datasync()
+    await move(join(scratch, 'file'), path)
+  } finally {
+    await rm(scratch, { recursive: true, force: true })
+  }
+  for (let changed = folder; ; changed = dirname(changed)) {
+    await using handle = await open(changed, 'r')
+    await handle.sync()
+    if (firstCreated === undefined || changed === dirname(firstCreated)) return
+  }
+}

@@ -1,0 +1,115 @@
+import { createWriteStream } from 'node:fs'
+import type { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  NoSuchKey,
+  paginateListObjectsV2,
+  PutObjectCommand,
+  S3Client,
+  S3ServiceException,
+} from '@aws-sdk/client-s3'
+import { IcebergError, UnavailableError } from '../errors.ts'
+import type { Properties } from '../metadata.ts'
+import type { Storage } from './storage.ts'
+
+interface Place {
+  readonly Bucket: string
+  readonly Key: string
+}
+
+const PRECONDITION_FAILED = 412
+
+const statusOf = (error: unknown): number | undefined => (error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined)
+
+/** Amazon S3 and compatible stores, with the keys of Iceberg's S3FileIO. */
+export class S3Storage implements Storage {
+  readonly #client: S3Client
+  /** It does not repeat a request: the second attempt would find the file of the first, and take it for that of another writer. */
+  readonly #singleShot: S3Client
+
+  constructor(properties: Properties) {
+    const { 's3.access-key-id': accessKeyId, 's3.secret-access-key': secretAccessKey, 's3.session-token': sessionToken } = properties
+    const endpoint = properties['s3.endpoint'] ?? process.env['AWS_ENDPOINT_URL']
+    const options = {
+      region: properties['client.region'] ?? properties['s3.region'] ?? process.env['AWS_REGION'] ?? 'us-east-1',
+      forcePathStyle: (properties['s3.path-style-access'] ?? String(endpoint !== undefined)) === 'true',
+      requestHandler: { connectionTimeout: 10_000, socketTimeout: 60_000 },
+      // Many compatible stores refuse Amazon's newer checksums.
+      ...(endpoint === undefined ? {} : ({ endpoint, requestChecksumCalculation: 'WHEN_REQUIRED' } as const)),
+      ...(accessKeyId && secretAccessKey ? { credentials: { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) } } : {}),
+    }
+    this.#client = new S3Client(options)
+    this.#singleShot = new S3Client({ ...options, maxAttempts: 1 })
+  }
+
+  read(location: string): Promise<Buffer | undefined> {
+    return at('read', location, async (place) => {
+      try {
+        const { Body } = await this.#client.send(new GetObjectCommand(place))
+        return Buffer.from((await Body?.transformToByteArray()) ?? [])
+      } catch (error) {
+        if (error instanceof NoSuchKey) return undefined
+        throw error
+      }
+    })
+  }
+
+  async write(location: string, Body: Uint8Array): Promise<void> {
+    await at('write', location, (place) => this.#client.send(new PutObjectCommand({ ...place, Body })))
+  }
+
+  create(location: string, Body: Uint8Array): Promise<boolean> {
+    return at('write', location, async (place) => {
+      try {
+        await this.#singleShot.send(new PutObjectCommand({ ...place, Body, IfNoneMatch: '*' }))
+        return true
+      } catch (error) {
+        if (statusOf(error) === PRECONDITION_FAILED) return false
+        throw error
+      }
+    })
+  }
+
+  list(folder: string, prefix: string): Promise<string[]> {
+    return at('list', folder, async ({ Bucket, Key: parent }) => {
+      const names: string[] = []
+      for await (const { Contents = [] } of paginateListObjectsV2({ client: this.#client }, { Bucket, Prefix: `${parent}/${prefix}` }))
+        for (const { Key = '' } of Contents) names.push(Key.slice(parent.length + 1))
+      return names
+    })
+  }
+
+  async delete(location: string): Promise<void> {
+    await at('delete', location, (place) => this.#client.send(new DeleteObjectCommand(place)))
+  }
+
+  localPath(location: string, spare: string): Promise<string> {
+    return at('read', location, async (place) => {
+      const { Body } = await this.#client.send(new GetObjectCommand(place))
+      await pipeline(Body as Readable, createWriteStream(spare))
+      return spare
+    })
+  }
+
+  close(): void {
+    this.#client.destroy()
+    this.#singleShot.destroy()
+  }
+}
+
+async function at<T>(verb: string, location: string, action: (place: Place) => Promise<T>): Promise<T> {
+  const [, , Bucket = '', ...path] = location.split('/')
+  try {
+    return await action({ Bucket, Key: path.join('/') })
+  } catch (cause) {
+    const status = statusOf(cause)
+    const name = cause instanceof Error ? cause.name : ''
+    const passes = status === undefined ? name !== 'CredentialsProviderError' : status >= 500 || [408, 409, 429].includes(status)
+    // A catalog sends new credentials when the table is loaded again.
+    throw new (passes || name === 'ExpiredToken' ? UnavailableError : IcebergError)(`Cannot ${verb} ${location}: ${String(cause)}`, {
+      cause,
+    })
+  }
+}

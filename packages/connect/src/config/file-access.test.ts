@@ -13,12 +13,14 @@ test('a worker without file access names the key that uses a file', () => {
   const harmless = {
     'offset-syncs.topic.location': 'source',
     'file.delim': '+',
+    'iceberg.catalog.warehouse': 's3://lake',
     'aws.profile': 'a',
     'connection.url': 'jdbc:postgresql://h/d?sslmode=require',
   }
   assert.equal(forbiddenFileKey(closed, harmless), undefined)
   for (const [key, value] of [
     ['connector.class', 'FileStreamSink'],
+    ['iceberg.catalog.warehouse', '/var/lake'],
     ['schema.filename', 'order.avsc'],
     ['connection.url', 'jdbc:sqlite:shop.db'],
     ['connection.url', 'jdbc:postgresql://h/d?sslrootcert=ca.pem'],

@@ -26,6 +26,7 @@ export function checkFileAccess(config: WorkerConfig, properties: Properties): v
 
 function namesFile(key: string, value: string): boolean {
   if (/jaas\.?config$/i.test(key)) return /keytab|file|location/i.test(value)
+  if (key.endsWith('.warehouse')) return /^\s*(\/|file:)/i.test(value)
   if (!/ur[il]$/i.test(key)) return false
   // A parser of URLs skips these characters.
   const url = value.replaceAll(/[\s\p{Cc}]/gu, '')

@@ -1,0 +1,15 @@
+import { sinkConnector } from '@samsa/connect'
+import { settings } from './settings.ts'
+
+/** Appends each record exactly once to an Apache Iceberg table. */
+export const icebergSink = sinkConnector({
+  className: 'samsa.connect.iceberg.IcebergSinkConnector',
+  settings,
+  validate: async (config, context) => (await import('./validation.ts')).problemsOf(config, context),
+  // A table skips the records that it has, so it is safe to read a topic again.
+  alterOffsets() {},
+  async task(config, context) {
+    const [{ IcebergSinkTask }, { catalogOf }] = await Promise.all([import('./task.ts'), import('./validation.ts')])
+    return new IcebergSinkTask(config, context, catalogOf(context))
+  },
+})

@@ -1,0 +1,111 @@
+import { zstdCompressSync } from 'node:zlib'
+import { columnsOf, compareLiterals, lowerBound, upperBound } from '@samsa/iceberg'
+import type { Column, DataFile, Literal, TableSchema } from '@samsa/iceberg'
+import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
+import { parquetSchemaOf } from './parquet-schema.ts'
+
+/** Rows are encoded and compressed when they take this much memory. */
+const ROW_GROUP_BYTES = 24 * 2 ** 20
+/** As in Iceberg, later columns have no statistics, which keeps the manifests of wide tables small. */
+const COLUMNS_WITH_STATISTICS = 100
+
+type Chunk = NonNullable<ParquetWriter['row_groups'][number]['columns'][number]['meta_data']>
+
+/** A Parquet file in memory, with the rows of one partition of a table. */
+export class OpenFile {
+  readonly #schema: TableSchema
+  readonly #partition: DataFile['partition']
+  readonly #output = new ByteWriter()
+  readonly #writer: ParquetWriter
+  readonly #columns: { name: string; data: unknown[] }[]
+  readonly #groupOffsets: bigint[] = []
+  #rowBytes = 0
+
+  constructor(schema: TableSchema, partition: DataFile['partition']) {
+    this.#schema = schema
+    this.#partition = partition
+    this.#columns = schema.fields.map(({ name }) => ({ name, data: [] }))
+    this.#writer = new ParquetWriter({
+      writer: this.#output,
+      schema: parquetSchemaOf(schema),
+      codec: 'ZSTD',
+      compressors: { ZSTD: zstdCompressSync },
+    })
+  }
+
+  get memoryBytes(): number {
+    return this.#rowBytes + this.#output.offset
+  }
+
+  add(row: readonly unknown[], bytes: number): void {
+    for (let index = 0; index < row.length; index++) this.#columns[index]?.data.push(row[index])
+    this.#rowBytes += bytes
+    if (this.#rowBytes >= ROW_GROUP_BYTES) this.encode()
+  }
+
+  /** Makes a row group of the waiting rows. Returns false if there are none. */
+  encode(): boolean {
+    if (this.#rowBytes === 0) return false
+    this.#groupOffsets.push(BigInt(this.#output.offset))
+    void this.#writer.write({ columnData: this.#columns, rowGroupSize: Number.MAX_SAFE_INTEGER })
+    for (const column of this.#columns) column.data = []
+    this.#rowBytes = 0
+    return true
+  }
+
+  finish(location: string): { readonly bytes: Uint8Array; readonly file: DataFile } {
+    this.encode()
+    const statistics = columnsOf(this.#schema)
+      .slice(0, COLUMNS_WITH_STATISTICS)
+      .map((column) => statisticsOf(column, this.#chunksOf(column)))
+    void this.#writer.finish()
+    const bytes = this.#output.getBytes()
+    const byColumn = <K extends keyof Statistics>(name: K) =>
+      statistics.flatMap((each) => (each[name] === undefined ? [] : { key: each.id, value: each[name] as NonNullable<Statistics[K]> }))
+    const file: DataFile = {
+      content: 0,
+      file_path: location,
+      file_format: 'PARQUET',
+      partition: this.#partition,
+      record_count: this.#writer.num_rows,
+      file_size_in_bytes: BigInt(bytes.length),
+      column_sizes: byColumn('bytes'),
+      value_counts: byColumn('values'),
+      null_value_counts: byColumn('nulls'),
+      nan_value_counts: byColumn('nans'),
+      lower_bounds: byColumn('lower'),
+      upper_bounds: byColumn('upper'),
+      split_offsets: this.#groupOffsets,
+    }
+    return { bytes, file }
+  }
+
+  #chunksOf({ path }: Column): Chunk[] {
+    const isOwn = (names: readonly string[]): boolean => names.length === path.length && names.every((name, at) => name === path[at])
+    return this.#writer.row_groups.flatMap(({ columns }) =>
+      columns.flatMap(({ meta_data: chunk }) => (chunk && isOwn(chunk.path_in_schema) ? chunk : [])),
+    )
+  }
+}
+
+type Statistics = ReturnType<typeof statisticsOf>
+
+function statisticsOf({ id, type }: Column, chunks: readonly Chunk[]) {
+  const sum = (count: (chunk: Chunk) => bigint | undefined): bigint => chunks.reduce((total, chunk) => total + (count(chunk) ?? 0n), 0n)
+  const extremes = chunks
+    .flatMap(({ statistics }) => [statistics?.min_value, statistics?.max_value] as (Literal | undefined)[])
+    .filter((value) => value !== undefined)
+    .sort(compareLiterals)
+  const [least, greatest] = [extremes[0], extremes.at(-1)]
+  const isFloat = type === 'float' || type === 'double'
+  return {
+    id,
+    bytes: sum((chunk) => chunk.total_compressed_size),
+    values: sum((chunk) => chunk.num_values),
+    nulls: sum((chunk) => chunk.statistics?.null_count),
+    nans: isFloat ? sum((chunk) => (chunk.statistics as { nan_count?: bigint }).nan_count) : undefined,
+    // Iceberg orders -0 before 0.
+    lower: least === undefined ? undefined : lowerBound(type, least === 0 ? -0 : least),
+    upper: greatest === undefined ? undefined : upperBound(type, greatest === 0 ? 0 : greatest),
+  }
+}

@@ -1,0 +1,81 @@
+import { ConnectError } from '@samsa/connect'
+import type { SinkRecord, TopicPartition } from '@samsa/connect'
+import { markOf } from '@samsa/iceberg'
+import type { Table } from '@samsa/iceberg'
+
+/** By `TOPIC-PARTITION`: the offset of the next record, and the highest timestamp before it. */
+type Stored = Record<string, readonly [offset: number, timestampMs: number] | undefined>
+
+interface Position {
+  /** The table's offset, on which the waiting rows build. */
+  base: number
+  next: number
+  timestampMs: number
+}
+
+export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
+export const originOf = (record: SinkRecord): string => `${record.originalTopic}-${record.originalPartition}`
+
+/** How far one table has the partitions of a task. Each snapshot of the connector holds the offsets of all its tasks. */
+export class Positions {
+  readonly #mark: string
+  readonly #own = new Map<string, Position>()
+
+  constructor(connectorName: string) {
+    this.#mark = `samsa.offsets.${connectorName}`
+  }
+
+  has(origin: string): boolean {
+    return this.#own.has(origin)
+  }
+
+  open(origins: Iterable<string>, table: Table | undefined): void {
+    const stored = this.#storedIn(table)
+    for (const origin of origins) {
+      const [offset, timestampMs] = stored[origin] ?? [0, -1]
+      this.#own.set(origin, { base: offset, next: offset, timestampMs })
+    }
+  }
+
+  close(origin: string): void {
+    this.#own.delete(origin)
+  }
+
+  /** Whether the table lacks this record. Throws a ConnectError if another record had its offset. */
+  isNew(record: SinkRecord): boolean {
+    const origin = originOf(record)
+    const position = this.#own.get(origin)
+    if (position === undefined || record.offset >= position.next) return true
+    if ((record.timestamp ?? -1) <= position.timestampMs) return false
+    throw new ConnectError(
+      `The table has ${origin} up to offset ${position.next}, but the record at offset ${record.offset} is newer than all of those. ` +
+        'If the topic was created again, export it with a connector of another name.',
+    )
+  }
+
+  pass(record: SinkRecord): void {
+    const position = this.#own.get(originOf(record))
+    if (position === undefined) return
+    position.next = record.offset + 1
+    position.timestampMs = Math.max(position.timestampMs, record.timestamp ?? -1)
+  }
+
+  /** The marks for a snapshot after `table`. Undefined if the table's offsets are no longer those on which the waiting rows build. */
+  marksAfter(table: Table): Record<string, string> | undefined {
+    const stored = this.#storedIn(table)
+    for (const [origin, { base, next, timestampMs }] of this.#own) {
+      if (next === base) continue
+      if ((stored[origin]?.[0] ?? 0) !== base) return undefined
+      stored[origin] = [next, timestampMs]
+    }
+    return { [this.#mark]: JSON.stringify(stored) }
+  }
+
+  committed(): void {
+    for (const position of this.#own.values()) position.base = position.next
+  }
+
+  #storedIn(table: Table | undefined): Stored {
+    return JSON.parse((table && markOf(table.metadata, this.#mark)) ?? '{}')
+  }
+}

@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict'
+import { existsSync, mkdtempDisposableSync, readdirSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { Decimal, fromJsonText, parseSettings, RetriableError, Schema, Struct } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
+import { currentSchema, dataFiles, literalOf, openCatalog, UnavailableError } from '@samsa/iceberg'
+import type { Catalog, DataFile } from '@samsa/iceberg'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { present, Prng } from '@samsa/stdx'
+import { settings } from './settings.ts'
+import { IcebergSinkTask } from './task.ts'
+
+const world = createNodeWorld()
+/** Each commit waits for several flushes, which cost nothing in memory. */
+const SCRATCH = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+const PLACE = { topic: 'orders', partition: 0 }
+
+function recordAt(offset: number, value: Value = { id: offset }, valueSchema: Schema | null = null): SinkRecord {
+  return {
+    ...PLACE,
+    originalTopic: 'orders',
+    originalPartition: 0,
+    offset,
+    timestamp: offset,
+    key: null,
+    keySchema: null,
+    value,
+    valueSchema,
+    headers: [],
+  }
+}
+
+class Lake implements Disposable {
+  readonly folder = mkdtempDisposableSync(join(SCRATCH, 'samsa-iceberg-'))
+  readonly catalog = openCatalog({ warehouse: this.folder.path }, world)
+  readonly refused: string[] = []
+
+  /** Each `put` commits the records of the one before. */
+  task({ catalog = this.catalog, seek = (_offset: number): void => {}, more = {} } = {}): IcebergSinkTask {
+    const properties = { 'iceberg.control.commit.interval-ms': '0', 'iceberg.tables.expire-snapshots-enabled': 'false', ...more }
+    const nothing = (): void => {}
+    const context = {
+      connectorName: 'export',
+      properties,
+      log: createLogging({ sink: nothing }).logger('test'),
+      warning: nothing,
+      timeout: nothing,
+    }
+    return new IcebergSinkTask(
+      parseSettings(settings, properties),
+      {
+        ...context,
+        requestCommit: nothing,
+        sleep: () => Promise.resolve(),
+        seek: (offsets) => offsets.forEach(({ offset }) => seek(offset)),
+        reportError: ({ offset }, error) => this.refused.push(`${offset} ${String(error)}`),
+      },
+      catalog,
+    )
+  }
+
+  async table() {
+    const table = present(await this.catalog.load('kafka.orders'), 'the table exists')
+    const { fields } = currentSchema(table.metadata)
+    const files = await Array.fromAsync(dataFiles(table))
+    const bound = (bounds: DataFile['lower_bounds'], name: string) => {
+      const field = present(
+        fields.find((each) => each.name === name),
+        'the column exists',
+      )
+      const bytes = bounds?.find(({ key }) => key === field.id)?.value
+      return bytes && literalOf(String(field.type), bytes)
+    }
+    const ranges = (name: string) =>
+      files.map((file) => [bound(file.lower_bounds, name), bound(file.upper_bounds, name), file.record_count])
+    return { files, ranges, columns: fields.map(({ id, name, type }) => `${id} ${name} ${typeof type === 'string' ? type : type.type}`) }
+  }
+
+  [Symbol.dispose](): void {
+    this.folder.remove()
+  }
+}
+
+test('each record is in the table once, with crashes, replaced tasks that continue, and commits of unknown outcome', async () => {
+  const END = 60
+  for (let seed = 1; seed <= 3; seed++) {
+    using lake = new Lake()
+    const random = new Prng(seed)
+    let isFaulty = true
+    const failSometimes = (): void => {
+      if (isFaulty && random.below(6) === 0) throw new UnavailableError('timeout')
+    }
+    const catalog: Catalog = Object.assign(openCatalog({ warehouse: lake.folder.path }, world), {
+      async commit(...args: Parameters<Catalog['commit']>) {
+        failSometimes()
+        const table = await lake.catalog.commit(...args)
+        failSometimes()
+        return table
+      },
+    })
+    let groupOffset = 0
+    const start = () => {
+      let [position, sought] = [groupOffset, -1]
+      const task = lake.task({ catalog, seek: (offset) => void (sought = offset) })
+      return async (): Promise<void> => {
+        const count = Math.min(random.below(7), END - position)
+        sought = -1
+        try {
+          await task.put(Array.from({ length: count }, (_, at) => recordAt(position + at)))
+          position = sought < 0 ? position + count : sought
+        } catch (error) {
+          if (!(error instanceof RetriableError)) throw error
+        }
+        if (!isFaulty || random.below(3) === 0) groupOffset = task.preCommit([{ ...PLACE, offset: position }])[0]?.offset ?? NaN
+      }
+    }
+    const steps = [start(), start()]
+    for (let round = 0; round < 40; round++) {
+      if (random.below(8) === 0) steps[random.below(2)] = start()
+      await steps[random.below(2)]?.()
+    }
+    isFaulty = false
+    for (const step = start(); groupOffset < END;) await step()
+    let next = 0n
+    for (const [lower, upper, count] of (await lake.table()).ranges('id').sort(([a], [b]) => Number(a) - Number(b))) {
+      assert.deepEqual([lower, upper], [next, next + (count as bigint) - 1n], `seed ${seed}`)
+      next += count as bigint
+    }
+    assert.equal(next, BigInt(END))
+  }
+})
+
+test('a replaced task deletes its files, and reads its records again', async () => {
+  using lake = new Lake()
+  const seeks: number[] = []
+  const [old, current] = [lake.task({ seek: (offset) => void seeks.push(offset) }), lake.task()]
+  await old.put([recordAt(0), recordAt(1)])
+  await current.put([recordAt(0)])
+  await current.close([PLACE])
+  await old.put([recordAt(2)])
+  assert.deepEqual([seeks, readdirSync(join(lake.folder.path, 'kafka/orders/data')).length], [[0], 1])
+})
+
+test('a topic that was created again is not taken for a repetition', async () => {
+  using lake = new Lake()
+  const task = lake.task()
+  await task.put([recordAt(0), recordAt(1)])
+  await task.close([PLACE])
+  await assert.rejects(task.put([{ ...recordAt(0), timestamp: 1000 }]), /If the topic was created again/)
+})
+
+test('the schema grows with the records, and what does not fit is refused', async () => {
+  using lake = new Lake()
+  const task = lake.task({ more: { 'iceberg.tables.metadata-columns': '_offset' } })
+  const json = (offset: number, text: string) => recordAt(offset, fromJsonText(text))
+  await task.put([json(0, '{"id":1,"price":20,"note":null}'), json(1, '{"id":2,"price":19.5}'), recordAt(2, null)])
+  await task.put([json(3, '{"id":1.5}'), json(4, '{"ID":1}'), json(5, '7'), json(6, '{"note":"a","lines":[{"n":1}]}')])
+  const amount = (offset: number, precision: number, text: string) => {
+    const schema = Schema.struct({ amount: Schema.decimal(2, { parameters: { 'connect.decimal.precision': String(precision) } }) })
+    return recordAt(offset, Struct.of(schema, { amount: Decimal.parse(text) }), schema)
+  }
+  await task.put([amount(7, 4, '-1.50'), amount(8, 4, '100.00'), amount(9, 4, '0.001')])
+  await task.put([amount(10, 20, '100.00')])
+  await task.close([PLACE])
+  const { columns, ranges } = await lake.table()
+  assert.deepEqual(columns, ['1 id long', '2 price double', '3 _offset long', '4 note string', '5 lines list', '8 amount decimal(20, 2)'])
+  assert.deepEqual(ranges('price')[0], [19.5, 20, 2n])
+  assert.deepEqual(ranges('amount').slice(2), [
+    [-150n, -150n, 1n],
+    [10_000n, 10_000n, 1n],
+  ])
+  assert.match(
+    lake.refused.join('\n'),
+    /^3 .*id .* long\n4 .*field ID from the column id\n5 .*HoistField.*\n8 .*decimal\(4, 2\)\n9 .*decimal\(4, 2\)$/,
+  )
+})
+
+test('a full buffer writes files early, and they join the next snapshot', async () => {
+  using lake = new Lake()
+  const more = {
+    'iceberg.buffer.max.bytes': '1',
+    'iceberg.control.commit.interval-ms': '60000',
+    'iceberg.tables.default-partition-by': 'truncate(id, 2)',
+  }
+  const task = lake.task({ more })
+  await task.put([recordAt(0), recordAt(1), recordAt(2)])
+  await task.put([recordAt(3)])
+  assert.deepEqual([(await lake.table()).files, task.preCommit([{ ...PLACE, offset: 4 }])], [[], [{ ...PLACE, offset: 0 }]])
+  await task.close([PLACE])
+  assert.deepEqual(
+    (await lake.table()).files.map((file) => [file.partition['id_trunc'], file.record_count]),
+    [
+      [0n, 2n],
+      [2n, 1n],
+      [2n, 1n],
+    ],
+  )
+})

@@ -1,0 +1,150 @@
+import { RetriableError } from '@samsa/connect'
+import type { SinkOffset, SinkRecord, SinkTask, SinkTaskContext, TopicPartition } from '@samsa/connect'
+import { UnavailableError } from '@samsa/iceberg'
+import type { Catalog } from '@samsa/iceberg'
+import { keyOf, originOf } from './positions.ts'
+import type { IcebergConfig } from './settings.ts'
+import { StaleRowsError, TableWriter } from './table-writer.ts'
+import type { Context } from './table-writer.ts'
+
+type TaskContext = Context & Pick<SinkTaskContext, 'log' | 'seek' | 'requestCommit' | 'timeout'>
+
+/**
+ * The group's offsets never pass a record that a table lacks, so after a crash the task gets some records again. Each table skips those
+ * that its snapshots have (ADR 0055).
+ */
+export class IcebergSinkTask implements SinkTask {
+  readonly #config: IcebergConfig
+  readonly #context: TaskContext
+  readonly #catalog: Catalog
+  readonly #writers = new Map<string, TableWriter>()
+  /** The first record of each partition since the last commit to all tables. */
+  readonly #firstWaiting = new Map<string, SinkOffset>()
+  #commitAtMs = Infinity
+  /** The waiting rows were dropped, and their records must be read again. */
+  #mustRewind = false
+  /** A record has failed the task, so the dead letters before it may not be stored. */
+  #isInterrupted = false
+
+  constructor(config: IcebergConfig, context: TaskContext, catalog: Catalog) {
+    this.#config = config
+    this.#context = context
+    this.#catalog = catalog
+  }
+
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    try {
+      if (!this.#mustRewind) await this.#write(records)
+      this.#context.warning('catalog', undefined)
+    } catch (error) {
+      if (error instanceof UnavailableError) {
+        this.#context.warning('catalog', error.message)
+        this.#context.timeout(this.#config['retry.backoff.ms'])
+        throw new RetriableError(error.message, { cause: error })
+      }
+      if (!(error instanceof StaleRowsError)) throw error
+      await this.#dropRows(error)
+    }
+    if (this.#mustRewind) this.#rewind(records)
+    else if (this.#commitAtMs < Infinity) this.#context.timeout(Math.min(Math.max(this.#commitAtMs - this.#nowMs(), 0), 1000))
+  }
+
+  preCommit(offsets: readonly SinkOffset[]): SinkOffset[] {
+    return offsets.map((each) => this.#firstWaiting.get(keyOf(each)) ?? each)
+  }
+
+  /** Commits now, so that the next owner of the partitions does not repeat the work. */
+  async close(partitions: readonly TopicPartition[]): Promise<void> {
+    try {
+      if (!this.#mustRewind && !this.#isInterrupted) await this.#commit()
+    } catch (error) {
+      await this.#dropRows(error)
+    }
+    for (const key of partitions.map(keyOf)) {
+      this.#firstWaiting.delete(key)
+      for (const writer of this.#writers.values()) writer.positions.close(key)
+    }
+  }
+
+  stop(): void {
+    this.#catalog.close()
+  }
+
+  /** Everything that can fail for a while comes before the records are added, because the worker then delivers them again. */
+  async #write(records: readonly SinkRecord[]): Promise<void> {
+    // The worker has stored the dead letters of earlier calls, so a snapshot can pass them now.
+    if (this.#nowMs() >= this.#commitAtMs) await this.#commit()
+    await this.#limitMemory()
+    const additions: (() => void)[] = []
+    for (const [name, own] of this.#byTable(records)) {
+      const writer = this.#writers.get(name) ?? new TableWriter(name, this.#catalog, this.#config, this.#context)
+      this.#writers.set(name, writer)
+      additions.push(await writer.prepare(own))
+    }
+    this.#isInterrupted = true
+    this.#noteFirst(records)
+    for (const add of additions) add()
+    this.#isInterrupted = false
+    if (records.length > 0)
+      this.#commitAtMs = Math.min(this.#commitAtMs, this.#nowMs() + this.#config['iceberg.control.commit.interval-ms'])
+  }
+
+  #byTable(records: readonly SinkRecord[]): Iterable<readonly [string, readonly SinkRecord[]]> {
+    const { 'iceberg.tables': tables, 'iceberg.tables.namespace': namespace } = this.#config
+    if (tables.length > 0 && records.length > 0) return new Map(tables.map((name) => [name, records]))
+    const tableOf = (topic: string): string => `${namespace}.${topic.replaceAll(/[^\p{L}\p{N}_-]/gu, '_')}`
+    const names = new Map(Array.from(new Set(records.map(({ topic }) => topic)), (topic) => [topic, tableOf(topic)]))
+    return Map.groupBy(records, ({ topic }) => names.get(topic) ?? topic)
+  }
+
+  async #commit(): Promise<void> {
+    for (const writer of this.#writers.values()) await writer.commit()
+    this.#firstWaiting.clear()
+    this.#commitAtMs = Infinity
+    this.#context.requestCommit()
+  }
+
+  /** Compresses the waiting rows of the largest files, and uploads files if that is not enough. */
+  async #limitMemory(): Promise<void> {
+    const limit = this.#config['iceberg.buffer.max.bytes']
+    const files = [...this.#writers.values()].flatMap((writer) => [...(writer.files?.openFiles ?? [])])
+    const total = (): number => files.reduce((sum, file) => sum + file.memoryBytes, 0)
+    if (total() > limit) {
+      for (const file of files) file.encode()
+      files.sort((a, b) => b.memoryBytes - a.memoryBytes)
+      let bytes = total()
+      const largest = new Set(files.filter((file) => (bytes -= file.memoryBytes) + file.memoryBytes > limit / 2))
+      for (const writer of this.#writers.values()) writer.files?.finish((file) => largest.has(file))
+    }
+    for (const writer of this.#writers.values()) await writer.upload()
+  }
+
+  async #dropRows(reason: unknown): Promise<void> {
+    this.#context.log.warn('The rows that were not committed are dropped, and their records are read again', { reason: String(reason) })
+    for (const writer of this.#writers.values()) await writer.discard()
+    this.#writers.clear()
+    this.#commitAtMs = Infinity
+    this.#mustRewind = true
+  }
+
+  #rewind(undelivered: readonly SinkRecord[]): void {
+    this.#noteFirst(undelivered)
+    this.#context.seek([...this.#firstWaiting.values()])
+    this.#firstWaiting.clear()
+    this.#mustRewind = false
+  }
+
+  #noteFirst(records: readonly SinkRecord[]): void {
+    let last: SinkRecord | undefined
+    for (const record of records) {
+      const { originalTopic: topic, originalPartition: partition, offset } = record
+      if (last?.originalPartition === partition && last.originalTopic === topic) continue
+      if (!this.#firstWaiting.has(originOf(record))) this.#firstWaiting.set(originOf(record), { topic, partition, offset })
+      last = record
+    }
+  }
+
+  #nowMs(): number {
+    return this.#catalog.world.clock.monotonicMs()
+  }
+}

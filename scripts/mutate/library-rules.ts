@@ -123,6 +123,29 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'an unwritten record', faults: [{ file: 'sink/task.ts', code: 'before(unwritten, each)', broken: 'each' }] },
     { line: 'only rows that were returned', faults: [{ file: 'source/table-poller.ts', code: 'rows[index + 1]', broken: 'undefined' }] },
   ],
+  'connect-iceberg': [
+    {
+      line: 'in a table once',
+      faults: [
+        { file: 'positions.ts', code: '?? 0) !== base', broken: '?? 0) < 0' },
+        { file: 'table-writer.ts', code: 'this.positions.isNew(record)', broken: 'record' },
+      ],
+    },
+    { line: 'that a table lacks', faults: [{ file: 'task.ts', code: 'this.#firstWaiting.get(keyOf(each)) ?? each', broken: 'each' }] },
+  ],
+  iceberg: [
+    { line: 'at most one succeeds', faults: [{ file: 'storage/local-storage.ts', code: 'bytes, link)', broken: 'bytes, rename)' }] },
+    { line: 'Expiry deletes no file', faults: [{ file: 'expiry.ts', code: '!used.has(path)', broken: 'true' }] },
+    { line: 'only used below', faults: [{ file: 'storage/local-storage.ts', code: 'join(this.#root, sep)', broken: 'sep' }] },
+  ],
+  sql: [
+    {
+      line: 'A range that is not read',
+      faults: [{ file: 'engine/topic-table.ts', code: 'latenessMs = Infinity', broken: 'latenessMs = 0' }],
+    },
+    { line: 'also after its first rows', faults: [{ file: 'engine/printer.ts', code: 'connection.run(', broken: 'connection.stream(' }] },
+    { line: 'reads no file', faults: [{ file: 'engine/database.ts', code: 'enable_external_access = false', broken: 'threads = 1' }] },
+  ],
   'connect-s3': [
     { line: 'exactly one object', faults: [{ file: 'partition-writer.ts', code: 'this.#journal.from(offset)', broken: 'undefined' }] },
   ],

@@ -10,8 +10,11 @@ const forbidden: readonly (readonly [RegExp, string])[] = [
   [/\b(setTimeout|setInterval|setImmediate)\b/, 'waits by itself: take the Clock port'],
 ]
 
-/** The one place in a simulation where turns of the real loop are made. */
-const allowed: Readonly<Record<string, RegExp>> = { 'packages/sim/src/turns.ts': /setImmediate/ }
+/** The one place in a simulation where turns of the real loop are made, and the process of a query, which watches its own memory. */
+const allowed: Readonly<Record<string, RegExp>> = {
+  'packages/sim/src/turns.ts': /setImmediate/,
+  'packages/sql/src/engine/sql-engine.ts': /setInterval/,
+}
 
 export function ambientFindings(sources: ReadonlyMap<string, Source>): Finding[] {
   const found: Finding[] = []

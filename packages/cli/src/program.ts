@@ -5,6 +5,7 @@ import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
 import { mirror } from './mirror/command-line.ts'
 import { monitor } from './monitor/command-line.ts'
+import { sql } from './sql/command-line.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
 import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
@@ -45,6 +46,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   schemas(root, terminal, exit)
   connect(root, terminal, exit)
   streams(root, terminal)
+  sql(root, terminal, exit)
   webConsole(root, terminal)
   monitor(root, terminal)
   tool(root, terminal)

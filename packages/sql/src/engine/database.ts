@@ -1,0 +1,32 @@
+import { join } from 'node:path'
+import { DuckDBInstance } from '@duckdb/node-api'
+import type { DuckDBConnection } from '@duckdb/node-api'
+import type { QueryOptions } from '../calls.ts'
+
+export const quotedName = (name: string): string => `"${name.replaceAll('"', '""')}"`
+export const quotedText = (text: string): string => `'${text.replaceAll("'", "''")}'`
+
+/** A database in memory that never loads an extension, and whose settings a query cannot change. */
+export async function openDatabase({ memoryMiB, confinement }: QueryOptions, folder: string): Promise<DuckDBInstance> {
+  const database = await DuckDBInstance.create(':memory:', {
+    autoinstall_known_extensions: 'false',
+    autoload_known_extensions: 'false',
+    allow_community_extensions: 'false',
+    allow_persistent_secrets: 'false',
+    memory_limit: `${memoryMiB}MiB`,
+    temp_directory: join(folder, 'spill'),
+    // It turns a long IN list into a join, in which the plan no longer shows a filter.
+    disabled_optimizers: 'in_clause',
+    ...(confinement && { threads: '1', max_temp_directory_size: `${confinement.diskMiB}MiB` }),
+  })
+  const connection = await database.connect()
+  await connection.run("set global TimeZone = 'UTC'")
+  if (confinement !== undefined) await connection.run('set enable_external_access = false')
+  await connection.run('set lock_configuration = true')
+  return database
+}
+
+/** The text that a function of DuckDB returns for a query. */
+export async function serialized(connection: DuckDBConnection, call: string, sql: string): Promise<string> {
+  return String((await connection.runAndReadAll(`select ${call}`, [sql])).value(0, 0))
+}

@@ -1,0 +1,180 @@
+import { isUtf8 } from 'node:buffer'
+import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import type { SchemaId } from '@samsa/protocol'
+import { compileDecoder, findMessage, indexedMessageName, InvalidSchemaError, InvalidValueError, parseSchema } from '@samsa/schema'
+import type { Decoder, Schema } from '@samsa/schema'
+import type { PlainRecord, SchemaText } from '../calls.ts'
+import { messageOf } from '../query-error.ts'
+import { isStruct } from '../values/column-type.ts'
+import type { ColumnType } from '../values/column-type.ts'
+import { inferredType, parseJson } from '../values/json.ts'
+import { typeOfSchema } from '../values/schema-types.ts'
+import { host, warn } from './host.ts'
+
+/** Binary numbers look like schema ids, so a topic can seem to have millions of schemas. */
+const MAX_UNKNOWN_IDS = 20
+/** Text has no control characters except white space. */
+// oxlint-disable-next-line no-control-regex
+const CONTROL = /[\0-\x08\x0e-\x1f]/
+
+interface Format {
+  /** Returns the value in the shape of the newest schema. */
+  readonly decode: Decoder
+  readonly decodeAsWritten: Decoder
+  /** Undefined if the schema leaves it to the values. */
+  readonly type: ColumnType | undefined
+}
+
+interface Writer {
+  readonly schema: Schema
+  /** By Protobuf's message name; otherwise there is one. */
+  readonly formats: Map<string | undefined, Format>
+}
+
+/** Reads the keys or the values of one topic: by their schema ids, as JSON (only values), as text, or else as bytes. */
+export class PartDecoder {
+  /** The type that the schema of the last decoded part declares. */
+  declaredType: ColumnType | undefined
+  readonly #part: 'key' | 'value'
+  readonly #subject: string
+  readonly #writers = new Map<SchemaId, Writer | undefined>()
+  #latest: { readonly schema: Schema | undefined } | undefined
+  #unknownIds = 0
+
+  constructor(topic: string, part: 'key' | 'value') {
+    this.#part = part
+    this.#subject = `${topic}-${part}`
+  }
+
+  /** For a topic without records. It needs no registry, so errors are ignored. */
+  registeredType(): ColumnType | undefined {
+    try {
+      const schema = this.#latestSchema()
+      return schema && typeOfSchema(schema, undefined)
+    } catch {
+      this.#latest = undefined
+      return undefined
+    }
+  }
+
+  /** The type of what `decode` has just returned. */
+  typeOf(value: unknown): ColumnType {
+    return this.declaredType ?? (this.#part === 'key' && typeof value === 'string' ? 'string' : inferredType(value))
+  }
+
+  /** Throws an InvalidValueError if the bytes do not match their schema. */
+  decode(record: PlainRecord, isAsWritten = false): unknown {
+    const bytes = record[this.#part]
+    this.declaredType = undefined
+    if (bytes === null) return null
+    const header = record.headers.length === 0 ? undefined : this.#idHeader(record)
+    // No schema has the id 0, but every small 64-bit number begins like it.
+    const id = readSchemaId(header ?? bytes) || undefined
+    const writer = id === undefined ? undefined : this.#writerOf(id)
+    if (id === undefined || writer === undefined) return this.#plain(bytes)
+    const start = schemaIdBytes(id)
+    const prefixed = header ?? bytes
+    const message =
+      writer.schema.type === 'PROTOBUF' && prefixed[start] !== 0 ? indexedMessageName(writer.schema, prefixed.subarray(start)) : undefined
+    const format = writer.formats.get(message) ?? this.#compile(writer, message)
+    const decode = isAsWritten ? format.decodeAsWritten : format.decode
+    this.declaredType = format.type
+    return header === undefined ? decode(bytes, start) : decode(bytes, 0, header.subarray(start))
+  }
+
+  #idHeader({ headers }: PlainRecord): Buffer | undefined {
+    return headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[this.#part])?.value ?? undefined
+  }
+
+  #plain(bytes: Buffer): unknown {
+    const text = bytes.toString()
+    if (text.includes('\uFFFD') && !isUtf8(bytes)) return bytes
+    if (this.#part === 'value' && /^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
+      try {
+        return parseJson(text)
+      } catch {
+        // It is text.
+      }
+    }
+    return CONTROL.test(text) ? bytes : text
+  }
+
+  #writerOf(id: SchemaId): Writer | undefined {
+    const known = this.#writers.get(id)
+    if (known !== undefined || this.#writers.has(id) || this.#unknownIds >= MAX_UNKNOWN_IDS) return known
+    let text: SchemaText | undefined
+    try {
+      text = host('schemaById', id, this.#subject)
+      if (text === undefined && this.#part === 'value' && this.#unknownIds === 0)
+        warn(`A record for ${this.#subject} begins like one with the schema ${id}, but the registry does not have that`)
+    } catch (error) {
+      if (this.#part === 'value') throw error
+      warn(`The keys are read as bytes. ${messageOf(error)}`)
+      this.#unknownIds = MAX_UNKNOWN_IDS
+    }
+    if (text === undefined) this.#unknownIds++
+    const writer = text && { schema: parsed(text), formats: new Map() }
+    this.#writers.set(id, writer)
+    return writer
+  }
+
+  #latestSchema(): Schema | undefined {
+    if (this.#latest === undefined) {
+      const text = host('latestSchema', this.#subject)
+      this.#latest = { schema: text && parsed(text) }
+    }
+    return this.#latest.schema
+  }
+
+  #compile({ schema, formats }: Writer, given: string | undefined): Format {
+    const message = schema.type === 'PROTOBUF' ? findMessage(schema, given).message.name : undefined
+    const latest = this.#latestSchema()
+    const reader = latest !== undefined && isVersionOf(latest, schema, message) ? latest : schema
+    // A Date would drop the microseconds of Protobuf's timestamps.
+    const options = { validate: false, bigints: true, logicalTypes: schema.type !== 'PROTOBUF' }
+    const own = compileDecoder(schema, options)
+    const resolved = reader.text === schema.text ? own : compileDecoder(schema, { ...options, reader, message })
+    const type = typeOfSchema(reader, message)
+    const format: Format = {
+      decode: resolved === own ? own : withFallback(resolved, own),
+      decodeAsWritten: options.logicalTypes ? own : compileDecoder(schema),
+      type: type === 'unknown' || (schema.type === 'JSON' && isStruct(type) && type.fields.size === 0) ? undefined : type,
+    }
+    formats.set(given, format)
+    return format
+  }
+}
+
+function parsed({ type, text, references }: SchemaText): Schema {
+  return parseSchema(
+    { type, text, references: references.map(({ name, schema }) => ({ name, schema: parsed(schema) })) },
+    { validate: false },
+  )
+}
+
+/** A topic can have records of several kinds, of which the subject describes one. */
+function isVersionOf(latest: Schema, writer: Schema, message: string | undefined): boolean {
+  if (latest.type !== writer.type) return false
+  if (latest.type === 'JSON') return true
+  if (latest.type === 'AVRO')
+    return latest.name === writer.name || ('aliases' in latest.root && latest.root.aliases.includes(writer.name ?? ''))
+  try {
+    findMessage(latest, message)
+    return true
+  } catch (error) {
+    if (error instanceof InvalidSchemaError) return false
+    throw error
+  }
+}
+
+/** If the newest schema is not compatible with a record, the fields are matched by their names. */
+function withFallback(resolved: Decoder, own: Decoder): Decoder {
+  return (bytes, start, indexes) => {
+    try {
+      return resolved(bytes, start, indexes)
+    } catch (error) {
+      if (!(error instanceof InvalidValueError)) throw error
+      return own(bytes, start, indexes)
+    }
+  }
+}

@@ -1,0 +1,47 @@
+// The main module of a query's process.
+import { rmSync } from 'node:fs'
+import { messageOf } from '../query-error.ts'
+import { follow } from './follow.ts'
+import { host } from './host.ts'
+import { Query } from './prepared-query.ts'
+
+const MEMORY_CHECK_MS = 20
+/** For Node, DuckDB's code, and the records that are being decoded. */
+const OWN_MEMORY_MIB = 384
+
+const { sql, options, folder } = host('start')
+
+/** `process.exit` would wait for DuckDB's threads. */
+function abandon(): void {
+  rmSync(folder, { recursive: true, force: true })
+  process.kill(process.pid, 'SIGKILL')
+}
+
+function finish(outcome: { readonly error: string } | { readonly records: number }): void {
+  try {
+    host('finish', outcome)
+  } finally {
+    abandon()
+  }
+}
+
+async function run(): Promise<number> {
+  const query = await Query.open(sql, { memoryMiB: 1024, ...options }, folder)
+  if (options.followIntervalMs === undefined) await query.print()
+  else await follow(query, options.followIntervalMs)
+  return query.finish()
+}
+
+process.stdin.on('close', abandon).resume()
+
+// DuckDB's limit does not cover everything, such as one huge string.
+if (options.confinement !== undefined)
+  setInterval(() => {
+    const limitMiB = (options.memoryMiB ?? 1024) + OWN_MEMORY_MIB
+    if (process.memoryUsage.rss() > limitMiB * 2 ** 20) finish({ error: `The query needs more than ${limitMiB} MiB of memory` })
+  }, MEMORY_CHECK_MS)
+
+run().then(
+  (records) => finish({ records }),
+  (error: unknown) => finish({ error: messageOf(error) }),
+)

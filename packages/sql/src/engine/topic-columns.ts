@@ -1,0 +1,123 @@
+import { isUtf8 } from 'node:buffer'
+import { InvalidValueError } from '@samsa/schema'
+import type { Range } from '../calls.ts'
+import { fieldReader } from '../values/cells.ts'
+import { freeName, isStruct, merged } from '../values/column-type.ts'
+import type { ColumnType } from '../values/column-type.ts'
+import { PartDecoder } from './part-decoder.ts'
+import { batchesOf } from './record-cursor.ts'
+import type { TopicRecord } from './record-cursor.ts'
+
+export interface TopicColumn {
+  readonly name: string
+  /** It is widened when a value does not fit. */
+  type: ColumnType
+  /** It is a field of the value. */
+  readonly isField: boolean
+  /** `fields` is the decoded value, if the column is one of its fields. */
+  readonly read: (record: TopicRecord, fields: Readonly<Record<string, unknown>>) => unknown
+}
+
+/** A sample is taken from at most this many partitions. */
+const SAMPLED_PARTITIONS = 8
+const HEADERS: ColumnType = { kind: 'map', values: 'string' }
+
+/** The columns of a topic, by its schemas and by a sample of its first and last records. */
+export class TopicColumns {
+  readonly all: TopicColumn[] = []
+  readonly values: PartDecoder
+  /** Neither a record nor a schema shows what the topic contains. */
+  readonly isBlank: boolean
+  sampled = 0
+  readonly #keys: PartDecoder
+  #keyType: ColumnType = 'unknown'
+  /** Values that are objects and values that are not are kept apart, so that one stray record does not take the columns away. */
+  #objectType: ColumnType = 'unknown'
+  #otherType: ColumnType = 'unknown'
+
+  /** `_value` repeats the fields, so with those it only exists if `hasValue`. */
+  constructor(topic: string, extent: readonly Range[], sampleSize: number, hasValue: boolean) {
+    this.#keys = new PartDecoder(topic, 'key')
+    this.values = new PartDecoder(topic, 'value')
+    for (const ranges of sampleRanges(extent, sampleSize))
+      for (const batch of batchesOf(topic, ranges)) for (const record of batch) this.#learn(record)
+    // Compaction and aborted transactions can leave the sampled offsets without records.
+    if (this.sampled === 0)
+      for (const batch of batchesOf(topic, extent)) {
+        for (const record of batch) this.#learn(record)
+        if (this.sampled >= sampleSize) break
+      }
+    if (this.sampled === 0) {
+      this.#addValueType(this.values.registeredType() ?? 'unknown')
+      if (this.#objectType !== 'unknown') this.#keyType = this.#keys.registeredType() ?? 'unknown'
+    }
+    this.isBlank = this.#objectType === 'unknown' && this.#otherType === 'unknown'
+    const fields = isStruct(this.#objectType) ? this.#objectType.fields : new Map<string, ColumnType>()
+    const own = (name: string, type: ColumnType, read: TopicColumn['read']): TopicColumn => ({ name, type, isField: false, read })
+    const metadata = [
+      own('_key', this.#keyType, (record) => this.#keys.decode(record)),
+      own('_partition', 'int', ({ partition }) => partition),
+      own('_offset', 'long', ({ offset }) => offset),
+      own('_timestamp', 'timestamptz', ({ timestamp }) => (timestamp < 0 ? null : BigInt(timestamp) * 1000n)),
+      own('_headers', HEADERS, headersOf),
+    ]
+    const taken = new Set(['_value', ...metadata.map(({ name }) => name)])
+    for (const [name, type] of fields) {
+      const read = fieldReader(name)
+      this.all.push({ name: freeName(name, taken), type, isField: true, read: (_record, value) => read(value) })
+    }
+    if (fields.size === 0)
+      this.all.push(own('_value', this.#objectType === 'unknown' ? this.#otherType : 'json', (record) => this.values.decode(record)))
+    else if (hasValue) this.all.push(own('_value', 'json', (record) => this.#asWritten(record)))
+    this.all.push(...metadata)
+  }
+
+  #learn(record: TopicRecord): void {
+    this.sampled++
+    this.#keyType = merged(this.#keyType, typeIn(this.#keys, record))
+    this.#addValueType(typeIn(this.values, record))
+  }
+
+  #addValueType(type: ColumnType): void {
+    if (isStruct(type)) this.#objectType = merged(this.#objectType, type)
+    else this.#otherType = merged(this.#otherType, type)
+  }
+
+  /** The way to look at a record that cannot be decoded. */
+  #asWritten(record: TopicRecord): unknown {
+    try {
+      return this.values.decode(record, true)
+    } catch (error) {
+      if (error instanceof InvalidValueError) return record.value
+      throw error
+    }
+  }
+}
+
+/** A record that cannot be decoded is reported if the query reads it. */
+function typeIn(decoder: PartDecoder, record: TopicRecord): ColumnType {
+  try {
+    return decoder.typeOf(decoder.decode(record))
+  } catch (error) {
+    if (error instanceof InvalidValueError) return decoder.declaredType ?? 'unknown'
+    throw error
+  }
+}
+
+/** The ends come first, so the columns have the order of the newest records. */
+function sampleRanges(extent: readonly Range[], size: number): Range[][] {
+  const filled = extent.filter(({ from, to }) => from < to)
+  if (filled.reduce((sum, { from, to }) => sum + to - from, 0) <= size) return [filled]
+  const chosen = filled.toSorted((a, b) => b.to - b.from - (a.to - a.from)).slice(0, Math.max(SAMPLED_PARTITIONS, size / 1000))
+  const each = Math.ceil(size / chosen.length / 2)
+  return [
+    chosen.map((range) => ({ ...range, from: Math.max(range.to - each, range.from) })),
+    chosen.map((range) => ({ ...range, to: Math.min(range.from + each, range.to - each) })),
+  ]
+}
+
+/** Of repeated headers the last one counts. */
+function headersOf({ headers }: TopicRecord): Record<string, string | null> {
+  const textOf = (bytes: Buffer): string => (isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`)
+  return Object.fromEntries(headers.map(({ key, value }) => [key, value === null ? null : textOf(value)]))
+}

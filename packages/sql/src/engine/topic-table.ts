@@ -1,0 +1,228 @@
+import { InvalidValueError } from '@samsa/schema'
+import { counted } from '@samsa/stdx'
+import type { Condition, QueryOptions, Range } from '../calls.ts'
+import { QueryError } from '../query-error.ts'
+import { cellConverter } from '../values/cells.ts'
+import { merged } from '../values/column-type.ts'
+import { inferredType, isObject, printJson } from '../values/json.ts'
+import { boundsOf } from './bounds.ts'
+import type { Bounds } from './bounds.ts'
+import { quotedName, quotedText } from './database.ts'
+import { host, warn } from './host.ts'
+import { SCAN_FUNCTION } from './plan.ts'
+import { batchesOf } from './record-cursor.ts'
+import type { TopicRecord } from './record-cursor.ts'
+import { CHUNK_ROWS } from './scan-function.ts'
+import type { Chunk, Scannable } from './scan-function.ts'
+import { TopicColumns } from './topic-columns.ts'
+import type { TopicColumn } from './topic-columns.ts'
+import { duckTypeOf } from './vectors.ts'
+
+/** A column has become wider, and the statement must run again. */
+export class Widened extends Error {}
+
+/** A chunk ends early after this many bytes of keys and values. */
+const CHUNK_BYTES = 8 * 2 ** 20
+const NO_FIELDS = {}
+
+export class TopicTable implements Scannable {
+  readonly topic: string
+  /** The records that scans read, before the query's conditions. */
+  window: readonly Range[]
+  /** False once rows of the running statement have been printed. */
+  mayWiden = true
+  readonly #options: QueryOptions
+  readonly #columns: TopicColumns
+  #ranges: readonly Range[] = []
+  #bounds = new Map<number, Bounds>()
+  #records = 0
+  #invalid = 0
+
+  constructor(topic: string, options: QueryOptions, hasValue: boolean) {
+    this.topic = topic
+    this.#options = options
+    let extent = host('extent', topic)
+    this.window = options.fromLatest === true ? extent.map((range) => ({ ...range, from: range.to })) : extent
+    const describe = (): TopicColumns => new TopicColumns(topic, extent, options.sample ?? 2000, hasValue)
+    this.#columns = describe()
+    if (!this.#columns.isBlank || options.followIntervalMs === undefined) return
+    warn(`The topic ${topic} has no values yet. The query starts with the first one.`)
+    while (this.#columns.isBlank) {
+      host('wait', options.followIntervalMs)
+      const before = JSON.stringify(extent)
+      extent = host('extent', topic)
+      if (JSON.stringify(extent) !== before) this.#columns = describe()
+    }
+  }
+
+  get recordsRead(): number {
+    return this.#records + this.#columns.sampled
+  }
+
+  /** A query for the columns with these names; by default all. */
+  select(names = this.#columns.all.map(({ name }) => name)): string {
+    return `select ${names.map(quotedName).join(', ')} from ${SCAN_FUNCTION}(${quotedText(this.topic)})`
+  }
+
+  /** Moves the window to the records that have arrived after it. Returns whether there are any. */
+  advance(): boolean {
+    const ends = new Map(this.window.map(({ partition, to }) => [partition, to]))
+    this.window = host('extent', this.topic).map((range) => {
+      const end = ends.get(range.partition) ?? range.from
+      if (range.to < end)
+        throw new QueryError(`${this.topic}-${range.partition} now ends before offset ${end}. Was the topic created again?`)
+      return { ...range, from: end }
+    })
+    return this.window.some(({ from, to }) => from < to)
+  }
+
+  /**
+   * Limits the next scans to the records of the window that can meet `condition`. With `keepsLater`, there is no limit on late timestamps. Returns
+   * the earliest timestamp that is needed.
+   */
+  narrow(condition: Condition, keepsLater = false): number {
+    this.#bounds = new Map()
+    let ranges: Range[] = []
+    for (const { partition, from, to } of this.window) {
+      const bounds = boundsOf(condition, partition)
+      if (bounds === undefined) continue
+      this.#bounds.set(partition, keepsLater ? { ...bounds, maxTimeMs: Infinity } : bounds)
+      ranges.push({ partition, from: Math.max(from, bounds.minOffset), to: Math.min(to, bounds.maxOffset + 1) })
+    }
+    const { latenessMs = Infinity } = this.#options
+    ranges = this.#cut(
+      ranges,
+      ({ minTimeMs }) => minTimeMs,
+      (range, offset) => ({ ...range, from: Math.max(range.from, offset) }),
+    )
+    // Timestamps need not rise, so only the user can say where a partition may end.
+    this.#ranges = this.#cut(
+      ranges,
+      ({ maxTimeMs }) => maxTimeMs + latenessMs + 1,
+      (range, offset) => ({ ...range, to: Math.min(range.to, offset) }),
+    )
+    return Math.min(...Array.from(this.#bounds.values(), ({ minTimeMs }) => minTimeMs))
+  }
+
+  scanColumns(): ReturnType<Scannable['scanColumns']> {
+    const columns = this.#columns.all.toSorted((a, b) => Number(b.name === '_offset') - Number(a.name === '_offset'))
+    return columns.map(({ name, type }) => ({ name, type: duckTypeOf(type) }))
+  }
+
+  *scan(names: readonly string[]): Generator<Chunk, void> {
+    const columns = names.flatMap((name) => this.#columns.all.filter((column) => column.name === name))
+    let records: TopicRecord[] = []
+    let bytes = 0
+    // DuckDB can end a LIMIT after any chunk, so the first ones are small.
+    let rows = 64
+    for (const batch of batchesOf(this.topic, this.#ranges)) {
+      this.#records += batch.length
+      const { minTimeMs = -Infinity, maxTimeMs = Infinity } = this.#bounds.get(batch[0]?.partition ?? -1) ?? {}
+      for (const record of batch) {
+        if (record.timestamp < minTimeMs || record.timestamp > maxTimeMs) continue
+        bytes += (record.value?.length ?? 0) + (record.key?.length ?? 0)
+        if (records.push(record) < rows && bytes < CHUNK_BYTES) continue
+        yield this.#chunkOf(records, columns)
+        records = []
+        bytes = 0
+        rows = Math.min(2 * rows, CHUNK_ROWS)
+      }
+    }
+    if (records.length > 0) yield this.#chunkOf(records, columns)
+  }
+
+  /** Reports how many values were replaced. */
+  finish(): void {
+    if (this.#invalid > 1) warn(`In ${this.topic}, ${counted(this.#invalid, 'value')} could not be read and became NULL`)
+  }
+
+  /** Asks the brokers' time indexes for the offset of a time in each range. */
+  #cut(ranges: readonly Range[], timeOf: (bounds: Bounds) => number, at: (range: Range, offset: number) => Range): Range[] {
+    const filled = ranges.filter(({ from, to }) => from < to)
+    return [...Map.groupBy(filled, ({ partition }) => timeOf(this.#bounds.get(partition)!))].flatMap(([timeMs, group]) => {
+      if (timeMs <= 0 || !Number.isSafeInteger(timeMs)) return group
+      const offsets = host(
+        'offsetsAt',
+        this.topic,
+        group.map(({ partition }) => partition),
+        timeMs,
+      )
+      return group.map((range) => {
+        const offset = offsets.get(range.partition) ?? -1
+        return at(range, offset < 0 ? range.to : offset)
+      })
+    })
+  }
+
+  #chunkOf(records: readonly TopicRecord[], columns: readonly TopicColumn[]): Chunk {
+    const values = columns.some(({ isField }) => isField) ? records.map((record) => this.#fieldsOf(record)) : []
+    let isWidened = false
+    const chunk = columns.map((column) => {
+      const { type, read } = column
+      const convert = cellConverter(type)
+      const cells = records.map((record, row) => {
+        let value: unknown
+        try {
+          value = read(record, values[row] ?? NO_FIELDS)
+        } catch (error) {
+          return this.#undecodable(record, column.name, error)
+        }
+        const cell = convert(value)
+        if (cell !== undefined) return cell
+        if (this.#widen(column, record, value) || column.type !== type) isWidened = true
+        else
+          this.#refuse(
+            record,
+            `${column.name} is ${shown(value)}, which is no ${String(duckTypeOf(type))}. A larger --sample finds such values before the query starts`,
+          )
+        return null
+      })
+      return { type, cells }
+    })
+    if (isWidened) throw new Widened()
+    return chunk
+  }
+
+  #fieldsOf(record: TopicRecord): Readonly<Record<string, unknown>> {
+    let value: unknown
+    try {
+      value = this.#columns.values.decode(record)
+    } catch (error) {
+      value = this.#undecodable(record, 'its value', error)
+    }
+    if (isObject(value)) return value
+    if (value !== null) this.#refuse(record, `its value is ${shown(value)}, not an object like the others`)
+    return NO_FIELDS
+  }
+
+  #widen(column: TopicColumn, record: TopicRecord, value: unknown): boolean {
+    if (!this.mayWiden) return false
+    const before = column.type
+    const wider = merged(before, inferredType(value))
+    column.type = cellConverter(wider)(value) === undefined ? 'json' : wider
+    if (column.type === 'json' && before !== 'json')
+      warn(`${this.#placeOf(record)} has ${shown(value)} in ${column.name}, so that column is JSON`)
+    return column.type !== before
+  }
+
+  #undecodable(record: TopicRecord, what: string, error: unknown): null {
+    if (!(error instanceof InvalidValueError)) throw error
+    this.#refuse(record, `${what} does not match the schema: ${error.message}`)
+    return null
+  }
+
+  #refuse(record: TopicRecord, reason: string): void {
+    const message = `${this.#placeOf(record)} cannot be read: ${reason}.`
+    if (this.#options.lenient !== true) throw new QueryError(`${message} With --lenient, such values are NULL.`)
+    if (this.#invalid++ === 0) warn(message)
+  }
+
+  #placeOf({ partition, offset }: TopicRecord): string {
+    return `The record at offset ${offset} of ${this.topic}-${partition}`
+  }
+}
+
+function shown(value: unknown): string {
+  const text = value instanceof Uint8Array ? counted(value.length, 'byte') : printJson(value)
+  return text.length > 40 ? `${text.slice(0, 40)}…` : text
+}

@@ -1,0 +1,113 @@
+// Each query starts a process, so a test asks several things at once. The suite `sql` of interop has more cases.
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { Cluster } from '@samsa/client'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { avro, protobuf, SchemaRegistryClient, schemaSerializer } from '@samsa/serde'
+import type { SchemaDefinition } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+import type { TestKafka } from '@samsa/testing'
+import { runQuery } from './index.ts'
+import type { QueryEvent, QueryOptions } from './index.ts'
+
+describe('queries', { concurrency: 2 }, () => {
+  let kafka: TestKafka
+  let cluster: Cluster
+  let registry: SchemaRegistryClient
+
+  before(async () => {
+    kafka = await startKafka({ registry: true })
+    cluster = new Cluster({ world: createNodeWorld(), bootstrapServers: kafka.bootstrapServers })
+    registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+  })
+  after(async () => {
+    await cluster.close()
+    await kafka.close()
+  })
+
+  const events = (sql: string, options: Partial<QueryOptions> = {}): AsyncGenerator<QueryEvent> =>
+    runQuery(sql, { cluster, registry: () => Promise.resolve(registry) }, { cells: 'text', ...options }, new AbortController().signal)
+
+  async function query(sql: string, options?: Partial<QueryOptions>): Promise<{ rows: string[]; records: number }> {
+    const all = await Array.fromAsync(events(sql, options))
+    const rows = all.flatMap((event) => (event.kind === 'rows' ? event.rows.map((row) => row.join('|')) : []))
+    return { rows, records: all.find((event) => event.kind === 'end')?.records ?? NaN }
+  }
+
+  async function send(topic: string, schema: SchemaDefinition, value: unknown): Promise<void> {
+    await using producer = kafka.client().producer({ valueSerializer: schemaSerializer(registry, schema) })
+    await producer.send({ topic, value })
+  }
+
+  test('old records have the shape of the newest schema, and logical types keep every digit', async () => {
+    const order = (...fields: object[]) => avro({ type: 'record', name: 'Order', fields })
+    await send('orders', order({ name: 'number', type: 'int' }), { number: 1 })
+    const newest = order(
+      { name: 'id', type: 'long', aliases: ['number'] },
+      { name: 'price', type: { type: 'bytes', logicalType: 'decimal', precision: 22, scale: 2 }, default: '\u0001' },
+      { name: 'at', type: ['null', { type: 'long', logicalType: 'timestamp-micros' }], default: null },
+      { name: 'tags', type: { type: 'map', values: { type: 'array', items: ['null', 'string'] } }, default: {} },
+    )
+    await send('orders', newest, {
+      id: 2n ** 62n,
+      price: '-12345678901234567890.12',
+      at: -1n,
+      tags: { a: ['é\0', null, 'more than 12 bytes'] },
+    })
+    await send('users', protobuf('syntax = "proto3"; message User { uint64 id = 1; string name = 2; }'), { id: 1n, name: 'Ada' })
+    await send('users', protobuf('syntax = "proto3"; message User { uint64 id = 1; string login = 2; }'), { id: 2n ** 64n - 1n })
+    const { rows } = await query('select id, price, "at", tags.a[1], tags.a[2:], login from orders left join users using (id) order by id')
+    assert.deepEqual(rows, [
+      '1|0.01||||Ada',
+      '4611686018427387904|-12345678901234567890.12|1969-12-31 23:59:59.999999+00|é\0|[NULL, more than 12 bytes]|',
+    ])
+  })
+
+  test('conditions on time, partition and offset limit what is read, and lose no late record', async () => {
+    await kafka.createTopic('clicks', { partitions: 2 })
+    const clicks = Array.from({ length: 2000 }, (_, at) => ({
+      value: `{"n":${at}}`,
+      partition: at % 2,
+      timestampMs: at === 1999 ? 1_990_500 : at * 1000,
+    }))
+    await kafka.produce('clicks', clicks)
+    const inTime = '_partition = 1 and _timestamp between to_timestamp(1990) and to_timestamp(1993)'
+    const { rows, records } = await query(`select n from clicks where (${inTime}) or (_partition = 0 and _offset in (3, 5)) order by n`, {
+      sample: 4,
+    })
+    assert.deepEqual([rows, records], [['6', '10', '1991', '1993', '1999'], 4 + 5 + 3])
+  })
+
+  test('a value beyond the sample widens its column, and aborted records are not read', async () => {
+    await kafka.produce('prices', ['{"price":1}', '{"price":0.5}', '{"price":2}', '{"price":3}'])
+    await using producer = kafka.client().producer({ transactionalId: 'aborted' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'prices', value: '{"price":100}' })
+    await producer.abortTransaction()
+    assert.deepEqual((await query('select sum(price) from prices', { sample: 2 })).rows, ['6.5'])
+  })
+
+  test('a query that fails after its first rows reports that', async () => {
+    await assert.rejects(query("select if(range = 200000, error('late'), 1) from range(300000)"), /late/)
+  })
+
+  test('a confined query reads no file', async () => {
+    const confinement = { diskMiB: 1, maxRows: 1, maxCharacters: 100 }
+    await assert.rejects(query(`from '${import.meta.dirname}/../package.json'`, { confinement }), /file system operations are disabled/)
+  })
+
+  test('a live aggregate prints its changes, and a live filter its new rows', async () => {
+    await kafka.produce('votes', ['{"party":"a"}', '{"party":"b"}'])
+    const live = (sql: string) => events(sql, { followIntervalMs: 10 })
+    await using counts = live('select party, count(*) from votes group by 1 order by 1')
+    await using rows = live("select _offset from votes where party = 'a' limit 2")
+    const next = async (source: AsyncGenerator<QueryEvent>): Promise<string> => {
+      const { value } = await source.next()
+      return value.kind === 'columns' ? await next(source) : value.kind === 'rows' ? value.rows.join(' ') : value.kind
+    }
+    assert.deepEqual(await Promise.all([next(counts), next(rows)]), ['+,a,1 +,b,1', '0'])
+    await kafka.produce('votes', ['{"party":"a"}'])
+    assert.deepEqual([await next(counts), await next(rows), await next(rows)], ['-,a,1 +,a,2', '2', 'end'])
+  })
+})

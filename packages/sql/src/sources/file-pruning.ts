@@ -1,0 +1,36 @@
+import { compareLiterals, currentSchema, dataFiles, literalOf } from '@samsa/iceberg'
+import type { DataFile, Field, Table } from '@samsa/iceberg'
+import type { Comparison, Condition } from '../calls.ts'
+
+/** The locations of the files whose statistics allow `condition`, until they have `maxRows`. */
+export async function matchingFiles(table: Table, condition: Condition, maxRows: number): Promise<string[]> {
+  const fields = new Map(currentSchema(table.metadata).fields.map((field) => [field.name, field]))
+  const allows = (file: DataFile, part: Condition): boolean => {
+    if ('all' in part) return part.all.every((each) => allows(file, each))
+    return 'any' in part ? part.any.some((each) => allows(file, each)) : boundsAllow(file, fields.get(part.column), part)
+  }
+  const locations: string[] = []
+  let rows = 0
+  for await (const file of dataFiles(table)) {
+    if (rows >= maxRows) break
+    if (!allows(file, condition)) continue
+    locations.push(file.file_path)
+    rows += Number(file.record_count)
+  }
+  return locations
+}
+
+function boundsAllow(file: DataFile, field: Field | undefined, { operator, value }: Comparison): boolean {
+  if (typeof field?.type !== 'string') return true
+  const { id, type } = field
+  const of = <T>(entries: readonly { key: number; value: T }[] | null | undefined): T | undefined =>
+    entries?.find(({ key }) => key === id)?.value
+  // The bounds leave out NaN, which DuckDB orders after all numbers.
+  if ((type === 'double' || type === 'float') && of(file.nan_value_counts) !== 0n) return true
+  const [lower, upper] = [of(file.lower_bounds), of(file.upper_bounds)]
+  const fromLower = lower === undefined ? -1 : compareLiterals(literalOf(type, lower), value)
+  const fromUpper = upper === undefined ? 1 : compareLiterals(literalOf(type, upper), value)
+  return { '<': fromLower < 0, '<=': fromLower <= 0, '=': fromLower <= 0 && fromUpper >= 0, '>=': fromUpper >= 0, '>': fromUpper > 0 }[
+    operator
+  ]
+}

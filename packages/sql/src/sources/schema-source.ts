@@ -1,0 +1,40 @@
+import type { Schema } from '@samsa/schema'
+import type * as serde from '@samsa/serde'
+import type { SchemaText, Serving } from '../calls.ts'
+import { messageOf, QueryError } from '../query-error.ts'
+
+type Registry = serde.SchemaRegistryClient
+
+export function schemaSource(open: () => Promise<Registry>): Serving<'schemaById' | 'latestSchema'> {
+  let opened: Promise<Registry> | undefined
+
+  async function fetched(
+    what: string,
+    subject: string,
+    request: (registry: Registry) => Promise<serde.SchemaInfo>,
+  ): Promise<SchemaText | undefined> {
+    const { parseStored, RegistryError } = await import('@samsa/serde')
+    try {
+      const registry = await (opened ??= open())
+      return textOf(await parseStored(registry, { subject, ...(await request(registry)) }))
+    } catch (error) {
+      // The plain code 404 comes from a wrong URL.
+      if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
+      throw new QueryError(`Cannot get ${what} from the schema registry: ${messageOf(error)}`, { cause: error })
+    }
+  }
+
+  return {
+    latestSchema: (subject) => fetched(`the subject ${subject}`, subject, (registry) => registry.version(subject)),
+    async schemaById(id, subject) {
+      if (typeof id === 'string') return await fetched(`the schema ${id}`, subject, (registry) => registry.schemaByGuid(id))
+      // With the subject, the registry also finds ids of other contexts. But dead letters and the record strategies have other subjects.
+      const withSubject = await fetched(`the schema ${id}`, subject, (registry) => registry.schemaById(id, subject))
+      return withSubject ?? (await fetched(`the schema ${id}`, subject, (registry) => registry.schemaById(id)))
+    },
+  }
+}
+
+function textOf({ type, text, references }: Schema): SchemaText {
+  return { type, text, references: references.map(({ name, schema }) => ({ name, schema: textOf(schema) })) }
+}

@@ -1,0 +1,154 @@
+import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
+import type { Cluster, FetchedRecords } from '@samsa/client'
+import { errorCodes } from '@samsa/protocol'
+import { present } from '@samsa/stdx'
+import type { Piece, PlainRecord, Range, Serving } from '../calls.ts'
+import { messageOf, QueryError } from '../query-error.ts'
+
+export type Rewrite = (topic: string, partition: number, records: readonly PlainRecord[]) => Promise<readonly PlainRecord[]>
+
+interface Options {
+  readonly uncommitted?: boolean
+  readonly rewrite: Rewrite | undefined
+  readonly read: { bytes: number }
+  readonly warn: (message: string) => void
+}
+
+/** Fetches grow between these sizes, so that a sample or a LIMIT reads little. */
+const FIRST_FETCH_BYTES = 64 * 1024
+const LARGEST_FETCH_BYTES = 2 * 1024 * 1024
+const STALL_MS = 30_000
+
+export function topicSource(
+  cluster: Cluster,
+  options: Options,
+): Serving<'topics' | 'extent' | 'offsetsAt' | 'openScan' | 'nextPieces' | 'closeScan'> {
+  const isolation = options.uncommitted === true ? 0 : 1
+  const scans = new Map<number, Scan>()
+  let lastScan = 0
+  return {
+    async topics() {
+      const { topics } = await cluster.retrying('the list of topics', () => cluster.refresh(null))
+      return topics.flatMap(({ name }) => name ?? []).sort()
+    },
+    extent: (topic) =>
+      explained(topic, async () => {
+        cluster.forget(topic)
+        const partitions = (await cluster.topic(topic)).partitions.map(({ partition }) => partition)
+        const starts = await offsetsFor(cluster, topic, partitions, 'earliest', isolation)
+        const ends = await offsetsFor(cluster, topic, partitions, 'latest', isolation)
+        return partitions.map((partition) => ({ partition, from: starts.get(partition) ?? 0, to: ends.get(partition) ?? 0 }))
+      }),
+    offsetsAt: (topic, partitions, atOrAfterMs) =>
+      explained(topic, () => offsetsFor(cluster, topic, partitions, { atOrAfterMs }, isolation)),
+    openScan(topic, ranges) {
+      scans.set(++lastScan, new Scan(cluster, topic, ranges, options))
+      return lastScan
+    },
+    nextPieces: (id) => present(scans.get(id), 'the scan is open').next(),
+    closeScan: (id) => void scans.delete(id),
+  }
+}
+
+async function explained<T>(topic: string, read: () => Promise<T>): Promise<T> {
+  try {
+    return await read()
+  } catch (error) {
+    throw new QueryError(`Cannot read the topic ${topic}: ${messageOf(error)}`, { cause: error })
+  }
+}
+
+/** Reads ranges of one topic. From its second reply on, it is one fetch ahead of the engine. */
+class Scan {
+  readonly #cluster: Cluster
+  readonly #topic: string
+  readonly #options: Options
+  #ranges: readonly Range[]
+  #fetchBytes = FIRST_FETCH_BYTES
+  #ahead: Promise<Piece[] | undefined> | undefined
+
+  constructor(cluster: Cluster, topic: string, ranges: readonly Range[], options: Options) {
+    this.#cluster = cluster
+    this.#topic = topic
+    this.#ranges = ranges.filter(({ from, to }) => from < to)
+    this.#options = options
+  }
+
+  async next(): Promise<Piece[] | undefined> {
+    const isFirst = this.#fetchBytes === FIRST_FETCH_BYTES
+    const read = (): Promise<Piece[] | undefined> => explained(this.#topic, () => this.#read())
+    const pieces = await (this.#ahead ?? read())
+    this.#ahead = isFirst ? undefined : read()
+    // The next call gets the error, if there is one.
+    this.#ahead?.catch(() => {})
+    return pieces
+  }
+
+  async #read(): Promise<Piece[] | undefined> {
+    const [topic, { clock }] = [this.#topic, this.#cluster.world]
+    const maxBytes = this.#fetchBytes
+    const readCommitted = this.#options.uncommitted !== true
+    // The engine checks the CRCs of the batches that it gets.
+    const reader = new PartitionReader(this.#cluster, {
+      maxBytes,
+      maxPartitionBytes: maxBytes,
+      readCommitted,
+      checkCrcs: this.#options.rewrite !== undefined,
+    })
+    this.#fetchBytes = Math.min(2 * maxBytes, LARGEST_FETCH_BYTES)
+    for (const endMs = clock.monotonicMs() + STALL_MS; this.#ranges.length > 0 && !this.#cluster.isClosed;) {
+      await reader.assign(this.#ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))
+      const fetched = await reader.poll().catch((error: unknown) => this.#skipDeleted(error))
+      const before = new Map(this.#ranges.map((range) => [range.partition, range]))
+      const positions = new Map(fetched.map((each) => [each.partition, each.nextOffset]))
+      this.#ranges = this.#ranges
+        .map((range) => ({ ...range, from: positions.get(range.partition) ?? range.from }))
+        .filter(({ from, to }) => from < to)
+      const pieces: Piece[] = []
+      for (const each of fetched) pieces.push(await this.#pieceOf(each, present(before.get(each.partition), 'it was requested')))
+      if (pieces.length > 0) return pieces
+      if (clock.monotonicMs() > endMs)
+        throw new QueryError(
+          `the partitions ${this.#ranges.map(({ partition }) => partition).join(', ')} have returned nothing for ${STALL_MS} ms`,
+        )
+    }
+    return undefined
+  }
+
+  async #pieceOf(fetched: FetchedRecords, range: Range): Promise<Piece> {
+    const { rewrite, read } = this.#options
+    read.bytes += fetched.sizeBytes
+    const batches = [...fetched.batches()].filter((batch) => batch.baseOffset < range.to)
+    if (rewrite === undefined) return { ...range, batches: batches.map((batch) => batch.bytes), records: [] }
+    const records: PlainRecord[] = []
+    for (const batch of batches) {
+      const own: PlainRecord[] = []
+      const cursor = batch.cursor()
+      while (cursor.next()) {
+        const { offset, timestamp, key, value, headers } = batch.recordAt(cursor)
+        own.push({ offset, timestamp, key, value, headers })
+      }
+      if (cursor.error !== undefined)
+        throw new QueryError(`the batch at offset ${batch.baseOffset} of partition ${range.partition}: ${cursor.error}`)
+      const wanted = own.filter(({ offset }) => offset >= range.from && offset < range.to)
+      for (const record of await rewrite(this.#topic, range.partition, wanted)) records.push(record)
+    }
+    return { ...range, batches: [], records }
+  }
+
+  /** Retention can delete records while a query runs. */
+  async #skipDeleted(error: unknown): Promise<FetchedRecords[]> {
+    if (!(error instanceof KafkaClientError) || error.code !== errorCodes.OFFSET_OUT_OF_RANGE) throw error
+    const starts = await offsetsFor(
+      this.#cluster,
+      this.#topic,
+      this.#ranges.map(({ partition }) => partition),
+      'earliest',
+    )
+    const moved = this.#ranges.map((range) => ({ ...range, from: Math.max(range.from, starts.get(range.partition) ?? 0) }))
+    if (moved.every(({ from }, index) => from === this.#ranges[index]?.from)) throw error
+    this.#options.warn(`Records of ${this.#topic} were deleted before the query had read them`)
+    this.#ranges = moved.filter(({ from, to }) => from < to)
+    return []
+  }
+}

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { cellConverter } from './cells.ts'
+import { freeName, merged } from './column-type.ts'
+import { inferredType, parseJson } from './json.ts'
+
+test('the merged type of JSON values holds each of them', () => {
+  const keys = fc.constantFrom('a', 'b', 'constructor', '__proto__')
+  const { value } = fc.letrec((tie) => ({
+    value: fc.oneof(
+      fc.jsonValue({ maxDepth: 0 }),
+      fc.constant('2026-01-31T12:00:00Z'),
+      fc.array(tie('value'), { maxLength: 2 }),
+      fc.dictionary(keys, tie('value'), { maxKeys: 2 }),
+    ),
+  }))
+  fc.assert(
+    fc.property(fc.array(value, { maxLength: 4 }), (values) => {
+      const convert = cellConverter(values.map((each) => inferredType(each)).reduce(merged, 'unknown'))
+      assert.ok(values.every((each) => convert(each) !== undefined))
+    }),
+    { numRuns: 500 },
+  )
+})
+
+test('large integers keep their digits', () => {
+  assert.deepEqual(parseJson('{"a":[9007199254740993,-9007199254740993,1e20]}'), {
+    a: [9_007_199_254_740_993n, -9_007_199_254_740_993n, 1e20],
+  })
+})
+
+test('names that differ only in their case get numbers', () => {
+  const taken = new Set(['_key'])
+  assert.deepEqual(
+    ['id', 'ID', '_KEY', ''].map((name) => freeName(name, taken)),
+    ['id', 'ID_1', '_KEY_1', '_'],
+  )
+})

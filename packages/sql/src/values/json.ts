@@ -1,0 +1,50 @@
+import { MAX_DEPTH, merged, structOf } from './column-type.ts'
+import type { ColumnType } from './column-type.ts'
+
+const ISO_TIME = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/
+const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array || value instanceof Date)
+}
+
+/** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
+export function parseJson(text: string): unknown {
+  if (!/[:,[\s]-?\d{16}|^-?\d{16}/.test(text)) return JSON.parse(text)
+  return JSON.parse(text, (_key: string, value: unknown, context?: { source?: string }) =>
+    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(context?.source ?? '')
+      ? BigInt(context?.source ?? 0)
+      : value,
+  )
+}
+
+/** Bytes become base64. */
+export function printJson(root: unknown): string {
+  return JSON.stringify(root, function (this: Record<string, unknown>, key, value: unknown) {
+    const original = this[key]
+    if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
+    return typeof value === 'bigint' ? rawJson(String(value)) : value
+  })
+}
+
+/** The microseconds of a time with a zone (RFC 3339). */
+export function microsOfText(text: string): bigint | undefined {
+  const match = ISO_TIME.exec(text)
+  const ms = match === null ? NaN : Date.parse(`${match[1]}T${match[2]}${match[4]?.toUpperCase()}`)
+  return Number.isNaN(ms) ? undefined : BigInt(ms) * 1000n + BigInt((match?.[3] ?? '').padEnd(6, '0').slice(0, 6))
+}
+
+/** The type of a value without a schema. */
+export function inferredType(value: unknown, depth = 0): ColumnType {
+  if (value === null || value === undefined) return 'unknown'
+  if (typeof value === 'boolean') return 'boolean'
+  if (typeof value === 'string') return microsOfText(value) === undefined ? 'string' : 'timestamptz'
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? 'long' : 'double'
+  if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? 'long' : 'double'
+  if (value instanceof Uint8Array) return 'bytes'
+  if (value instanceof Date) return 'timestamptz'
+  if (depth >= MAX_DEPTH) return 'json'
+  const inner = (item: unknown): ColumnType => inferredType(item, depth + 1)
+  if (Array.isArray(value)) return { kind: 'list', items: value.reduce<ColumnType>((items, item) => merged(items, inner(item)), 'unknown') }
+  return structOf(Object.entries(value).map(([name, item]) => [name, inner(item)]))
+}

@@ -17,14 +17,15 @@ export class OpenFile {
   readonly #partition: DataFile['partition']
   readonly #output = new ByteWriter()
   readonly #writer: ParquetWriter
-  readonly #columns: { name: string; data: unknown[] }[]
+  readonly #columns: { name: string; data: unknown[]; encoding?: 'PLAIN' }[]
   readonly #groupOffsets: bigint[] = []
   #rowBytes = 0
 
   constructor(schema: TableSchema, partition: DataFile['partition']) {
     this.#schema = schema
     this.#partition = partition
-    this.#columns = schema.fields.map(({ name }) => ({ name, data: [] }))
+    // Iceberg's vectorized reader in Spark refuses booleans in RLE, which the writer would choose.
+    this.#columns = schema.fields.map(({ name, type }) => ({ name, data: [], ...(type === 'boolean' && { encoding: 'PLAIN' }) }))
     this.#writer = new ParquetWriter({
       writer: this.#output,
       schema: parquetSchemaOf(schema),

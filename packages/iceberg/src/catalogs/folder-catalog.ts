@@ -83,7 +83,11 @@ export class FolderCatalog implements Catalog {
   }
 
   async #versions(name: string): Promise<number[]> {
-    return (await this.#storage.list(`${this.#locationOf(name)}/metadata`, 'v')).map(versionOf).filter((version) => version > 0)
+    const files = await this.#storage.list(`${this.#locationOf(name)}/metadata`, 'v')
+    // Such a version would be overlooked, and a commit would then split the history.
+    if (files.some((file) => file.includes('.gz')))
+      throw new IcebergError(`The table ${name} has compressed metadata, which is not supported`)
+    return files.map(versionOf).filter((version) => version > 0)
   }
 
   async #newestVersion(name: string): Promise<number> {

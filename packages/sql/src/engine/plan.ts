@@ -147,7 +147,7 @@ function comparison(
 ): Condition | undefined {
   const value = constant.type === 'VALUE_CONSTANT' ? constant.value?.value : undefined
   const type = constant.value?.type.id ?? ''
-  if (!COMPARABLE.has(type) || !['number', 'bigint', 'string', 'boolean'].includes(typeof value)) return undefined
+  if (!COMPARABLE.has(type) || value === undefined || (typeof value === 'string') !== (type === 'VARCHAR')) return undefined
   const isCast = subject.type === 'OPERATOR_CAST'
   const reference = isCast ? subject.child : subject
   const column = reference?.type === 'BOUND_REF' ? columns[reference.index ?? -1] : undefined

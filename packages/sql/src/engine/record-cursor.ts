@@ -25,9 +25,6 @@ export function* batchesOf(topic: string, ranges: readonly Range[]): Generator<T
 
 function recordsOf(topic: string, batch: RecordBatch, { partition, from, to }: Range): TopicRecord[] {
   const { baseOffset } = batch
-  const damaged = (reason: string): Error =>
-    new QueryError(`The batch at offset ${baseOffset} of ${topic}-${partition} is corrupt: ${reason}`)
-  if (!batch.isCrcValid) throw damaged('its CRC does not match')
   const records: TopicRecord[] = []
   const cursor = batch.cursor()
   while (cursor.next() && baseOffset + cursor.offsetDelta < to) {
@@ -35,6 +32,7 @@ function recordsOf(topic: string, batch: RecordBatch, { partition, from, to }: R
     const { offset, timestamp, key, value, headers } = batch.recordAt(cursor)
     records.push({ partition, offset, timestamp, key, value, headers })
   }
-  if (cursor.error !== undefined) throw damaged(cursor.error)
+  if (cursor.error !== undefined)
+    throw new QueryError(`The batch at offset ${baseOffset} of ${topic}-${partition} is corrupt: ${cursor.error}`)
   return records
 }

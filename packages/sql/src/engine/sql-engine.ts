@@ -6,6 +6,8 @@ import { host } from './host.ts'
 import { Query } from './prepared-query.ts'
 
 const MEMORY_CHECK_MS = 20
+/** An error can quote a value of any size. */
+const MAX_ERROR_CHARACTERS = 4000
 /** For Node, DuckDB's code, and the records that are being decoded. */
 const OWN_MEMORY_MIB = 384
 
@@ -43,5 +45,5 @@ if (options.confinement !== undefined)
 
 run().then(
   (records) => finish({ records }),
-  (error: unknown) => finish({ error: messageOf(error) }),
+  (error: unknown) => finish({ error: messageOf(error).slice(0, MAX_ERROR_CHARACTERS) }),
 )

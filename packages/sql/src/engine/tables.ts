@@ -41,14 +41,13 @@ export class Tables {
     const parts = this.#unknown.find((each) => [each.join('.'), each.at(-1), each[0]].includes(wanted))
     if (parts === undefined) return error
     const name = parts.join('.')
-    if (parts.length > 1 && !this.#names().includes(name))
-      return new QueryError(`There is no Iceberg table ${name}. The option --iceberg names the catalog.`)
-    const nearest = parts.length > 1 ? name : nearestName(name, this.#names())
-    const hint =
-      nearest === undefined ? '' : ` Did you mean ${/^[a-z_]\w*$/i.test(nearest) ? nearest : `${quotedName(nearest)}, with the quotes`}?`
-    return new QueryError(
-      `${parts.length > 1 ? `There is no Iceberg table ${name}.` : `The topic ${name} does not exist, or you may not see it.`}${hint}`,
-    )
+    if (parts.length > 1)
+      return new QueryError(
+        `There is no Iceberg table ${name} in the catalog of --iceberg. A topic of that name needs quotes: ${quotedName(name)}`,
+      )
+    const nearest = nearestName(name, this.#names())
+    const hint = nearest === undefined ? '' : ` Did you mean ${/^[a-z_]\w*$/i.test(nearest) ? nearest : quotedName(nearest)}?`
+    return new QueryError(`The topic ${name} does not exist, or you may not see it.${hint}`)
   }
 
   #names(): readonly string[] {

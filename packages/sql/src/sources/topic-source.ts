@@ -88,13 +88,7 @@ class Scan {
     const [topic, { clock }] = [this.#topic, this.#cluster.world]
     const maxBytes = this.#fetchBytes
     const readCommitted = this.#options.uncommitted !== true
-    // The engine checks the CRCs of the batches that it gets.
-    const reader = new PartitionReader(this.#cluster, {
-      maxBytes,
-      maxPartitionBytes: maxBytes,
-      readCommitted,
-      checkCrcs: this.#options.rewrite !== undefined,
-    })
+    const reader = new PartitionReader(this.#cluster, { maxBytes, maxPartitionBytes: maxBytes, readCommitted })
     this.#fetchBytes = Math.min(2 * maxBytes, LARGEST_FETCH_BYTES)
     for (const endMs = clock.monotonicMs() + STALL_MS; this.#ranges.length > 0 && !this.#cluster.isClosed;) {
       await reader.assign(this.#ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))

@@ -2,6 +2,7 @@ import { MAX_DEPTH, merged, structOf } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/
+const MAX_EXACT_DEPTH = 200
 const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -10,12 +11,22 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 
 /** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
 export function parseJson(text: string): unknown {
-  if (!/[:,[\s]-?\d{16}|^-?\d{16}/.test(text)) return JSON.parse(text)
+  const plain: unknown = JSON.parse(text)
+  if (!hasUnsafeNumber(plain)) return plain
   return JSON.parse(text, (_key: string, value: unknown, context?: { source?: string }) =>
     typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(context?.source ?? '')
       ? BigInt(context?.source ?? 0)
       : value,
   )
+}
+
+/** This is quicker than a search for digits in the text. */
+function hasUnsafeNumber(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER
+  if (typeof value !== 'object' || value === null || depth > MAX_EXACT_DEPTH) return false
+  if (Array.isArray(value)) return value.some((item) => hasUnsafeNumber(item, depth + 1))
+  for (const name in value) if (hasUnsafeNumber((value as Record<string, unknown>)[name], depth + 1)) return true
+  return false
 }
 
 /** Bytes become base64. */

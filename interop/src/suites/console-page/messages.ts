@@ -132,3 +132,14 @@ export const protobufCopy: Chapter = async (visitor, stage) => {
   const [original, copy] = await recordsOf(stage, 'doors', 2)
   assert.deepEqual(copy?.value, original?.value)
 }
+
+export const sql: Chapter = async (visitor) => {
+  await visitor.open('/sql', 'Each topic is a table')
+  await visitor.fill({ Query: "select item, max(total) as highest from orders where item = 'lamp' group by item" })
+  await visitor.press('Run')
+  await visitor.sees(/^1 row from/)
+  await visitor.sees('296.5')
+  await visitor.inspect('sql')
+  await visitor.fill({ Query: "from read_text('/etc/hostname')" })
+  await visitor.isRefused('read_text is not available', () => visitor.press('Run'))
+}

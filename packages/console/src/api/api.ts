@@ -6,6 +6,7 @@ import type { MessagesApi } from './messages.ts'
 import type { SchemasApi } from './schemas.ts'
 import type { SecurityApi } from './security.ts'
 import type { SessionApi } from './session.ts'
+import type { SqlApi } from './sql.ts'
 import type { TopicsApi } from './topics.ts'
 
 export type * from './cluster.ts'
@@ -15,6 +16,7 @@ export type * from './messages.ts'
 export type * from './schemas.ts'
 export type * from './security.ts'
 export type * from './session.ts'
+export type * from './sql.ts'
 export type * from './topics.ts'
 
 /**
@@ -22,7 +24,7 @@ export type * from './topics.ts'
  * The response is its output as JSON, and `{}` for void. An AsyncIterable has one JSON value per line and stops when the request is aborted.
  * Times are milliseconds since 1970. Null stands for a figure that is unknown, or that the user may not see.
  */
-export interface Api extends SessionApi, ClusterApi, TopicsApi, MessagesApi, GroupsApi, SchemasApi, ConnectApi, SecurityApi {}
+export interface Api extends SessionApi, ClusterApi, TopicsApi, MessagesApi, GroupsApi, SchemasApi, ConnectApi, SecurityApi, SqlApi {}
 
 export type Input<Name extends keyof Api> = Parameters<Api[Name]> extends [infer Given] ? Given : object
 export type Output<Name extends keyof Api> = ReturnType<Api[Name]>

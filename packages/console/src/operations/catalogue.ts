@@ -9,6 +9,7 @@ import type { Operations } from './operation.ts'
 import { overviewOperations } from './overview.ts'
 import { reassignmentOperations } from './reassignments.ts'
 import { schemaOperations } from './schemas.ts'
+import { sqlOperations } from './sql.ts'
 import { topicOperations } from './topics.ts'
 import { userOperations } from './users.ts'
 
@@ -18,6 +19,7 @@ export const operations: Operations<Exclude<keyof Api, keyof SessionApi>> = {
   ...reassignmentOperations,
   ...topicOperations,
   ...messageOperations,
+  ...sqlOperations,
   ...groupOperations,
   ...alertOperations,
   ...schemaOperations,

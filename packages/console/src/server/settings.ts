@@ -15,6 +15,7 @@ export interface Settings {
   readonly auditsReads: boolean
   readonly masks: readonly MaskRule[]
   readonly plugins: readonly PluginRule[]
+  readonly sql: { readonly maxQueries: number; readonly timeoutMs: number; readonly memoryMiB: number }
   readonly oidc: OidcSettings | undefined
   readonly ldap: LdapSettings | undefined
   /** A person has the first role that matches. If there are roles, people without one are refused. */
@@ -73,6 +74,7 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     auditsReads: keys.oneOf('audit.reads', ['true', 'false']) === 'true',
     masks: keys.prefixes(/^mask\.[^.]+/).map((prefix) => maskRule(keys, prefix)),
     plugins: keys.prefixes(/^serde\.[^.]+/).map((prefix) => pluginRule(keys, prefix)),
+    sql: sqlSettings(keys),
     oidc: properties.keys().some((key) => key.startsWith('oidc.')) ? oidcSettings(keys, url) : undefined,
     ldap: keys.prefixes(/^ldap\./).length > 0 ? ldapSettings(keys) : undefined,
     roles: (keys.text('roles')?.split(/\s*,\s*/) ?? []).map((name) => role(keys, name)),
@@ -88,6 +90,16 @@ function role(keys: Keys, name: string): Role {
   const [ldapFilter, groups] = [keys.text(`role.${name}.ldap.filter`), keys.names(`role.${name}.groups`)]
   if (!ldapFilter && !groups) missing(`role.${name}.ldap.filter or role.${name}.groups`)
   return { name, ldapFilter, groups, isReadOnly: keys.oneOf(`role.${name}.read.only`, ['true', 'false']) === 'true' }
+}
+
+function sqlSettings(keys: Keys): Settings['sql'] {
+  const from = (lowest: number, key: string): number | undefined =>
+    keys.parsed(key, `a number from ${lowest}`, (text) => (/^\d{1,9}$/.test(text) && Number(text) >= lowest ? Number(text) : undefined))
+  return {
+    maxQueries: from(0, 'sql.max.queries') ?? 2,
+    timeoutMs: from(1, 'sql.timeout.ms') ?? 30_000,
+    memoryMiB: from(32, 'sql.memory.mib') ?? 256,
+  }
 }
 
 function maskRule(keys: Keys, prefix: string): MaskRule {

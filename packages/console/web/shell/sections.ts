@@ -4,6 +4,7 @@ export const SECTIONS: readonly { heading: string; title: string; path: string; 
   { heading: '', title: 'Overview', path: '/', icon: 'overview' },
   { heading: 'Data', title: 'Topics', path: '/topics', icon: 'topics' },
   { heading: 'Data', title: 'Schemas', path: '/schemas', icon: 'schemas' },
+  { heading: 'Data', title: 'SQL', path: '/sql', icon: 'table' },
   { heading: 'Data', title: 'Dead letters', path: '/dead-letters', icon: 'letters' },
   { heading: 'Applications', title: 'Groups', path: '/groups', icon: 'groups' },
   { heading: 'Applications', title: 'Streams', path: '/streams', icon: 'streams' },

@@ -18,6 +18,7 @@ import { SubjectPage } from '../views/schemas/subject.tsx'
 import { SchemaIdPage, SubjectsPage } from '../views/schemas/subjects.tsx'
 import { AuditPage } from '../views/security/audit.tsx'
 import { SecurityPage } from '../views/security/security.tsx'
+import { SqlPage } from '../views/sql.tsx'
 import { TopicPage } from '../views/topics/topic.tsx'
 import { TopicsPage } from '../views/topics/topics.tsx'
 
@@ -31,6 +32,7 @@ export function Views() {
       <Route index element={<OverviewPage />} />
       <Route path="topics" element={<TopicsPage />} />
       <Route path="topics/:name/*" element={<TopicPage />} />
+      <Route path="sql" element={<SqlPage />} />
       <Route path="groups" element={<GroupsPage />} />
       <Route path="groups/:name/*" element={<GroupPage />} />
       <Route path="schemas" element={has.registry ? <SubjectsPage /> : missing('Schemas', 'a schema registry')} />

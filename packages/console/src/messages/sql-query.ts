@@ -1,0 +1,92 @@
+// A query runs in a confined process without credentials. It gets the records that the person's own connection returns, after the masks.
+import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { runQuery } from '@samsa/sql'
+import type { PlainRecord, QuerySources } from '@samsa/sql'
+import type { Output, SqlResult } from '../api/api.ts'
+import type { Call } from '../operations/operation.ts'
+import { refuse } from '../server/failure.ts'
+import type { Settings } from '../server/settings.ts'
+import type { Content } from './formats.ts'
+import { RecordDecoder } from './record-decoder.ts'
+
+const PROGRESS_MS = 250
+const CONFINEMENT = { diskMiB: 1024, maxRows: 1000, maxCharacters: 500_000 }
+/** The records that are masked in one turn of the event loop. */
+const RECORDS_PER_TURN = 100
+const ID_HEADERS: readonly string[] = Object.values(SCHEMA_ID_HEADERS)
+
+/** The running queries of each console. */
+const running = new WeakMap<Settings, Set<Call>>()
+
+export async function* sqlQuery(call: Call, query: string): Output<'sql'> {
+  const { settings, clock } = call.site
+  const { maxQueries, timeoutMs } = settings.sql
+  const others = running.get(settings) ?? new Set()
+  if (maxQueries === 0) refuse(403, 'SQL is turned off in this console (sql.max.queries)')
+  if (others.size >= maxQueries || others.values().some(({ user }) => user !== null && user === call.user))
+    refuse(429, 'Too many queries are running. Try again when one has ended.')
+  running.set(settings, others.add(call))
+  const controller = new AbortController()
+  const late = new Error(`The query was stopped after ${timeoutMs} ms. Limit _timestamp or _offset, or run it with samsa sql.`)
+  const timer = clock.after(timeoutMs, () => controller.abort(late))
+  const result = resultOf(call, query, controller.signal)
+  // The place is free when the process has ended, also if the page no longer reads.
+  const ended = result.catch(() => {}).then(() => others.delete(call))
+  try {
+    // A closed page is only noticed when something is sent.
+    while (!(await Promise.race([ended, call.clients.pause(PROGRESS_MS)]))) yield { type: 'progress' }
+    yield await result
+  } finally {
+    timer.cancel()
+    controller.abort()
+  }
+}
+
+async function resultOf(call: Call, query: string, signal: AbortSignal): Promise<SqlResult> {
+  const { settings, clock } = call.site
+  const startMs = clock.monotonicMs()
+  await using cluster = call.clients.newCluster()
+  const rewrite = settings.masks.length + settings.plugins.length > 0 ? asThePersonSees(call) : undefined
+  const sources = { cluster, registry: () => call.clients.registry(), rewrite }
+  const options = { cells: 'text', lenient: true, memoryMiB: settings.sql.memoryMiB, confinement: CONFINEMENT } as const
+  const result: SqlResult = { type: 'done', columns: [], rows: [], isTruncated: false, warnings: [], recordsRead: 0, elapsedMs: 0 }
+  for await (const event of runQuery(query, sources, options, signal)) {
+    if (event.kind === 'columns') result.columns = [...event.columns]
+    else if (event.kind === 'rows') result.rows.push(...event.rows.map((row) => [...row]))
+    else if (event.kind === 'warning') result.warnings.push(event.message)
+    else if (event.kind === 'truncated') result.isTruncated = true
+    else result.recordsRead = event.records
+  }
+  return { ...result, elapsedMs: Math.round(clock.monotonicMs() - startMs) }
+}
+
+/** A record with masks or with a format of the console's own becomes the text that a search would show. */
+function asThePersonSees(call: Call): QuerySources['rewrite'] {
+  const decoders = new Map<string, RecordDecoder>()
+  const bytesOf = (content: Content | null): Buffer | null => content && Buffer.from(content.text)
+  return async (topic, partition, records) => {
+    const decoder = decoders.get(topic) ?? new RecordDecoder(call, { topic })
+    decoders.set(topic, decoder)
+    const hasPlugin = call.site.settings.plugins.some(({ topics }) => topics.test(topic))
+    const seen: PlainRecord[] = []
+    for (const [index, record] of records.entries()) {
+      if (index % RECORDS_PER_TURN === RECORDS_PER_TURN - 1) await call.clients.pause(0)
+      const raw = { ...record, partition, timestampMs: record.timestamp }
+      if (!hasPlugin && decoder.masksOf(raw).length === 0) {
+        seen.push(record)
+        continue
+      }
+      for (const { key, value, headers } of await decoder.decode([raw]))
+        seen.push({
+          offset: record.offset,
+          timestamp: record.timestamp,
+          key: bytesOf(key),
+          value: bytesOf(value),
+          headers: headers
+            .filter((header) => !ID_HEADERS.includes(header.key))
+            .map((header) => ({ key: header.key, value: header.value === null ? null : Buffer.from(header.value) })),
+        })
+    }
+    return seen
+  }
+}

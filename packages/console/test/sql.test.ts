@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { startKafka } from '@samsa/testing'
+import type { TestKafka } from '@samsa/testing'
+import type { SqlResult } from '../src/index.ts'
+import { visit, world } from './running-console.ts'
+import type { Visitor } from './visitor.ts'
+
+async function sql(visitor: Visitor, query: string): Promise<SqlResult> {
+  const last = JSON.parse((await (await visitor.post('sql', { query })).text()).trim().split('\n').at(-1) ?? '')
+  if (last.type === 'error') throw new Error(last.message)
+  return last
+}
+
+describe('sql', () => {
+  const running = new AsyncDisposableStack()
+  let kafka: TestKafka
+  let alice: Visitor
+
+  before(async () => {
+    const config = {
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    }
+    kafka = running.use(await startKafka({ config, listeners: { PEOPLE: 0 }, topics: ['shop', 'shop-dead', 'salaries'] }))
+    const payment = { value: '{"id":1,"card":4242}', headers: { card: '4242' } }
+    await kafka.produce('shop', [payment])
+    await kafka.produce('shop-dead', [{ ...payment, headers: { '__connect.errors.topic': 'shop' } }])
+    const login = { world, bootstrapServers: kafka.bootstrapServersOf('PEOPLE'), mechanisms: ['SCRAM-SHA-256'] }
+    const root = running.use(await visit(kafka))
+    alice = running.use(await visit(kafka, { 'mask.a.topics': 'shop', 'mask.a.fields': 'card', 'sql.memory.mib': '32' }, { login }))
+    await root.call('saveUser', { user: 'alice', password: 'looking-glass' })
+    await root.call('alterAcls', { create: await root.call('roleAcls', { principal: 'alice', role: 'reader', topics: 'shop*' }) })
+    await alice.call('logIn', { user: 'alice', password: 'looking-glass' })
+  })
+  after(() => running.disposeAsync())
+
+  test('a query sees masked records, also of dead letters, and a limited number of rows', async () => {
+    const query = `select card, _value, _headers['card'], range from (from shop union all from "shop-dead"), range(600)`
+    const { rows, isTruncated } = await sql(alice, query)
+    assert.deepEqual([rows.length, isTruncated, rows[0]?.[0]], [1000, true, '********'])
+    assert.doesNotMatch(JSON.stringify(rows), /4242/)
+  })
+
+  test('a query has the ACLs of the person, and no files', async () => {
+    await assert.rejects(sql(alice, 'from salaries'), /salaries does not exist, or you may not see it/)
+    await assert.rejects(sql(alice, "from read_text('/etc/hostname')"), /read_text is not available/)
+  })
+
+  test('a query is stopped in time, and only so many run', async () => {
+    await using page = await visit(kafka, { 'sql.timeout.ms': '300', 'sql.max.queries': '1' })
+    const outcomes = await Promise.allSettled([1, 2].map(() => sql(page, 'select count(*) from range(1e15::bigint)')))
+    const messages = outcomes.map((outcome) => (outcome.status === 'rejected' ? String(outcome.reason) : '')).sort()
+    assert.match(messages.join(), /stopped after 300 ms.*Too many queries/)
+  })
+})

@@ -204,3 +204,22 @@ export const debeziumJars = (): Promise<string> => fetched('debezium/pom.xml', '
 
 /** Flink's SQL, Kafka Streams with Debezium's serdes, and our program that reads change events with both. */
 export const changeReadersClassPath = (): Promise<string> => programClassPath('change-readers', 'ChangeReaders', /^flink-json-/)
+
+/** Spark or Flink with Iceberg's runtime, and our program that runs SQL in it. */
+export const icebergEngineClassPath = (engine: 'spark' | 'flink'): Promise<string> =>
+  programClassPath(`iceberg-${engine}`, 'Query', /^iceberg-.*-runtime-/)
+
+/** Iceberg's REST server and our program that starts it. */
+export const icebergCatalogClassPath = (): Promise<string> => programClassPath('iceberg-catalog', 'CatalogServer', /^jetty-server-/)
+
+/** A Python with PyIceberg, and with DuckDB and its extensions for Iceberg. */
+export const icebergPython = async (): Promise<string> => {
+  const venv = join(cacheDir, 'iceberg-venv')
+  if (!existsSync(join(venv, 'bin/pyiceberg'))) {
+    const extensions = ['iceberg', 'avro', 'httpfs'].map((name) => `duckdb-extension-${name}==1.5.5`)
+    const packages = ['pyiceberg==0.12.0', 'pyarrow==27.0.0', 'pytz', 'duckdb==1.5.5', ...extensions]
+    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
+    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
+  }
+  return join(venv, 'bin/python')
+}

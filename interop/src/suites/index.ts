@@ -6,6 +6,7 @@ import { securityJudge } from './access/security-judge.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
+import { analyticsSuites } from './analytics/index.ts'
 import { apacheTests } from './apache-tests.ts'
 import { consolePageSuites } from './console-page/index.ts'
 import { cdcSuites } from './cdc/index.ts'
@@ -176,6 +177,7 @@ export const suites: readonly Suite[] = [
   ...mirrorSuites,
   ...nestSuites,
   ...connectorSuites,
+  ...analyticsSuites,
   serializers,
   avroValues,
   connectData,

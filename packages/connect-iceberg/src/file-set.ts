@@ -57,7 +57,8 @@ export class FileSet {
       return cell === null ? null : apply(cell as Literal)
     })
     let key = ''
-    for (const value of values) key += typeof value === 'string' ? `${value.length}:${value}/` : `${Object.is(value, -0) ? '-0' : String(value)}/`
+    for (const value of values)
+      key += typeof value === 'string' ? `${value.length}:${value}/` : `${Object.is(value, -0) ? '-0' : String(value)}/`
     let file = this.#open.get(key)
     if (file === undefined) this.#open.set(key, (file = new OpenFile(schema, partitionRecord(fields, values))))
     file.add(row, rows.bytes)

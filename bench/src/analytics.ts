@@ -1,0 +1,106 @@
+// node bench/src/analytics.ts sql|export [--records N] [--rounds N]: `samsa sql` against kcat with DuckDB, or the Iceberg sink against Apache Iceberg's.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { Kafka } from '@samsa/client'
+import { fileConnectorJars, frameworkClassPath, icebergPython, kcat } from '../../interop/src/harness/artifacts.ts'
+import { mustRun, sleep } from '../../interop/src/harness/children.ts'
+import { ConnectWorker } from '../../interop/src/harness/connect-worker.ts'
+import { BrokerNode } from '../../interop/src/harness/nodes.ts'
+import { ancestry, openCatalog } from '../../packages/iceberg/src/index.ts'
+import { createNodeWorld } from '../../packages/node-runtime/src/index.ts'
+import { usageOf } from './process-tree.ts'
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { records: { type: 'string', default: '2000000' }, rounds: { type: 'string', default: '2' } },
+})
+const [records, rounds] = [Number(values.records), Number(values.rounds)]
+const BATCH = 10_000
+const QUERY = 'select count(*) as orders from (select customer, sum(total) from SOURCE group by 1)'
+
+await using running = new AsyncDisposableStack()
+const settings = {
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'group.initial.rebalance.delay.ms': '0',
+}
+const node = running.adopt(await BrokerNode.start('samsa', { settings }), (each) => each.kill().then(() => each.remove()))
+const producer = running.use(new Kafka({ bootstrapServers: node.bootstrap })).producer()
+for (let first = 0; first < records; first += BATCH) {
+  const valueOf = (id: number): string =>
+    `{"id":${id},"customer":"customer-${id % 1000}","total":${id % 500}.5,"isPaid":true,"note":"Parcel ${id} at the door"}`
+  await producer.sendBatch(
+    'orders',
+    Array.from({ length: BATCH }, (_, n) => ({ value: valueOf(first + n) })),
+  )
+}
+
+function report(name: string, seconds: number, cpuSeconds: number, mib?: number): void {
+  console.log(
+    `| ${name} | ${seconds.toFixed(1)} | ${cpuSeconds.toFixed(1)} | ${Math.round(records / cpuSeconds)} | ${mib?.toFixed(0) ?? ''} |`,
+  )
+}
+
+/** bash reports the times of all processes of a command. */
+async function query(name: string, command: string): Promise<void> {
+  const { stdout, stderr } = await mustRun('bash', ['-c', `TIMEFORMAT='%R %U %S'; time (${command})`], { timeoutMs: 600_000 })
+  assert.match(stdout, /\b1000\b/)
+  const [seconds = NaN, user = NaN, system = NaN] = stderr.trim().split('\n').at(-1)?.split(' ').map(Number) ?? []
+  report(name, seconds, user + system)
+}
+
+async function queries(): Promise<void> {
+  const inPython = `import duckdb; print(duckdb.execute(\\"${QUERY.replace('SOURCE', "read_ndjson('/dev/stdin', columns = {customer: 'varchar', total: 'double'})")}\\").fetchall())`
+  for (let round = 0; round < rounds; round++) {
+    await query('samsa sql', `${BrokerNode.samsa(['sql', '-b', node.bootstrap]).join(' ')} "${QUERY.replace('SOURCE', 'orders')}"`)
+    await query('kcat and DuckDB', `${await kcat()} -b ${node.bootstrap} -t orders -C -e -q | ${await icebergPython()} -c "${inPython}"`)
+  }
+}
+
+/** From the creation of the connector until the table has all records. */
+async function exportWith(worker: ConnectWorker, name: string, connectorClass: string): Promise<void> {
+  const warehouse = join(node.dir, name)
+  const catalog = openCatalog({ warehouse }, createNodeWorld())
+  const [startMs, before] = [performance.now(), usageOf(worker.pid)]
+  await worker.put(name, {
+    'connector.class': connectorClass,
+    topics: 'orders',
+    'value.converter.schemas.enable': 'false',
+    'iceberg.catalog.type': 'hadoop',
+    'iceberg.catalog.warehouse': warehouse,
+    'iceberg.tables': 'shop.orders',
+    'iceberg.tables.auto-create-enabled': 'true',
+    'iceberg.tables.metadata-columns': '',
+    'iceberg.control.commit.interval-ms': '3000',
+    'iceberg.control.commit.timeout-ms': '10000',
+    'iceberg.kafka.bootstrap.servers': node.bootstrap,
+    'iceberg.kafka.auto.offset.reset': 'earliest',
+  })
+  let mib = 0
+  for (let exported = 0; exported < records; await sleep(200)) {
+    assert.ok(performance.now() - startMs < 600_000, worker.output.slice(-3000))
+    const table = await catalog.load('shop.orders')
+    exported = Number((table && ancestry(table.metadata)[0]?.summary?.['total-records']) ?? 0)
+    mib = Math.max(mib, usageOf(worker.pid).residentMib)
+  }
+  report(name, (performance.now() - startMs) / 1000, usageOf(worker.pid).cpuSeconds - before.cpuSeconds, mib)
+  await worker.request('DELETE', `/connectors/${name}`)
+}
+
+async function exports(): Promise<void> {
+  const jars = [await fileConnectorJars(), /:(.*)\/\*$/.exec(await frameworkClassPath('iceberg'))?.[1] ?? '']
+  await using ours = await ConnectWorker.start('samsa', node.bootstrap, { settings: { 'group.id': 'ours' } })
+  await using theirs = await ConnectWorker.start('kafka', node.bootstrap, {
+    jars,
+    jvmFlags: ['-Xmx1g'],
+    settings: { 'group.id': 'theirs' },
+  })
+  for (let round = 1; round <= rounds; round++) {
+    await exportWith(ours, `samsa-${round}`, 'IcebergSink')
+    await exportWith(theirs, `apache-${round}`, 'org.apache.iceberg.connect.IcebergSinkConnector')
+  }
+}
+
+console.log('| | s | CPU, s | records per CPU second | memory, MiB |\n|---|---|---|---|---|')
+await (positionals[0] === 'export' ? exports() : queries())

@@ -1,0 +1,7 @@
+import { exampleJobs } from './example-jobs.ts'
+import { analyticsGuide } from './guide.ts'
+import { icebergEngines } from './iceberg-engines.ts'
+import { icebergExport } from './iceberg-export.ts'
+import { sql } from './sql.ts'
+
+export const analyticsSuites = [sql, analyticsGuide, icebergExport, icebergEngines, ...exampleJobs]

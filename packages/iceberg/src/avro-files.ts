@@ -29,6 +29,16 @@ export function avroFile(schema: object, metadata: Properties, values: readonly 
   return Buffer.concat([encoderOf(HEADER)({ meta, sync }, MAGIC), encoderOf(BLOCK)({ count: values.length, data, sync })])
 }
 
+/** A reader keeps the schemas that it has compiled, but accepts only 100 of them. */
+const FILES_PER_READER = 50
+let reader: AvroContainerReader | undefined
+let filesRead = 0
+
+function nextReader(): AvroContainerReader {
+  if (filesRead++ % FILES_PER_READER === 0) reader = undefined
+  return (reader ??= new AvroContainerReader({ logicalTypes: false }))
+}
+
 /** Logical types have their underlying values. Throws an IcebergError or an UnavailableError. */
 export async function readAvroFile<T>(storage: Storage, location: string): Promise<T[]> {
   const bytes = await storage.read(location)
@@ -40,7 +50,7 @@ export async function readAvroFile<T>(storage: Storage, location: string): Promi
     throw new IcebergError(`Cannot read ${location}: its codec ${codec} is not supported`)
   }
   try {
-    return new AvroContainerReader({ logicalTypes: false }).read(bytes, decompress) as T[]
+    return nextReader().read(bytes, decompress) as T[]
   } catch (cause) {
     if (!(cause instanceof InvalidValueError || cause instanceof InvalidSchemaError)) throw cause
     throw new IcebergError(`Cannot read ${location}: ${cause.message}`, { cause })

@@ -13,7 +13,7 @@ import { exportTypedOrders } from './typed-orders.ts'
 const OPENED = ['java.lang', 'java.lang.invoke', 'java.nio', 'java.util', 'sun.nio.ch', 'sun.util.calendar'].map(
   (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,
 )
-/** Spark cannot open a table with Iceberg's type `time`. */
+/** Iceberg maps no type of Spark to its `time`. */
 const WITHOUT_TIME = { transforms: 'drop', 'transforms.drop.type': 'ReplaceField$Value', 'transforms.drop.exclude': 'time' }
 const TYPED = 'select id, text, small, ratio, flag, `blob`, price, `day`, `at`, lines, tags from'
 const EVENTS = 3000

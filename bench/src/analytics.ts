@@ -66,6 +66,7 @@ async function exportWith(worker: ConnectWorker, name: string, connectorClass: s
   await worker.put(name, {
     'connector.class': connectorClass,
     topics: 'orders',
+    'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
     'value.converter.schemas.enable': 'false',
     'iceberg.catalog.type': 'hadoop',
     'iceberg.catalog.warehouse': warehouse,

@@ -11,7 +11,8 @@ const rows: readonly (readonly string[])[] = [
   ['wire', 'http', 'node-runtime', 'sim', 'certificates', 'object-store'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'backup', 'listeners', 'nestjs', 'testing', 'kafkajs'],
-  ['mirror', 'connect-*', 'resources', 'balance'],
+  ['iceberg'],
+  ['mirror', 'connect-*', 'resources', 'balance''connect-*', 'sql'],
   ['console', 'cli', 'samsa'],
 ]
 

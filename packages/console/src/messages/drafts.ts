@@ -1,8 +1,8 @@
+import { parseJson } from '@samsa/stdx'
 import type { Draft } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { messageOf, refuse, statusOf } from '../server/failure.ts'
 import { encode } from './formats.ts'
-import { parseJson } from './json.ts'
 import { pluginOf } from './plugins.ts'
 
 /** The bytes of what a person has typed. */

@@ -1,7 +1,6 @@
 import { conversionOf, findMessage, plainJson } from '@samsa/schema'
 import type { AvroType, ProtoField, Schema } from '@samsa/schema'
-import { ownValue } from '@samsa/stdx'
-import { isPlainObject, mapValues } from './json.ts'
+import { isPlainObject, mapValues, ownValue } from '@samsa/stdx'
 
 const UUID = '00000000-0000-4000-8000-000000000000'
 /** Types can be shared, so a short schema can describe a huge value. */

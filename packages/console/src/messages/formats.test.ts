@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as msgpack from '@msgpack/msgpack'
-import { compileDecoder, compileEncoder, parseSchema } from '@samsa/schema'
+import { compileDecoder, compileEncoder, parseSchema, valueOfJson } from '@samsa/schema'
+import { parseJson, printJson } from '@samsa/stdx'
 import { withoutSecrets } from '../operations/secrets.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
 import { exampleOf } from './examples.ts'
 import { decode, encode, guess } from './formats.ts'
-import { parseJson, printJson } from './json.ts'
-import { valueOfJson } from './schema-values.ts'
 
 test('formats have their standard bytes', () => {
   const cases = [

@@ -1,6 +1,6 @@
+import { isPlainObject, printJson } from '@samsa/stdx'
 import type { Header } from '../api/api.ts'
 import { Content } from './formats.ts'
-import { isPlainObject, printJson } from './json.ts'
 
 export interface MaskRule {
   readonly topics: RegExp

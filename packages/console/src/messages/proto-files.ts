@@ -1,10 +1,9 @@
 // Protobuf without a registry: the record is the bare message, and its schema is in a folder of .proto files.
 import { readdir, readFile } from 'node:fs/promises'
 import { join, sep } from 'node:path'
-import { compileDecoder, compileEncoder, parseSchemaFiles, protoMessages } from '@samsa/schema'
+import { compileDecoder, compileEncoder, parseSchemaFiles, protoMessages, valueOfJson } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import type { MessageNames, Plugin, PluginCodec } from './plugins.ts'
-import { valueOfJson } from './schema-values.ts'
 
 /** Rejects if a file is invalid, or if none has the message. */
 export async function protoPlugin(folder: string, { key, value }: MessageNames): Promise<Plugin> {

@@ -1,15 +1,14 @@
 import { encodeSchemaId } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { compileDecoder, compileEncoder, indexedMessageName } from '@samsa/schema'
+import { compileDecoder, compileEncoder, indexedMessageName, valueOfJson } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
+import { parseJson, printJson } from '@samsa/stdx'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable, refuse } from '../server/failure.ts'
 import { exampleOf } from './examples.ts'
 import type { Content } from './formats.ts'
-import { parseJson, printJson } from './json.ts'
-import { valueOfJson } from './schema-values.ts'
 
 export interface SchemaDecoder {
   readonly decoder: Decoder

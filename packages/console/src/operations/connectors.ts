@@ -1,6 +1,6 @@
 import * as v from 'valibot'
+import { mapValues } from '@samsa/stdx'
 import type { ConnectApi, Connector, ConnectorField, ConnectorSummary, Output, WorkState } from '../api/api.ts'
-import { mapValues } from '../messages/json.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import { ifAvailable, refuse } from '../server/failure.ts'
 import type { Definition, Diagnostics, State, Status, Validation } from './connect-bodies.ts'

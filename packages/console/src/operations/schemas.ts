@@ -1,7 +1,7 @@
 import type { RegisteredSchema, SchemaRegistryClient } from '@samsa/serde'
 import * as v from 'valibot'
+import { parseJson, printJson } from '@samsa/stdx'
 import type { SchemasApi, SchemaSettings, SchemaVersion } from '../api/api.ts'
-import { parseJson, printJson } from '../messages/json.ts'
 import { ifAvailable, statusOf } from '../server/failure.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
 import type { Operations } from './operation.ts'

@@ -1,4 +1,4 @@
-import { mapValues } from '../messages/json.ts'
+import { mapValues } from '@samsa/stdx'
 import { HIDDEN } from '../messages/masking.ts'
 
 const SECRET_NAME = /passw|passphrase|secret|token$|credentials?$|jaas|user\.info|authorization|(api|access|private|keystore)[._]?key$/i

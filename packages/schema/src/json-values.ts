@@ -1,11 +1,14 @@
 // The reverse of `printJson`: texts become bytes, Dates and numbers where the schema expects them. The encoder checks the result.
-import { conversionOf, findMessage } from '@samsa/schema'
-import type { AvroType, ProtoField, Schema } from '@samsa/schema'
-import { refuse } from '../server/failure.ts'
-import { encode } from './formats.ts'
-import { isPlainObject, mapValues } from './json.ts'
+import { isPlainObject, mapValues } from '@samsa/stdx'
+import type { AvroType } from './avro/types.ts'
+import { conversionOf } from './codec/avro-logical.ts'
+import { findMessage } from './codec/message-indexes.ts'
+import { InvalidValueError } from './codec/value-error.ts'
+import type { ProtoField } from './protobuf/types.ts'
+import type { Schema } from './schema.ts'
 
-export function valueOfJson(schema: Schema, json: unknown, messageName: string | undefined): unknown {
+/** Throws an InvalidValueError. */
+export function valueOfJson(schema: Schema, json: unknown, messageName?: string): unknown {
   if (schema.type === 'JSON') return json
   return schema.type === 'AVRO' ? avroValue(schema.root, json) : protobufValue(findMessage(schema, messageName).message, json)
 }
@@ -25,7 +28,7 @@ function avroValue(type: AvroType, json: unknown): unknown {
   if (type.kind !== 'record' || !isPlainObject(json)) return scalar(type.kind, json)
   // The encoder would drop a misspelt field.
   const typeOf = (name: string): AvroType =>
-    type.fields.find((field) => field.name === name)?.type ?? refuse(400, `${type.name} has no field ${name}`)
+    type.fields.find((field) => field.name === name)?.type ?? refuse(`${type.name} has no field ${name}`)
   return mapValues(json, (item, name) => (name === '$type' ? item : avroValue(typeOf(name), item)))
 }
 
@@ -56,5 +59,14 @@ function protobufValue(type: ProtoField['type'], json: unknown): unknown {
 function scalar(kind: string, json: unknown): unknown {
   if (kind === 'float' || kind === 'double')
     return typeof json === 'bigint' || json === 'NaN' || json === 'Infinity' || json === '-Infinity' ? Number(json) : json
-  return typeof json === 'string' && (kind === 'bytes' || kind === 'fixed') ? encode('base64', json) : json
+  return typeof json === 'string' && (kind === 'bytes' || kind === 'fixed') ? bytesOf(json) : json
+}
+
+function bytesOf(base64: string): Buffer {
+  const text = base64.replace(/\s/g, '')
+  return /^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : refuse('bytes must be given as base64')
+}
+
+function refuse(reason: string): never {
+  throw new InvalidValueError(reason)
 }

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import type { Clock, Connection, ConnectionHandler, Timer } from '@samsa/ports'
 import { crossSiteProblem } from '@samsa/wire'
 import { ConnectionStream } from './connection-stream.ts'
-import { createServer } from './node-http.ts'
+import { createServer, STATUS_CODES } from './node-http.ts'
 
 export interface Reply {
   readonly status: number
@@ -19,13 +19,19 @@ export interface ServerReply extends Omit<Reply, 'body'> {
 
 type Serve = (request: IncomingMessage, connection: Connection) => Promise<ServerReply>
 
+/** Takes over the stream and resolves to undefined, or resolves to the reply that refuses the request. Must not reject. */
+type Upgrade = (request: IncomingMessage, connection: Connection, stream: Duplex, head: Buffer) => Promise<Reply | undefined>
+
 /** A connection is closed if no request begins and no stream advances between two sweeps. */
 const SWEEP_MS = 120_000
 
 /** HTTP/1.1 on the connections that it is given. */
 export class HttpServer {
-  readonly #server = createServer({ keepAliveTimeout: 0 }, (request, response) => void this.#respond(request, response))
-  readonly #clients = new Map<Duplex, { readonly connection: Connection; isIdle: boolean }>()
+  readonly #server = createServer(
+    { keepAliveTimeout: 0, shouldUpgradeCallback: (request) => this.#isUpgraded(request) },
+    (request, response) => void this.#respond(request, response),
+  )
+  readonly #clients = new Map<Duplex, { readonly connection: Connection; isIdle: boolean; isUpgraded?: true }>()
   readonly #clock: Clock
   readonly #serve: Serve
   #timer: Timer | undefined
@@ -46,9 +52,27 @@ export class HttpServer {
     return stream.handler
   }
 
+  /** Passes the requests for a WebSocket to `upgrade`, which checks their site itself. Requests for other protocols are served as usual. */
+  onUpgrade(upgrade: Upgrade): void {
+    this.#server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
+      const client = this.#clients.get(stream)
+      stream.on('error', () => {})
+      if (client === undefined) return
+      client.isIdle = false
+      void upgrade(request, client.connection, stream, head).then((reply) => {
+        if (reply === undefined) client.isUpgraded = true
+        else stream.end(responseText(reply))
+      })
+    })
+  }
+
   close(): void {
     this.#timer?.cancel()
     for (const stream of this.#clients.keys()) stream.destroy()
+  }
+
+  #isUpgraded({ headers }: IncomingMessage): boolean {
+    return this.#server.listenerCount('upgrade') > 0 && headers.upgrade?.toLowerCase() === 'websocket'
   }
 
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -79,7 +103,7 @@ export class HttpServer {
   #sweep(): void {
     for (const [stream, client] of this.#clients) {
       if (client.isIdle) stream.destroy()
-      client.isIdle = true
+      client.isIdle = client.isUpgraded !== true
     }
     this.#timer = this.#clock.after(SWEEP_MS, () => this.#sweep())
   }
@@ -95,6 +119,12 @@ function sameSiteOnly(serve: Serve, allowedHosts: readonly string[]): Serve {
       headers: ['Content-Type', 'application/json'],
     })
   }
+}
+
+function responseText({ status, body, headers = [] }: Reply): string {
+  const fields = [...headers, 'Content-Length', Buffer.byteLength(body), 'Connection', 'close']
+  const lines = fields.map((text, index) => (index % 2 === 0 ? `${text}: ` : `${text}\r\n`))
+  return `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines.join('')}\r\n${body}`
 }
 
 async function sendStream(chunks: AsyncIterable<string>, response: ServerResponse, client: { isIdle: boolean }): Promise<void> {

@@ -1,3 +1,4 @@
+export { ConnectionStream } from './connection-stream.ts'
 export { exchange } from './http-client.ts'
 export { HttpServer, readBody } from './http-server.ts'
 export type { Reply, ServerReply } from './http-server.ts'

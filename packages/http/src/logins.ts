@@ -5,6 +5,8 @@ import type { Clock, Connection } from '@samsa/ports'
 export interface Caller<Permissions> {
   /** Returns the permissions for one request. */
   access(): Permissions
+  /** The name of its principal. */
+  readonly user?: string | undefined
   /** When its credential expires, in milliseconds since the epoch. */
   readonly expiresAtMs?: number | undefined
 }

@@ -3,3 +3,4 @@ const http = process.getBuiltinModule('node:http')
 
 export const createServer = http.createServer
 export const request = http.request
+export const STATUS_CODES = http.STATUS_CODES

@@ -23,6 +23,7 @@ export interface HttpGuardParts {
 export interface HttpCaller {
   /** Returns the access of one request. */
   access(): Access
+  readonly user: string
   readonly expiresAtMs: number | undefined
 }
 
@@ -87,7 +88,7 @@ export async function authenticate(parts: HttpGuardParts, request: HttpRequest):
     session.principal = { type: 'User', name: login.user }
   }
   const access = (): Access => parts.authorization?.accessOf(session, { apiKey: -1, clientId: 'http' }) ?? unrestricted
-  return { access, expiresAtMs: session.login?.expiresAtMs }
+  return { access, user: session.principal.name, expiresAtMs: session.login?.expiresAtMs }
 }
 
 /** A failure is counted, logged and delayed like one of SASL. */

@@ -20,6 +20,8 @@ export interface PartitionReaderOptions {
   readonly readCommitted?: boolean
   /** `check.crcs`, true. */
   readonly checkCrcs?: boolean
+  /** Readers with the same name share their connections, where a waiting fetch holds up other requests. */
+  readonly connection?: string
 }
 
 export interface PartitionPosition {
@@ -56,6 +58,7 @@ export class PartitionReader {
       maxPartitionBytes: options.maxPartitionBytes ?? 1024 * 1024,
       readCommitted: options.readCommitted ?? false,
       checkCrcs: options.checkCrcs ?? true,
+      connection: options.connection ?? '',
     }
   }
 
@@ -111,7 +114,7 @@ export class PartitionReader {
   }
 
   async #fetch(leaderId: number, partitions: readonly Assigned[]): Promise<FetchedRecords[]> {
-    const connection = await this.#cluster.node(leaderId)
+    const connection = await this.#cluster.node(leaderId, this.#options.connection)
     const topics = new Map<string, Assigned[]>()
     for (const each of partitions) topics.set(each.topic, [...(topics.get(each.topic) ?? []), each])
     const ids = new Map([...topics.keys()].map((topic) => [this.#cluster.lastKnown(topic)?.topicId ?? '', topic]))

@@ -335,6 +335,19 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'store/schemas-topic.ts', code: "policy?.trim() !== 'compact'", broken: "policy === 'delete'" }],
     },
   ],
+  delay: [
+    { line: 'stored in the state before', faults: [{ file: 'state-log.ts', code: 'this.#values.get(key) === value', broken: 'true' }] },
+    { line: 'in the order of their places', faults: [{ file: 'due-index.ts', code: 'isFull ? undefined : chunk', broken: 'undefined' }] },
+    {
+      line: 'within their limit',
+      faults: [{ file: 'due-index.ts', code: 'this.loadedBytes > this.#limits.memoryBytes', broken: 'false' }],
+    },
+  ],
+  gateway: [
+    { line: 'after the position', faults: [{ file: 'streams/stream-request.ts', code: 'Number(offset) + 1', broken: 'Number(offset)' }] },
+    { line: 'has taken the last', heldBy: 'records.test.ts: a client that does not read gets no more than its buffers hold' },
+    { line: 'A ticket allows', faults: [{ file: 'access/tickets.ts', code: '!topics[operation].includes(topic)', broken: 'false' }] },
+  ],
   monitor: [
     {
       line: 'exactly once',

@@ -10,7 +10,7 @@ const rows: readonly (readonly string[])[] = [
   ['log', 'raft', 'metadata', 'replication', 'coordinator', 'group', 'txn', 'share', 'auth', 'schema'],
   ['wire', 'http', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
-  ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
+  ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs', 'gateway', 'delay'],
   ['mirror', 'connect-*'],
   ['console', 'cli', 'samsa'],
 ]
@@ -31,7 +31,8 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   'connect-elasticsearch': ['connect-http'],
   listeners: ['serde'],
   nestjs: ['listeners', 'serde', 'testing', 'kafkajs'],
-  testing: ['registry', 'serde'],
+  gateway: ['serde'],
+  testing: ['registry', 'serde', 'delay'],
   cli: ['console'],
   samsa: ['cli', 'console'],
 }

@@ -52,6 +52,8 @@ export interface Node {
   /** Resolves when the node serves clients. Rejects with a message for the user if it cannot start. */
   readonly ready: Promise<void>
   readonly isReady: boolean
+  /** With the changes that were made while the cluster runs. */
+  readonly config: DynamicBrokerConfig
   /** The bound port of a listener. */
   port(listenerName: string): number | undefined
   /** The bound port of `/metrics` and `/health`. */
@@ -75,6 +77,7 @@ export function startNode(options: NodeOptions): Node {
 
 class SingleNode implements Node {
   readonly ready: Promise<void>
+  readonly config: DynamicBrokerConfig
   readonly #options: NodeOptions
   readonly #registry: MetricRegistry
   readonly #turns: FairTurns
@@ -91,6 +94,7 @@ class SingleNode implements Node {
     this.#options = options
     this.#registry = options.registry ?? new MetricRegistry(options.world.clock.monotonicMs())
     this.#turns = new FairTurns(options.world.clock)
+    this.config = new DynamicBrokerConfig(options.config, options.providers)
     this.ready = this.#start()
   }
 
@@ -125,7 +129,7 @@ class SingleNode implements Node {
     if (problem !== undefined) throw new NodeStartError(problem)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
-    const dynamic = new DynamicBrokerConfig(config, this.#options.providers)
+    const dynamic = this.config
     const shared = { world, config: dynamic, logging: this.#options.logging, registry: this.#registry }
     const access = createAccessControl(shared, this.#options.hostName ?? 'localhost')
     this.#owned.add(() => access.audit?.stop())

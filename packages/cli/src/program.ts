@@ -3,6 +3,8 @@ import { access } from './access/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
+import { delays } from './delays/command-line.ts'
+import { gateway } from './gateway/command-line.ts'
 import { mirror } from './mirror/command-line.ts'
 import { monitor } from './monitor/command-line.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
@@ -47,6 +49,8 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   streams(root, terminal)
   webConsole(root, terminal)
   monitor(root, terminal)
+  gateway(root, terminal)
+  delays(root, terminal)
   tool(root, terminal)
   completion(root, terminal)
   return root
@@ -106,12 +110,12 @@ function start(root: Command, terminal: Terminal, exit: (code: number) => void):
   root
     .command('start')
     .description(
-      'run the platform: broker, console, schema registry, Connect and lag monitor. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
+      'run the platform: broker, console, schema registry, Connect, lag monitor and gateway. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
     )
     .option('-p, --port <port>', 'the port for clients; 0 selects a free one. The other parts then take free ports too', collect, [])
     .option('-c, --config <file>', "Kafka's own server.properties")
     .option('--override <key=value...>', 'set a configuration key; this overrides the file and the environment', collect, [])
-    .option('--without <parts>', 'leave out console, registry, connect, monitor or all, separated by commas', collect)
+    .option('--without <parts>', 'leave out console, registry, connect, monitor, gateway or all, separated by commas', collect)
     .option('--with <parts>', 'add such parts to a node with -c, which has at most the registry by default', collect)
     .option('--demo', 'also run a small shop with orders, payments and a Streams application')
     .addOption(new Option('--supervised').hideHelp())

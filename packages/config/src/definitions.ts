@@ -15,6 +15,7 @@ import { securityKeys } from './keys/security.ts'
 import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
+import { DELAYED_DELIVERY_KEY } from './delayed-delivery-config.ts'
 import { VALIDATION_RULE_KEY } from './schema-validation-config.ts'
 
 const brokerKeys = {
@@ -67,6 +68,7 @@ export function brokerKeyType(name: string): ConfigType | undefined {
   const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
   if (exact !== undefined) return exact.type
   if (VALIDATION_RULE_KEY.test(name)) return 'STRING'
+  if (DELAYED_DELIVERY_KEY.test(name)) return 'BOOLEAN'
   for (const synonym of brokerSynonyms(name, true)) {
     const type = brokerDefinition.keys.get(synonym)?.type
     if (type !== undefined) return type

@@ -45,6 +45,11 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   ['connect.listener', 'The same for a Connect worker. Its other keys start with connect.'],
   ['monitor.listener', 'The same for the lag monitor. Its other keys start with monitor.'],
+  ['gateway.listener', 'The same for server-sent events and WebSocket (docs/gateway.md). Its other keys start with gateway.'],
+  [
+    'delayed.delivery.TOPIC',
+    'true delivers the records of TOPIC.delayed when they are due (docs/delayed-delivery.md). Only dynamic, for all brokers.',
+  ],
   ['http.allowed.hosts', 'Host names besides localhost under which HTTP services without logins answer, such as that of a proxy.'],
   [
     'metadata.log.start.empty',
@@ -53,7 +58,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The services in the process of a node check these keys themselves. */
-export const SERVICE_KEY = /^(?:console|connect|monitor)\./
+export const SERVICE_KEY = /^(?:console|connect|monitor|gateway)\./
 
 /** The plain form of what Kafka reads from JAAS (docs/authentication.md). These keys can have the prefix of a listener and a mechanism. */
 export const OWN_SASL_KEY = /^sasl\.(?:username|password|jaas\.file|kerberos\.keytab|kerberos\.principal|plain\.user\..+)$/

@@ -9,11 +9,13 @@ export interface TopicOptions {
   /** The default is the number of brokers, but at most 3. */
   readonly replicationFactor?: number
   readonly configs?: Readonly<Record<string, string | number | boolean>>
+  /** Switches delayed delivery on: records of `NAME.delayed` reach the topic when they are due by the broker's clock. */
+  readonly delays?: boolean
 }
 
 /** One line of the broker's log. */
 export interface KafkaLogLine {
-  /** The broker, or 1000 for the controller of a cluster, or -1 for the schema registry. */
+  /** The broker, or 1000 for the controller of a cluster, or -1 for the schema registry and delayed delivery. */
   readonly nodeId: number
   readonly atMs: number
   readonly level: LogLevel

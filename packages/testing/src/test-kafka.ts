@@ -16,6 +16,7 @@ import { OwnedClients } from './owned-clients.ts'
 import { Replicas } from './replicas.ts'
 import { Rpc } from './rpc.ts'
 import { TestBroker } from './test-broker.ts'
+import { TestDelays } from './test-delays.ts'
 import { TestNodes } from './test-nodes.ts'
 import { startTestRegistry } from './test-registry.ts'
 import { Topics } from './topics.ts'
@@ -25,7 +26,7 @@ import { AdvanceableClock } from './world/advanceable-clock.ts'
 /** The clock of the broker. It follows real time and can be moved forward. */
 export interface KafkaClock {
   nowMs(): number
-  /** Moves the clock forward. All timers of the broker that are due in this time fire in order. Resolves when their work is done. Clients continue in real time. */
+  /** Moves the clock forward. All timers of the broker that are due in this time fire in order. Resolves when their work is done, and delayed records that are due are in their topics. Clients continue in real time. */
   advance(duration: Duration): Promise<void>
 }
 
@@ -40,6 +41,7 @@ export class TestKafka implements AsyncDisposable {
   readonly #topics: Topics
   readonly #replicas: Replicas
   readonly #rpc: Rpc
+  readonly #delays: TestDelays
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
   #registry: RegistryServer | undefined
@@ -61,9 +63,14 @@ export class TestKafka implements AsyncDisposable {
     this.brokers = nodes.brokers.map(({ id }) => new TestBroker(nodes, id))
     this.groups = new Groups(rpc, this.#topics)
     this.faults = new KafkaFaults(time, { nodes, rpc, groups: this.groups, replicas: this.#replicas }, listenerNames(options))
+    this.#delays = new TestDelays({ world: this.#world, time, nodes, options, servers: () => this.bootstrapServers })
     this.clock = {
       nowMs: () => time.nowMs(),
-      advance: (duration) => time.advance(durationMs(duration)).then(() => nodes.settled()),
+      advance: (duration) =>
+        time
+          .advance(durationMs(duration))
+          .then(() => nodes.settled())
+          .then(() => this.#delays.settled()),
     }
   }
 
@@ -136,6 +143,7 @@ export class TestKafka implements AsyncDisposable {
   async createTopics(topics: readonly (string | TopicOptions)[]): Promise<void> {
     await this.#topics.create(topics)
     await this.#nodes.settled()
+    for (const topic of topics) if (typeof topic !== 'string' && topic.delays === true) await this.#delays.enable(topic.name)
   }
 
   async deleteTopic(name: string): Promise<void> {
@@ -163,6 +171,7 @@ export class TestKafka implements AsyncDisposable {
     if (this.brokers.length > 1) await this.inSync()
     if (this.#options.registry === true) this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
     for (const node of this.#nodes.brokers) node.registryUrl = this.#registry?.url
+    this.#delays.startIfWanted()
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */
@@ -188,6 +197,7 @@ export class TestKafka implements AsyncDisposable {
     this.faults.clear()
     this.#rpc.close()
     await this.#registry?.close()
+    await this.#delays.close()
     await this.#nodes.close(() => this.#clients.close())
     await this.#world.close()
   }

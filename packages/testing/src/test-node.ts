@@ -28,6 +28,8 @@ export class TestNode {
   registryUrl: string | undefined
   /** The last metadata that the node has applied. */
   image: BrokerParts['metadata']['image'] | undefined
+  /** Called after each change of the dynamic configuration. */
+  onConfig: ((config: BrokerConfig) => void) | undefined
   readonly #options: TestNodeOptions
   readonly #volume = new MemoryVolume()
   #life: Life | undefined
@@ -84,6 +86,7 @@ export class TestNode {
       },
     })
     this.#node = node
+    node.config.onChange((now) => this.onConfig?.(now))
     try {
       await node.ready
     } catch (error) {

@@ -114,7 +114,7 @@ export class Topics {
 
   async create(topics: readonly (string | TopicOptions)[]): Promise<void> {
     const wanted = topics.map((topic) => (typeof topic === 'string' ? { name: topic } : topic))
-    for (const topic of wanted) checkOptions('a topic', topic, ['name', 'partitions', 'replicationFactor', 'configs'])
+    for (const topic of wanted) checkOptions('a topic', topic, ['name', 'partitions', 'replicationFactor', 'configs', 'delays'])
     const response = await this.#rpc.request(
       { request: CreateTopicsRequest, response: CreateTopicsResponse },
       {

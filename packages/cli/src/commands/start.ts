@@ -64,6 +64,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
   let services: NodeServices | undefined
   await using spans = exportsSpans(env) ? (await import('../start/span-export.ts')).exportSpans(config.nodeId, log) : undefined
+  const registry = processRegistry(world.clock.monotonicMs())
   const node = startNode({
     ownRegistryUrl: () => services?.facts.addresses.registry?.url,
     world,
@@ -71,7 +72,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     logging,
     hostName: hostname(),
     providers: providerAccess,
-    registry: processRegistry(world.clock.monotonicMs()),
+    registry,
     onSpan: spans?.report,
     taskAssignors: await loadTaskAssignors(config, log),
     onFatal: (error) => failed.resolve(error),
@@ -93,7 +94,9 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
-  services = plan.length === 0 ? undefined : new NodeServices({ config, node, logging, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+  services = config.isBroker
+    ? new NodeServices({ config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+    : undefined
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)

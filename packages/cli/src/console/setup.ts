@@ -10,7 +10,7 @@ import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { messageOf } from '../words.ts'
 import { checkedUrl } from './service-urls.ts'
-import { webOf } from './standalone-console.ts'
+import { webOf } from './web.ts'
 
 /** Repeats the question while `check` throws. An empty line gives `preset`, and `-` no value. */
 type Ask = (question: string, preset: string | undefined, check: (answer: string) => unknown) => Promise<string>

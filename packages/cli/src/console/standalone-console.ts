@@ -1,12 +1,10 @@
-import { tlsSettingsOf } from '@samsa/auth'
-import { clusterOptionsOf, sslConfigOf, worldWithTls } from '@samsa/client'
+import { clusterOptionsOf, worldWithTls } from '@samsa/client'
 import { startConsole } from '@samsa/console'
 import type { ConsoleCluster } from '@samsa/console'
 import { Monitor } from '@samsa/monitor'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { NetworkError } from '@samsa/ports'
 import type { Logger, Web, World } from '@samsa/ports'
-import { present } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { inheritedLogin, usesTls } from '../http-login.ts'
@@ -18,6 +16,7 @@ import { addressText, isWildcard, listenAddress } from '../start/listen-address.
 import { takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 import { checkedUrl, connectUrlsOf } from './service-urls.ts'
+import { webOf } from './web.ts'
 
 interface Parts {
   readonly world: World
@@ -117,11 +116,4 @@ async function rolesOf(
     roles.set(name, { own: clusterOptionsOf(world, client), web: { request } })
   }
   return roles
-}
-
-export function webOf({ web, disk }: World, client: ReadonlyMap<string, string>): Web {
-  const tls = tlsSettingsOf(sslConfigOf(client), disk)
-  return {
-    request: (request) => present(web, 'Node has the Web port').request(request.url.startsWith('https:') ? { ...request, tls } : request),
-  }
 }

@@ -20,6 +20,12 @@ interface GuardParts {
   readonly log: Logger
 }
 
+/** The mechanism with which the passwords of clients are tried. */
+export function passwordMechanism(file: RegistryFile, cluster: ClusterOptions): (typeof PASSWORD_MECHANISMS)[number] {
+  const ownMechanism = PASSWORD_MECHANISMS.find((name) => name === cluster.sasl?.mechanism)
+  return file.oneOf('authentication.sasl.mechanism', PASSWORD_MECHANISMS) ?? ownMechanism ?? 'SCRAM-SHA-512'
+}
+
 /** Logins and ACLs for a registry outside the brokers: it tries a client's credential on the cluster, and applies the cluster's ACLs. */
 export class ClusterGuard {
   readonly #parts: GuardParts
@@ -33,9 +39,8 @@ export class ClusterGuard {
   #openLogins = 0
 
   constructor(parts: GuardParts, file: RegistryFile) {
-    const ownMechanism = PASSWORD_MECHANISMS.find((name) => name === parts.cluster.sasl?.mechanism)
     this.#parts = parts
-    this.#mechanism = file.oneOf('authentication.sasl.mechanism', PASSWORD_MECHANISMS) ?? ownMechanism ?? 'SCRAM-SHA-512'
+    this.#mechanism = passwordMechanism(file, parts.cluster)
     this.#subjectClaim = file.text('sasl.oauthbearer.sub.claim.name') ?? 'sub'
     this.#userOfCertificate = parsePrincipalMapping(file.text('ssl.principal.mapping.rules') ?? 'DEFAULT')
     this.#superUsers = file.text('super.users')?.split(/\s*;\s*/)
@@ -48,6 +53,7 @@ export class ClusterGuard {
     const authorizer = await this.authorizer()
     const requester = new Requester(`User:${login.user}`, connection.remoteHost)
     return {
+      user: login.user,
       expiresAtMs: login.expiresAtMs,
       access: () => (authorizer === undefined ? unrestricted : this.#accessOf(authorizer, requester)),
     }

@@ -1,5 +1,5 @@
 /** The HTTP services that can run in the process of a broker, in the order of the start page. Their keys start with their names. */
-export const SERVICE_NAMES = ['console', 'registry', 'connect', 'monitor'] as const
+export const SERVICE_NAMES = ['console', 'registry', 'connect', 'monitor', 'gateway'] as const
 
 export type ServiceName = (typeof SERVICE_NAMES)[number]
 
@@ -8,6 +8,7 @@ export const SERVICES = {
   registry: { label: 'Schemas', title: 'The schema registry', port: 8081 },
   connect: { label: 'Connect', title: 'Connect', port: 8083 },
   monitor: { label: 'Lag', title: 'The lag monitor', port: 8000 },
+  gateway: { label: 'Gateway', title: 'The gateway', port: 8084 },
 } as const satisfies Record<ServiceName, object>
 
 /** The group of the Connect worker of a node, and the start of the names of its topics. */

@@ -3,7 +3,9 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
 import type { Node, ServiceHost } from '@samsa/broker'
+import { delayedTopicsIn } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
+import type { MetricRegistry } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, Listener, LoggerLevels } from '@samsa/ports'
 import { addressText, isLoopback, isWildcard } from '../start/listen-address.ts'
 import { isInUse } from '../start/ports.ts'
@@ -17,7 +19,15 @@ import { ServiceThread } from './service-thread.ts'
 import type { HostedName } from './service-thread.ts'
 
 /** The console calls the monitor directly. Schemas and connectors can keep a thread busy, so they have their own. */
-const THREADS = { console: 'console', monitor: 'console', registry: 'registry', connect: 'connect', demo: 'demo' } as const
+const THREADS = {
+  console: 'console',
+  monitor: 'console',
+  registry: 'registry',
+  connect: 'connect',
+  gateway: 'gateway',
+  delays: 'delays',
+  demo: 'demo',
+} as const
 /** The first clients of the broker have priority over services that have no client yet. */
 const UNASKED_START_MS = 500
 const RESTART_MS = 5000
@@ -26,6 +36,7 @@ interface Parts {
   readonly config: BrokerConfig
   readonly node: Node
   readonly logging: LoggerLevels
+  readonly registry: MetricRegistry
   readonly metricsUrl: string | undefined
   /** The value of `--port`, with which a default port that is in use is replaced by a free one. */
   readonly kafkaPort: number | undefined
@@ -45,6 +56,10 @@ export class NodeServices {
     this.#parts = parts
     this.#host = parts.node.serviceHost()
     this.facts = nodeFacts(parts.config, parts.node, parts.metricsUrl)
+    parts.registry.collect((into) => {
+      for (const { samples } of this.#threads.values()) for (const sample of samples) into.add(...sample)
+    })
+    parts.node.config.onChange(() => this.#startDelays())
   }
 
   /** Resolves to the URL of each service, or to the reason why it has none. The broker continues in both cases. */
@@ -112,6 +127,12 @@ export class NodeServices {
     // An invalid setting is then reported at the start, and not at the first visit.
     if (properties.keys().some((key) => key.startsWith('console.') && key !== 'console.listener')) names.push('console')
     for (const name of names) if (name in this.facts.addresses) setTimeout(() => this.start(name), delayMs).unref()
+    setTimeout(() => this.#startDelays(), delayMs).unref()
+  }
+
+  /** Every broker takes part in delayed delivery as soon as a topic has it. */
+  #startDelays(): void {
+    if (delayedTopicsIn(this.#parts.node.config.current.properties).length > 0) this.start('delays')
   }
 
   #threadOf(name: HostedName): ServiceThread {

@@ -13,11 +13,11 @@ function planOf(options: PlanOptions, ...overrides: string[]): string {
 }
 
 test('a node without a file has all parts, and one with a file only those that it asks for', () => {
-  assert.equal(planOf({}), 'console:8080 registry:8081 connect:8083 monitor:8000')
-  assert.equal(planOf({ without: ['console,connect'] }, 'registry.listener='), 'monitor:8000')
+  assert.equal(planOf({}), 'console:8080 registry:8081 connect:8083 monitor:8000 gateway:8084')
+  assert.equal(planOf({ without: ['console,connect,gateway'] }, 'registry.listener='), 'monitor:8000')
   assert.equal(planOf({ without: ['all'] }, 'console.listener=9000'), '')
   assert.equal(planOf({ config: 'file', with: ['monitor'] }, 'console.listener=9000'), 'console:9000 registry:8081 monitor:8000')
-  assert.throws(() => planOf({ without: ['lag'] }), /--without takes console, registry, connect, monitor or all, not lag/)
+  assert.throws(() => planOf({ without: ['lag'] }), /--without takes console, registry, connect, monitor, gateway or all, not lag/)
 })
 
 test('OpenID Connect counts as a login only for the console', () => {

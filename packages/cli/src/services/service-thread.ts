@@ -2,6 +2,7 @@ import type { Worker } from 'node:worker_threads'
 import { unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
 import type { ServiceHost } from '@samsa/broker'
+import type { Exposition } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, LogFields, LoggerLevels } from '@samsa/ports'
 import type { ServiceName } from './catalog.ts'
 import type { NodeFacts } from './node-facts.ts'
@@ -10,7 +11,10 @@ import { ThreadLink } from './thread-link.ts'
 import { LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
 
-export type HostedName = ServiceName | 'demo'
+export type HostedName = ServiceName | 'demo' | 'delays'
+
+/** The arguments of `Exposition.add`. */
+export type Sample = Parameters<Exposition['add']>
 
 export interface WorkerSettings {
   readonly saslMechanism: string | undefined
@@ -22,12 +26,14 @@ export type BrokerMethods = SocketMethods & {
   /** Resolves to undefined for a refused client. A client without `callerId` may do everything. */
   authenticate(
     ...args: Parameters<ServiceHost['authenticate']>
-  ): Promise<{ callerId?: number; expiresAtMs: number | undefined } | undefined>
+  ): Promise<{ callerId?: number; user: string; expiresAtMs: number | undefined } | undefined>
   decide(callerId: number, check: 'allows' | 'has', ...question: Parameters<Access['has']>): void
   changed(callerId: number, change: string): void
   logIn(exchangeId: number, host: string, port: number): Promise<void> | undefined
   log(logger: string, level: 'info' | 'warn' | 'error', message: string, fields: LogFields): void
   facts(): Promise<NodeFacts>
+  /** Replaces the metrics of the thread in those of the node. */
+  report(samples: readonly Sample[]): void
 }
 
 export type WorkerMethods = SocketEvents & {
@@ -47,6 +53,7 @@ const CLOSE_MS = 10_000
 export class ServiceThread {
   /** Resolves to the error, if one has ended the thread. */
   readonly ended: Promise<unknown>
+  samples: readonly Sample[] = []
   readonly #worker: Worker
   readonly #link: ThreadLink<WorkerMethods>
   readonly #sockets: LentSockets
@@ -63,6 +70,7 @@ export class ServiceThread {
       ...this.#sockets.methods,
       ...accessMethods(host, decision),
       facts: () => facts,
+      report: (samples) => void (this.samples = samples),
       logIn: (id, broker, port) => sasl?.authenticate({ host: broker, port, send: (message) => this.#link.call('sendSasl', id, message) }),
       log: (name, level, message, fields) => logging.logger(name)[level](message, fields),
     } satisfies BrokerMethods)
@@ -95,12 +103,12 @@ function accessMethods(host: ServiceHost, decision: Int32Array): Pick<BrokerMeth
     async authenticate(peer, authorization) {
       const caller = await host.authenticate(peer, authorization)
       if (caller === undefined) return undefined
-      const { expiresAtMs } = caller
-      if (caller.access() === unrestricted) return { expiresAtMs }
+      const { user, expiresAtMs } = caller
+      if (caller.access() === unrestricted) return { user, expiresAtMs }
       const callerId = ++lastId
       callers.set(callerId, caller)
       setTimeout(() => callers.delete(callerId), CALLER_MS).unref()
-      return { callerId, expiresAtMs }
+      return { callerId, user, expiresAtMs }
     },
     decide(callerId, check, ...question) {
       const access = callers.get(callerId)?.access()

@@ -45,10 +45,10 @@ export class BrokerLink {
   ) => {
     const caller = await this.link.call('authenticate', { remoteHost, remotePort, tls }, authorization)
     if (caller === undefined) return undefined
-    const { callerId, expiresAtMs } = caller
-    if (callerId === undefined) return { expiresAtMs, access: () => unrestricted }
+    const { callerId, ...login } = caller
+    if (callerId === undefined) return { ...login, access: () => unrestricted }
     const changed = (change: string): void => this.link.notify('changed', callerId, change)
-    return { expiresAtMs, access: () => ({ allows: this.#decider(callerId, 'allows'), has: this.#decider(callerId, 'has'), changed }) }
+    return { ...login, access: () => ({ allows: this.#decider(callerId, 'allows'), has: this.#decider(callerId, 'has'), changed }) }
   }
 
   sendSasl(exchangeId: number, message: Uint8Array): Promise<Uint8Array> {

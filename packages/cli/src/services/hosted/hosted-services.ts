@@ -13,6 +13,8 @@ const MODULES: Record<HostedName, () => Promise<{ start(context: ServiceContext)
   registry: () => import('./registry.ts'),
   connect: () => import('./connect.ts'),
   monitor: () => import('./monitor.ts'),
+  gateway: () => import('./gateway.ts'),
+  delays: () => import('./delays.ts'),
   demo: () => import('./demo.ts'),
 }
 
@@ -55,7 +57,7 @@ class HostedServices {
   }
 
   #run(name: HostedName, restartMs: number): Promise<Service> {
-    const title = name === 'demo' ? 'The demo' : SERVICES[name].title
+    const title = name === 'demo' ? 'The demo' : name === 'delays' ? 'Delayed delivery' : SERVICES[name].title
     const started = this.#start(name).catch((error: unknown) => this.#unavailable(title, error))
     this.#services.set(name, started)
     void started.then(async (service) => {

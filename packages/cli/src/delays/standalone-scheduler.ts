@@ -1,0 +1,37 @@
+import { once } from 'node:events'
+import { clusterOptionsOf } from '@samsa/client'
+import { DelayScheduler, delayedTopics, samplesOf } from '@samsa/delay'
+import { HttpServer } from '@samsa/http'
+import { MetricRegistry } from '@samsa/metrics'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import type { World } from '@samsa/ports'
+import { clientProperties, withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { unlessInterrupted } from '../interruption.ts'
+import { isInUse, takenPort } from '../start/ports.ts'
+import type { Terminal } from '../terminal.ts'
+
+/** `samsa delays run`: runs until SIGTERM or Ctrl-C. */
+export async function runScheduler({ interrupted }: Terminal, options: ConnectionOptions & { readonly port?: number }): Promise<void> {
+  const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.delays')]
+  const cluster = clusterOptionsOf(world, new Map(Object.entries({ 'client.id': 'samsa-delays', ...(await clientProperties(options)) })))
+  // A wrong address or a missing permission ends the command here.
+  const topics = await unlessInterrupted(interrupted, withCluster(options, delayedTopics))
+  await using scheduler = new DelayScheduler({ cluster, log })
+  const metrics = options.port === undefined ? undefined : await serveMetrics(world, options.port, scheduler)
+  log.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })
+  if (!interrupted.aborted) await once(interrupted, 'abort')
+}
+
+/** Resolves to the URL. */
+function serveMetrics({ clock, network }: World, port: number, scheduler: DelayScheduler): Promise<string> {
+  const registry = new MetricRegistry()
+  registry.collect((into) => samplesOf(scheduler.figures).forEach((sample) => into.add(...sample)))
+  const headers = ['Content-Type', 'text/plain; version=0.0.4; charset=utf-8']
+  const server = new HttpServer(clock, async () => ({ status: 200, body: registry.expose(), headers }), [])
+  return new Promise((resolve, reject) => {
+    const listening = (bound: number): void => resolve(`http://127.0.0.1:${bound}/metrics`)
+    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(port, 'samsa delays run --port N') : error)
+    network.listen({ host: '127.0.0.1', port }, { listening, failed, accepted: (each) => server.accept(each) })
+  })
+}

@@ -1,0 +1,42 @@
+import { once } from 'node:events'
+import { Gateway } from '@samsa/gateway'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { clientProperties } from '../connection.ts'
+import { checkedUrl } from '../console/service-urls.ts'
+import { webOf } from '../console/web.ts'
+import { unlessInterrupted } from '../interruption.ts'
+import { passwordMechanism } from '../registry/cluster-guard.ts'
+import { authenticationMethod } from '../registry/login-method.ts'
+import { RegistryFile } from '../registry/registry-file.ts'
+import type { StandaloneOptions } from '../registry/standalone-registry.ts'
+import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
+import { addressText } from '../start/listen-address.ts'
+import { isInUse, takenPort } from '../start/ports.ts'
+import type { Terminal } from '../terminal.ts'
+
+/** `samsa gateway`: runs until SIGTERM or Ctrl-C. */
+export async function gatewayCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
+  const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.gateway')]
+  const file = new RegistryFile(options.config, options.override)
+  const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
+  const opening = standaloneEndpoint('gateway', { world, log, file, client, port: options.port })
+  const { cluster, network, address, bindHost, ...access } = await unlessInterrupted(interrupted, opening)
+
+  const hasPasswords = authenticationMethod(file, client, address.scheme === 'https') === 'BASIC'
+  const mechanisms = [passwordMechanism(file, cluster)]
+  const login = hasPasswords ? { world: cluster.world, bootstrapServers: cluster.bootstrapServers, mechanisms } : undefined
+  const url = file.text('schema.registry.url') ?? client.get('schema.registry.url')
+  const mustEncrypt = hasPasswords && client.get('security.protocol')?.trim().toUpperCase() === 'SASL_SSL'
+  // The registry could take the gateway's certificate instead of a client's password.
+  const web = webOf(world, new Map([...client].filter(([key]) => !hasPasswords || !key.startsWith('ssl.key'))))
+  const registry = url === undefined ? undefined : { url: checkedUrl('schema.registry.url', url, mustEncrypt), web }
+  const config = Object.fromEntries(file.unread.map((key) => [key, file.text(key)]))
+
+  await using gateway = new Gateway({ cluster, log, login, registry, config, ...access })
+  const port = await new Promise<number>((listening, reject) => {
+    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, 'samsa gateway --port N') : error)
+    network.listen({ host: bindHost, port: address.port, backlog: 511 }, { listening, failed, accepted: (each) => gateway.accept(each) })
+  })
+  log.info('The gateway is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
+  if (!interrupted.aborted) await once(interrupted, 'abort')
+}

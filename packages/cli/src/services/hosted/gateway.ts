@@ -1,0 +1,22 @@
+import { Gateway } from '@samsa/gateway'
+import { checkedUrl } from '../../console/service-urls.ts'
+import { endpointOf } from './service.ts'
+import type { Service, ServiceContext } from './service.ts'
+import { asVisitor } from './visitors.ts'
+
+export function start({ broker, facts, log, properties }: ServiceContext): Service {
+  const { 'schema.registry.url': givenUrl, 'authentication.method': _method, ...config } = properties
+  const { login, web } = asVisitor(broker.world, facts)
+  const mustEncrypt = facts.forClients.protocol === 'SASL_SSL'
+  const url = givenUrl === undefined ? facts.addresses.registry?.url : checkedUrl('gateway.schema.registry.url', givenUrl, mustEncrypt)
+  const gateway = new Gateway({
+    cluster: broker.clusterOf(facts, 'samsa-gateway'),
+    authenticate: broker.authenticate,
+    allowedHosts: endpointOf(facts, 'gateway').allowedHosts,
+    registry: url === undefined ? undefined : { url, web },
+    login,
+    config,
+    log,
+  })
+  return { accept: (connection) => gateway.accept(connection), close: () => gateway.close() }
+}

@@ -1,0 +1,8 @@
+export { DELAY_HEADERS } from './due-time.ts'
+export { listWaiting } from './listing.ts'
+export type { WaitingInPartition, WaitingRecord } from './listing.ts'
+export { samplesOf } from './metrics.ts'
+export type { DeliveryFigures } from './partition-delivery.ts'
+export { DelayScheduler } from './scheduler.ts'
+export type { SchedulerOptions } from './scheduler.ts'
+export { delayedTopics, disableDelays, enableDelays, queueOf } from './topics.ts'

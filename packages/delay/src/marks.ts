@@ -1,0 +1,25 @@
+// Which records of a queue have been delivered. They leave in the order of their places, so a few marks describe millions of them.
+
+/** The place of a record in the order of delivery. */
+export interface Place {
+  readonly dueMs: number
+  readonly offset: number
+}
+
+/** All records below `endOffset` are delivered up to this place. */
+export interface Mark extends Place {
+  readonly endOffset: number
+}
+
+export function comparePlaces(a: Place, b: Place): number {
+  return a.dueMs - b.dueMs || a.offset - b.offset
+}
+
+export function isDelivered(marks: readonly Mark[], record: Place): boolean {
+  return marks.some((mark) => record.offset < mark.endOffset && comparePlaces(record, mark) <= 0)
+}
+
+/** Adds a mark, and removes those that it includes. More than one remains while records are overdue that were read after later ones had left. */
+export function withMark(marks: readonly Mark[], added: Mark): Mark[] {
+  return [...marks.filter((mark) => mark.endOffset > added.endOffset || comparePlaces(mark, added) > 0), added]
+}

@@ -1,0 +1,230 @@
+import { Admin, toolkit } from '@samsa/client'
+import type { Cluster, TopicPartition } from '@samsa/client'
+import type { Logger } from '@samsa/ports'
+import type { Record } from '@samsa/protocol'
+import { DueIndex } from './due-index.ts'
+import type { IndexLimits } from './due-index.ts'
+import { dueTimeOf } from './due-time.ts'
+import { Outbox } from './outbox.ts'
+import { queuedRecord } from './queued-record.ts'
+import type { QueuedRecord } from './queued-record.ts'
+import { RemoteLog } from './remote-log.ts'
+import { StateConflict, stateKey } from './state-log.ts'
+import type { StateLog } from './state-log.ts'
+import { queueOf, refusedTopicOf } from './topics.ts'
+
+export interface DeliveryParts extends TopicPartition {
+  readonly cluster: Cluster
+  readonly states: StateLog
+  readonly log: Logger
+  /** The topic id of the queue. */
+  readonly queueId: string
+  readonly limits: IndexLimits
+  /** The longest time between two looks at the clock. */
+  readonly pollMs: number
+}
+
+/** The counts of records start at 0 when a scheduler takes the partition. */
+export interface DeliveryFigures extends TopicPartition {
+  readonly waiting: number
+  /** How long the first waiting record has been due; 0 if none is. */
+  readonly overdueMs: number
+  readonly memoryBytes: number
+  readonly delivered: number
+  readonly invalid: number
+  readonly refused: number
+}
+
+const BACKOFF = { firstMs: 50, largestMs: 2000 }
+/** A failure that lasts longer than a change of the leader is logged, and again after this time. */
+const WARN_MS = 15_000
+const TRIM_MS = 10_000
+/** The end of a batch is stored with the next batch, or after this time. */
+const STORE_MS = 100
+/** Such a wait is not left to the broker. The clock of a test broker would stop at each of them while it advances. */
+const SHORT_WAIT_MS = 20
+
+/** Moves the records of one partition of a queue to the same partition of its topic when they are due. */
+export class PartitionDelivery {
+  readonly #parts: DeliveryParts
+  readonly #queue: RemoteLog
+  readonly #connection: string
+  readonly #stop = new AbortController()
+  readonly #counts = { delivered: 0, invalid: 0, refused: 0 }
+  #index: DueIndex | undefined
+  #outbox: Outbox | undefined
+  /** When the first record became due that has left the index and is not written yet. */
+  #sendingDueMs = Infinity
+  #trimmed = { offset: 0, atMs: -Infinity }
+  #warnAtMs: number | undefined
+
+  constructor(parts: DeliveryParts) {
+    const { cluster, topic, partition } = parts
+    this.#parts = parts
+    this.#connection = ` ${topic}-${partition}`
+    this.#queue = new RemoteLog(cluster, {
+      topic: queueOf(topic),
+      partition,
+      topicId: parts.queueId,
+      readCommitted: true,
+      connection: this.#connection,
+    })
+    void this.#run()
+  }
+
+  get figures(): DeliveryFigures {
+    const { topic, partition } = this.#parts
+    const waiting = (this.#index?.waitingCount ?? 0) + (this.#outbox?.state.outbox.length ?? 0)
+    const overdueMs = Math.max(0, this.#nowMs - Math.min(this.#sendingDueMs, this.#index?.nextDueMs ?? Infinity))
+    return { topic, partition, waiting, overdueMs, memoryBytes: this.#index?.loadedBytes ?? 0, ...this.#counts }
+  }
+
+  /** Whether all records of the queue that are due at this time have been delivered. */
+  async hasDelivered(atMs: number): Promise<boolean> {
+    const endOffset = await this.#queue.offsetAt('latest')
+    const index = this.#index
+    return index !== undefined && index.endOffset >= endOffset && Math.min(index.nextDueMs, this.#sendingDueMs) > atMs
+  }
+
+  /** A batch on its way may still arrive. That is as safe as a crash. */
+  stop(): void {
+    this.#stop.abort()
+  }
+
+  get #nowMs(): number {
+    return this.#parts.cluster.world.clock.nowMs()
+  }
+
+  async #run(): Promise<void> {
+    for (let failures = 0; !this.#stop.signal.aborted; failures++) {
+      try {
+        const [index, outbox] = await this.#recover()
+        for (; ; failures = 0) await this.#round(index, outbox)
+      } catch (error) {
+        this.#index = undefined
+        await this.#afterFailure(error, failures)
+      }
+    }
+  }
+
+  /** Completes the batch of the previous scheduler, and reads the whole queue, so that overdue records leave in their order. */
+  async #recover(): Promise<[DueIndex, Outbox]> {
+    const { cluster, states, queueId, topic, partition, limits } = this.#parts
+    const key = stateKey(queueId, partition)
+    const parts = { ...this.#parts, key, connection: this.#connection, persist: this.#persist, written: this.#written }
+    const outbox = (this.#outbox = new Outbox(parts, await states.read(key)))
+    const logStartOffset = await this.#queue.offsetAt('earliest')
+    const logEndOffset = await new RemoteLog(cluster, { topic: queueOf(topic), partition, connection: this.#connection }).offsetAt('latest')
+    await outbox.resume(await this.#recordsAt(outbox.state.outbox, logStartOffset, logEndOffset))
+    this.#sendingDueMs = Infinity
+    const { marks, startOffset } = outbox.state
+    // The queue has lost its end. New records will have the offsets of delivered ones.
+    if (marks.some(({ endOffset }) => endOffset > logEndOffset) || startOffset > logEndOffset) {
+      const shortened = marks.map((mark) => ({ ...mark, endOffset: Math.min(mark.endOffset, logEndOffset) }))
+      await outbox.store({ marks: shortened, startOffset: Math.min(startOffset, logEndOffset) })
+    }
+    const index = (this.#index = new DueIndex(Math.max(outbox.state.startOffset, logStartOffset), outbox.state.marks, limits))
+    for await (const fetched of this.#queue.range(index.endOffset, await this.#queue.offsetAt('latest'))) {
+      this.#stop.signal.throwIfAborted()
+      index.append(fetched.records(), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
+    }
+    return [index, outbox]
+  }
+
+  /** Delivers what is due now, and then reads new records until the next one is due. */
+  async #round(index: DueIndex, outbox: Outbox): Promise<void> {
+    const nowMs = this.#nowMs
+    const isIdle = index.nextDueMs > nowMs
+    do await this.#step(index, outbox, nowMs)
+    while (index.nextDueMs <= nowMs)
+    if (isIdle && outbox.stored.batch !== undefined) await outbox.store({ startOffset: index.startOffset })
+    const longestMs = outbox.stored.batch === undefined ? this.#parts.pollMs : Math.min(STORE_MS, this.#parts.pollMs)
+    const waitMs = index.chunkToLoad(nowMs) === undefined ? Math.min(longestMs, Math.max(0, index.nextDueMs - this.#nowMs)) : 0
+    const fetched = await this.#queue.fetch(index.endOffset, waitMs > SHORT_WAIT_MS ? waitMs : 0)
+    if (fetched !== undefined) index.append(fetched.records(), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
+    else if (waitMs > 0 && waitMs <= SHORT_WAIT_MS) await toolkit.pause(this.#parts.cluster.world.clock, waitMs)
+    this.#trim(outbox.stored.startOffset)
+    this.#warnAtMs = undefined
+  }
+
+  async #step(index: DueIndex, outbox: Outbox, nowMs: number): Promise<void> {
+    this.#stop.signal.throwIfAborted()
+    const chunk = index.chunkToLoad(nowMs)
+    if (chunk !== undefined) return index.load(chunk, await this.#read(chunk.startOffset, chunk.endOffset), nowMs)
+    const { startOffset } = index
+    const records = index.take(nowMs)
+    if (records[0] === undefined) return
+    this.#sendingDueMs = records[0].dueMs
+    await outbox.deliver(records, { startOffset, marks: index.marks })
+    this.#sendingDueMs = Infinity
+  }
+
+  async #read(startOffset: number, endOffset: number): Promise<Record[]> {
+    const records: Record[] = []
+    for await (const fetched of this.#queue.range(startOffset, endOffset))
+      for (const record of fetched.records()) if (record.offset < endOffset) records.push(record)
+    return records
+  }
+
+  /** The records at these offsets that the queue still has, in the same order. */
+  async #recordsAt(offsets: readonly number[], logStartOffset: number, logEndOffset: number): Promise<QueuedRecord[]> {
+    const found = new Map<number, QueuedRecord>()
+    const wanted = new Set(offsets)
+    let position = logStartOffset
+    for (const offset of offsets.toSorted((a, b) => a - b)) {
+      if (offset < position || offset >= logEndOffset) continue
+      for await (const fetched of this.#queue.range(offset, offset + 1)) {
+        position = fetched.nextOffset
+        for (const record of fetched.records())
+          if (wanted.has(record.offset)) found.set(record.offset, queuedRecord(record, dueTimeOf(record.timestamp, record.headers)))
+      }
+    }
+    return offsets.flatMap((offset) => found.get(offset) ?? [])
+  }
+
+  /** Deletes the delivered start of the queue. A failure only costs disk space, and must not hold up the delivery. */
+  #trim(beforeOffset: number): void {
+    const { cluster, topic, partition, log } = this.#parts
+    if (beforeOffset <= this.#trimmed.offset || this.#nowMs < this.#trimmed.atMs + TRIM_MS) return
+    const trimmed = (this.#trimmed = { offset: this.#trimmed.offset, atMs: this.#nowMs })
+    void new Admin(cluster)
+      .deleteRecords([{ topic: queueOf(topic), partition, beforeOffset }], { timeoutMs: TRIM_MS })
+      .then((outcomes) => outcomes.all() && (trimmed.offset = beforeOffset))
+      .catch((error: Error) => {
+        if (!this.#stop.signal.aborted) log.info('Delivered records stay in the queue for now', { topic, partition, reason: error.message })
+      })
+  }
+
+  readonly #persist = async <T>(work: () => Promise<T>): Promise<T> => {
+    for (let failures = 0; ; failures++) {
+      this.#stop.signal.throwIfAborted()
+      try {
+        return await work()
+      } catch (error) {
+        if (error instanceof StateConflict) throw error
+        await this.#afterFailure(error, failures)
+      }
+    }
+  }
+
+  readonly #written = (records: readonly QueuedRecord[], refusal: string | undefined): void => {
+    const { topic, partition, log } = this.#parts
+    this.#warnAtMs = undefined
+    this.#counts[refusal === undefined ? 'delivered' : 'refused'] += records.length
+    this.#counts.invalid += records.filter(({ isInvalid }) => isInvalid).length
+    if (refusal !== undefined)
+      log.warn('The topic has refused a delayed record', { topic, partition, keptIn: refusedTopicOf(topic), reason: refusal })
+  }
+
+  async #afterFailure(error: unknown, failures: number): Promise<void> {
+    const { cluster, topic, partition, log } = this.#parts
+    const { clock, random } = cluster.world
+    if (this.#stop.signal.aborted) return
+    this.#warnAtMs ??= clock.monotonicMs() + (toolkit.isRetriable(error) || error instanceof StateConflict ? WARN_MS : 0)
+    if (clock.monotonicMs() >= this.#warnAtMs) {
+      this.#warnAtMs = clock.monotonicMs() + WARN_MS
+      log.warn('Delayed records cannot be delivered now', { topic, partition, reason: toolkit.asError(error).message })
+    }
+    await toolkit.pause(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => undefined)
+  }
+}

@@ -1,0 +1,139 @@
+import { Cluster, toolkit } from '@samsa/client'
+import type { ClusterOptions, TopicMetadata } from '@samsa/client'
+import type { Logger } from '@samsa/ports'
+import { Assignment } from './assignment.ts'
+import type { IndexLimits } from './due-index.ts'
+import { PartitionDelivery } from './partition-delivery.ts'
+import type { DeliveryFigures } from './partition-delivery.ts'
+import { FETCH_BYTES } from './remote-log.ts'
+import { StateLog, stateKey } from './state-log.ts'
+import { delayedTopics, prepareQueue, queueOf } from './topics.ts'
+
+export interface SchedulerOptions {
+  readonly cluster: ClusterOptions
+  readonly log: Logger
+  /** When it takes all partitions without the group of the schedulers, and so continues at once after a crash. By default never. */
+  readonly alone?: 'always' | 'with-one-broker'
+  /** The longest time between two looks at the clock; 1000 by default. Records leave on time unless the clock jumps. */
+  readonly pollMs?: number
+  /** Replaces the limits of each partition. For tests. */
+  readonly limits?: IndexLimits
+}
+
+const MIB = 1024 * 1024
+/** For the records that are due soon. It is divided among the partitions, but each gets from 1 to 16 MiB. */
+const MEMORY_BYTES = 64 * MIB
+const SOON_MS = 60_000
+const REFRESH_MS = 2000
+const WARN_MS = 60_000
+
+/** Delivers the delayed records of all topics whose switch is on. It is a client of any Kafka cluster, and any number of them may run. */
+export class DelayScheduler implements AsyncDisposable {
+  readonly #options: SchedulerOptions
+  readonly #cluster: Cluster
+  readonly #states: StateLog
+  readonly #wakeup: toolkit.Wakeup
+  /** By topic. */
+  readonly #queues = new Map<string, TopicMetadata>()
+  readonly #deliveries = new Map<string, PartitionDelivery>()
+  readonly #warnedAtMs = new Map<string, number>()
+  #assignment: Assignment | undefined
+  #refreshing: Promise<void> | undefined
+  #isClosed = false
+
+  constructor(options: SchedulerOptions) {
+    const cluster = { ...options.cluster, metadataMaxAgeMs: 5000, apiTimeoutMs: 15_000, requestTimeoutMs: 15_000 }
+    this.#options = options
+    this.#cluster = new Cluster(cluster)
+    this.#states = new StateLog(this.#cluster)
+    this.#wakeup = new toolkit.Wakeup(cluster.world.clock)
+    void this.#run()
+  }
+
+  /** Of the partitions that this scheduler has. */
+  get figures(): DeliveryFigures[] {
+    return Array.from(this.#deliveries.values(), (delivery) => delivery.figures)
+  }
+
+  /** Reads the switches now, and not only after some seconds. Does not reject. */
+  refresh(): Promise<void> {
+    return (this.#refreshing ??= this.#readSwitches()
+      .catch((error: unknown) => this.#warn('The switches of delayed delivery cannot be read', error))
+      .finally(() => (this.#refreshing = undefined)))
+  }
+
+  /** Whether the records of its partitions that are due at this time have been delivered. Rejects if the cluster does not answer. */
+  async hasDelivered(atMs: number): Promise<boolean> {
+    return (await Promise.all(Array.from(this.#deliveries.values(), (each) => each.hasDelivered(atMs)))).every(Boolean)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#wakeup.ring()
+    for (const delivery of this.#deliveries.values()) delivery.stop()
+    await this.#assignment?.close()
+    await this.#cluster.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      await this.refresh()
+      if (!this.#isClosed) await this.#wakeup.wait(REFRESH_MS)
+    }
+  }
+
+  async #readSwitches(): Promise<void> {
+    const topics = await delayedTopics(this.#cluster)
+    for (const topic of this.#queues.keys()) if (!topics.includes(topic)) this.#queues.delete(topic)
+    const prepare = async (topic: string): Promise<void> => {
+      const known = this.#queues.get(topic)
+      // A queue that was in order once is only prepared again if it or its topic has changed.
+      const [target, queue] = [this.#cluster.known(topic), this.#cluster.known(queueOf(topic))]
+      const isCurrent = queue !== undefined && queue.topicId === known?.topicId && queue.partitions.length === target?.partitions.length
+      this.#queues.set(topic, isCurrent ? queue : await prepareQueue(this.#cluster, topic))
+    }
+    await Promise.all(topics.map((topic) => prepare(topic).catch((error) => this.#warn(`The queue of ${topic} is not ready`, error))))
+    const { alone, cluster } = this.#options
+    const isAlone = alone === 'always' || (alone === 'with-one-broker' && this.#cluster.brokers.size === 1)
+    const failed = (error: unknown): void => this.#warn('The group of the delay schedulers has failed', error)
+    if (!isAlone && !this.#isClosed) this.#assignment ??= new Assignment(cluster, () => this.#assign(), failed)
+    this.#assignment?.subscribe([...this.#queues.keys()].sort().map(queueOf))
+    this.#assign()
+  }
+
+  /** Starts and stops deliveries. */
+  #assign(): void {
+    if (this.#isClosed) return
+    const { log, pollMs = 1000 } = this.#options
+    const owned = [...this.#queues]
+      .flatMap(([topic, { topicId, partitions }]) => partitions.map((_, partition) => ({ topic, partition, queueId: topicId })))
+      .filter(({ topic, partition }) => this.#assignment?.has(queueOf(topic), partition) ?? true)
+    const byKey = new Map(owned.map((each) => [stateKey(each.queueId, each.partition), each]))
+    for (const [key, delivery] of this.#deliveries) {
+      if (byKey.has(key)) continue
+      delivery.stop()
+      this.#deliveries.delete(key)
+    }
+    const memoryBytes = Math.max(MIB, Math.min(16 * MIB, MEMORY_BYTES / owned.length))
+    const limits = this.#options.limits ?? {
+      memoryBytes,
+      batchBytes: Math.min(MIB, memoryBytes / 4),
+      chunkBytes: FETCH_BYTES,
+      soonMs: SOON_MS,
+    }
+    const shared = { cluster: this.#cluster, states: this.#states, log, limits, pollMs }
+    for (const [key, each] of byKey)
+      if (!this.#deliveries.has(key)) this.#deliveries.set(key, new PartitionDelivery({ ...shared, ...each }))
+  }
+
+  #warn(message: string, error: unknown): void {
+    const nowMs = this.#cluster.world.clock.monotonicMs()
+    if (this.#isClosed || nowMs - (this.#warnedAtMs.get(message) ?? -Infinity) < WARN_MS) return
+    this.#warnedAtMs.set(message, nowMs)
+    this.#options.log.warn(message, { reason: toolkit.asError(error).message })
+  }
+}

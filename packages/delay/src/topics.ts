@@ -1,0 +1,105 @@
+// The switch of a topic, and the topics that its delayed delivery needs.
+import { Admin, KafkaClientError } from '@samsa/client'
+import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
+import { DELAYED_DELIVERY_PREFIX, delayedTopicsIn } from '@samsa/config'
+
+export const STATE_TOPIC = '_samsa-delays'
+const ALL_BROKERS = { type: 'BROKER', name: '' } as const
+/** Only the scheduler deletes from a queue. */
+const KEEP = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+/** Delays count from the broker's time. Disk space is freed by whole segments. */
+const QUEUE_CONFIGS = { ...KEEP, 'message.timestamp.type': 'LogAppendTime', 'segment.bytes': String(128 * 1024 * 1024) }
+const STATE_CONFIGS = { 'cleanup.policy': 'compact', 'segment.bytes': String(8 * 1024 * 1024) }
+const INHERITED = ['max.message.bytes', 'min.insync.replicas']
+
+/** The topic to which producers send the delayed records of a topic. */
+export function queueOf(topic: string): string {
+  return `${topic}.delayed`
+}
+
+/** The topic for due records that their own topic refuses. */
+export function refusedTopicOf(topic: string): string {
+  return `${queueOf(topic)}.refused`
+}
+
+/** The topics whose switch is on. Needs DescribeConfigs on the cluster. */
+export async function delayedTopics(cluster: Cluster): Promise<string[]> {
+  const [entries = []] = (await new Admin(cluster).describeConfigs([ALL_BROKERS])).all().values()
+  // Apache Kafka hides the values of keys that it does not know.
+  return delayedTopicsIn(new Map(entries.map(({ name, value }) => [name, value ?? 'true']))).sort()
+}
+
+/** Creates the queue of an existing topic, and switches the delivery on. Rejects if a topic with the queue's name could lose records. */
+export async function enableDelays(cluster: Cluster, topic: string): Promise<void> {
+  await setSwitch(cluster, topic, 'SET', true)
+  await prepareQueue(cluster, topic)
+  await setSwitch(cluster, topic, 'SET', false)
+}
+
+/** Stops the delivery. Waiting records stay in the queue, and are delivered when the switch is on again. */
+export async function disableDelays(cluster: Cluster, topic: string): Promise<void> {
+  await setSwitch(cluster, topic, 'DELETE', false)
+}
+
+async function setSwitch(cluster: Cluster, topic: string, operation: 'SET' | 'DELETE', validateOnly: boolean): Promise<void> {
+  const configs = [{ name: DELAYED_DELIVERY_PREFIX + topic, operation, value: operation === 'SET' ? 'true' : null }]
+  const outcomes = await new Admin(cluster).incrementalAlterConfigs([{ ...ALL_BROKERS, configs }], { validateOnly })
+  outcomes.all()
+}
+
+/** Creates what is missing. The queue gets as many partitions as its topic, so that a key has the same partition in both. */
+export async function prepareQueue(cluster: Cluster, topic: string): Promise<TopicMetadata> {
+  if (topic.startsWith('__') || topic === STATE_TOPIC) throw new Error(`${topic} is an internal topic, and cannot have delays`)
+  const { partitions } = await cluster.topic(topic)
+  const name = queueOf(topic)
+  await createIfMissing(cluster, STATE_TOPIC, () => ({
+    partitions: 1,
+    replicationFactor: Math.min(3, cluster.brokers.size),
+    configs: STATE_CONFIGS,
+  }))
+  const queue = await createIfMissing(cluster, name, async () => {
+    const inherited = [...(await configsOf(cluster, topic))].filter(([key]) => INHERITED.includes(key))
+    const configs = { ...Object.fromEntries(inherited), ...QUEUE_CONFIGS }
+    return { partitions: partitions.length, replicationFactor: await replicasOf(cluster, topic), configs }
+  })
+  const configs = await cluster.retrying(`configuration of ${name}`, () => configsOf(cluster, name))
+  const unsafe = Object.entries(KEEP).find(([key, value]) => configs.get(key) !== value)
+  if (unsafe !== undefined) throw new Error(`${name} could lose waiting records, and is not used as a queue: it needs ${unsafe.join('=')}`)
+  if (queue.partitions.length < partitions.length) {
+    const outcome = (await new Admin(cluster).createPartitions({ [name]: { total: partitions.length } })).get(name)
+    if (outcome instanceof Error && !KafkaClientError.is(outcome, 'INVALID_PARTITIONS')) throw outcome
+    cluster.forget(name)
+  }
+  return queue
+}
+
+export async function createRefusedTopic(cluster: Cluster, topic: string): Promise<void> {
+  const configs = { ...KEEP, 'max.message.bytes': String(100 * 1024 * 1024) }
+  await createIfMissing(cluster, refusedTopicOf(topic), async () => ({
+    partitions: 1,
+    replicationFactor: await replicasOf(cluster, topic),
+    configs,
+  }))
+}
+
+type Shape = Omit<NewTopic, 'name'>
+
+async function createIfMissing(cluster: Cluster, name: string, shape: () => Shape | Promise<Shape>): Promise<TopicMetadata> {
+  try {
+    return await cluster.topic(name)
+  } catch (error) {
+    if (!KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error
+  }
+  const outcome = (await new Admin(cluster).createTopics([{ name, ...(await shape()) }])).get(name)
+  if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) throw outcome
+  return await cluster.retrying(`the new topic ${name}`, () => cluster.topic(name))
+}
+
+async function replicasOf(cluster: Cluster, topic: string): Promise<number> {
+  return (await new Admin(cluster).describeTopics([topic])).one(topic).partitions[0]?.replicas.length ?? -1
+}
+
+async function configsOf(cluster: Cluster, name: string): Promise<Map<string, string | null>> {
+  const [entries = []] = (await new Admin(cluster).describeConfigs([{ type: 'TOPIC', name }])).all().values()
+  return new Map(entries.map((entry) => [entry.name, entry.value]))
+}

@@ -1,0 +1,95 @@
+import { hash } from 'node:crypto'
+import { unrestricted } from '@samsa/auth'
+import type { Caller } from '@samsa/http'
+import type { Clock, Connection } from '@samsa/ports'
+import { httpCredentialOf } from '@samsa/wire'
+import type { GatewayOptions, Permissions } from '../options.ts'
+import { Refusal, refuse } from '../refusal.ts'
+import { Clients, logIn } from './clients.ts'
+import { Session } from './session.ts'
+
+interface Known {
+  readonly session: Session
+  readonly authenticate: () => Promise<Caller<Permissions> | undefined>
+  checkAtMs: number
+  failedChecks: number
+}
+
+const IDLE_MS = 30_000
+/** A session ends if its login cannot be checked this many times in a row. */
+const MAX_FAILED_CHECKS = 6
+
+/** The logins that are in use. They are checked again and again, because a stream sends its credential only once. */
+export class Sessions {
+  /** With the gateway's identity. */
+  readonly own: Clients
+  readonly #options: GatewayOptions
+  readonly #clock: Clock
+  readonly #checkMs: number
+  readonly #opening = new Map<string, Promise<Session>>()
+  readonly #known = new Map<string, Known>()
+  #isClosed = false
+
+  constructor(options: GatewayOptions, checkMs: number) {
+    this.#options = options
+    this.#clock = options.cluster.world.clock
+    this.#checkMs = checkMs
+    this.own = new Clients(options, options.cluster)
+  }
+
+  async of(connection: Connection, authorization: string | undefined): Promise<Session> {
+    const credential = this.#options.login && httpCredentialOf(authorization)
+    const key = hash('sha256', JSON.stringify([connection.remoteHost, connection.tls?.peerSubject, credential]))
+    const known = this.#known.get(key)?.session
+    if (known !== undefined) return known
+    const opening = this.#opening.get(key) ?? this.#open(key, connection, authorization).finally(() => this.#opening.delete(key))
+    this.#opening.set(key, opening)
+    return await opening
+  }
+
+  /** Must be called often. */
+  sweep(): void {
+    for (const known of this.#known.values()) {
+      const { lease } = known.session
+      if (lease.idleMs > IDLE_MS) lease.end(new Refusal(503, 'The session was idle'))
+      if (lease.endIfExpired() === undefined && this.#clock.monotonicMs() >= known.checkAtMs) void this.#checkAgain(known)
+    }
+  }
+
+  async close(reason: Refusal): Promise<void> {
+    this.#isClosed = true
+    for (const { session } of this.#known.values()) session.lease.end(reason)
+    await this.own.close()
+  }
+
+  async #open(key: string, connection: Connection, authorization: string | undefined): Promise<Session> {
+    const { authenticate: check, login } = this.#options
+    const authenticate = async (): ReturnType<Known['authenticate']> =>
+      check === undefined ? { access: () => unrestricted } : await check(connection, authorization)
+    const refused = (): never => refuse(401, 'The request has no valid login or ticket')
+    const caller = (await authenticate()) ?? refused()
+    const clients = login === undefined ? this.own : await logIn(this.#options, httpCredentialOf(authorization) ?? refused(), authorization)
+    const session = new Session(this.#clock, caller, clients, connection.remoteHost)
+    this.#known.set(key, { session, authenticate, checkAtMs: this.#clock.monotonicMs() + this.#checkMs, failedChecks: 0 })
+    session.lease.whenEnded(() => {
+      this.#known.delete(key)
+      if (clients !== this.own) void clients.close()
+    })
+    if (this.#isClosed) session.lease.end(new Refusal(503, 'The gateway is stopping'))
+    return session
+  }
+
+  async #checkAgain(known: Known): Promise<void> {
+    const { session } = known
+    known.checkAtMs = Infinity
+    try {
+      const caller = await known.authenticate()
+      if (caller === undefined) session.lease.end(new Refusal(401, 'The login is no longer valid'))
+      else session.caller = caller
+      known.failedChecks = 0
+    } catch {
+      if (++known.failedChecks >= MAX_FAILED_CHECKS) session.lease.end(new Refusal(503, 'The login cannot be checked at the cluster'))
+    }
+    known.checkAtMs = this.#clock.monotonicMs() + this.#checkMs
+  }
+}

@@ -1,0 +1,78 @@
+import { hash } from 'node:crypto'
+import type { World } from '@samsa/ports'
+import { fieldsIn, topicIn, wholeNumberIn } from '../input.ts'
+import { Refusal, refuse } from '../refusal.ts'
+import type { Settings } from '../settings.ts'
+import { Counts } from './counts.ts'
+import { Lease } from './lease.ts'
+import type { Grant, Session } from './session.ts'
+
+interface Ticket extends Grant {
+  /** The address that has used it first. */
+  host?: string
+}
+
+const MAX_TOPICS = 100
+
+/**
+ * Logins for EventSource and WebSocket, which cannot set headers in a browser. A URL gets into logs, so a ticket is worth little:
+ * it is random, names its topics, works only from the address of its first use, and ends soon after its last connection.
+ */
+export class Tickets {
+  readonly #world: World
+  readonly #settings: Settings
+  readonly #counts: Counts
+  /** By the hash of the secret. */
+  readonly #tickets = new Map<string, Ticket>()
+
+  constructor(world: World, settings: Settings) {
+    this.#world = world
+    this.#settings = settings
+    this.#counts = new Counts(Infinity, settings.maxStreamsPerUser)
+  }
+
+  issue(session: Session, request: unknown): { ticket: string; expiresAt: number } {
+    const { clock, random } = this.#world
+    const fields = fieldsIn('A ticket', request, ['read', 'write', 'lifetimeMs'])
+    const topics = { Read: topicsIn(fields['read']), Write: topicsIn(fields['write']) }
+    if (topics.Read.length + topics.Write.length === 0) refuse(400, 'A ticket needs topics in read or write')
+    for (const operation of ['Read', 'Write'] as const) for (const topic of topics[operation]) session.check(operation, topic)
+    const lifetimeMs = Math.min(wholeNumberIn(fields, 'lifetimeMs') ?? Infinity, this.#settings.ticketMaxMs)
+    const expiresAt = Math.min(clock.nowMs() + lifetimeMs, session.caller.expiresAtMs ?? Infinity)
+    const uncount = this.#counts.take(session.owner) ?? refuse(429, 'Too many tickets are open (max.streams.per.user)')
+    const secret = Buffer.from(random.bytes(24)).toString('base64url')
+    const lease = new Lease(clock, expiresAt, 'The ticket has expired')
+    const release = session.lease.hold((reason) => lease.end(reason))
+    const check: Grant['check'] = (operation, topic) => {
+      lease.check()
+      if (!topics[operation].includes(topic)) refuse(403, `The ticket does not include ${operation} on the topic ${topic}`)
+      session.check(operation, topic)
+    }
+    this.#tickets.set(hash('sha256', secret), { session, lease, check })
+    lease.whenEnded(() => {
+      this.#tickets.delete(hash('sha256', secret))
+      uncount()
+      release()
+    })
+    return { ticket: secret, expiresAt }
+  }
+
+  redeem(secret: string, host: string): Grant {
+    const ticket = this.#tickets.get(hash('sha256', secret))
+    if (ticket === undefined || (ticket.host ??= host) !== host) refuse(401, 'The ticket has ended, or belongs to another address')
+    return ticket
+  }
+
+  /** Must be called often. */
+  sweep(): void {
+    for (const { lease } of this.#tickets.values()) {
+      if (lease.idleMs > this.#settings.ticketIdleMs) lease.end(new Refusal(401, 'The ticket was not used'))
+      lease.endIfExpired()
+    }
+  }
+}
+
+function topicsIn(given: unknown = []): string[] {
+  if (!Array.isArray(given) || given.length > MAX_TOPICS) refuse(400, `read and write are lists of at most ${MAX_TOPICS} topics`)
+  return given.map(topicIn)
+}

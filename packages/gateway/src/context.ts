@@ -1,0 +1,14 @@
+import type { Clock } from '@samsa/ports'
+import type { Counts } from './access/counts.ts'
+import type { Quotas } from './access/quotas.ts'
+import type { Settings } from './settings.ts'
+
+/** The parts that all connections of a gateway share. */
+export interface Context {
+  readonly clock: Clock
+  readonly settings: Settings
+  readonly quotas: Quotas
+  readonly streams: Counts
+  /** Since the start. */
+  readonly totals: { sent: number; produced: number; stalled: number; refusedConnections: number }
+}

@@ -1,0 +1,162 @@
+import type { IncomingMessage } from 'node:http'
+import type { Duplex } from 'node:stream'
+import { toolkit } from '@samsa/client'
+import { HttpServer } from '@samsa/http'
+import type { Reply, ServerReply } from '@samsa/http'
+import { MetricRegistry } from '@samsa/metrics'
+import type { Connection, ConnectionHandler, Timer } from '@samsa/ports'
+import { crossSiteProblem } from '@samsa/wire'
+import { WebSocketServer } from 'ws'
+import { Counts } from './access/counts.ts'
+import { Quotas } from './access/quotas.ts'
+import { Sessions } from './access/sessions.ts'
+import { Tickets } from './access/tickets.ts'
+import type { GatewayOptions } from './options.ts'
+import { Refusal, refusalOf, refuse } from './refusal.ts'
+import { grantOf, refusalReply, route, targetOf } from './routes.ts'
+import type { RouteParts } from './routes.ts'
+import { gatewayKeys } from './settings.ts'
+import { SocketClient } from './streams/socket-client.ts'
+
+const SWEEP_MS = 250
+/** Node would read any number of requests of a connection before the first is answered. */
+const MAX_PIPELINED = 8
+const PREFLIGHT_HEADERS = Object.entries({
+  'Access-Control-Allow-Methods': 'GET, POST',
+  'Access-Control-Allow-Headers': 'Authorization, Content-Type, Last-Event-ID, Cache-Control',
+  'Access-Control-Max-Age': '600',
+}).flat()
+
+/** Server-sent events, WebSocket and HTTP POST for the topics of any Kafka cluster, on the connections that it is given. */
+export class Gateway implements AsyncDisposable {
+  readonly #parts: RouteParts
+  readonly #allowedHosts: readonly string[]
+  readonly #connections: Counts
+  readonly #unanswered = new WeakMap<Connection, number>()
+  readonly #server: HttpServer
+  readonly #sockets: WebSocketServer
+  /** Requests wait for the first quotas. */
+  readonly #ready: Promise<void>
+  #quotasAtMs = Infinity
+  #timer: Timer | undefined
+
+  /** Throws a ConfigError. */
+  constructor(options: GatewayOptions) {
+    const { cluster, log, config = {}, allowedHosts = [] } = options
+    const { world } = cluster
+    const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
+    for (const warning of warnings) log.warn(warning)
+    const sessions = new Sessions(options, settings.loginCheckMs)
+    this.#parts = {
+      clock: world.clock,
+      settings,
+      sessions,
+      tickets: new Tickets(world, settings),
+      quotas: new Quotas(sessions.own.cluster, log),
+      streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
+      totals: { sent: 0, produced: 0, stalled: 0, refusedConnections: 0 },
+      metrics: () => this.#metrics(),
+    }
+    this.#allowedHosts = allowedHosts
+    this.#connections = new Counts(settings.maxConnections, settings.maxConnectionsPerIp)
+    this.#sockets = new WebSocketServer({ noServer: true, clientTracking: false, autoPong: false, maxPayload: settings.maxMessageBytes })
+    this.#server = new HttpServer(world.clock, (request, connection) => this.#limited(request, connection))
+    this.#server.onUpgrade((request, connection, stream, head) => this.#upgrade(request, connection, stream, head))
+    this.#ready = this.#readQuotas()
+    this.#sweep()
+  }
+
+  accept(connection: Connection): ConnectionHandler {
+    const uncount = this.#connections.take(connection.remoteHost)
+    if (uncount === undefined) {
+      this.#parts.totals.refusedConnections++
+      connection.destroy()
+      return { data: () => {}, closed: () => {} }
+    }
+    const handler = this.#server.accept(connection)
+    const closed: ConnectionHandler['closed'] = (error) => {
+      uncount()
+      handler.closed(error)
+    }
+    return { ...handler, closed }
+  }
+
+  async close(): Promise<void> {
+    this.#timer?.cancel()
+    await this.#parts.sessions.close(new Refusal(503, 'The gateway is stopping'))
+    this.#server.close()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #limited(request: IncomingMessage, connection: Connection): Promise<ServerReply> {
+    const count = (change: number): void => void this.#unanswered.set(connection, (this.#unanswered.get(connection) ?? 0) + change)
+    if (this.#unanswered.get(connection) === MAX_PIPELINED) {
+      request.socket.destroy()
+      return { status: 429, body: '' }
+    }
+    count(1)
+    return await this.#reply(request, connection).finally(() => count(-1))
+  }
+
+  /** Only the pages that `crossSiteProblem` accepts get the headers of CORS. */
+  async #reply(request: IncomingMessage, connection: Connection): Promise<ServerReply> {
+    const problem = crossSiteProblem(request.headers, this.#allowedHosts)
+    if (problem !== undefined) return refusalReply(new Refusal(403, problem))
+    await this.#ready
+    const { origin } = request.headers
+    const reply =
+      request.method === 'OPTIONS' ? { status: 204, body: '', headers: PREFLIGHT_HEADERS } : await route(this.#parts, request, connection)
+    const cors = origin === undefined ? [] : ['Access-Control-Allow-Origin', origin, 'Access-Control-Allow-Credentials', 'true']
+    return { ...reply, headers: [...(reply.headers ?? []), 'Cache-Control', 'no-store', 'X-Content-Type-Options', 'nosniff', ...cors] }
+  }
+
+  async #upgrade(request: IncomingMessage, connection: Connection, stream: Duplex, head: Buffer): Promise<Reply | undefined> {
+    try {
+      // CORS does not apply to a WebSocket, so this check is its only protection from other sites.
+      const problem = crossSiteProblem(request.headers, this.#allowedHosts)
+      if (problem !== undefined) refuse(403, problem)
+      if (targetOf(request).path !== '/ws') refuse(404, 'The WebSocket is at /ws')
+      await this.#ready
+      const grant = await grantOf(this.#parts, request, connection)
+      grant.lease.check()
+      this.#sockets.handleUpgrade(request, stream, head, (socket) => new SocketClient(this.#parts, grant, socket, stream))
+      return undefined
+    } catch (error) {
+      return refusalReply(refusalOf(error))
+    }
+  }
+
+  #sweep(): void {
+    const { clock, sessions, tickets } = this.#parts
+    tickets.sweep()
+    sessions.sweep()
+    if (clock.monotonicMs() >= this.#quotasAtMs) void this.#readQuotas()
+    this.#timer = clock.after(SWEEP_MS, () => this.#sweep())
+  }
+
+  async #readQuotas(): Promise<void> {
+    const { clock, quotas, settings } = this.#parts
+    this.#quotasAtMs = Infinity
+    await quotas.refresh()
+    this.#quotasAtMs = clock.monotonicMs() + settings.loginCheckMs
+  }
+
+  #metrics(): string {
+    const { totals, streams } = this.#parts
+    const registry = new MetricRegistry()
+    registry.collect((into) => {
+      const add = (name: string, help: string, value: number): void =>
+        into.add(`samsa_gateway_${name}`, name.endsWith('_total') ? 'counter' : 'gauge', help, {}, value)
+      add('connections', 'Open connections of clients', this.#connections.total)
+      add('streams', 'Open event streams and WebSocket subscriptions', streams.total)
+      add('sent_records_total', 'Records that were sent to streams', totals.sent)
+      add('produced_records_total', 'Records of clients that the brokers have acknowledged', totals.produced)
+      add('stalled_connections_total', 'Connections that were closed after stall.timeout.ms', totals.stalled)
+      add('refused_connections_total', 'Connections beyond the limits', totals.refusedConnections)
+    })
+    return registry.expose()
+  }
+}

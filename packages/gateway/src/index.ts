@@ -1,0 +1,3 @@
+export { Gateway } from './gateway.ts'
+export type { GatewayOptions } from './options.ts'
+export type { GatewayConfig } from './settings.ts'

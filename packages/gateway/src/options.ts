@@ -1,0 +1,22 @@
+import type { Access } from '@samsa/auth'
+import type { ClusterOptions } from '@samsa/client'
+import type { Authenticate } from '@samsa/http'
+import type { Logger, Web } from '@samsa/ports'
+import type { GatewayConfig } from './settings.ts'
+
+export type Permissions = Pick<Access, 'allows'>
+
+export interface GatewayOptions {
+  /** The gateway's own connections. It reads the quotas with them, and uses them for clients without a password or a token. */
+  readonly cluster: ClusterOptions
+  readonly log: Logger
+  /** Checks logins and ACLs. Without it every client has the permissions of `cluster`. */
+  readonly authenticate?: Authenticate<Permissions> | undefined
+  /** A listener with SASL. The gateway logs in there with the password or token of each client. */
+  readonly login?: (Pick<ClusterOptions, 'world' | 'bootstrapServers'> & { readonly mechanisms: readonly string[] }) | undefined
+  /** For the format `schema`. */
+  readonly registry?: { readonly url: string; readonly web?: Web | undefined } | undefined
+  /** The names, besides localhost, under which the gateway answers and whose pages may use it. See `crossSiteProblem`. */
+  readonly allowedHosts?: readonly string[] | undefined
+  readonly config?: GatewayConfig | undefined
+}

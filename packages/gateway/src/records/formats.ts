@@ -1,0 +1,66 @@
+// Keys and values as JSON.
+import { isUtf8 } from 'node:buffer'
+import type { Record } from '@samsa/protocol'
+import { printJson } from '@samsa/stdx'
+import { choiceIn } from '../input.ts'
+import type { Fields } from '../input.ts'
+import { refuse } from '../refusal.ts'
+import type { Schemas } from './schemas.ts'
+
+const FORMATS = ['text', 'json', 'base64', 'schema'] as const
+export const FORMAT_NAMES = ['keyFormat', 'valueFormat']
+
+export type Part = 'key' | 'value'
+export type Format = (typeof FORMATS)[number]
+export type Formats = Readonly<{ [Each in Part]: Format }>
+
+export function formatsIn(fields: Fields): Formats {
+  return { key: choiceIn(fields, 'keyFormat', FORMATS), value: choiceIn(fields, 'valueFormat', FORMATS) }
+}
+
+export function usesSchemas({ key, value }: Formats): boolean {
+  return key === 'schema' || value === 'schema'
+}
+
+/** One line of JSON. With the format `schema`, `schemas.prepare` must have been called for the record. */
+export function printRecord(topic: string, partition: number, record: Record, formats: Formats, schemas: Schemas | undefined): string {
+  const place = `"topic":"${topic}","partition":${partition},"offset":${record.offset},"timestamp":${record.timestamp}`
+  const decoded = (part: Part): string => printJson(schemas?.decode(topic, part, record))
+  return `{${place},${printPart('key', record.key, formats.key, decoded)},${printPart('value', record.value, formats.value, decoded)},${printHeaders(record)}}`
+}
+
+/** Bytes that do not have the format are sent as base64 with the reason, so that one record cannot end a stream. */
+function printPart(part: Part, bytes: Buffer | null, format: Format, decoded: (part: Part) => string): string {
+  if (bytes === null) return `"${part}":null`
+  try {
+    return `"${part}":${format === 'schema' ? decoded(part) : printBytes(bytes, format)}`
+  } catch (error) {
+    return `"${part}Base64":"${bytes.toString('base64')}","${part}Error":${JSON.stringify((error as Error).message)}`
+  }
+}
+
+function printBytes(bytes: Buffer, format: Format): string {
+  if (format === 'base64') return `"${bytes.toString('base64')}"`
+  if (!isUtf8(bytes)) throw new Error('The bytes are not UTF-8')
+  const text = bytes.toString()
+  if (format === 'text') return JSON.stringify(text)
+  // The text itself is sent, which keeps large numbers exact. In valid JSON a line break can only be white space.
+  JSON.parse(text)
+  return text.replaceAll(/[\r\n]/g, ' ')
+}
+
+/** Of repeated headers the last one counts. */
+function printHeaders({ headers }: Record): string {
+  if (headers.length === 0) return '"headers":{}'
+  const entries = headers.map(({ key, value }) => [key, value && (isUtf8(value) ? value.toString() : { base64: value.toString('base64') })])
+  return `"headers":${JSON.stringify(Object.fromEntries(entries))}`
+}
+
+export function bytesIn(name: string, given: unknown, format: Exclude<Format, 'schema'>): Buffer {
+  if (format === 'json') return Buffer.from(printJson(given))
+  if (typeof given !== 'string') refuse(400, `${name} must be a string in the format ${format}. For other types use the format json`)
+  if (format === 'text') return Buffer.from(given)
+  const bytes = Buffer.from(given, 'base64')
+  // Node skips what it cannot read.
+  return bytes.toString('base64') === given.padEnd(Math.ceil(given.length / 4) * 4, '=') ? bytes : refuse(400, `${name} is not base64`)
+}

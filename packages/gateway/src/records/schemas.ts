@@ -1,0 +1,78 @@
+import type { Clock, Web, World } from '@samsa/ports'
+import { encodeSchemaId } from '@samsa/protocol'
+import type { Record } from '@samsa/protocol'
+import { compileEncoder, valueOfJson } from '@samsa/schema'
+import { parseStored, RegistryError, schemaDeserializer, SchemaRegistryClient } from '@samsa/serde'
+import type { SchemaDeserializer } from '@samsa/serde'
+import { present } from '@samsa/stdx'
+import type { GatewayOptions } from '../options.ts'
+import { refuse } from '../refusal.ts'
+import type { Part } from './formats.ts'
+
+type Encode = (json: unknown) => Buffer
+
+/** A new version of a subject is used after this time. */
+const LATEST_MS = 10_000
+
+/** The format `schema`: Confluent's wire format with Avro, JSON Schema or Protobuf. It is loaded at its first use. */
+export class Schemas {
+  readonly #clock: Clock
+  readonly #registry: SchemaRegistryClient
+  readonly #deserializer: SchemaDeserializer<unknown>
+  readonly #encoders = new Map<string, Promise<Encode>>()
+  #forgetAtMs = 0
+
+  /** The registry gets the client's `authorization`, and applies its ACLs. */
+  constructor(world: World, { url, web = world.web }: NonNullable<GatewayOptions['registry']>, authorization: string | undefined) {
+    const own = present(web, 'the world has the Web port')
+    const asClient: Web = {
+      request: (each) => own.request({ ...each, headers: { ...each.headers, ...(authorization && { authorization }) } }),
+    }
+    this.#clock = world.clock
+    this.#registry = new SchemaRegistryClient({ url, maxRetries: 1, world: { ...world, web: asClient } })
+    this.#deserializer = schemaDeserializer(this.#registry, undefined, { validate: false, bigints: true })
+  }
+
+  /** Returns a promise if the schema must be fetched. */
+  prepare(topic: string, part: Part, record: Record): Promise<void> | undefined {
+    return this.#deserializer.prepare(record[part], { topic, isKey: part === 'key', headers: record.headers })?.catch(passOn)
+  }
+
+  decode(topic: string, part: Part, record: Record): unknown {
+    return this.#deserializer(record[part], { topic, isKey: part === 'key', headers: record.headers })
+  }
+
+  /** For the latest version of the topic's subject. */
+  encoder(topic: string, part: Part): Promise<Encode> {
+    if (this.#clock.monotonicMs() >= this.#forgetAtMs) {
+      this.#encoders.clear()
+      this.#forgetAtMs = this.#clock.monotonicMs() + LATEST_MS
+    }
+    const subject = `${topic}-${part}`
+    const encoder = this.#encoders.get(subject) ?? this.#load(subject)
+    this.#encoders.set(subject, encoder)
+    encoder.catch(() => this.#encoders.delete(subject))
+    return encoder
+  }
+
+  async #load(subject: string): Promise<Encode> {
+    const stored = await this.#registry.version(subject).catch(passOn)
+    if (Object.values(stored.ruleSet ?? {}).flat().length > 0)
+      refuse(400, `The schema of ${subject} has rules, which the gateway does not execute`)
+    const schema = await parseStored(this.#registry, stored)
+    const { encode, indexes } = compileEncoder(schema, { bigints: true })
+    const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])
+    return (json) => {
+      try {
+        return encode(valueOfJson(schema, json), prefix)
+      } catch (error) {
+        return refuse(400, `The record does not match the schema of ${subject}: ${(error as Error).message}`)
+      }
+    }
+  }
+}
+
+function passOn(error: unknown): never {
+  if (error instanceof RegistryError && error.status < 500) refuse(error.status, `The schema registry reports: ${error.message}`)
+  throw error
+}

@@ -1,0 +1,67 @@
+// Server-sent events (HTML Living Standard, section 9.2).
+import type { Duplex } from 'node:stream'
+import { toolkit } from '@samsa/client'
+import type { Context } from '../context.ts'
+import { refusalOf } from '../refusal.ts'
+import type { Refusal } from '../refusal.ts'
+import type { StreamEvent, Subscription } from './subscription.ts'
+
+/** `X-Accel-Buffering` stops nginx from collecting the events. */
+export const STREAM_HEADERS = ['Content-Type', 'text/event-stream', 'X-Accel-Buffering', 'no', 'Connection', 'close']
+const RETRY = 'retry: 1000\n'
+
+/** EventSource has its own event with the name `error`. */
+export function failureEvent(refusal: Refusal): string {
+  return `${RETRY}event: failure\ndata: ${JSON.stringify(refusal.fields)}\n\n`
+}
+
+/** The body of the response. The server asks for the next part when the client has taken the last. */
+export async function* eventStream(context: Context, subscription: Subscription, socket: Duplex): AsyncGenerator<string> {
+  const stalled = (): void => {
+    context.totals.stalled++
+    socket.destroy()
+  }
+  socket.once('close', () => subscription.close())
+  try {
+    for await (const text of texts(context, subscription)) {
+      const timer = context.clock.after(context.settings.stallTimeoutMs, stalled)
+      try {
+        yield text
+      } finally {
+        timer.cancel()
+      }
+    }
+  } finally {
+    subscription.close()
+  }
+}
+
+async function* texts({ clock, settings }: Context, subscription: Subscription): AsyncGenerator<string> {
+  const { position } = subscription
+  // With this id, a client that loses its connection before the first record misses none.
+  yield `${RETRY}event: ready\nid: ${position}\ndata: ${JSON.stringify({ position })}\n\n`
+  const events = subscription.events()
+  const wakeup = new toolkit.Wakeup(clock)
+  const ring = (): void => wakeup.ring()
+  try {
+    for (;;) {
+      wakeup.hasRung = false
+      const next = events.next()
+      next.then(ring, ring)
+      while (!wakeup.hasRung) {
+        await wakeup.wait(settings.heartbeatMs)
+        if (!wakeup.hasRung) yield ':\n\n'
+      }
+      const { done, value } = await next
+      if (done === true) return
+      yield value.map(printEvent).join('')
+    }
+  } catch (error) {
+    yield failureEvent(refusalOf(error))
+  }
+}
+
+/** Records have no name, so that they reach `onmessage`. */
+function printEvent({ type, position, json }: StreamEvent): string {
+  return `${type === 'record' ? '' : `event: ${type}\n`}id: ${position}\ndata: ${json}\n\n`
+}

@@ -1,0 +1,120 @@
+import { PartitionReader } from '@samsa/client'
+import type { Cluster, FetchedRecords } from '@samsa/client'
+import { printRecord, usesSchemas } from '../records/formats.ts'
+import { sizeOf } from '../records/produce.ts'
+import type { Schemas } from '../records/schemas.ts'
+import { refuse } from '../refusal.ts'
+import type { StreamRequest } from './stream-request.ts'
+
+export interface PrintedRecord {
+  readonly partition: number
+  readonly offset: number
+  readonly json: string
+}
+
+/** Records that are sent in one write. The next slice is printed when the first stream asks for it. */
+export interface Slice {
+  readonly records: readonly PrintedRecord[]
+  /** In Kafka's form, for quotas. */
+  readonly bytes: number
+  readonly next: () => Promise<Slice | undefined>
+}
+
+/** The response to one fetch. */
+export interface Page {
+  readonly first: Slice['next']
+  /** By partition: where the next fetch starts, behind markers and aborted records. */
+  readonly nextOffsets: ReadonlyMap<number, number>
+}
+
+type Offsets = readonly (readonly [partition: number, offset: number])[]
+
+interface Source {
+  readonly cluster: Cluster
+  schemas(): Promise<Schemas>
+}
+
+const FETCH = { maxWaitMs: 2000, maxBytes: 256 * 1024, maxPartitionBytes: 256 * 1024 }
+const SLICE_CHARACTERS = 64 * 1024
+const MAX_DECOMPRESSED_BYTES = 32 * 1024 * 1024
+
+/**
+ * The fetches of one identity. Streams that ask for the same offsets share one request and its printed records, so all that have
+ * reached the end of a topic cost the broker as much as one. A slow stream simply asks for other offsets.
+ */
+export class SharedFetches {
+  readonly #source: Source
+  readonly #inFlight = new Map<string, Promise<Page>>()
+  /** A waiting fetch needs a connection of its own. They are numbered, and used again. */
+  readonly #freeConnections: number[] = []
+  #connectionCount = 0
+
+  constructor(source: Source) {
+    this.#source = source
+  }
+
+  /** All partitions must have one leader. The page is empty if no record arrives in time, and after an error that can be retried. */
+  fetch(request: StreamRequest, offsets: Offsets): Promise<Page> {
+    const { topic, readCommitted, formats } = request
+    const key = `${topic} ${readCommitted} ${formats.key} ${formats.value} ${offsets.join(' ')}`
+    const page = this.#inFlight.get(key) ?? this.#fetch(request, offsets).finally(() => this.#inFlight.delete(key))
+    this.#inFlight.set(key, page)
+    return page
+  }
+
+  async #fetch(request: StreamRequest, offsets: Offsets): Promise<Page> {
+    const { topic, readCommitted } = request
+    const { cluster } = this.#source
+    const connection = this.#freeConnections.pop() ?? this.#connectionCount++
+    try {
+      const reader = new PartitionReader(cluster, { ...FETCH, readCommitted, connection: ` fetch ${connection}` })
+      // The broker fills the response in this order, so each partition is sometimes the first.
+      const first = cluster.world.random.below(offsets.length)
+      await reader.assign(
+        [...offsets.slice(first), ...offsets.slice(0, first)].map(([partition, offset]) => ({ topic, partition, offset })),
+      )
+      const fetched = await reader.poll()
+      const nextOffsets = new Map(fetched.map(({ partition, nextOffset }) => [partition, nextOffset]))
+      return { nextOffsets, first: linked(this.#slices(request, fetched, new Map(offsets))) }
+    } finally {
+      this.#freeConnections.push(connection)
+    }
+  }
+
+  async *#slices(
+    { topic, formats }: StreamRequest,
+    fetched: readonly FetchedRecords[],
+    startOffsets: ReadonlyMap<number, number>,
+  ): AsyncGenerator<Omit<Slice, 'next'>> {
+    const schemas = usesSchemas(formats) ? await this.#source.schemas() : undefined
+    let slice = { records: [] as PrintedRecord[], bytes: 0, characters: 0 }
+    for (const each of fetched) {
+      const { partition } = each
+      for (const batch of each.batches()) {
+        const cursor = batch.cursor({ maxDecompressedBytes: MAX_DECOMPRESSED_BYTES })
+        while (cursor.next()) {
+          const record = batch.recordAt(cursor)
+          if (record.offset < (startOffsets.get(partition) ?? 0)) continue
+          if (formats.key === 'schema') await schemas?.prepare(topic, 'key', record)
+          if (formats.value === 'schema') await schemas?.prepare(topic, 'value', record)
+          const json = printRecord(topic, partition, record, formats, schemas)
+          slice.records.push({ partition, offset: record.offset, json })
+          slice.bytes += sizeOf(record)
+          slice.characters += json.length
+          if (slice.characters < SLICE_CHARACTERS) continue
+          yield slice
+          slice = { records: [], bytes: 0, characters: 0 }
+        }
+        if (cursor.error === undefined) continue
+        yield slice
+        refuse(422, `The batch at offset ${batch.baseOffset} of ${topic}-${partition} cannot be read: ${cursor.error}`)
+      }
+    }
+    if (slice.records.length > 0) yield slice
+  }
+}
+
+function linked(slices: AsyncIterator<Omit<Slice, 'next'>>): Slice['next'] {
+  let next: Promise<Slice | undefined> | undefined
+  return () => (next ??= slices.next().then(({ done, value }) => (done === true ? undefined : { ...value, next: linked(slices) })))
+}

@@ -1,0 +1,177 @@
+import type { Duplex } from 'node:stream'
+import type { Timer } from '@samsa/ports'
+import { isPlainObject } from '@samsa/stdx'
+import type { WebSocket } from 'ws'
+import type { Grant } from '../access/session.ts'
+import type { Context } from '../context.ts'
+import { choiceIn, fieldsIn, jsonIn, topicIn } from '../input.ts'
+import type { Fields } from '../input.ts'
+import { FORMAT_NAMES, formatsIn } from '../records/formats.ts'
+import { produce, RECORD_NAMES } from '../records/produce.ts'
+import { Refusal, refusalOf, refuse } from '../refusal.ts'
+import { STREAM_NAMES, streamRequestIn } from './stream-request.ts'
+import { Subscription } from './subscription.ts'
+
+/** The client chooses it, and gets it back in each answer. */
+type Id = string | number | null
+
+const NAMES = {
+  subscribe: ['type', 'id', 'topic', 'partition', ...STREAM_NAMES],
+  unsubscribe: ['type', 'id'],
+  produce: ['type', 'id', 'topic', ...RECORD_NAMES, ...FORMAT_NAMES],
+}
+/** The socket is not read while the messages without an answer have this size. Each counts as at least `MESSAGE_BYTES`. */
+const UNANSWERED_BYTES = 1024 * 1024
+const MESSAGE_BYTES = 1024
+const MAX_ID_LENGTH = 200
+
+/** One WebSocket (RFC 6455) with any number of subscriptions and produced records. The messages are in docs/gateway.md. */
+export class SocketClient {
+  readonly #context: Context
+  readonly #grant: Grant
+  readonly #socket: WebSocket
+  readonly #stream: Duplex
+  readonly #subscriptions = new Map<Id, Subscription>()
+  /** Records reach the producer in the order of their messages. */
+  #producing: Promise<unknown> = Promise.resolve()
+  #unansweredBytes = 0
+  #aliveAtMs: number
+  #heartbeat: Timer | undefined
+
+  /** `stream` is the connection under `socket`. */
+  constructor(context: Context, grant: Grant, socket: WebSocket, stream: Duplex) {
+    this.#context = context
+    this.#grant = grant
+    this.#socket = socket
+    this.#stream = stream
+    this.#aliveAtMs = context.clock.monotonicMs()
+    // After an error the library closes the socket with the right code.
+    socket.on('error', () => {})
+    const release = grant.lease.hold((reason) => this.#end(reason))
+    socket.on('message', (data: Buffer) => this.#serve(data.length, () => this.#answer(data.toString())))
+    socket.on('ping', (data) => this.#serve(0, () => new Promise((sent) => socket.pong(data, false, () => sent()))))
+    socket.on('pong', () => this.#noteLife())
+    socket.once('close', () => {
+      this.#heartbeat?.cancel()
+      for (const subscription of this.#subscriptions.values()) subscription.close()
+      release()
+    })
+    this.#beatLater()
+  }
+
+  #serve(size: number, answer: () => Promise<void>): void {
+    if (this.#socket.readyState !== this.#socket.OPEN) return
+    const bytes = Math.max(size, MESSAGE_BYTES)
+    this.#noteLife()
+    this.#unansweredBytes += bytes
+    if (this.#unansweredBytes >= UNANSWERED_BYTES) this.#socket.pause()
+    void answer().then(() => {
+      this.#unansweredBytes -= bytes
+      if (this.#unansweredBytes < UNANSWERED_BYTES && this.#socket.isPaused) this.#socket.resume()
+    })
+  }
+
+  /** Resolves when the answer is sent. Does not reject. */
+  async #answer(text: string): Promise<void> {
+    let id: Id = null
+    try {
+      const message = jsonIn(text)
+      if (!isPlainObject(message)) refuse(400, 'A message must be a JSON object')
+      id = idIn(message['id'])
+      const type = choiceIn({ type: message['type'] ?? '' }, 'type', ['subscribe', 'unsubscribe', 'produce'])
+      const fields = fieldsIn(`A message of the type ${type}`, message, NAMES[type])
+      if (type === 'subscribe') await this.#subscribe(id, fields)
+      else if (type === 'unsubscribe') await this.#unsubscribe(id)
+      else await this.#produce(id, fields)
+    } catch (error) {
+      await this.#reply('error', id, refusalOf(error).fields)
+    }
+  }
+
+  async #subscribe(id: Id, fields: Fields): Promise<void> {
+    if (this.#subscriptions.has(id)) refuse(409, 'A subscription with this id is open')
+    const subscription = new Subscription(this.#context, this.#grant, streamRequestIn(fields))
+    const isCurrent = (): boolean => this.#subscriptions.get(id) === subscription
+    this.#subscriptions.set(id, subscription)
+    await subscription.open().catch((error: unknown) => {
+      if (isCurrent()) this.#subscriptions.delete(id)
+      throw error
+    })
+    if (isCurrent()) await this.#reply('subscribed', id, { position: subscription.position })
+    void this.#forward(id, subscription, isCurrent)
+  }
+
+  async #forward(id: Id, subscription: Subscription, isCurrent: () => boolean): Promise<void> {
+    const idText = JSON.stringify(id)
+    try {
+      for await (const events of subscription.events()) {
+        if (!isCurrent()) return
+        await this.#send(
+          events.map(({ type, position, json }) => `{"type":"${type}","id":${idText},"position":"${position}","${type}":${json}}`),
+        )
+      }
+    } catch (error) {
+      if (!isCurrent()) return
+      this.#subscriptions.delete(id)
+      await this.#reply('error', id, refusalOf(error).fields)
+    }
+  }
+
+  #unsubscribe(id: Id): Promise<void> {
+    const subscription = this.#subscriptions.get(id) ?? refuse(404, 'No subscription has this id')
+    this.#subscriptions.delete(id)
+    subscription.close()
+    return this.#reply('unsubscribed', id, {})
+  }
+
+  async #produce(id: Id, fields: Fields): Promise<void> {
+    const record = Object.fromEntries(RECORD_NAMES.map((name) => [name, fields[name]]))
+    const request = { topic: topicIn(fields['topic']), formats: formatsIn(fields), records: [record] }
+    const sent = this.#producing.then(() => produce(this.#context, this.#grant, request))
+    this.#producing = sent.catch(() => undefined)
+    const outcome = await (await sent)[0]
+    if (outcome instanceof Refusal) throw outcome
+    await this.#reply('produced', id, { ...outcome })
+  }
+
+  #reply(type: string, id: Id, fields: object): Promise<void> {
+    return this.#send([JSON.stringify({ type, id, ...fields })])
+  }
+
+  /** Resolves when the connection has taken the messages, or is closed. The messages of one turn are one write. */
+  #send(messages: readonly string[]): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#stream.cork()
+    for (const [index, message] of messages.entries())
+      this.#socket.send(message, index === messages.length - 1 ? () => resolve() : undefined)
+    process.nextTick(() => this.#stream.uncork())
+    // While the socket is not read, its pongs cannot show that it is alive.
+    return this.#socket.isPaused ? promise.then(() => this.#noteLife()) : promise
+  }
+
+  #noteLife(): void {
+    this.#aliveAtMs = this.#context.clock.monotonicMs()
+  }
+
+  #beatLater(): void {
+    const { clock, settings, totals } = this.#context
+    this.#heartbeat = clock.after(settings.heartbeatMs, () => {
+      if (clock.monotonicMs() - this.#aliveAtMs > settings.stallTimeoutMs + settings.heartbeatMs) {
+        totals.stalled++
+        return this.#socket.terminate()
+      }
+      this.#socket.ping()
+      this.#beatLater()
+    })
+  }
+
+  /** The close code is 4000 plus the status. */
+  #end({ status, message }: Refusal): void {
+    this.#socket.close(4000 + status, message)
+  }
+}
+
+function idIn(given: unknown = null): Id {
+  const isValid = given === null || typeof given === 'number' || (typeof given === 'string' && given.length <= MAX_ID_LENGTH)
+  return isValid ? given : refuse(400, `id must be a number, or a string of at most ${MAX_ID_LENGTH} characters`)
+}

@@ -1,0 +1,201 @@
+import { KafkaClientError, offsetsFor, toolkit } from '@samsa/client'
+import type { Cluster, OffsetPosition, TopicMetadata } from '@samsa/client'
+import type { Grant } from '../access/session.ts'
+import type { Context } from '../context.ts'
+import { usesSchemas } from '../records/formats.ts'
+import { refusalOf, refuse } from '../refusal.ts'
+import type { Page, Slice } from './shared-fetches.ts'
+import { printPosition } from './stream-request.ts'
+import type { StreamRequest } from './stream-request.ts'
+
+export interface StreamEvent {
+  readonly type: 'record' | 'gap'
+  /** A stream that starts after this position continues with the next event. */
+  readonly position: string
+  readonly json: string
+}
+
+interface Arrival {
+  readonly partitions: readonly number[]
+  readonly page?: Page
+  readonly error?: unknown
+}
+
+/** With many partitions the positions are much longer than the records. */
+const WRITE_CHARACTERS = 128 * 1024
+const RETRY_MS = 250
+
+/**
+ * Reads a topic or a partition for one client. It has at most one page of each broker, and only fetches the next when the client
+ * has taken the last, so the log is the buffer of a slow client.
+ */
+export class Subscription {
+  readonly #context: Context
+  readonly #grant: Grant
+  readonly #request: StreamRequest
+  readonly #cluster: Cluster
+  readonly #stop = new AbortController()
+  readonly #releases: (() => void)[] = []
+  /** By partition. */
+  readonly #nextOffsets = new Map<number, number>()
+  /** The partitions whose page is on its way, or not sent yet. */
+  readonly #busy = new Set<number>()
+  readonly #arrivals: Arrival[] = []
+  #wake: (() => void) | undefined
+  #topicId: string | undefined
+
+  /** It counts against the limits until `close`. Throws a Refusal. */
+  constructor(context: Context, grant: Grant, request: StreamRequest) {
+    const { owner, clients } = grant.session
+    this.#context = context
+    this.#grant = grant
+    this.#request = request
+    this.#cluster = clients.cluster
+    grant.check('Read', request.topic)
+    const uncount = context.streams.take(owner) ?? refuse(429, 'Too many streams are open (max.streams, max.streams.per.user)')
+    this.#releases.push(
+      uncount,
+      grant.lease.hold((reason) => this.close(reason)),
+    )
+  }
+
+  get position(): string {
+    return printPosition(this.#request, this.#nextOffsets)
+  }
+
+  /** Finds the first offsets. If it rejects, the subscription is closed. */
+  async open(): Promise<void> {
+    const { topic, partition, from, resume, formats } = this.#request
+    try {
+      if (usesSchemas(formats)) await this.#grant.session.clients.schemas()
+      const named = Math.max(partition ?? 0, ...(resume?.keys() ?? []))
+      // The client may know a new partition from another gateway.
+      if (named >= (this.#cluster.known(topic)?.partitions.length ?? Infinity)) this.#cluster.forget(topic)
+      const { partitions, topicId } = await this.#cluster.topic(topic)
+      if (named >= partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
+      this.#topicId = topicId
+      const wanted = partition === undefined ? [...partitions.keys()] : [partition]
+      // A partition that the position does not name was added later.
+      const unknown = wanted.filter((each) => resume?.has(each) !== true)
+      const found = await this.#offsetsAt(unknown, resume === undefined ? from : 'earliest')
+      for (const each of wanted) this.#nextOffsets.set(each, resume?.get(each) ?? found.get(each) ?? 0)
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  /** Each list is one write. Ends after `close()`, and throws a Refusal for every other end. */
+  async *events(): AsyncGenerator<StreamEvent[], void> {
+    const { signal } = this.#stop
+    try {
+      while (!signal.aborted) {
+        this.#grant.check('Read', this.#request.topic)
+        await this.#fetchIdlePartitions()
+        if (this.#arrivals.length === 0 && !signal.aborted) await new Promise<void>((wake) => (this.#wake = wake))
+        const arrival = this.#arrivals.shift()
+        if (arrival === undefined) continue
+        if (arrival.page === undefined) yield await this.#skipDeleted(arrival)
+        else yield* this.#eventsOf(arrival.page)
+        for (const partition of arrival.partitions) this.#busy.delete(partition)
+      }
+      signal.throwIfAborted()
+    } catch (error) {
+      if (signal.reason !== 'closed') throw refusalOf(signal.reason ?? error)
+    } finally {
+      this.close()
+    }
+  }
+
+  close(reason: unknown = 'closed'): void {
+    this.#stop.abort(reason)
+    this.#wake?.()
+    for (const release of this.#releases.splice(0)) release()
+  }
+
+  async #fetchIdlePartitions(): Promise<void> {
+    const { partitions, topicId } = this.#cluster.known(this.#request.topic) ?? (await this.#metadata())
+    if (topicId !== this.#topicId) refuse(404, `The topic ${this.#request.topic} was deleted and created again`)
+    if (this.#request.partition === undefined)
+      for (let each = this.#nextOffsets.size; each < partitions.length; each++) this.#nextOffsets.set(each, 0)
+    const idle = [...this.#nextOffsets].filter(([partition]) => !this.#busy.has(partition))
+    for (const offsets of Map.groupBy(idle, ([partition]) => partitions[partition]?.leaderId).values()) {
+      const asked = offsets.map(([partition]) => partition)
+      const arrived = (outcome: Omit<Arrival, 'partitions'>): void => {
+        this.#arrivals.push({ partitions: asked, ...outcome })
+        this.#wake?.()
+      }
+      for (const partition of asked) this.#busy.add(partition)
+      this.#grant.session.clients.fetches.fetch(this.#request, offsets).then(
+        (page) => arrived({ page }),
+        (error: unknown) => arrived({ error }),
+      )
+    }
+  }
+
+  /** A stream outlasts a cluster that does not answer. */
+  async #metadata(): Promise<TopicMetadata> {
+    for (;;) {
+      try {
+        return await this.#cluster.topic(this.#request.topic)
+      } catch (error) {
+        if (refusalOf(error).status < 500) throw error
+        await toolkit.pause(this.#context.clock, RETRY_MS, this.#stop.signal)
+      }
+    }
+  }
+
+  async *#eventsOf(page: Page): AsyncGenerator<StreamEvent[]> {
+    const { clock, quotas } = this.#context
+    for (let slice = await page.first(); slice !== undefined; slice = await slice.next()) {
+      const throttleMs = quotas.throttleMs(this.#grant.session.user, 'consumer_byte_rate', slice.bytes)
+      if (throttleMs > 0) await toolkit.pause(clock, throttleMs, this.#stop.signal)
+      for (const events of this.#writesOf(slice)) {
+        this.#stop.signal.throwIfAborted()
+        this.#grant.check('Read', this.#request.topic)
+        this.#context.totals.sent += events.length
+        yield events
+      }
+    }
+    for (const [partition, offset] of page.nextOffsets) this.#nextOffsets.set(partition, offset)
+  }
+
+  *#writesOf({ records }: Slice): Generator<StreamEvent[]> {
+    let events: StreamEvent[] = []
+    let characters = 0
+    for (const { partition, offset, json } of records) {
+      this.#nextOffsets.set(partition, offset + 1)
+      const { position } = this
+      events.push({ type: 'record', position, json })
+      characters += position.length + json.length
+      if (characters < WRITE_CHARACTERS) continue
+      yield events
+      ;[events, characters] = [[], 0]
+    }
+    if (events.length > 0) yield events
+  }
+
+  /** Reports the offsets that retention has deleted before the client read them, and continues behind them. */
+  async #skipDeleted({ partitions, error }: Arrival): Promise<StreamEvent[]> {
+    if (!KafkaClientError.is(error, 'OFFSET_OUT_OF_RANGE')) throw error
+    const gaps: StreamEvent[] = []
+    for (const [partition, startOffset] of await this.#offsetsAt(partitions, 'earliest')) {
+      const firstOffset = this.#nextOffsets.get(partition) ?? 0
+      if (firstOffset >= startOffset) continue
+      this.#nextOffsets.set(partition, startOffset)
+      const gap = { topic: this.#request.topic, partition, firstOffset, lastOffset: startOffset - 1 }
+      gaps.push({ type: 'gap', position: this.position, json: JSON.stringify(gap) })
+    }
+    return gaps.length > 0 ? gaps : refuse(416, `${error.message}: the position is behind the end of the partition`)
+  }
+
+  async #offsetsAt(partitions: readonly number[], position: OffsetPosition): Promise<Map<number, number>> {
+    const { topic, readCommitted } = this.#request
+    const at = (wanted: OffsetPosition): Promise<Map<number, number>> =>
+      offsetsFor(this.#cluster, topic, partitions, wanted, readCommitted ? 1 : 0)
+    if (typeof position === 'string') return await at(position)
+    // The end is read first: a record that arrives in between must not be skipped.
+    const ends = await at('latest')
+    return new Map([...(await at(position))].map(([partition, offset]) => [partition, offset < 0 ? (ends.get(partition) ?? 0) : offset]))
+  }
+}

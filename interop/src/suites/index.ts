@@ -34,6 +34,7 @@ import { streamsGroupFrames } from './streams-group-frames.ts'
 import { consumerGroupFrames } from './consumer-group-frames.ts'
 import { coordinatorFrames } from './coordinator-frames.ts'
 import { coordinatorHandover } from './coordinator-handover.ts'
+import { gatewaySuites } from './gateway/index.ts'
 import { groupFrames } from './group-frames.ts'
 import { javaAdmin } from './java-admin.ts'
 import { javaConfigs } from './java-configs.ts'
@@ -192,6 +193,7 @@ export const suites: readonly Suite[] = [
   registryPython,
   ...shareSuites,
   ...platformSuites,
+  ...gatewaySuites,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

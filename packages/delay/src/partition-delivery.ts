@@ -1,4 +1,4 @@
-import { Admin, toolkit } from '@samsa/client'
+import { toolkit } from '@samsa/client'
 import type { Cluster, TopicPartition } from '@samsa/client'
 import type { Logger } from '@samsa/ports'
 import type { Record } from '@samsa/protocol'
@@ -184,12 +184,12 @@ export class PartitionDelivery {
 
   /** Deletes the delivered start of the queue. A failure only costs disk space, and must not hold up the delivery. */
   #trim(beforeOffset: number): void {
-    const { cluster, topic, partition, log } = this.#parts
+    const { topic, partition, log } = this.#parts
     if (beforeOffset <= this.#trimmed.offset || this.#nowMs < this.#trimmed.atMs + TRIM_MS) return
     const trimmed = (this.#trimmed = { offset: this.#trimmed.offset, atMs: this.#nowMs })
-    void new Admin(cluster)
-      .deleteRecords([{ topic: queueOf(topic), partition, beforeOffset }], { timeoutMs: TRIM_MS })
-      .then((outcomes) => outcomes.all() && (trimmed.offset = beforeOffset))
+    void this.#queue
+      .deleteBefore(beforeOffset)
+      .then(() => (trimmed.offset = beforeOffset))
       .catch((error: Error) => {
         if (!this.#stop.signal.aborted) log.info('Delivered records stay in the queue for now', { topic, partition, reason: error.message })
       })

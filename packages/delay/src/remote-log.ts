@@ -1,8 +1,18 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords, OffsetPosition, TopicPartition } from '@samsa/client'
-import { errorCodes, ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+  errorCodes,
+  MetadataRequest,
+  MetadataResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '@samsa/protocol'
 
 const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
+const METADATA = { request: MetadataRequest, response: MetadataResponse }
+const DELETE_RECORDS = { request: DeleteRecordsRequest, response: DeleteRecordsResponse }
 const PRODUCE_TIMEOUT_MS = 10_000
 export const FETCH_BYTES = 256 * 1024
 
@@ -54,6 +64,19 @@ export class RemoteLog {
       offset = fetched.nextOffset
       yield fetched
     }
+  }
+
+  /** The request names the topic only by name, so it is sent once, right after a look at the topic's id. A retry could reach a successor. */
+  async deleteBefore(offset: number): Promise<void> {
+    const { topic, partition, topicId } = this.#options
+    const leader = await this.#cluster.node((await this.#cluster.topic(topic)).partitions[partition]?.leaderId ?? -1)
+    const { topics } = await leader.call(METADATA, { topics: [{ name: topic }], allowAutoTopicCreation: false })
+    if (topics[0]?.topicId !== topicId) throw new Error(`Topic ${topic} was deleted`)
+    const partitions = [{ partitionIndex: partition, offset }]
+    const response = await leader.call(DELETE_RECORDS, { topics: [{ name: topic, partitions }], timeoutMs: 0 })
+    const errorCode = response.topics[0]?.partitions[0]?.errorCode ?? 0
+    // It does not wait for the followers.
+    if (errorCode !== 0 && errorCode !== errorCodes.REQUEST_TIMED_OUT) throw new KafkaClientError(errorCode)
   }
 
   /** Sends a batch once, with acks=all. Resolves to its offset. */

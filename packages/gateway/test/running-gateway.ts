@@ -96,7 +96,7 @@ export class Visitor {
     return {
       closed,
       send: (message) => socket.send(typeof message === 'string' ? message : JSON.stringify(message)),
-      next: async () => JSON.parse((await messages.next()).value[0].data),
+      next: async () => JSON.parse((await messages.next()).value?.[0].data),
       [Symbol.dispose]: () => socket.close(),
     }
   }

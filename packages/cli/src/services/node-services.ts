@@ -3,7 +3,9 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
 import type { Node, ServiceHost } from '@samsa/broker'
+import { delayedTopicsIn } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
+import type { MetricRegistry } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, Listener, LoggerLevels } from '@samsa/ports'
 import { addressText, isLoopback, isWildcard } from '../start/listen-address.ts'
 import { isInUse } from '../start/ports.ts'
@@ -23,6 +25,8 @@ const THREADS = {
   monitor: 'console',
   registry: 'registry',
   connect: 'connect',
+  gateway: 'gateway',
+  delays: 'delays',
   demo: 'demo',
   balance: 'balance',
 } as const
@@ -34,6 +38,7 @@ interface Parts {
   readonly config: BrokerConfig
   readonly node: Node
   readonly logging: LoggerLevels
+  readonly registry: MetricRegistry
   readonly metricsUrl: string | undefined
   /** The value of `--port`, with which a default port that is in use is replaced by a free one. */
   readonly kafkaPort: number | undefined
@@ -53,6 +58,10 @@ export class NodeServices {
     this.#parts = parts
     this.#host = parts.node.serviceHost()
     this.facts = nodeFacts(parts.config, parts.node, parts.metricsUrl)
+    parts.registry.collect((into) => {
+      for (const { samples } of this.#threads.values()) for (const sample of samples) into.add(...sample)
+    })
+    parts.node.config.onChange(() => this.#startDelays())
   }
 
   /** Resolves to the URL of each service, or to the reason why it has none. The broker continues in both cases. */
@@ -121,6 +130,12 @@ export class NodeServices {
     if (properties.keys().some((key) => key.startsWith('console.') && key !== 'console.listener')) names.push('console')
     for (const name of names) if (name in this.facts.addresses) setTimeout(() => this.start(name), delayMs).unref()
     if (hasBalancer(this.#parts.config)) setTimeout(() => this.start('balance'), delayMs).unref()
+    setTimeout(() => this.#startDelays(), delayMs).unref()
+  }
+
+  /** Every broker takes part in delayed delivery as soon as a topic has it. */
+  #startDelays(): void {
+    if (delayedTopicsIn(this.#parts.node.config.current.properties).length > 0) this.start('delays')
   }
 
   #threadOf(name: HostedName): ServiceThread {

@@ -52,7 +52,7 @@ test('records leave once, in order and within the memory, also after restarts', 
     for (nowMs += 1000; waiting.size > 0;) takeBatch()
     assert.ok(index.startOffset === log.length && index.loadedBytes === 0)
   })
-  fc.assert(story, { numRuns: 40 })
+  fc.assert(story, { numRuns: 100, endOnFailure: true })
 })
 
 test('records that are not due soon take no memory', () => {

@@ -91,7 +91,9 @@ export class DueIndex {
   load(chunk: Chunk, records: Iterable<Record>, nowMs: number): void {
     chunk.unloaded = 0
     chunk.next = NEVER
-    this.#admit(chunk, records, nowMs)
+    // They are chosen first, because a record that is evicted meanwhile would be counted twice.
+    const unloaded = [...records].filter(({ offset }) => !this.#chunkOfLoaded.has(offset))
+    this.#admit(chunk, unloaded, nowMs)
     if (isEmpty(chunk)) this.#dropEmptyChunks()
   }
 
@@ -130,7 +132,7 @@ export class DueIndex {
     for (const record of records) {
       const due = dueTimeOf(record.timestamp, record.headers)
       const place = { dueMs: due.dueMs, offset: record.offset }
-      if (isDelivered(this.marks, place) || this.#chunkOfLoaded.has(place.offset)) continue
+      if (isDelivered(this.marks, place)) continue
       if (place.dueMs > nowMs + this.#limits.soonMs || comparePlaces(place, this.#ceiling) > 0) {
         leaveInLog(chunk, place)
         continue

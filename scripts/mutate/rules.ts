@@ -425,7 +425,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'Each API has one handler for all its versions',
       faults: [
-        { file: 'handlers/018-api-versions.ts', code: 'handlers.filter(isAdvertised)', broken: 'handlers.filter(isAdvertised).slice(1)' },
+        { file: 'handlers/018-api-versions.ts', code: 'advertised.map(', broken: 'advertised.slice(1).map(' },
       ],
     },
     {

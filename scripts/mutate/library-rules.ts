@@ -343,6 +343,12 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'counts as sent', faults: [{ file: 'alerts/channels.ts', code: 'status >= 300', broken: 'false' }] },
     { line: 'outlives', faults: [{ file: 'monitor.ts', code: 'await this.#state.catchUp().catch(failed)', broken: '' }] },
   ],
+  resources: [
+    { line: 'has created is deleted', faults: [{ file: 'steps.ts', code: '!isOwnWork || removal', broken: 'removal' }] },
+    { line: 'another owner', faults: [{ file: 'steps.ts', code: 'options.takeOver !== true', broken: 'false' }] },
+    { line: 'with a problem', faults: [{ file: 'plan.ts', code: 'kinds.flatMap((each) => each.problems)', broken: '[]' }] },
+    { line: 'One run', faults: [{ file: 'apply.ts', code: '({ plan, stages } = await draft())', broken: '' }] },
+  ],
   serde: [
     { line: 'A cached id', faults: [{ file: 'cached.ts', code: 'this.#value ?? this.#request', broken: 'this.#request' }] },
     {

@@ -11,7 +11,7 @@ const rows: readonly (readonly string[])[] = [
   ['wire', 'http', 'node-runtime', 'sim', 'certificates'],
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
-  ['mirror', 'connect-*'],
+  ['mirror', 'connect-*', 'resources'],
   ['console', 'cli', 'samsa'],
 ]
 

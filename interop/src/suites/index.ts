@@ -3,6 +3,7 @@ import { mixedAccess } from './access/mixed-access.ts'
 import { permissions } from './access/permissions.ts'
 import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
+import { asCode } from './as-code.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -171,6 +172,7 @@ export const suites: readonly Suite[] = [
   crash,
   fuzz,
   storageTool,
+  asCode,
   realInput,
   ...consolePageSuites,
   ...mirrorSuites,

@@ -25,6 +25,7 @@ export function hintFor(error: unknown): string | undefined {
   if (!(error instanceof Error) || error instanceof CommandError) return undefined
   if (error.name === 'UnreachableError' || (error.cause instanceof Error && error.cause.name === 'UnreachableError'))
     return 'Check that the cluster is running. samsa start starts a node; -b host:port or SAMSA_BOOTSTRAP_SERVERS selects another cluster. A secured cluster needs --command-config.'
+  if (error.message.startsWith('No worker answers')) return 'samsa connect start runs one; CONNECT_URL names another.'
   if (error.name === 'KafkaTimeoutError')
     return 'The cluster is slow, or a partition has no leader. kafka-topics --describe --unavailable-partitions lists partitions without a leader.'
   if (error.message.startsWith('Failed to acquire lock'))

@@ -34,6 +34,9 @@ export async function run(args: readonly string[]): Promise<number> {
 /** Errors that are printed without a stack trace, because their message is sufficient. */
 const KNOWN_ERRORS = new Set([
   'RoleError',
+  'LeaseError',
+  'ResourceError',
+  'ConnectRestError',
   'KafkaClientError',
   'KafkaTimeoutError',
   'UnreachableError',

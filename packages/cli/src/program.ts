@@ -1,5 +1,6 @@
 import { Argument, Command, Option } from 'commander'
 import { access } from './access/command-line.ts'
+import { asCode } from './as-code/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
@@ -40,6 +41,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   groups(root, terminal, exit)
   transactions(root, terminal, exit)
   access(root, terminal)
+  asCode(root, terminal, exit)
   mirror(root, terminal, exit)
   registry(root, terminal)
   schemas(root, terminal, exit)

@@ -127,7 +127,8 @@ export function patternText({ resourceName, patternType }: AclBinding): string {
   return patternType === 'PREFIXED' ? `${resourceName}*` : resourceName
 }
 
-function parsePattern(text: string): Pick<RoleAcl, 'resourceName' | 'patternType'> {
+/** A name, a prefix followed by `*`, or `*`. Throws a RoleError. */
+export function parsePattern(text: string): Pick<RoleAcl, 'resourceName' | 'patternType'> {
   if (text === '' || text.slice(0, -1).includes('*'))
     throw new RoleError(`Invalid pattern '${text}': use a name, a prefix followed by *, or *`)
   const isPrefix = text !== '*' && text.endsWith('*')

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { textLine } from '@samsa/node-runtime'
+import { connectorPath } from '@samsa/resources'
 import type { Terminal } from '../terminal.ts'
-import { ConnectClient, connectorPath } from './connect-client.ts'
+import { WorkerClient } from './connect-client.ts'
 import type { ConnectOptions } from './connect-client.ts'
 
 const DONE = { pause: 'Paused', stop: 'Stopped', resume: 'Resumed' }
@@ -9,14 +10,14 @@ const STOP_CHECKS = 120
 
 /** `samsa connect pause`, `stop`, `resume` and `delete`. */
 export async function change(terminal: Terminal, verb: keyof typeof DONE | 'delete', name: string, options: ConnectOptions): Promise<void> {
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   if (verb === 'delete') return await deleteConnector(terminal, client, name)
   await client.send('PUT', connectorPath(name, `/${verb}`))
   await terminal.out(`${DONE[verb]} connector ${name}.\n`)
 }
 
 /** Also prints the warnings of the deletion, such as a replication slot that remains. */
-export async function deleteConnector(terminal: Terminal, client: ConnectClient, name: string): Promise<void> {
+export async function deleteConnector(terminal: Terminal, client: WorkerClient, name: string): Promise<void> {
   const warnings = async (): Promise<string[]> =>
     (await client.diagnostics(name)).flatMap(({ logs }) =>
       logs.filter(({ level }) => level === 'WARN' || level === 'ERROR').map((line) => textLine({ ...line, logger: name })),
@@ -34,7 +35,7 @@ export async function restart(
   options: ConnectOptions & { readonly task?: number; readonly failed?: boolean },
 ): Promise<void> {
   const { task, failed = false } = options
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   await client.send(
     'POST',
     connectorPath(name, task === undefined ? `/restart?includeTasks=true&onlyFailed=${failed}` : `/tasks/${task}/restart`),
@@ -48,7 +49,7 @@ export async function offsets(
   name: string,
   options: ConnectOptions & { readonly set?: string; readonly reset?: boolean },
 ): Promise<void> {
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   const path = connectorPath(name, '/offsets')
   const wanted = options.set === undefined ? undefined : readFileSync(options.set, 'utf8')
   if (wanted === undefined && options.reset !== true) return await terminal.out(`${await client.send('GET', path)}\n`)

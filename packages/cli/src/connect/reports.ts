@@ -1,9 +1,10 @@
 import type { Diagnostics, StateInfo } from '@samsa/connect'
 import { textLine } from '@samsa/node-runtime'
+import { connectorPath, ConnectRestError } from '@samsa/resources'
 import { printRows } from '../commands/output.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { ConnectClient, connectorPath, Refused } from './connect-client.ts'
+import { WorkerClient } from './connect-client.ts'
 import type { ConnectOptions } from './connect-client.ts'
 
 type Printing = ConnectOptions & { readonly output: string }
@@ -23,7 +24,7 @@ interface Row {
 
 /** `samsa connect status`. The exit code is 1 if something has failed. */
 export async function status(terminal: Terminal, names: readonly string[], options: Printing): Promise<number> {
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   const all = await client.get<string[]>('/connectors')
   const unknown = names.find((name) => !all.includes(name))
   if (unknown !== undefined) throw new CommandError(`There is no connector ${unknown}`)
@@ -43,7 +44,7 @@ export async function status(terminal: Terminal, names: readonly string[], optio
   return Number(rows.some(({ state }) => state === 'FAILED'))
 }
 
-async function rowsOf(client: ConnectClient, connector: string): Promise<Row[]> {
+async function rowsOf(client: WorkerClient, connector: string): Promise<Row[]> {
   const [found, workers] = await Promise.all([client.status(connector), client.diagnostics(connector)])
   const rowOf = (task: number | null, info: StateInfo | undefined): Row => {
     const { metrics = [], warnings = [], error } = workers.find((each) => each.worker_id === info?.worker_id) ?? {}
@@ -81,12 +82,12 @@ export async function logs(
   name: string,
   options: ConnectOptions & { readonly task?: number; readonly follow?: boolean },
 ): Promise<void> {
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   /** The last printed line of each worker. Sequence numbers start again when a worker does. */
   const printed = new Map<string, Diagnostics['logs'][number] | undefined>()
   for (;;) {
     const workers = await client.get<Diagnostics[]>(connectorPath(name, '/diagnostics')).catch((error: unknown) => {
-      if (!(error instanceof Refused) || error.status !== 404) throw error
+      if (!(error instanceof ConnectRestError) || error.status !== 404) throw error
       throw new CommandError("Only Samsa's workers serve their logs. samsa connect status shows the failures of other workers")
     })
     const lines = workers.flatMap(({ worker_id: worker, logs: recent, error }) => {
@@ -112,7 +113,7 @@ export async function logs(
 
 /** `samsa connect plugins`. */
 export async function plugins(terminal: Terminal, name: string | undefined, options: Printing): Promise<void> {
-  const client = await ConnectClient.open(options)
+  const client = await WorkerClient.open(options)
   const path = name === undefined ? '?connectorsOnly=false' : `/${encodeURIComponent(name)}/config`
   const found = await client.get<Record<string, string | null>[]>(`/connector-plugins${path}`)
   const columns = name === undefined ? ['type', 'version', 'class'] : ['name', 'type', 'default', 'documentation']

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { contextOf, qualified } from '@samsa/registry'
+import { unlessMissing } from '@samsa/resources'
 import { RegistryError } from '@samsa/serde'
 import type { RegisteredSchema, RegistryMode, SchemaRegistryClient } from '@samsa/serde'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { counted, messageOf } from '../words.ts'
-import { registryClient, unlessMissing } from './registry-connection.ts'
+import { registryClient } from './registry-connection.ts'
 import type { SchemasOptions } from './registry-connection.ts'
 
 /** The output of `samsa schemas export`. */

@@ -1,7 +1,7 @@
 import { tlsSettingsOf } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { RegistryError, SchemaRegistryClient } from '@samsa/serde'
+import { SchemaRegistryClient } from '@samsa/serde'
 import { clientProperties } from '../connection.ts'
 import { inheritedLogin, usesTls } from '../http-login.ts'
 import { SERVICES } from '../services/catalog.ts'
@@ -31,15 +31,5 @@ export async function registryClient(options: SchemasOptions): Promise<SchemaReg
     })
   } catch (error) {
     throw new CommandError(messageOf(error))
-  }
-}
-
-/** Undefined if the registry reports that the subject or its setting does not exist. A plain 404 is a wrong URL, and stays an error. */
-export async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
-  try {
-    return await response
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
-    throw error
   }
 }

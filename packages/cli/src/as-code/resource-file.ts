@@ -1,0 +1,137 @@
+import { readFileSync } from 'node:fs'
+import { dirname, isAbsolute, join } from 'node:path'
+import type { ConfigKeyResource, ConnectorResource, Resources, SchemaResource, TopicResource, UserResource } from '@samsa/resources'
+import { parseSchemaFiles } from '@samsa/schema'
+import type { Schema } from '@samsa/schema'
+import { CommandError } from '../terminal.ts'
+import { messageOf } from '../words.ts'
+import { readAcls, readQuotas } from './access-sections.ts'
+import { YamlValue } from './yaml-value.ts'
+
+type Environment = Readonly<Record<string, string | undefined>>
+
+interface Surroundings {
+  readonly environment: Environment
+  /** A path of the file is relative to its folder. */
+  pathOf(value: YamlValue): string
+}
+
+const LEVELS = ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE'] as const
+
+/** Reads the file of docs/as-code.md with its schemas and secrets. Throws a CommandError with the file and line of each error. */
+export function readResourceFile(path: string, environment: Environment): Resources {
+  const pathOf = (value: YamlValue): string => (isAbsolute(value.text()) ? value.text() : join(dirname(path), value.text()))
+  const around = { environment, pathOf }
+  return YamlValue.read(path, readText(path), (root) => {
+    const file = root.fields(['owner', 'topics', 'schemas', 'configs', 'users', 'acls', 'quotas', 'connectors'])
+    return {
+      owner: file.owner?.text() || root.fail('the file needs an owner, such as the name of a team'),
+      topics: eachEntry(file.topics, (entry) => [readTopic(entry)]),
+      schemas: file.schemas?.attempt((section) => readSchemas(section, around)).flat() ?? [],
+      configs: file.configs?.attempt((section) => readConfigs(section, around)).flat() ?? [],
+      users: eachEntry(file.users, (entry) => readUser(entry, around)),
+      acls: file.acls?.items().flatMap((entry) => entry.attempt(readAcls).flat()) ?? [],
+      quotas: file.quotas?.items().flatMap((entry) => entry.attempt(readQuotas).flat()) ?? [],
+      connectors: eachEntry(file.connectors, (entry) => [readConnector(entry, around)]),
+    }
+  })
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch (error) {
+    throw new CommandError(`Cannot read ${path}: ${messageOf(error).replace(/, \w+ '.*/, '')}`)
+  }
+}
+
+function eachEntry<T>(section: YamlValue | undefined, read: (entry: YamlValue) => T[]): T[] {
+  return (section?.attempt((each) => each.entries()).flat() ?? []).flatMap((entry) => entry.attempt(read).flat())
+}
+
+/** A list is joined with commas, as Kafka writes it. */
+function configValue(value: YamlValue): string {
+  const items = value.items()
+  return items.length === 0 && !value.isList ? value.text() : items.map((item) => item.text()).join(',')
+}
+
+/** `{ env: NAME }` or `{ file: PATH }`. The line break at the end of a file is not part of the secret. */
+function secretOf(value: YamlValue, around: Surroundings): string {
+  const { env, file } = value.isMap ? value.fields(['env', 'file']) : {}
+  if (env !== undefined && file === undefined) return around.environment[env.text()] || value.fail(`the variable ${env.text()} is not set`)
+  if (file !== undefined && env === undefined) return readText(around.pathOf(file)).replace(/\r?\n$/, '') || value.fail('the file is empty')
+  return value.fail(`${value.name} must be { env: NAME } or { file: PATH }`)
+}
+
+function readTopic(entry: YamlValue): TopicResource {
+  const { partitions, replicationFactor, configs } = entry.fields(['partitions', 'replicationFactor', 'configs'])
+  return {
+    name: entry.name,
+    source: entry.source,
+    partitions: partitions?.integer(),
+    replicationFactor: replicationFactor?.integer(),
+    configs: Object.fromEntries(configs?.entries().map((each) => [each.name, each.isNull ? null : configValue(each)]) ?? []),
+  }
+}
+
+function readSchemas(section: YamlValue, around: Surroundings): SchemaResource[] {
+  const entries = eachEntry(section, (entry) => {
+    const { file, compatibility } = entry.isMap ? entry.fields(['file', 'compatibility']) : { file: entry }
+    const path = around.pathOf(file ?? entry.fail(`${entry.name} needs a file`))
+    return [{ entry, path, text: readText(path), compatibility: compatibility?.oneOf(LEVELS) }]
+  })
+  let parsed: Map<string, Schema>
+  try {
+    parsed = parseSchemaFiles(new Map(entries.map(({ path, text }) => [path, text])))
+  } catch (error) {
+    return (entries.find(({ path }) => messageOf(error).startsWith(path))?.entry ?? section).fail(messageOf(error))
+  }
+  // The map has each schema after its imports.
+  return [...parsed].flatMap(([file, schema]) =>
+    entries.flatMap(({ entry, path, compatibility }) =>
+      path === file ? { subject: entry.name, source: entry.source, schema, compatibility } : [],
+    ),
+  )
+}
+
+function readConfigs(section: YamlValue, around: Surroundings): ConfigKeyResource[] {
+  const { cluster, brokers, groups, clientMetrics } = section.fields(['cluster', 'brokers', 'groups', 'clientMetrics'])
+  const keysOf = (type: ConfigKeyResource['type'], entity: string, keys: YamlValue | undefined): ConfigKeyResource[] =>
+    eachEntry(keys, (each) => {
+      const value = each.isMap ? secretOf(each, around) : configValue(each)
+      return [{ type, entity, key: each.name, value, isSecret: each.isMap, source: each.source }]
+    })
+  return [
+    ...keysOf('BROKER', '', cluster),
+    ...eachEntry(brokers, (each) => keysOf('BROKER', /^\d+$/.test(each.name) ? each.name : each.fail('a broker is named by its id'), each)),
+    ...eachEntry(groups, (each) => keysOf('GROUP', each.name, each)),
+    ...eachEntry(clientMetrics, (each) => keysOf('CLIENT_METRICS', each.name, each)),
+  ]
+}
+
+function readUser(entry: YamlValue, around: Surroundings): UserResource[] {
+  const { password, mechanisms, iterations } = entry.fields(['password', 'mechanisms', 'iterations'])
+  const user = {
+    name: entry.name,
+    source: entry.source,
+    iterations: iterations?.integer(),
+    password: password && secretOf(password, around),
+  }
+  const all = mechanisms?.items().map((each) => each.oneOf(['SCRAM-SHA-256', 'SCRAM-SHA-512'])) ?? ['SCRAM-SHA-512' as const]
+  return all.map((mechanism) => ({ ...user, mechanism }))
+}
+
+function readConnector(entry: YamlValue, around: Surroundings): ConnectorResource {
+  const { config, state } = entry.fields(['config', 'state'])
+  const values = config?.entries() ?? entry.fail(`${entry.name} needs a config`)
+  const named = values.find(({ name }) => name === 'name')
+  if (named !== undefined && named.text() !== entry.name) named.fail(`the connector already has the name ${entry.name}`)
+  const valueOf = (each: YamlValue): string | null => (each.isMap ? secretOf(each, around) : each.isNull ? null : configValue(each))
+  return {
+    name: entry.name,
+    source: entry.source,
+    state: state?.oneOf(['RUNNING', 'PAUSED', 'STOPPED']),
+    config: Object.fromEntries(values.map((each) => [each.name, valueOf(each)])),
+    secretKeys: values.filter(({ isMap }) => isMap).map(({ name }) => name),
+  }
+}

@@ -1,0 +1,135 @@
+import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
+import { Conditions } from '@samsa/ports'
+import { present } from '@samsa/stdx'
+
+export interface StateEntry {
+  /** Parsed JSON. */
+  readonly value: unknown
+  readonly offset: number
+  /** When the broker appended it, by the broker's clock. */
+  readonly timeMs: number
+  /** The latest time of any record before it. */
+  readonly previousTimeMs: number
+}
+
+const CONFIGS = { 'cleanup.policy': 'compact', 'message.timestamp.type': 'LogAppendTime', 'segment.bytes': `${4 * 1024 * 1024}` }
+const TIMEOUT_MS = 30_000
+const RETRY_MS = 100
+const text = new TextDecoder()
+
+/** A map of JSON values in a compacted topic with one partition. It needs Read on the topic, and Write and Create for changes. */
+export class StateTopic {
+  readonly cluster: Cluster
+  readonly name: string
+  readonly #entries = new Map<string, StateEntry>()
+  readonly #reader: PartitionReader
+  #latestTimeMs = 0
+  #reading: Promise<unknown> = Promise.resolve()
+  #producer: Producer | undefined
+
+  constructor(cluster: Cluster, name: string) {
+    this.cluster = cluster
+    this.name = name
+    this.#reader = new PartitionReader(cluster, { maxWaitMs: RETRY_MS })
+  }
+
+  /** The entries as of the last `read` or `write`. */
+  get entries(): ReadonlyMap<string, StateEntry> {
+    return this.#entries
+  }
+
+  /** The latest time of any record that was read, by the broker's clock. */
+  get latestTimeMs(): number {
+    return this.#latestTimeMs
+  }
+
+  /** Creates the topic unless it exists, with up to three replicas. Throws if a topic of this name has other settings. */
+  async create(): Promise<void> {
+    const admin = new Admin(this.cluster)
+    const { name } = this
+    if (!(await this.#exists())) {
+      const replicationFactor = Math.min(3, (await admin.describeCluster()).nodes.length)
+      const created = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: CONFIGS }])).get(name)
+      if (created instanceof Error && !KafkaClientError.is(created, 'TOPIC_ALREADY_EXISTS')) throw created
+      return await this.#until(() => this.#exists())
+    }
+    const [configs] = (await admin.describeConfigs([{ type: 'TOPIC', name }])).values()
+    // The check is skipped for a user without DescribeConfigs.
+    if (!Array.isArray(configs)) return
+    for (const key of ['cleanup.policy', 'message.timestamp.type'] as const) {
+      if (configs.find((each) => each.name === key)?.value !== CONFIGS[key])
+        throw new Error(`The topic ${name} must have ${key}=${CONFIGS[key]}`)
+    }
+  }
+
+  /** Reads to the end. A topic that does not exist is empty. */
+  async read(): Promise<void> {
+    if (await this.#exists()) await this.#reach((await offsetsFor(this.cluster, this.name, [0], 'latest')).get(0) ?? 0)
+  }
+
+  /** Resolves when the value is replicated, and everything up to it is read. `undefined` deletes the key. */
+  async write(key: string, value: unknown): Promise<void> {
+    const timeouts = { maxBlockMs: TIMEOUT_MS, deliveryTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS / 3 }
+    this.#producer ??= new Producer(this.cluster, { allowAutoCreateTopics: false, lingerMs: 0, ...timeouts })
+    const json = value === undefined ? null : JSON.stringify(value)
+    const { offset } = await this.#producer.send({ topic: this.name, partition: 0, key, value: json })
+    await this.#reach(offset + 1)
+  }
+
+  /** Leaves the cluster open. */
+  async close(): Promise<void> {
+    await this.#producer?.close({ timeoutMs: 0 }).catch(() => undefined)
+    this.#producer = undefined
+  }
+
+  async #exists(): Promise<boolean> {
+    const found = (await new Admin(this.cluster).describeTopics([this.name])).get(this.name)
+    if (KafkaClientError.is(found, 'UNKNOWN_TOPIC_OR_PARTITION')) return false
+    if (KafkaClientError.is(found, 'TOPIC_AUTHORIZATION_FAILED'))
+      throw new KafkaClientError(found.code, `Not authorized to access the topic ${this.name}`)
+    if (found instanceof Error) throw found
+    return true
+  }
+
+  #reach(endOffset: number): Promise<void> {
+    const position = (): number | undefined => this.#reader.position(this.name, 0)
+    const reached = this.#reading.then(async () => {
+      if (position() === undefined) await this.#reader.assign([{ topic: this.name, partition: 0, offset: 'earliest' }])
+      const isThere = (): boolean => present(position(), 'the partition is assigned') >= endOffset
+      await this.#until(async () => isThere() || (await this.#poll().then(isThere)), 0)
+    })
+    this.#reading = reached.catch(() => undefined)
+    return reached
+  }
+
+  async #poll(): Promise<void> {
+    for (const fetched of await this.#reader.poll()) {
+      for (const { key, value, offset, timestamp: timeMs } of fetched.records()) {
+        const name = text.decode(key ?? undefined)
+        const parsed = value === null ? undefined : parseJson(text.decode(value))
+        if (parsed === undefined) this.#entries.delete(name)
+        else this.#entries.set(name, { value: parsed, offset, timeMs, previousTimeMs: this.#latestTimeMs })
+        this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
+      }
+    }
+  }
+
+  async #until(holds: () => Promise<boolean>, pauseMs = RETRY_MS): Promise<void> {
+    const { clock } = this.cluster.world
+    const endMs = clock.monotonicMs() + TIMEOUT_MS
+    while (!(await holds())) {
+      if (clock.monotonicMs() > endMs) throw new Error(`The topic ${this.name} could not be read within ${TIMEOUT_MS / 1000} s`)
+      if (pauseMs > 0) await new Conditions(clock).sleep(pauseMs)
+    }
+  }
+}
+
+/** A record of another program counts as a deletion. */
+function parseJson(json: string): unknown {
+  try {
+    return JSON.parse(json) ?? undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,94 @@
+import { connectorPath, ConnectRestError } from '../connect-client.ts'
+import type { ConnectClient } from '../connect-client.ts'
+import type { Comparison, Kind } from '../kind.ts'
+import { ResourceError } from '../resources.ts'
+import type { ConnectorResource } from '../resources.ts'
+import { shown } from '../secrets.ts'
+
+type Config = ConnectorResource['config']
+
+export interface StoredConnector {
+  readonly info: { readonly config: Config }
+  readonly status?: { readonly connector: { readonly state: string } }
+}
+
+interface Validation {
+  readonly configs: readonly { definition: { type: string } | null; value: { name: string; errors: readonly string[] } | null }[]
+}
+
+const VERBS = { RUNNING: '/resume', PAUSED: '/pause', STOPPED: '/stop' }
+
+export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
+  name: 'connector',
+  isOrdered: true,
+  declared: (resources) => resources.connectors,
+  refOf: ({ name }) => ({ name }),
+  nameOf: ({ name }) => name,
+  async read({ connect }) {
+    if (connect === undefined) throw new ResourceError('Connectors need the address of a Connect worker')
+    const stored = await readConnectors(connect)
+    return {
+      compare: (connector) => compareConnector(connect, connector, stored.get(connector.name)),
+      find: async ({ name }) => stored.get(name) && { delete: () => connect.send('DELETE', connectorPath(name)) },
+    }
+  },
+}
+
+export async function readConnectors(client: ConnectClient): Promise<Map<string, StoredConnector>> {
+  const configs = await client.get<Record<string, StoredConnector>>('/connectors?expand=info')
+  // With both expansions in one request, a worker leaves out the connectors that have no status yet.
+  const states = await client.get<Record<string, Omit<StoredConnector, 'info'>>>('/connectors?expand=status')
+  return new Map(Object.entries(configs).map(([name, stored]) => [name, { ...stored, ...states[name] }]))
+}
+
+/** The worker validates a configuration that differs from the stored one. */
+export async function compareConnector(client: ConnectClient, wanted: ConnectorResource, stored?: StoredConnector): Promise<Comparison> {
+  const { name, state, initialState, secretKeys = [] } = wanted
+  const config: Config = { ...wanted.config, name }
+  const before = stored?.info.config
+  const keys = Object.keys({ ...before, ...config }).filter((key) => before?.[key] !== config[key])
+  const { errors, secrets } = keys.length === 0 ? { errors: [], secrets: [] } : await validateConnector(client, config)
+  const value = (key: string, of: Config): string => shown(key, of[key], secrets.includes(key) || secretKeys.includes(key))
+  const reported = stored?.status?.connector.state
+  // A connector that has failed or is starting is meant to run.
+  const current = reported === 'PAUSED' || reported === 'STOPPED' ? reported : 'RUNNING'
+  const changesState = reported !== undefined && state !== undefined && state !== current
+  return {
+    exists: stored !== undefined,
+    details: [
+      ...keys.filter((key) => key !== 'name').map((key) => `${key}: ${before ? `${value(key, before)} -> ` : ''}${value(key, config)}`),
+      ...(changesState ? [`state: ${current} -> ${state}`] : []),
+    ],
+    problems: errors.map((error) =>
+      secretKeys.reduce((text, key) => (config[key] ? text.replaceAll(config[key], '[hidden]') : text), error),
+    ),
+    async write() {
+      if (stored === undefined)
+        await client.send('POST', '/connectors', JSON.stringify({ name, config, initial_state: state ?? initialState }))
+      else if (keys.length > 0) await client.send('PUT', connectorPath(name, '/config'), JSON.stringify(config))
+      if (changesState) await client.send('PUT', connectorPath(name, VERBS[state]))
+      return {}
+    },
+  }
+}
+
+/** `secrets` are the keys that the plugins declare as passwords. */
+export async function validateConnector(client: ConnectClient, config: Config): Promise<{ errors: string[]; secrets: string[] }> {
+  const className = config['connector.class']
+  if (!className) return { errors: ['connector.class: The key is missing'], secrets: [] }
+  const path = `/connector-plugins/${encodeURIComponent(className)}/config/validate`
+  try {
+    const { configs }: Validation = JSON.parse(await client.send('PUT', path, JSON.stringify(config)))
+    return {
+      errors: configs.flatMap(({ value }) => (value?.errors[0] === undefined ? [] : `${value.name}: ${value.errors[0]}`)),
+      secrets: configs.flatMap(({ definition, value }) => (definition?.type === 'PASSWORD' && value !== null ? value.name : [])),
+    }
+  } catch (error) {
+    if (!(error instanceof ConnectRestError)) throw error
+    // This has the status 500, and a long list of all connectors.
+    const isUnknown = error.message.includes('Failed to find any class')
+    if (!isUnknown && error.status !== 400) throw error
+    const unknown = `connector.class: The worker has no connector ${className}. samsa connect plugins lists those that it has`
+    return { errors: [isUnknown ? unknown : error.message], secrets: [] }
+  }
+}

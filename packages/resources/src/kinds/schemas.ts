@@ -1,0 +1,80 @@
+import type { Schema } from '@samsa/schema'
+import type { CompatibilityLevel, SchemaRegistryClient } from '@samsa/serde'
+import type { Comparison, Kind, Memo } from '../kind.ts'
+import { ResourceError } from '../resources.ts'
+import type { SchemaResource } from '../resources.ts'
+import { breakageLines } from '../schema-changes.ts'
+import { configPath, latestVersion, registrationOf, reviewSchema, unlessMissing, versionWith } from '../schema-review.ts'
+
+export const schemas: Kind<{ readonly subject: string }, SchemaResource> = {
+  name: 'schema',
+  holdsData: true,
+  isOrdered: true,
+  isShareable: true,
+  declared: (resources) => resources.schemas,
+  refOf: ({ subject }) => ({ subject }),
+  nameOf: ({ subject }) => subject,
+  async read({ registry }, _refs, declared) {
+    if (registry === undefined) throw new ResourceError('Schemas need the address of a schema registry')
+    return {
+      compare: (resource, memo) => compare(registry, resource, memo, declared),
+      // The deletion is soft, so records with these schemas stay readable.
+      find: async ({ subject }) => (await latestVersion(registry, subject)) && { delete: () => registry.deleteSubject(subject) },
+    }
+  },
+}
+
+/** The level that is set for the subject itself. */
+export async function ownLevel(registry: SchemaRegistryClient, subject: string): Promise<CompatibilityLevel | undefined> {
+  return (await unlessMissing(registry.request<{ compatibilityLevel?: CompatibilityLevel }>('GET', configPath(subject))))
+    ?.compatibilityLevel
+}
+
+async function compare(
+  registry: SchemaRegistryClient,
+  resource: SchemaResource,
+  before: Memo,
+  declared: readonly SchemaResource[],
+): Promise<Comparison> {
+  const { subject, schema, compatibility } = resource
+  const { verdict, version, changes, problems } = await reviewSchema(registry, resource)
+  // A registry does not add a version for a schema that the subject already has.
+  const older = verdict === 'new' || verdict === 'unchanged' ? undefined : await versionWith(registry, resource)
+  const registers = verdict !== 'unchanged' && older === undefined
+  const level = await ownLevel(registry, subject)
+  const setsLevel = level !== compatibility && (compatibility !== undefined || before.keys?.includes('compatibility') === true)
+  const memoWith = (hasLevel: boolean): Memo => ({ keys: hasLevel ? ['compatibility'] : [], depth: depthOf(schema) })
+  const resourceOf = (imported: Schema): SchemaResource | undefined => declared.find((each) => each.schema === imported)
+  const placeOf = async (imported: Schema): Promise<{ subject: string; version: number }> => {
+    const found = resourceOf(imported)
+    const at = found && (await versionWith(registry, found))
+    if (found === undefined || at === undefined) throw new ResourceError('A schema that it imports is not registered')
+    return { subject: found.subject, version: at }
+  }
+  return {
+    exists: verdict !== 'new',
+    details: [
+      ...(setsLevel ? [`compatibility: ${level ?? '(not set)'} -> ${compatibility ?? '(not set)'}`] : []),
+      ...(registers ? [version === undefined ? `format: ${schema.type}` : `a new version after ${version}:`, ...changes] : []),
+    ],
+    problems: [
+      ...(registers ? problems.map((each) => breakageLines(each).join('\n')) : []),
+      ...schema.references.flatMap((each) => (resourceOf(each.schema) ? [] : `It imports ${each.name}, which is not declared`)),
+    ],
+    foreign: [
+      ...(older === undefined ? [] : [`the declared schema is version ${older}, but the latest is ${version}`]),
+      ...(level === compatibility || setsLevel ? [] : [`compatibility: ${level} is set, but not declared`]),
+    ],
+    memo: memoWith(setsLevel || compatibility !== undefined),
+    async write() {
+      if (setsLevel && compatibility === undefined) await registry.request('DELETE', configPath(subject))
+      else if (setsLevel && compatibility !== undefined) await registry.setCompatibility(compatibility, subject)
+      if (registers) await registry.register(subject, await registrationOf(schema, placeOf))
+      return memoWith(compatibility !== undefined)
+    },
+  }
+}
+
+function depthOf({ references }: Schema): number {
+  return Math.max(0, ...references.map(({ schema }) => depthOf(schema) + 1))
+}

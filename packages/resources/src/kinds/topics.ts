@@ -1,0 +1,133 @@
+import { Admin, configResourceKey, KafkaClientError } from '@samsa/client'
+import type { AlterConfigOp, ConfigEntry, TopicDescription } from '@samsa/client'
+import type { Comparison, Kind, Memo } from '../kind.ts'
+import type { TopicResource } from '../resources.ts'
+import { shown } from '../secrets.ts'
+import { hasValue, refusals } from './config-values.ts'
+
+export interface StoredTopic extends TopicDescription {
+  /** Without the replicas that a reassignment adds for a while. */
+  readonly replicationFactor: number
+  /** The topic's own configs, without the throttles of reassignments. */
+  readonly configs: ReadonlyMap<string, ConfigEntry>
+}
+
+export const topics: Kind<{ readonly name: string }, TopicResource> = {
+  name: 'topic',
+  holdsData: true,
+  declared: (resources) => resources.topics,
+  refOf: ({ name }) => ({ name }),
+  nameOf: ({ name }) => name,
+  async read({ cluster }, refs) {
+    const admin = new Admin(cluster)
+    const stored = await readTopics(admin, [...new Set(refs.map(({ name }) => name))])
+    return {
+      async compare(topic, memo) {
+        const found = stored.get(topic.name)
+        return await (found === undefined ? creation(admin, topic) : alteration(admin, topic, found, memo))
+      },
+      async find({ name }, { id }) {
+        const topicId = stored.get(name)?.topicId
+        if (topicId === undefined || topicId !== (id ?? topicId)) return undefined
+        return { delete: async () => (await admin.deleteTopics({ topicIds: [topicId] })).all() }
+      },
+    }
+  },
+}
+
+/** Returns those of the topics that exist. */
+export async function readTopics(admin: Admin, names: readonly string[]): Promise<Map<string, StoredTopic>> {
+  const isMissing = (outcome: unknown): boolean =>
+    KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION') || KafkaClientError.is(outcome, 'INVALID_TOPIC_EXCEPTION')
+  const stored = new Map<string, StoredTopic>()
+  if (names.length === 0) return stored
+  const described = await admin.describeTopics(names)
+  const configs = await admin.describeConfigs(names.map((name) => ({ type: 'TOPIC', name })))
+  for (const [name, topic] of described) {
+    const entries = configs.get(configResourceKey({ type: 'TOPIC', name })) ?? []
+    if (isMissing(topic) || isMissing(entries)) continue
+    if (topic instanceof Error) throw new Error(`Cannot describe the topic ${name}: ${topic.message}`)
+    if (entries instanceof Error) throw new Error(`Cannot describe the configs of the topic ${name}: ${entries.message}`)
+    const own = entries.filter((each) => each.source === 'DYNAMIC_TOPIC_CONFIG' && !each.name.endsWith('.replication.throttled.replicas'))
+    const replicationFactor = topic.partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity)
+    stored.set(name, { ...topic, replicationFactor, configs: new Map(own.map((each) => [each.name, each])) })
+  }
+  return stored
+}
+
+function valuesOf({ configs = {} }: TopicResource): [string, string][] {
+  return Object.entries(configs).filter((entry): entry is [string, string] => entry[1] !== null)
+}
+
+function keysOf(topic: TopicResource): string[] {
+  return valuesOf(topic)
+    .map(([key]) => key)
+    .sort()
+}
+
+async function creation(admin: Admin, topic: TopicResource): Promise<Comparison> {
+  const { name, partitions, replicationFactor } = topic
+  const counts = { ...(partitions !== undefined && { partitions }), ...(replicationFactor !== undefined && { replicationFactor }) }
+  const request = [{ name, ...counts, configs: Object.fromEntries(valuesOf(topic)) }]
+  return {
+    exists: false,
+    details: [...Object.entries(counts), ...valuesOf(topic)].map(([key, value]) => `${key}: ${value}`),
+    problems: await refusals(admin.createTopics(request, { validateOnly: true })),
+    memo: { keys: keysOf(topic) },
+    write: async () => ({ id: (await admin.createTopics(request)).one(name).topicId, keys: keysOf(topic) }),
+  }
+}
+
+async function alteration(admin: Admin, topic: TopicResource, stored: StoredTopic, memo: Memo): Promise<Comparison> {
+  const { name, configs: wanted = {}, partitions: total = stored.partitions.length } = topic
+  const { length: count } = stored.partitions
+  const ownKeys = memo.id === undefined || memo.id === stored.topicId ? (memo.keys ?? []) : []
+  const unwanted = [...stored.configs.keys()].filter((key) => wanted[key] === null || (wanted[key] === undefined && ownKeys.includes(key)))
+  const differs = ([key, value]: [string, string]): boolean => {
+    const entry = stored.configs.get(key)
+    return entry === undefined || !hasValue(entry, value)
+  }
+  const configs: AlterConfigOp[] = [
+    ...valuesOf(topic)
+      .filter(differs)
+      .map(([key, value]) => ({ name: key, operation: 'SET' as const, value })),
+    ...unwanted.map((key) => ({ name: key, operation: 'DELETE' as const })),
+  ]
+  const alter = (validateOnly: boolean) => admin.incrementalAlterConfigs([{ type: 'TOPIC', name, configs }], { validateOnly })
+  const grow = (validateOnly: boolean) => admin.createPartitions({ [name]: { total } }, { validateOnly })
+  const current = (key: string): string => shown(key, stored.configs.get(key)?.value)
+  return {
+    exists: true,
+    details: [
+      ...(total > count ? [`partitions: ${count} -> ${total} (keys will map to other partitions)`] : []),
+      ...configs.map(({ name: key, value }) => `${key}: ${current(key)} -> ${shown(key, value)}`),
+    ],
+    problems: [
+      ...(total < count ? [`The topic has ${count} partitions, and Kafka cannot reduce them to ${total}`] : []),
+      ...(await replicationProblems(admin, topic, stored)),
+      ...(total > count ? await refusals(grow(true)) : []),
+      ...(configs.length > 0 ? await refusals(alter(true)) : []),
+    ],
+    foreign: [...stored.configs.keys()]
+      .filter((key) => wanted[key] === undefined && !ownKeys.includes(key))
+      .map((key) => `${key}: ${current(key)} is set, but not declared`),
+    // Until the write is confirmed, the mark has both the old keys and the new ones.
+    memo: { id: stored.topicId, keys: [...new Set([...keysOf(topic), ...unwanted])].sort() },
+    async write() {
+      if (configs.length > 0) (await alter(false)).all()
+      if (total > count) (await grow(false)).all()
+      return { id: stored.topicId, keys: keysOf(topic) }
+    },
+  }
+}
+
+async function replicationProblems(admin: Admin, { name, replicationFactor }: TopicResource, stored: StoredTopic): Promise<string[]> {
+  if (replicationFactor === undefined || replicationFactor === stored.replicationFactor) return []
+  if (replicationFactor < stored.replicationFactor) {
+    const moving = await admin.listPartitionReassignments(stored.partitions.map(({ partition }) => ({ topic: name, partition })))
+    if (moving.some(({ replicas, removingReplicas }) => replicas.length - removingReplicas.length === replicationFactor)) return []
+  }
+  return [
+    `The replication factor is ${stored.replicationFactor}. A change to ${replicationFactor} copies data: reassign the replicas first`,
+  ]
+}

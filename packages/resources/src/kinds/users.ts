@@ -1,0 +1,50 @@
+import { Admin } from '@samsa/client'
+import type { Kind } from '../kind.ts'
+import type { UserResource } from '../resources.ts'
+import { fingerprintOf, hasFingerprint, HIDDEN } from '../secrets.ts'
+
+type Ref = Pick<UserResource, 'name' | 'mechanism'>
+
+const ITERATIONS = { least: 4096, most: 16_384 }
+
+export const users: Kind<Ref, UserResource> = {
+  name: 'user',
+  declared: (resources) => resources.users,
+  refOf: ({ name, mechanism }) => ({ name, mechanism }),
+  nameOf: ({ name, mechanism }) => `${name} (${mechanism})`,
+  async read({ cluster }) {
+    const admin = new Admin(cluster)
+    const stored = (await admin.describeUserScramCredentials()).all()
+    const credentialOf = ({ name, mechanism }: Ref) => stored.get(name)?.find((each) => each.mechanism === mechanism)
+    return {
+      async compare(user, memo) {
+        const { name, mechanism, password } = user
+        const before = credentialOf(user)?.iterations
+        const { iterations = before ?? ITERATIONS.least } = user
+        const isKnown = before !== undefined && (password === undefined || (await hasFingerprint(password, memo.fingerprint)))
+        const details = [
+          ...(isKnown ? [] : [`password: ${HIDDEN}`]),
+          ...(iterations === (before ?? iterations) ? [] : [`iterations: ${before} -> ${iterations}`]),
+        ]
+        const isInRange = iterations >= ITERATIONS.least && iterations <= ITERATIONS.most
+        return {
+          exists: before !== undefined,
+          details,
+          problems: [
+            ...(details.length > 0 && !password ? ['The credential cannot be written without a password'] : []),
+            ...(isInRange ? [] : [`iterations must be from ${ITERATIONS.least} to ${ITERATIONS.most}`]),
+          ],
+          memo: isKnown ? memo : {},
+          async write() {
+            ;(await admin.alterUserScramCredentials([{ user: name, mechanism, password: password ?? '', iterations }])).all()
+            return { fingerprint: await fingerprintOf(password ?? '', cluster.world.random) }
+          },
+        }
+      },
+      async find(ref) {
+        const deletion = { user: ref.name, mechanism: ref.mechanism, delete: true } as const
+        return credentialOf(ref) && { delete: async () => (await admin.alterUserScramCredentials([deletion])).all() }
+      },
+    }
+  },
+}

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { findingsText } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from '@samsa/operations'
-import { diagnose } from '@samsa/operations'
-import { refuseRemoval } from './remove.ts'
+import { diagnose, refuseRemoval } from '@samsa/operations'
 
 /** Three nodes with both roles and one partition. */
 function cluster(down: readonly number[], partition: Partial<PartitionState> = {}): ClusterState {

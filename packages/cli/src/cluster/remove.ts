@@ -1,13 +1,11 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { ZERO_UUID } from '@samsa/protocol'
+import { refuseRemoval } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { removeProcess, requireSupervisor } from '../local-cluster/supervisor-state.ts'
 import { CommandError } from '../terminal.ts'
-import { nameOf } from '../tools/reassign/plan.ts'
-import { counted, listed } from '../words.ts'
 import type { ClusterSession } from './cluster-session.ts'
-import { moveReplicas, targetsOf } from './replica-moves.ts'
+import { moveReplicas } from './replica-moves.ts'
 import type { MoveOptions } from './replica-moves.ts'
 
 /** `samsa cluster remove`: moves all replicas off a node. When the node has stopped, also removes it from the quorum and unregisters it. */
@@ -39,29 +37,6 @@ function isUp(nodes: readonly { readonly id: number; readonly state: string }[] 
 async function drain(session: ClusterSession, state: ClusterState, id: number, options: MoveOptions): Promise<void> {
   const others = state.brokers.filter((each) => each.id !== id && each.state === 'up')
   await moveReplicas(session, state, { racks: new Map(others.map((each) => [each.id, each.rack])), minReplicas: 1, leaving: id }, options)
-}
-
-/** The reason why the cluster cannot do without the node; undefined if it can. */
-export function refuseRemoval(state: ClusterState, id: number): string | undefined {
-  const { brokers, controllers, partitions } = state
-  if (controllers === undefined) return 'no active controller answers. samsa cluster status shows what to do'
-  const ids = [...new Set([...brokers, ...controllers].map((node) => node.id))]
-  if (!ids.includes(id)) return `there is no such node. The nodes are ${ids.join(', ')}`
-  const voter = controllers.find((each) => each.id === id)
-  if (voter?.directoryId === ZERO_UUID)
-    return 'the quorum is static. Make it dynamic first: kafka-features upgrade --feature kraft.version=1'
-  const otherVoters = controllers.filter((each) => each.id !== id && each.state !== 'down')
-  if (voter !== undefined && otherVoters.length <= controllers.length / 2)
-    return 'the quorum has no majority without it. Start or add another controller first'
-  const others = brokers.filter((each) => each.id !== id && each.state === 'up')
-  if (others.length === 0) return 'no other broker is running'
-  const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
-  if (offline.length > 0)
-    return `partitions without a leader cannot be copied: ${listed(offline.map(nameOf))}. samsa cluster status shows what to do`
-  const crowded = targetsOf(state).filter(({ replicas }) => replicas.includes(id) && replicas.length > others.length)
-  if (crowded.length === 0) return undefined
-  const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
-  return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`
 }
 
 async function unregister(admin: Admin, { brokers, controllers }: ClusterState, id: number): Promise<void> {

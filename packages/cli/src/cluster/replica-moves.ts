@@ -1,4 +1,4 @@
-import { isMoving, planReplicas } from '@samsa/operations'
+import { isMoving, planReplicas, targetsOf } from '@samsa/operations'
 import type { Assignment, ClusterState, Goal } from '@samsa/operations'
 import { formatBytes } from '@samsa/stdx'
 import { nameOf } from '../tools/reassign/plan.ts'
@@ -15,15 +15,6 @@ export interface MoveOptions {
 /** A controller refuses requests that make too many records. */
 const PARTITIONS_PER_REQUEST = 1000
 const SILENT = { out() {} }
-
-/** The assignments as they will be when the running reassignments are complete. */
-export function targetsOf({ partitions }: ClusterState): Assignment[] {
-  return partitions.map(({ topic, partition, replicas, removing }) => ({
-    topic,
-    partition,
-    replicas: replicas.filter((id) => !removing.includes(id)),
-  }))
-}
 
 /** Moves replicas until the goal is reached. The controller continues if the command is interrupted, and a second call waits for the same moves. */
 export async function moveReplicas(

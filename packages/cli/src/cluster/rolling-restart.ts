@@ -1,19 +1,11 @@
-import { failures, fragileTopics } from '@samsa/operations'
-import type { ClusterState } from '@samsa/operations'
+import { fragileTopics, obstacleToRestart, restartOrder } from '@samsa/operations'
+import type { ClusterMember, ClusterState } from '@samsa/operations'
 import { runForHost } from '../host-command.ts'
 import { configOf } from '../local-cluster/local-cluster.ts'
 import { requireSupervisor, restartProcess } from '../local-cluster/supervisor-state.ts'
 import { CommandError } from '../terminal.ts'
 import { counted, listed } from '../words.ts'
 import type { ClusterSession } from './cluster-session.ts'
-
-/** The last fetch of a controller that has stopped can still wait at the leader for this time. */
-const WAITING_FETCH_MS = 600
-
-interface Member {
-  readonly id: number
-  readonly host: string
-}
 
 /**
  * `samsa cluster restart`: restarts the nodes `ids`, by default all, one at a time and only while no other node or replica is missing.
@@ -43,24 +35,12 @@ export async function rollingRestart(session: ClusterSession, ids: readonly numb
   session.say(`Restarted ${counted(members.length, 'node')}. All replicas are in sync.`)
 }
 
-/** The active controller is the last, so that the quorum changes its leader only once. */
-function restartOrder({ brokers, controllers = [] }: ClusterState): Member[] {
-  const activeId = controllers.find(({ state }) => state === 'active')?.id
-  const members = new Map([...controllers, ...brokers].map(({ id, host }) => [id, { id, host }]))
-  return [...members.values()].sort((a, b) => Number(a.id === activeId) - Number(b.id === activeId))
-}
-
-/** A controller that has just stopped looks healthy for a few seconds. So each one must catch up once more after the first healthy state. */
 async function settled(session: ClusterSession): Promise<ClusterState> {
-  const { controllers = [] } = await session.healthy()
-  const sinceMs = Math.max(...controllers.map(({ caughtUpAtMs }) => caughtUpAtMs)) + WAITING_FETCH_MS
-  return await session.until((state) => {
-    const silent = state.controllers?.find((each) => each.state !== 'active' && each.caughtUpAtMs <= sinceMs)
-    return failures(state)[0]?.problem ?? (silent && `Controller ${silent.id} has not caught up.`)
-  })
+  const first = await session.healthy()
+  return await session.until((state) => obstacleToRestart(first, state))
 }
 
-function restarter({ local }: ClusterSession, exec: string | undefined): (member: Member) => Promise<void> {
+function restarter({ local }: ClusterSession, exec: string | undefined): (member: ClusterMember) => Promise<void> {
   if (exec !== undefined) {
     if (!/\{(id|host)\}/.test(exec)) throw new CommandError('--exec must contain {host} or {id}, or it would always restart the same node')
     return ({ id, host }) => runForHost(exec, host, { id: String(id) })

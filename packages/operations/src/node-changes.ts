@@ -1,0 +1,65 @@
+// When a cluster can do without a node: for a restart, or for good.
+import { counted, listed } from '@samsa/stdx'
+import type { ClusterState } from './cluster-state.ts'
+import { failures } from './diagnosis.ts'
+import { partitionName } from './partition-name.ts'
+import type { Assignment } from './replica-plan.ts'
+
+export interface ClusterMember {
+  readonly id: number
+  readonly host: string
+}
+
+/** The last fetch of a controller that has stopped can still wait at the leader for this time. */
+const WAITING_FETCH_MS = 600
+/** The directory id of the voters of a static quorum. */
+const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'
+
+/** The active controller is the last, so that the quorum changes its leader only once. */
+export function restartOrder({ brokers, controllers = [] }: ClusterState): ClusterMember[] {
+  const activeId = controllers.find(({ state }) => state === 'active')?.id
+  const members = new Map([...controllers, ...brokers].map(({ id, host }) => [id, { id, host }]))
+  return [...members.values()].sort((a, b) => Number(a.id === activeId) - Number(b.id === activeId))
+}
+
+/**
+ * The reason why no node may be restarted `now`; undefined if all nodes are up and all replicas are in sync. A controller that has just
+ * stopped looks healthy for a few seconds, so each one must have caught up once more since the `earlier` state.
+ */
+export function obstacleToRestart(earlier: ClusterState, now: ClusterState): string | undefined {
+  const sinceMs = Math.max(...(earlier.controllers ?? []).map(({ caughtUpAtMs }) => caughtUpAtMs)) + WAITING_FETCH_MS
+  const silent = now.controllers?.find((each) => each.state !== 'active' && each.caughtUpAtMs <= sinceMs)
+  return failures(now)[0]?.problem ?? (silent && `Controller ${silent.id} has not caught up.`)
+}
+
+/** The reason why the cluster cannot do without the node; undefined if it can. */
+export function refuseRemoval(state: ClusterState, id: number): string | undefined {
+  const { brokers, controllers, partitions } = state
+  if (controllers === undefined) return 'no active controller answers. samsa cluster status shows what to do'
+  const ids = [...new Set([...brokers, ...controllers].map((node) => node.id))]
+  if (!ids.includes(id)) return `there is no such node. The nodes are ${ids.join(', ')}`
+  const voter = controllers.find((each) => each.id === id)
+  if (voter?.directoryId === ZERO_UUID)
+    return 'the quorum is static. Make it dynamic first: kafka-features upgrade --feature kraft.version=1'
+  const otherVoters = controllers.filter((each) => each.id !== id && each.state !== 'down')
+  if (voter !== undefined && otherVoters.length <= controllers.length / 2)
+    return 'the quorum has no majority without it. Start or add another controller first'
+  const others = brokers.filter((each) => each.id !== id && each.state === 'up')
+  if (others.length === 0) return 'no other broker is running'
+  const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
+  if (offline.length > 0)
+    return `partitions without a leader cannot be copied: ${listed(offline.map(partitionName))}. samsa cluster status shows what to do`
+  const crowded = targetsOf(state).filter(({ replicas }) => replicas.includes(id) && replicas.length > others.length)
+  if (crowded.length === 0) return undefined
+  const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
+  return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`
+}
+
+/** The assignments as they will be when the running reassignments are complete. */
+export function targetsOf({ partitions }: ClusterState): Assignment[] {
+  return partitions.map(({ topic, partition, replicas, removing }) => ({
+    topic,
+    partition,
+    replicas: replicas.filter((id) => !removing.includes(id)),
+  }))
+}

@@ -1,6 +1,7 @@
 import { Argument, Command, Option } from 'commander'
 import { access } from './access/command-line.ts'
 import { asCode } from './as-code/command-line.ts'
+import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
@@ -34,6 +35,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   cluster(root, terminal, exit)
   secure(root, terminal)
   doctor(root, terminal, exit)
+  canary(root, terminal, exit)
   storage(root, terminal, exit)
   topics(root, terminal, exit)
   produce(root, terminal, exit)

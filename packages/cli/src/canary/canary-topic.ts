@@ -1,0 +1,88 @@
+// The canary's topic has a partition for each broker, which that broker leads.
+import { KafkaClientError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { isRefusal } from '@samsa/operations'
+
+export interface CanaryBroker {
+  readonly id: number
+  readonly isFenced: boolean
+}
+
+interface Partition {
+  readonly partition: number
+  readonly leaderId: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+}
+
+const REPLICAS = 3
+const CONFIGS = { 'cleanup.policy': 'delete', 'retention.ms': '3600000', 'segment.ms': '3600000' }
+
+/**
+ * Creates the topic, and gives each running broker a partition. Returns the partitions as they were before, so the change is complete when
+ * a later call finds a partition with the broker as its leader. `idle` are the brokers that get none because they have no other replicas:
+ * they are new or about to be removed, and a replica of the canary would prevent the removal.
+ */
+export async function arrangeTopic(
+  admin: Admin,
+  topic: string,
+  brokers: readonly CanaryBroker[],
+): Promise<{ partitions: readonly Partition[]; idle: readonly number[] }> {
+  const running = brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+  const described = (await admin.describeTopics([topic])).get(topic)
+  if (described === undefined || KafkaClientError.is(described, 'UNKNOWN_TOPIC_OR_PARTITION')) {
+    const assignments = new Map(running.map((id, partition) => [partition, replicasFor(id, running)]))
+    const created = (await admin.createTopics([{ name: topic, assignments, configs: CONFIGS }])).get(topic)
+    if (created instanceof Error && !KafkaClientError.is(created, 'TOPIC_ALREADY_EXISTS')) throw created
+    return { partitions: [], idle: [] }
+  }
+  if (described instanceof Error) throw described
+  const { partitions } = described
+  const notLeading = running.filter((id) => !partitions.some(({ leaderId }) => leaderId === id))
+  if (notLeading.length === 0) return { partitions, idle: [] }
+  const hosts = await brokersWithReplicas(admin, topic, running)
+  const idle = notLeading.filter((id) => !hosts.includes(id) && !partitions.some(({ replicas }) => replicas.includes(id)))
+  const next = notLeading.find((id) => !idle.includes(id))
+  // Moves of an administrator come first.
+  if (next !== undefined && (await admin.listPartitionReassignments()).length === 0) await makeLeader(admin, topic, partitions, next, hosts)
+  return { partitions, idle }
+}
+
+/** Takes the next step: an election, another order of the replicas, or a new partition. */
+async function makeLeader(
+  admin: Admin,
+  topic: string,
+  partitions: readonly Partition[],
+  id: number,
+  hosts: readonly number[],
+): Promise<void> {
+  const own = partitions.find(({ replicas }) => replicas[0] === id)
+  if (own !== undefined) {
+    if (own.isr.includes(id)) await admin.electLeaders('PREFERRED', [{ topic, partition: own.partition }]).then(throwRefusal)
+    return
+  }
+  const spare = partitions.find((each) => partitions.some((other) => other !== each && other.replicas[0] === each.replicas[0]))
+  const count = partitions[0]?.replicas.length ?? REPLICAS
+  const replicas = replicasFor(id, [...new Set([id, ...hosts, ...(spare ?? partitions[0] ?? { replicas: [] }).replicas])], count)
+  if (spare !== undefined) (await admin.alterPartitionReassignments([{ topic, partition: spare.partition, replicas }])).all()
+  else (await admin.createPartitions({ [topic]: { total: partitions.length + 1, assignments: [replicas] } })).all()
+}
+
+function throwRefusal(outcomes: ReadonlyMap<string, unknown>): void {
+  const refusal = [...outcomes.values()].find(isRefusal)
+  if (refusal !== undefined) throw refusal
+}
+
+function replicasFor(leader: number, brokers: readonly number[], count = REPLICAS): number[] {
+  const at = brokers.indexOf(leader)
+  return [...brokers.slice(at), ...brokers.slice(0, at)].slice(0, count)
+}
+
+/** A broker that does not answer counts as one with replicas. */
+async function brokersWithReplicas(admin: Admin, topic: string, ids: readonly number[]): Promise<number[]> {
+  const directories = await admin.describeLogDirs(ids)
+  return ids.filter((id) => {
+    const answer = directories.get(id)
+    return !Array.isArray(answer) || answer.some(({ replicas }) => replicas.some((replica) => replica.topic !== topic))
+  })
+}

@@ -1,0 +1,83 @@
+import { toolkit } from '@samsa/client'
+import { HttpServer } from '@samsa/http'
+import type { Reply } from '@samsa/http'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { clientProperties, withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { unlessInterrupted } from '../interruption.ts'
+import { addressText, listenAddress } from '../start/listen-address.ts'
+import { table } from '../table.ts'
+import type { Terminal } from '../terminal.ts'
+import { messageOf } from '../words.ts'
+import { CanaryMetrics } from './canary-metrics.ts'
+import { checkBrokers, STEPS } from './round.ts'
+import type { BrokerResult } from './round.ts'
+
+export interface CanaryOptions extends ConnectionOptions {
+  readonly topic: string
+  /** Seconds. */
+  readonly timeout: number
+  readonly listen?: string
+  /** Seconds. */
+  readonly interval: number
+  readonly output: string
+}
+
+/** `samsa canary`. Returns the exit code. */
+export async function canaryCommand(terminal: Terminal, options: CanaryOptions): Promise<number> {
+  if (options.listen !== undefined) return await checkContinuously(terminal, options, options.listen)
+  const results = await check(options)
+  const rows = results.map(({ broker, durationsMs, failure }) => [
+    broker,
+    ...STEPS.map((step) => (durationsMs[step] === undefined ? '-' : `${durationsMs[step]} ms`)),
+    failure === undefined
+      ? durationsMs.produce === undefined
+        ? 'ok, has no replicas'
+        : 'ok'
+      : `${failure.step} failed: ${failure.reason}`,
+  ])
+  await terminal.out(options.output === 'json' ? `${JSON.stringify(results)}\n` : table(['broker', ...STEPS, 'result'], rows))
+  return results.some(({ failure }) => failure !== undefined) ? 1 : 0
+}
+
+/** Each check connects and logs in anew, as a new client would. An open connection would hide an expired certificate. */
+async function check({ topic, timeout, ...connection }: CanaryOptions): Promise<BrokerResult[]> {
+  const timeoutMs = timeout * 1000
+  const settings = { clientId: 'samsa-canary', apiTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs, warn() {} }
+  return await withCluster(connection, (cluster) => checkBrokers(cluster, topic, timeoutMs), settings)
+}
+
+async function checkContinuously({ interrupted, clock }: Terminal, options: CanaryOptions, listen: string): Promise<number> {
+  const address = listenAddress('--listen', listen)
+  // An invalid client file ends the command.
+  await clientProperties(options)
+  const log = createLogging({}).logger('samsa.canary')
+  const metrics = new CanaryMetrics()
+  const world = createNodeWorld()
+  const server = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, metrics)))
+  const port = await new Promise<number>((listening, failed) => {
+    world.network.listen(address, { listening, failed, accepted: (connection) => server.accept(connection) })
+  })
+  log.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
+  while (!interrupted.aborted) {
+    const results = await unlessInterrupted(interrupted, check(options)).catch((error: unknown) => {
+      if (!interrupted.aborted) log.warn('The cluster does not answer', { reason: messageOf(error) })
+      return undefined
+    })
+    for (const { broker, failure } of results ?? []) if (failure !== undefined) log.warn('A step has failed', { broker, ...failure })
+    const wasUp = metrics.isUp
+    metrics.record(results)
+    if (metrics.isUp && !wasUp) log.info('All brokers have passed the check')
+    await toolkit.pause(clock, options.interval * 1000, interrupted).catch(() => undefined)
+  }
+  server.close()
+  await world.close()
+  return 0
+}
+
+function reply(path: string | undefined, metrics: CanaryMetrics): Reply {
+  const headers = ['content-type', 'text/plain; version=0.0.4; charset=utf-8']
+  if (path === '/metrics') return { status: 200, headers, body: metrics.text() }
+  if (path === '/health') return { status: metrics.isUp ? 200 : 503, headers, body: metrics.isUp ? 'up\n' : 'down\n' }
+  return { status: 404, headers, body: 'The paths are /metrics and /health\n' }
+}

@@ -12,7 +12,7 @@ const rows: readonly (readonly string[])[] = [
   ['broker', 'client'],
   ['serde', 'registry', 'streams', 'connect', 'monitor', 'operations', 'listeners', 'nestjs', 'testing', 'kafkajs'],
   ['mirror', 'connect-*', 'resources'],
-  ['console', 'cli', 'samsa'],
+  ['console', 'cli', 'samsa', 'operator'],
 ]
 
 /** … and from these siblings. */

@@ -1,0 +1,86 @@
+// What KafkaTopic, KafkaUser and KafkaConnector have in common. Each is one owner for `@samsa/resources`, which compares and writes.
+import { applyResources, ConnectClient } from '@samsa/resources'
+import type { Plan, Resources, Target } from '@samsa/resources'
+import type { Context } from '../context.ts'
+import { connectTo } from '../kafka/connection.ts'
+import { CLUSTER_LABEL, Names, PORTS } from '../kafka/names.ts'
+import type { Kafka } from '../kafka/spec.ts'
+import { GROUP } from '../kubernetes/objects.ts'
+import type { CustomResource } from '../kubernetes/objects.ts'
+import { InvalidResource } from '../kubernetes/status.ts'
+import type { Outcome } from '../kubernetes/status.ts'
+
+const FINALIZER = `${GROUP}/cleanup`
+/** With `false`, the deletion of the resource leaves Kafka as it is. */
+const MANAGED_ANNOTATION = 'samsa.io/managed'
+
+export interface EntityContext extends Context {
+  readonly kafka: Kafka
+  readonly names: Names
+  readonly target: Target
+}
+
+export interface Entity<Resource> {
+  /** What must exist in Kafka. */
+  declare(context: EntityContext, resource: Resource): Promise<Omit<Resources, 'owner'>> | Omit<Resources, 'owner'>
+  /** Called when Kafka matches the declaration. */
+  describe(context: EntityContext, resource: Resource): Promise<Outcome> | Outcome
+}
+
+export const READY: Outcome = { isReady: true, reason: 'Ready', message: '' }
+
+export function reconcileEntity<Resource extends CustomResource>(entity: Entity<Resource>) {
+  return async (context: Context, resource: Resource): Promise<Outcome | undefined> => {
+    const { api } = context
+    const { name, labels, annotations, deletionTimestamp, finalizers = [] } = resource.metadata
+    const isDeleted = deletionTimestamp !== undefined
+    if (isDeleted && !finalizers.includes(FINALIZER)) return undefined
+    const clusterName = labels?.[CLUSTER_LABEL]
+    const kafka = clusterName ? await api.get<Kafka>('Kafka', clusterName) : undefined
+    if (kafka === undefined || kafka.metadata.deletionTimestamp !== undefined) {
+      if (isDeleted) return await setFinalizer(context, resource, false)
+      throw new InvalidResource(
+        clusterName ? `There is no Kafka ${clusterName} in this namespace` : `The label ${CLUSTER_LABEL} must name a Kafka`,
+      )
+    }
+    if (kafka.status?.balancedBrokers === undefined)
+      return { isReady: false, reason: 'Waiting', message: `The Kafka ${clusterName} has not been ready yet.` }
+    // The finalizer comes first, so nothing is created that a deletion could leave behind.
+    if (!isDeleted && !finalizers.includes(FINALIZER)) await setFinalizer(context, resource, true)
+
+    const names = new Names(kafka, api.namespace)
+    await using cluster = await connectTo(context, names)
+    const url = new URL(`https://${names.host('connect')}:${PORTS.connect}`)
+    const target = { cluster, connect: new ConnectClient({ url, world: cluster.world }) }
+    const owner = `${resource.kind} ${api.namespace}/${name}`
+    if (isDeleted) {
+      const removal = annotations?.[MANAGED_ANNOTATION] === 'false' ? 'release' : 'delete'
+      const isGone = resource.kind === 'KafkaConnector' && kafka.spec.connect === undefined
+      if (!isGone) requireApplied(await applyResources(target, { owner }, { removal }))
+      return await setFinalizer(context, resource, false)
+    }
+    const parts = { ...context, kafka, names, target }
+    requireApplied(await applyResources(target, { owner, ...(await entity.declare(parts, resource)) }))
+    return await entity.describe(parts, resource)
+  }
+}
+
+function requireApplied({ problems }: Plan): void {
+  if (problems.length > 0) throw new InvalidResource(problems.map(({ kind, name, message }) => `${kind} ${name}: ${message}`).join('; '))
+}
+
+async function setFinalizer({ api }: Context, { kind, metadata }: CustomResource, isSet: boolean): Promise<undefined> {
+  const finalizers = [...(metadata.finalizers ?? []).filter((each) => each !== FINALIZER), ...(isSet ? [FINALIZER] : [])]
+  await api.patch(kind, metadata.name, { metadata: { resourceVersion: metadata.resourceVersion, finalizers } })
+  return undefined
+}
+
+/** YAML has numbers and booleans where Kafka has texts. */
+export function asTexts(field: string, config: Readonly<Record<string, unknown>> = {}): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(config).map(([key, value]) => {
+      if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return [key, String(value)]
+      throw new InvalidResource(`${field}: the value of ${key} must be a text, a number or a boolean`)
+    }),
+  )
+}

@@ -1,0 +1,26 @@
+import { Cluster, clusterOptionsOf } from '@samsa/client'
+import type { ClusterOptions } from '@samsa/client'
+import type { Context } from '../context.ts'
+import { readSecret } from '../kubernetes/secrets.ts'
+import { PORTS } from './names.ts'
+import type { Names } from './names.ts'
+
+/** Connects as the operator. The world of the result has that certificate for all its connections. */
+export async function connectTo({ api, world }: Context, names: Names, settings: Partial<ClusterOptions> = {}): Promise<Cluster> {
+  const { 'keystore.pem': keystore, 'cluster-ca.crt': authority } = (await readSecret(api, names.of('operator-certs'))) ?? {}
+  if (keystore === undefined || authority === undefined) throw new Error(`The Kafka ${names.cluster} has no certificates yet`)
+  const at = keystore.indexOf('-----BEGIN CERTIFICATE')
+  const properties = {
+    'bootstrap.servers': `${names.host('kafka-bootstrap')}:${PORTS.replication}`,
+    'client.id': 'samsa-operator',
+    'default.api.timeout.ms': '15000',
+    'request.timeout.ms': '15000',
+    'security.protocol': 'SSL',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': keystore.slice(0, at),
+    'ssl.keystore.certificate.chain': keystore.slice(at),
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': authority,
+  }
+  return new Cluster({ ...clusterOptionsOf(world, new Map(Object.entries(properties))), warn() {}, ...settings })
+}

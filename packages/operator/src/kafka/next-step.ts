@@ -1,0 +1,121 @@
+// The decisions about a running cluster. Each run takes at most one step, from what it observes, so the operator can end at any time.
+import type { QuorumReplica } from '@samsa/client'
+import { failures, isMoving, refuseRemoval, restartOrder } from '@samsa/operations'
+import type { ClusterState } from '@samsa/operations'
+import { counted } from '@samsa/stdx'
+import type { Node, Pool } from './pools.ts'
+
+export interface Observed {
+  readonly pools: readonly Pool[]
+  readonly nodes: readonly Node[]
+  /** The pod of a removed node still exists. */
+  readonly isStopping: boolean
+  /** The state of the cluster, or why it cannot be read. */
+  readonly state: ClusterState | string
+  /** The nodes that copy the metadata log without a vote, and have all of it. */
+  readonly observers: readonly Pick<QuorumReplica, 'replicaId' | 'replicaDirectoryId'>[]
+  /** The brokers that have got their share of the replicas; undefined if none has to. */
+  readonly balancedBrokers: readonly number[] | undefined
+}
+
+export type Step =
+  | { readonly action: 'wait'; readonly reason: string; readonly message: string }
+  | { readonly action: 'restart' | 'replace' | 'drain' | 'stop'; readonly node: Node }
+  | { readonly action: 'addVoter' | 'removeVoter'; readonly node: Node; readonly directoryId: string }
+  | { readonly action: 'unregister' | 'revive'; readonly pool: Pool; readonly id: number }
+  | { readonly action: 'rebalance' | 'none' }
+
+interface Running extends Observed {
+  readonly state: ClusterState
+}
+
+const wait = (reason: string, message: string): Step => ({ action: 'wait', reason, message })
+
+export function nextStep(observed: Observed): Step {
+  const { nodes, state } = observed
+  // Such a pod serves no client, and the new revision may be its repair.
+  const stuck = nodes.find((node) => node.isStuck && node.isOutdated)
+  if (stuck !== undefined) return { action: 'replace', node: stuck }
+  if (typeof state === 'string' || state.controllers === undefined) {
+    const problem = typeof state === 'string' ? state : 'No active controller answers.'
+    return wait('Unavailable', [...unreadyPods(nodes), problem].join(' '))
+  }
+  const running = { ...observed, state }
+  const repair = voterStep(running) ?? removedNodeStep(running)
+  if (repair !== undefined) return repair
+  // A removal that has to wait does not hold up a rolling restart.
+  const removal = removalStep(running)
+  if (removal !== undefined && removal.action !== 'wait') return removal
+  const obstacle = obstacleToDisruption(observed)
+  if (obstacle !== undefined) return wait(nodes.some((node) => node.isOutdated) ? 'RollingUpdate' : 'Degraded', obstacle)
+  const outdated = restartOrder(state).flatMap(({ id }) => nodes.filter((node) => node.id === id && node.isOutdated))
+  if (outdated[0] !== undefined) return { action: 'restart', node: outdated[0] }
+  if (removal !== undefined) return removal
+  const moving = state.partitions.filter(isMoving)
+  if (moving.length > 0) return wait('MovingReplicas', `Replicas of ${counted(moving.length, 'partition')} are moving.`)
+  const isBalanced = state.brokers.every(({ id }) => observed.balancedBrokers?.includes(id) ?? true)
+  return { action: isBalanced ? 'none' : 'rebalance' }
+}
+
+/** Why the cluster cannot spare a node; undefined if all nodes take part and all replicas are in sync. */
+export function obstacleToDisruption({ nodes, state }: Pick<Observed, 'nodes' | 'state'>): string | undefined {
+  if (typeof state === 'string') return state
+  const absent = nodes.find((node) => node.isWanted && !hasJoined(node, state))
+  return unreadyPods(nodes)[0] ?? failures(state)[0]?.problem ?? (absent && `Node ${absent.id} has not joined the cluster.`)
+}
+
+function unreadyPods(nodes: readonly Node[]): string[] {
+  return nodes.filter(({ isReady }) => !isReady).map(({ podName, trouble }) => `The pod ${podName} ${trouble}.`)
+}
+
+function hasJoined({ id, pool }: Node, { brokers, controllers = [] }: ClusterState): boolean {
+  return pool.roles.every((role) => (role === 'broker' ? brokers : controllers).some((each) => each.id === id))
+}
+
+/** Makes a new controller a voter. One that has lost its disk has a new directory id, and its old entry goes first (KIP-853). */
+function voterStep({ nodes, state, observers }: Running): Step | undefined {
+  for (const node of nodes.filter(({ isWanted, pool }) => isWanted && pool.roles.includes('controller'))) {
+    const voter = state.controllers?.find(({ id }) => id === node.id)
+    const observer = observers.find((each) => each.replicaId === node.id && each.replicaDirectoryId !== voter?.directoryId)
+    if (observer === undefined) continue
+    if (voter === undefined) return { action: 'addVoter', node, directoryId: observer.replicaDirectoryId }
+    if (voter.state === 'down') return { action: 'removeVoter', node, directoryId: voter.directoryId }
+  }
+  return undefined
+}
+
+/** A topic that was created just before the stop of a broker may have a replica there. The broker then comes back to hand it over. */
+function removedNodeStep({ pools, isStopping, state }: Running): Step | undefined {
+  const pool = pools.find(({ removedId }) => removedId !== undefined)
+  const id = pool?.removedId
+  if (pool === undefined || id === undefined) return undefined
+  if (isStopping) return wait('ScalingDown', `Node ${id} is stopping.`)
+  return { action: hasReplicas(state, id) ? 'revive' : 'unregister', pool, id }
+}
+
+/** The last node of a pool that is too large loses its replicas, then its vote, then its pod. */
+function removalStep({ nodes, state }: Running): Step | undefined {
+  const node = nodes.findLast(({ isWanted }) => !isWanted)
+  if (node === undefined) return undefined
+  const { id } = node
+  const voter = state.controllers?.find((each) => each.id === id)
+  if (voter === undefined && !hasReplicas(state, id)) return { action: 'stop', node }
+  const staying = nodes.filter(({ isWanted }) => isWanted)
+  const missing = staying.find((each) => !each.isReady || !hasJoined(each, state))
+  if (missing !== undefined) return wait('ScalingDown', `Node ${id} stays until node ${missing.id} is ready.`)
+  if (voter !== undefined && !hasReplicas(state, id)) {
+    const weak = state.controllers?.find((each) => each.id !== id && (each.state === 'down' || each.state === 'behind'))
+    if (weak !== undefined) return wait('ScalingDown', `Node ${id} stays until controller ${weak.id} has caught up.`)
+    return { action: 'removeVoter', node, directoryId: voter.directoryId }
+  }
+  const left = state.partitions.filter(({ replicas }) => replicas.includes(id))
+  if (left.every(({ removing }) => removing.includes(id)))
+    return wait('ScalingDown', `Replicas of ${counted(left.length, 'partition')} are leaving node ${id}.`)
+  const brokers = state.brokers.filter((each) => each.id === id || staying.some((other) => other.id === each.id))
+  const refusal = refuseRemoval({ ...state, brokers, controllers: [] }, id)
+  return refusal === undefined ? { action: 'drain', node } : wait('ScaleDownRefused', `Node ${id} cannot be removed: ${refusal}.`)
+}
+
+function hasReplicas({ partitions }: ClusterState, id: number): boolean {
+  return partitions.some(({ replicas }) => replicas.includes(id))
+}

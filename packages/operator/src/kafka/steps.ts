@@ -1,0 +1,137 @@
+// Carries out the decisions of next-step.ts.
+import { KafkaClientError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import {
+  obstacleToRestart,
+  planReplicas,
+  readClusterState,
+  replicationThrottles,
+  targetsOf,
+  unthrottledBroker,
+  unthrottledTopic,
+} from '@samsa/operations'
+import type { ClusterState } from '@samsa/operations'
+import { Conditions } from '@samsa/ports'
+import { counted } from '@samsa/stdx'
+import type { Context } from '../context.ts'
+import type { Outcome } from '../kubernetes/status.ts'
+import { PORTS } from './names.ts'
+import type { Names } from './names.ts'
+import type { Step } from './next-step.ts'
+import { REMOVED_ANNOTATION } from './pools.ts'
+import type { Node, Pool } from './pools.ts'
+import type { Kafka } from './spec.ts'
+
+export interface Scene extends Context {
+  readonly kafka: Kafka
+  readonly names: Names
+  readonly admin: Admin
+  readonly nodes: readonly Node[]
+  readonly state: ClusterState
+}
+
+/** A controller refuses requests that make too many records. */
+const PARTITIONS_PER_REQUEST = 1000
+/** Voters fetch twice a second. */
+const CATCH_UP_MS = 1500
+
+export const busy = (reason: string, message: string): Outcome => ({ isReady: false, reason, message })
+
+export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait' }>): Promise<Outcome> {
+  const { admin, names, state } = scene
+  switch (step.action) {
+    case 'replace':
+    case 'restart':
+      return await restart(scene, step.node)
+    case 'addVoter': {
+      const { id, pool } = step.node
+      const endpoints = [{ name: 'CONTROLLER', host: names.nodeHost(pool.name, id), port: PORTS.controller }]
+      await admin.addRaftVoter({ voterId: id, voterDirectoryId: step.directoryId, endpoints })
+      return busy('ChangingQuorum', `Node ${id} has joined the quorum.`)
+    }
+    case 'removeVoter':
+      await admin.removeRaftVoter(step.node.id, step.directoryId)
+      return busy('ChangingQuorum', `Node ${step.node.id} has left the quorum.`)
+    case 'drain':
+      await moveReplicas(scene, step.node.id)
+      return busy('ScalingDown', `Replicas are leaving node ${step.node.id}.`)
+    case 'stop':
+      await resize(scene, step.node.pool, -1, step.node.id)
+      return busy('ScalingDown', `Node ${step.node.id} is stopping.`)
+    case 'revive':
+      await resize(scene, step.pool, 1)
+      return busy('ScalingDown', `Node ${step.id} starts again, because it has got new replicas.`)
+    case 'unregister':
+      await unregister(scene, step.pool, step.id)
+      return busy('ScalingDown', `Node ${step.id} has been removed.`)
+    case 'rebalance': {
+      const count = await moveReplicas(scene)
+      const status = { balancedBrokers: state.brokers.map(({ id }) => id) }
+      return { ...busy('MovingReplicas', `Replicas of ${counted(count, 'partition')} are moving.`), status }
+    }
+    case 'none':
+      return await settle(scene)
+  }
+}
+
+/** An eviction obeys the PodDisruptionBudget, so a drain of a machine and this restart cannot both take a pod. */
+export async function evict({ api }: Context, { id, pod }: Node): Promise<Outcome> {
+  const isEvicted = pod !== undefined && (await api.evict(pod))
+  return busy('RollingUpdate', isEvicted ? `Node ${id} is restarting.` : `Node ${id} waits for the PodDisruptionBudget.`)
+}
+
+async function restart(scene: Scene, node: Node): Promise<Outcome> {
+  await scene.admin.electLeaders('PREFERRED', null)
+  await new Conditions(scene.world.clock).sleep(CATCH_UP_MS)
+  const obstacle = obstacleToRestart(scene.state, await readClusterState(scene.admin))
+  return obstacle === undefined ? await evict(scene, node) : busy('RollingUpdate', obstacle)
+}
+
+/** Empties the broker `leaving`, or else spreads all replicas. Returns the number of partitions that move. */
+async function moveReplicas({ api, kafka, admin, nodes, state }: Scene, leaving?: number): Promise<number> {
+  const staying = state.brokers.filter((broker) => broker.state === 'up' && nodes.some(({ id, isWanted }) => isWanted && id === broker.id))
+  const racks = new Map(staying.map(({ id, rack }) => [id, rack]))
+  const present = targetsOf(state)
+  const targets = planReplicas(present, { racks, minReplicas: 1, ...(leaving !== undefined && { leaving }) })
+  const { throttle } = kafka.spec.rebalance
+  if (throttle !== undefined && targets.length > 0) {
+    await api.patch('Kafka', kafka.metadata.name, { status: { throttled: true } }, '/status')
+    const { topics, brokers } = replicationThrottles({ moving: await admin.listPartitionReassignments(), targets, present }, throttle)
+    const running = brokers.filter(({ name }) => state.brokers.some((each) => `${each.id}` === name && each.state === 'up'))
+    ;(await admin.incrementalAlterConfigs([...topics, ...running])).all()
+  }
+  for (let at = 0; at < targets.length; at += PARTITIONS_PER_REQUEST)
+    (await admin.alterPartitionReassignments(targets.slice(at, at + PARTITIONS_PER_REQUEST))).all()
+  return targets.length
+}
+
+/** The size and the note of the removed node change in one write. */
+async function resize({ api, names }: Scene, { name, size }: Pool, change: number, removedId?: number): Promise<void> {
+  const annotations = { [REMOVED_ANNOTATION]: removedId?.toString() ?? null }
+  await api.patch('StatefulSet', names.of(name), { metadata: { annotations }, spec: { replicas: size + change } })
+}
+
+async function unregister(scene: Scene, pool: Pool, id: number): Promise<void> {
+  const { api, admin, names, state } = scene
+  if (state.brokers.some((each) => each.id === id)) await admin.unregisterBroker(id)
+  if (pool.roles.includes('controller')) {
+    await admin.unregisterController(id).catch((error: unknown) => {
+      if (!KafkaClientError.is(error, 'UNSUPPORTED_VERSION') && !KafkaClientError.is(error, 'CONTROLLER_ID_NOT_REGISTERED')) throw error
+    })
+  }
+  if (pool.set?.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete')
+    await api.delete('PersistentVolumeClaim', `data-${names.pod(pool.name, id)}`)
+  await resize(scene, pool, 0)
+}
+
+/** After a change, removes the throttles and returns the leaderships. */
+async function settle({ kafka, admin, state }: Scene): Promise<Outcome> {
+  const { brokers, controllers = [], partitions } = state
+  if (kafka.status?.throttled === true) {
+    const topics = [...new Set(partitions.map(({ topic }) => topic))].map(unthrottledTopic)
+    ;(await admin.incrementalAlterConfigs([...brokers.map(({ id }) => unthrottledBroker(id)), ...topics])).all()
+  }
+  if (kafka.status?.conditions?.[0]?.status !== 'True') await admin.electLeaders('PREFERRED', null)
+  const message = `${counted(brokers.length, 'broker')} and ${counted(controllers.length, 'controller')} are up, and all replicas are in sync.`
+  return { isReady: true, reason: 'Ready', message, status: { throttled: false, balancedBrokers: brokers.map(({ id }) => id) } }
+}

@@ -1,0 +1,196 @@
+// The StatefulSets and Deployments of a cluster. Their pods meet the Pod Security Standard "restricted".
+import type { Manifest, Strings } from '../kubernetes/objects.ts'
+import { CERTIFICATES, connectProperties, DATA, endpointsOf, internalClient, nodeProperties, propertiesText } from './configuration.ts'
+import { POOL_LABEL, PORTS, roleLabel } from './names.ts'
+import type { Component, Names } from './names.ts'
+import { externalHost } from './services.ts'
+import type { KafkaSpec, NodePool, Workload } from './spec.ts'
+
+export const CLUSTER_ID_ANNOTATION = 'samsa.io/cluster-id'
+export const CONTAINER = 'samsa'
+const CONFIG_ANNOTATION = 'samsa.io/properties'
+const CONFIG = '/etc/samsa/config'
+const FILE = `${CONFIG}/samsa.properties`
+const USER_ID = 10_001
+
+export interface Blueprint {
+  readonly names: Names
+  readonly spec: KafkaSpec
+  readonly image: string
+  readonly clusterId: string
+  /** The number of brokers, which decides the default number of replicas. */
+  readonly brokers: number
+}
+
+interface Program extends Workload {
+  readonly component: Component
+  readonly properties: string
+  readonly labels?: Strings
+  readonly env?: readonly object[]
+  /** Fields of the container. */
+  readonly container: object
+  /** The volume `data` comes from a claim. */
+  readonly hasClaim?: boolean
+}
+
+/** The operator restarts these pods itself (OnDelete). They start together, because a quorum needs several to become ready. */
+export function nodeSet(blueprint: Blueprint, pool: NodePool, replicas: number, claimTemplates?: readonly object[]): Manifest {
+  const { names, spec, clusterId, brokers } = blueprint
+  const { storage } = pool
+  const selector = { ...names.selector('node'), [POOL_LABEL]: pool.name }
+  const labels = { ...selector, ...Object.fromEntries(pool.roles.map((role) => [roleLabel(role), 'true'])) }
+  const hasClaim = storage.type === 'persistent-claim'
+  const claim = {
+    metadata: { name: 'data', annotations: { [CLUSTER_ID_ANNOTATION]: clusterId } },
+    spec: { accessModes: ['ReadWriteOnce'], storageClassName: storage.class, resources: { requests: { storage: storage.size } } },
+  }
+  const probe = (path: string, rest: object): object => ({ httpGet: { path, port: 'http' }, timeoutSeconds: 5, ...rest })
+  const container = {
+    args: ['start', '-c', FILE],
+    ports: [{ name: 'http', port: PORTS.http }, ...endpointsOf(spec.listeners, pool)].map(({ name, port }) => ({
+      name,
+      containerPort: port,
+    })),
+    readinessProbe: probe('/health/ready', { periodSeconds: 2, failureThreshold: 5 }),
+    // A node answers this also while it recovers its logs or waits for the quorum.
+    livenessProbe: probe('/health/live', { periodSeconds: 10, failureThreshold: 12 }),
+  }
+  const program = {
+    ...pool,
+    properties: nodeProperties(spec, pool, brokers),
+    labels,
+    env: nodeVariables(blueprint, pool),
+    container,
+    hasClaim,
+  }
+  return {
+    kind: 'StatefulSet',
+    metadata: names.metadata(pool.name, labels),
+    spec: {
+      replicas,
+      ordinals: { start: pool.firstNodeId },
+      serviceName: names.of('kafka-brokers'),
+      podManagementPolicy: 'Parallel',
+      updateStrategy: { type: 'OnDelete' },
+      selector: { matchLabels: selector },
+      template: podTemplate(blueprint, { ...program, component: 'node' }),
+      // Kubernetes does not allow a change of these.
+      volumeClaimTemplates: hasClaim ? (claimTemplates ?? [claim]) : undefined,
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: storage.deleteClaim ? 'Delete' : 'Retain', whenScaled: 'Retain' },
+    },
+  }
+}
+
+/** The addresses of the controllers come from a ConfigMap, so that a change of their number restarts no node. */
+function nodeVariables({ names, spec, clusterId }: Blueprint, pool: NodePool): object[] {
+  const id = '$(SAMSA_NODE_ID)'
+  const advertised = endpointsOf(spec.listeners, pool).map(
+    (listener) => `${listener.name.toUpperCase()}://${externalHost(listener, id) ?? names.nodeHost(pool.name, id)}:${listener.port}`,
+  )
+  return [
+    { name: 'SAMSA_NODE_ID', valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } },
+    { name: 'SAMSA_ADVERTISED_LISTENERS', value: advertised.join() },
+    {
+      name: 'SAMSA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS',
+      valueFrom: { configMapKeyRef: { name: names.of('kafka-quorum'), key: 'servers' } },
+    },
+    { name: 'CLUSTER_ID', value: clusterId },
+  ]
+}
+
+/** Connect and the canary, if the cluster has them. Kubernetes updates their pods. */
+export function clientWorkloads(blueprint: Blueprint): Manifest[] {
+  const { names, spec, image } = blueprint
+  const { connect, canary } = spec
+  const workloads: Manifest[] = []
+  if (connect !== undefined) {
+    const container = {
+      image: connect.image ?? image,
+      args: ['connect', 'start', '-c', FILE, '--override', `rest.advertised.host.name=$(POD_NAME).${names.host('connect')}`],
+      ports: [{ name: 'connect', containerPort: PORTS.connect }],
+      readinessProbe: { tcpSocket: { port: 'connect' }, periodSeconds: 5 },
+    }
+    const env = [{ name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }]
+    const properties = connectProperties(names, connect.config)
+    workloads.push({
+      kind: 'StatefulSet',
+      metadata: names.metadata('connect'),
+      spec: {
+        replicas: connect.replicas,
+        serviceName: names.of('connect'),
+        podManagementPolicy: 'Parallel',
+        selector: { matchLabels: names.selector('connect') },
+        template: podTemplate(blueprint, { ...connect, component: 'connect', properties, env, container }),
+      },
+    })
+  }
+  if (canary !== undefined) {
+    const container = {
+      args: ['canary', '--command-config', FILE, '--listen', `:${PORTS.http}`, '--interval', String(canary.intervalSeconds)],
+      ports: [{ name: 'http', containerPort: PORTS.http }],
+    }
+    const template = podTemplate(blueprint, {
+      ...canary,
+      component: 'canary',
+      properties: propertiesText(internalClient(names)),
+      container,
+    })
+    const selector = { matchLabels: names.selector('canary') }
+    workloads.push({ kind: 'Deployment', metadata: names.metadata('canary'), spec: { replicas: 1, selector, template } })
+  }
+  return workloads
+}
+
+/** The properties file is an annotation of the pod. A change is therefore a new revision, and a pod keeps its file until it is replaced. */
+function podTemplate({ names, image }: Blueprint, program: Program): object {
+  const { labels, annotations, env = [], secrets = [], ...given } = program.template ?? {}
+  const selector = names.selector(program.component)
+  const spread = (topologyKey: string): object => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: 'ScheduleAnyway',
+    labelSelector: { matchLabels: { ...selector, ...program.labels } },
+  })
+  const file = { path: 'samsa.properties', fieldRef: { fieldPath: `metadata.annotations['${CONFIG_ANNOTATION}']` } }
+  const secret = (secretName: string): object => ({ secret: { secretName, defaultMode: 0o440 } })
+  const volumes: readonly (readonly [name: string, mountPath: string, source: object | undefined])[] = [
+    ['data', DATA, program.hasClaim === true ? undefined : { emptyDir: {} }],
+    ['tmp', '/tmp', { emptyDir: {} }],
+    ['config', CONFIG, { downwardAPI: { items: [file] } }],
+    ['certificates', CERTIFICATES, secret(names.of(`${program.component}-certs`))],
+    ...secrets.map((name, at) => [`secret-${at}`, `/etc/samsa/secrets/${name}`, secret(name)] as const),
+  ]
+  const container = {
+    name: CONTAINER,
+    image,
+    ...program.container,
+    env: [...(program.env ?? []), ...env],
+    resources: program.resources,
+    volumeMounts: volumes.map(([name, mountPath]) => ({ name, mountPath })),
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: {
+      runAsNonRoot: true,
+      readOnlyRootFilesystem: true,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+  }
+  return {
+    metadata: {
+      labels: { ...labels, 'app.kubernetes.io/name': 'samsa', ...selector, ...program.labels },
+      annotations: { ...annotations, [CONFIG_ANNOTATION]: program.properties },
+    },
+    spec: {
+      terminationGracePeriodSeconds: 300,
+      securityContext: { fsGroup: USER_ID, fsGroupChangePolicy: 'OnRootMismatch' },
+      topologySpreadConstraints: [spread('kubernetes.io/hostname'), spread('topology.kubernetes.io/zone')],
+      ...given,
+      automountServiceAccountToken: false,
+      // The variables for a Service named kafka-… or samsa-… would be read as configuration.
+      enableServiceLinks: false,
+      containers: [container],
+      volumes: volumes.flatMap(([name, , source]) => (source === undefined ? [] : [{ name, ...source }])),
+    },
+  }
+}

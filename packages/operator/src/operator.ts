@@ -1,0 +1,109 @@
+import type { Exposition } from '@samsa/metrics'
+import { Conditions } from '@samsa/ports'
+import type { Context } from './context.ts'
+import { connectors } from './entities/connector.ts'
+import { reconcileEntity } from './entities/entity.ts'
+import { topics } from './entities/topic.ts'
+import { users } from './entities/user.ts'
+import { CLUSTER_LABEL, NODE_SELECTOR } from './kafka/names.ts'
+import { reconcileKafka } from './kafka/reconcile.ts'
+import type { CustomResource, Kind, Stored } from './kubernetes/objects.ts'
+import { failure, writeStatus } from './kubernetes/status.ts'
+import type { Outcome } from './kubernetes/status.ts'
+import { WorkQueue } from './work-queue.ts'
+
+/** Resolves to undefined if the resource has been let go. */
+type Reconcile<Resource> = (context: Context, resource: Resource) => Promise<Outcome | undefined>
+
+interface Pace {
+  /** The time between two runs for a resource that is ready. They find what has changed in Kafka. */
+  readonly readyMs: number
+  /** The time for one that is not ready doubles from a second up to this. */
+  readonly longestRetryMs: number
+}
+
+const PAUSE_ANNOTATION = 'samsa.io/pause-reconciliation'
+const PAUSED: Outcome = { isReady: false, reason: 'Paused', message: `The annotation ${PAUSE_ANNOTATION} is set.` }
+const CONCURRENCY = 4
+const WATCH_SECONDS = 600
+const REWATCH_MS = 2000
+
+/** Reconciles the resources of one namespace until the process ends. A watch only triggers a run; each run reads all that it needs. */
+export class Operator {
+  readonly #context: Context
+  /** By kind and name: the runs since the resource was last ready. */
+  readonly #unreadyRuns = new Map<Kind, Map<string, number>>()
+
+  constructor(context: Context) {
+    this.#context = context
+  }
+
+  start(): void {
+    const kafkas = this.#control('Kafka', reconcileKafka, { readyMs: 10_000, longestRetryMs: 4000 })
+    void this.#watch('Pod', NODE_SELECTOR, ({ metadata }) => kafkas.add(metadata.labels?.[CLUSTER_LABEL] ?? ''))
+    const slow = { readyMs: 120_000, longestRetryMs: 20_000 }
+    this.#control('KafkaTopic', reconcileEntity(topics), slow)
+    this.#control('KafkaUser', reconcileEntity(users), slow)
+    this.#control('KafkaConnector', reconcileEntity(connectors), { ...slow, readyMs: 20_000 })
+  }
+
+  addMetrics(metrics: Exposition): void {
+    const { namespace } = this.#context.api
+    for (const [kind, resources] of this.#unreadyRuns) {
+      for (const [name, runs] of resources)
+        metrics.add('samsa_operator_resource_ready', 'gauge', '1 if the resource is ready', { kind, namespace, name }, Number(runs === 0))
+    }
+  }
+
+  #control<Resource extends CustomResource<unknown, object>>(kind: Kind, reconcile: Reconcile<Resource>, pace: Pace): WorkQueue {
+    const { log, api, world } = this.#context
+    const unreadyRuns = new Map<string, number>()
+    this.#unreadyRuns.set(kind, unreadyRuns)
+    const queue = new WorkQueue(world.clock, CONCURRENCY, async (name) => {
+      const outcome = await this.#run(kind, name, reconcile).catch((error: unknown) => {
+        log.warn('A resource cannot be read or updated', { kind, namespace: api.namespace, name, reason: String(error) })
+        return failure(error)
+      })
+      if (outcome === undefined) return void unreadyRuns.delete(name)
+      const runs = outcome.isReady ? 0 : (unreadyRuns.get(name) ?? 0) + 1
+      unreadyRuns.set(name, runs)
+      return outcome.isReady ? pace.readyMs : Math.min(500 * 2 ** runs, pace.longestRetryMs)
+    })
+    // The operator's own changes of the status must not trigger it.
+    const seen = new Map<string, string>()
+    void this.#watch(kind, '', ({ metadata: { name, uid, generation, labels, annotations, deletionTimestamp } }, isDeleted) => {
+      const version = JSON.stringify([uid, generation, labels, annotations, deletionTimestamp])
+      if (isDeleted || seen.get(name) !== version) queue.add(name)
+      if (isDeleted) seen.delete(name)
+      else seen.set(name, version)
+    })
+    return queue
+  }
+
+  async #run<Resource extends CustomResource<unknown, object>>(
+    kind: Kind,
+    name: string,
+    reconcile: Reconcile<Resource>,
+  ): Promise<Outcome | undefined> {
+    const { api, log, world } = this.#context
+    const resource = await api.get<Resource>(kind, name)
+    if (resource === undefined) return undefined
+    const isPaused = resource.metadata.annotations?.[PAUSE_ANNOTATION] === 'true'
+    const outcome = isPaused ? PAUSED : await reconcile(this.#context, resource).catch(failure)
+    if (outcome !== undefined && (await writeStatus(api, resource, outcome, world.clock.nowMs())))
+      log.info('The status has changed', { kind, namespace: api.namespace, name, reason: outcome.reason, details: outcome.message })
+    return outcome
+  }
+
+  async #watch(kind: Kind, selector: string, changed: (object: Stored, isDeleted: boolean) => void): Promise<void> {
+    const { api, log, world } = this.#context
+    for (;;) {
+      try {
+        for await (const { type, object } of api.watch(kind, selector, WATCH_SECONDS)) changed(object, type === 'DELETED')
+      } catch (error) {
+        log.warn('A watch has failed', { kind, namespace: api.namespace, reason: String(error) })
+      }
+      await new Conditions(world.clock).sleep(REWATCH_MS)
+    }
+  }
+}

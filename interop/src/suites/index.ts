@@ -65,6 +65,7 @@ import { nestSuites } from './nestjs/index.ts'
 import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformSuites } from './platform/index.ts'
+import { productionSuites } from './production/index.ts'
 import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
 import { mixedValidation } from './registry/mixed-validation.ts'
@@ -194,6 +195,7 @@ export const suites: readonly Suite[] = [
   registryPython,
   ...shareSuites,
   ...platformSuites,
+  ...productionSuites,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

@@ -1,0 +1,46 @@
+import { cpSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { repositoryDir } from '../../harness/artifacts.ts'
+import type { Suite } from '../../harness/suite.ts'
+import { canaryUser, connectors, entities, install, mistakes, upgrade } from './chart-scenes.ts'
+import { buildImage, IMAGE, VERSION } from './image.ts'
+import { attempt, installKubernetes, loadImage, shell, startKubernetes, stopContainers, WORK } from './kubernetes-cluster.ts'
+import { maintenance, ownCluster, scaling } from './pool-scenes.ts'
+
+const REPOSITORY = 'localhost/samsa'
+const SHORT = [install, entities, canaryUser, connectors, upgrade]
+
+export const kubernetes: Suite = {
+  name: 'kubernetes',
+  title: 'docs/kubernetes.md: the chart and the operator in Kubernetes',
+  ownNode: true,
+  async isolateAfter() {
+    await installKubernetes()
+    await buildImage(IMAGE, '--uncompressed')
+  },
+  async run({ target, log, nightly }) {
+    if (target !== 'samsa') return
+    await startKubernetes()
+    try {
+      await loadImage(IMAGE, REPOSITORY)
+      await shell(`ctr -n k8s.io images tag ${REPOSITORY}:${VERSION} ${REPOSITORY}:next`)
+      symlinkSync(join(repositoryDir, 'deploy'), join(WORK, 'deploy'))
+      Object.assign(process.env, {
+        REPOSITORY,
+        NEW_TAG: 'next',
+        PATH: `${join(repositoryDir, 'node_modules/.bin')}:${process.env['PATH']}`,
+      })
+      for (const scene of nightly ? [...SHORT, mistakes, ownCluster, scaling, maintenance] : SHORT) {
+        if (log.verbose) console.error(`--- ${scene.name}`)
+        await scene(log)
+      }
+    } catch (error) {
+      log.note((await attempt('kubectl get samsa,pods -o wide; kubectl logs -l app.kubernetes.io/component=operator --tail 30')).stdout)
+      throw error
+    } finally {
+      const keep = process.env['KEEP_NODES']
+      if (keep) cpSync('/var/log', join(keep, 'kubernetes'), { recursive: true })
+      await stopContainers()
+    }
+  },
+}

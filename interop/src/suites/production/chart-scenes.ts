@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import type { Admin } from '@samsa/client'
+import { kafkaJars } from '../../harness/artifacts.ts'
 import { sleep } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { blocksOf } from '../../harness/guide.ts'
@@ -43,6 +44,9 @@ export async function install(log: Transcript): Promise<void> {
 export async function entities(log: Transcript): Promise<void> {
   await section('Topics and users')
   await shell('echo tea | samsa produce orders --command-config checkout.properties')
+  const javaTool = `java -cp '${await kafkaJars()}/*' org.apache.kafka.tools.GetOffsetShell --command-config checkout.properties`
+  const offsets = await shell(`${javaTool} --bootstrap-server shop-kafka-bootstrap.kafka.svc:9092 --topic orders`)
+  log.check("Apache's client reaches all partitions with the Secret", offsets.match(/^orders:\d:[01]$/gm)?.length === 6, offsets)
   await using root = new Kafka(await operatorConfig('shop'))
   const admin = root.admin()
   await admin.createTopics([{ name: 'older', partitions: 2 }])

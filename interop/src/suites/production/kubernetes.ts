@@ -1,6 +1,6 @@
 import { cpSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { repositoryDir } from '../../harness/artifacts.ts'
+import { kafkaJars, repositoryDir } from '../../harness/artifacts.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { canaryUser, connectors, entities, install, mistakes, upgrade } from './chart-scenes.ts'
 import { buildImage, IMAGE, VERSION } from './image.ts'
@@ -16,6 +16,7 @@ export const kubernetes: Suite = {
   ownNode: true,
   async isolateAfter() {
     await installKubernetes()
+    await kafkaJars()
     await buildImage(IMAGE, '--uncompressed')
   },
   async run({ target, log, nightly }) {

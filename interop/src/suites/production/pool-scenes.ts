@@ -116,11 +116,17 @@ export async function maintenance(log: Transcript): Promise<void> {
     advertisedHostTemplate: 'lab-kafka-outer-{nodeId}.kafka.svc',
   }
   const listeners = [{ name: 'outer', port: 9094, type: 'cluster-ip', tls: true, configuration }]
-  await apply({ apiVersion: 'kafka.samsa.io/v1beta1', kind: 'Kafka', metadata: { name: 'lab' }, spec: { ...spec, listeners } })
+  await apply({
+    apiVersion: 'kafka.samsa.io/v1beta1',
+    kind: 'Kafka',
+    metadata: { name: 'lab' },
+    spec: { ...spec, listeners, config: { 'min.insync.replicas': 2 } },
+  })
   await untilCondition('kafka/lab', /^Ready/)
   log.equal('the id of the cluster', await field('kafka/lab', '{.status.clusterId}'), status.clusterId)
   const bootstrapServers = await field('kafka/lab', '{.status.listeners[0].bootstrapServers}')
   await using kafka = new Kafka({ bootstrapServers, ssl: { ca: await secretValue('lab-cluster-ca-cert', 'ca.crt') } })
   const { offset } = await kafka.producer().send({ topic: 'events', partition: 0, value: '' })
   log.check('the topic has kept its records', offset > 0)
+  log.equal('the changed min.insync.replicas', (await stateOfLab()).partitions.find(({ topic }) => topic === 'events')?.minIsr, 2)
 }

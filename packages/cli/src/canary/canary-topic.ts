@@ -40,9 +40,16 @@ export async function arrangeTopic(
   const { partitions } = described
   const notLeading = running.filter((id) => !partitions.some(({ leaderId }) => leaderId === id))
   if (notLeading.length === 0) return { partitions, idle: [] }
-  const hosts = await brokersWithReplicas(admin, topic, running)
-  const idle = notLeading.filter((id) => !hosts.includes(id) && !partitions.some(({ replicas }) => replicas.includes(id)))
-  const next = notLeading.find((id) => !idle.includes(id))
+  const directories = await admin.describeLogDirs(running)
+  // A broker that does not answer may be stopping, so it is neither idle nor a host.
+  const hasOtherReplicas = (id: number): boolean | undefined => {
+    const answer = directories.get(id)
+    if (isRefusal(answer)) throw answer
+    return Array.isArray(answer) ? answer.some(({ replicas }) => replicas.some((replica) => replica.topic !== topic)) : undefined
+  }
+  const hosts = running.filter((id) => hasOtherReplicas(id) === true || partitions.some(({ isr }) => isr.includes(id)))
+  const idle = notLeading.filter((id) => hasOtherReplicas(id) === false && !partitions.some(({ replicas }) => replicas.includes(id)))
+  const next = notLeading.find((id) => hosts.includes(id))
   // Moves of an administrator come first.
   if (next !== undefined && (await admin.listPartitionReassignments()).length === 0) await makeLeader(admin, topic, partitions, next, hosts)
   return { partitions, idle }
@@ -63,7 +70,8 @@ async function makeLeader(
   }
   const spare = partitions.find((each) => partitions.some((other) => other !== each && other.replicas[0] === each.replicas[0]))
   const count = partitions[0]?.replicas.length ?? REPLICAS
-  const replicas = replicasFor(id, [...new Set([id, ...hosts, ...(spare ?? partitions[0] ?? { replicas: [] }).replicas])], count)
+  if (hosts.length < count) return
+  const replicas = replicasFor(id, hosts, count)
   if (spare !== undefined) (await admin.alterPartitionReassignments([{ topic, partition: spare.partition, replicas }])).all()
   else (await admin.createPartitions({ [topic]: { total: partitions.length + 1, assignments: [replicas] } })).all()
 }
@@ -76,13 +84,4 @@ function throwRefusal(outcomes: ReadonlyMap<string, unknown>): void {
 function replicasFor(leader: number, brokers: readonly number[], count = REPLICAS): number[] {
   const at = brokers.indexOf(leader)
   return [...brokers.slice(at), ...brokers.slice(0, at)].slice(0, count)
-}
-
-/** A broker that does not answer counts as one with replicas. */
-async function brokersWithReplicas(admin: Admin, topic: string, ids: readonly number[]): Promise<number[]> {
-  const directories = await admin.describeLogDirs(ids)
-  return ids.filter((id) => {
-    const answer = directories.get(id)
-    return !Array.isArray(answer) || answer.some(({ replicas }) => replicas.some((replica) => replica.topic !== topic))
-  })
 }

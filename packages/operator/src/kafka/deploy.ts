@@ -9,7 +9,7 @@ import { nodesOf, poolsOf } from './pools.ts'
 import type { Node, Pool } from './pools.ts'
 import { ensureQuorum } from './quorum.ts'
 import { services } from './services.ts'
-import type { Kafka } from './spec.ts'
+import type { Kafka, Role } from './spec.ts'
 import { clientWorkloads, nodeSet } from './workloads.ts'
 
 export interface Deployed {
@@ -32,13 +32,15 @@ export async function deploy(context: Context, kafka: Kafka, names: Names): Prom
     api.list<Claim>('PersistentVolumeClaim', ofNodes),
   ])
   const planned = poolsOf(spec.nodePools, sets)
-  const brokers = nodesOf(names, planned, [], 0).filter(({ pool }) => pool.roles.includes('broker'))
+  const withRole = (role: Role): Node[] => nodesOf(names, planned, [], 0).filter(({ pool }) => pool.roles.includes(role))
+  const brokers = withRole('broker')
   // The pods of an earlier Kafka of this name may still be stopping.
   const ownPods = pods.filter((pod) => sets.some((set) => isOwnedBy(set, kafka) && isOwnedBy(pod, set)))
-  const { clusterId, founder } = await ensureQuorum(context, kafka, names, { claims, pods: ownPods })
+  const { clusterId, founder } = await ensureQuorum(context, kafka, names, { controllers: withRole('controller'), claims, pods: ownPods })
 
   // All manifests are made before one is written, so an invalid resource changes no pod.
-  const blueprint = { names, spec, image: spec.image ?? context.image, clusterId, brokers: brokers.length }
+  const controllerHosts = withRole('controller').flatMap(({ pool, id, isWanted }) => (isWanted ? names.nodeHost(pool.name, id) : []))
+  const blueprint = { controllerHosts, names, spec, image: spec.image ?? context.image, clusterId, brokers: brokers.length }
   const sized = planned.map((pool) => (founder === undefined ? pool : { ...pool, size: Number(pool.name === founder.name) }))
   const nodeSets = sized.map((pool) => pool.spec && nodeSet(blueprint, pool.spec, pool.size, pool.set?.spec.volumeClaimTemplates))
   const others = [...services(names, spec, brokers), ...clientWorkloads(blueprint)]

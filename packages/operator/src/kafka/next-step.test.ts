@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ClusterState, PartitionState } from '@samsa/operations'
+import { present } from '@samsa/stdx'
 import { nextStep, obstacleToDisruption } from './next-step.ts'
 import type { Observed } from './next-step.ts'
 import type { Node, Pool } from './pools.ts'
@@ -101,6 +102,12 @@ test('a node loses its replicas, then its vote, then its pod, then its registrat
   assert.match(decide({ removedId: 3, rest: { isStopping: true } }), /^ScalingDown: Node 3 is stopping/)
   assert.equal(decide({ removedId: 3 }), 'unregister 3')
   assert.equal(decide({ removedId: 3, partition: { replicas: [0, 1, 3] } }), 'revive 3')
+})
+
+test('a controller keeps its vote until the brokers have the addresses of the others', () => {
+  const pool: Pool = { ...present(observed().pools[0]), roles: ['broker'] }
+  const nodes = (id: number): Partial<Node> => (id === 2 ? { pool, isOutdated: true } : { isWanted: id !== 3 })
+  assert.equal(decide({ size: 4, nodes, voters: [0, 1, 3] }), 'restart 2')
 })
 
 test('a refused removal does not hold up a rolling restart', () => {

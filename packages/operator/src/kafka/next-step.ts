@@ -106,6 +106,9 @@ function removalStep({ nodes, state }: Running): Step | undefined {
   if (voter !== undefined && !hasReplicas(state, id)) {
     const weak = state.controllers?.find((each) => each.id !== id && (each.state === 'down' || each.state === 'behind'))
     if (weak !== undefined) return wait('ScalingDown', `Node ${id} stays until controller ${weak.id} has caught up.`)
+    // Such a node may know no other controller, and would lose the quorum.
+    const unaware = staying.find(({ isOutdated, pool }) => isOutdated && !pool.roles.includes('controller'))
+    if (unaware !== undefined) return wait('ScalingDown', `Node ${id} stays until node ${unaware.id} has restarted.`)
     return { action: 'removeVoter', node, directoryId: voter.directoryId }
   }
   const left = state.partitions.filter(({ replicas }) => replicas.includes(id))

@@ -3,7 +3,6 @@ import type { Pod, StatefulSet } from '../kubernetes/objects.ts'
 import { InvalidResource } from '../kubernetes/status.ts'
 import { POOL_LABEL, roleLabel } from './names.ts'
 import type { Names } from './names.ts'
-import { nodeIds } from './spec.ts'
 import type { NodePool, Role } from './spec.ts'
 import { CONTAINER } from './workloads.ts'
 
@@ -90,6 +89,11 @@ export function nodesOf(names: Names, pools: readonly Pool[], pods: readonly Pod
       }
     }),
   )
+}
+
+/** The ids of `count` nodes of a pool. They are also the numbers of their pods. */
+function nodeIds({ firstNodeId }: Pool, count: number): number[] {
+  return Array.from({ length: count }, (_each, at) => firstNodeId + at)
 }
 
 export function isReady({ status }: Pod): boolean {

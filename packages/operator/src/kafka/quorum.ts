@@ -5,14 +5,20 @@ import type { Claim, Pod, WithData } from '../kubernetes/objects.ts'
 import { PORTS } from './names.ts'
 import type { Names } from './names.ts'
 import { isReady } from './pools.ts'
-import { nodeIds } from './spec.ts'
-import type { Kafka, NodePool } from './spec.ts'
+import type { Node, Pool } from './pools.ts'
+import type { Kafka } from './spec.ts'
 import { CLUSTER_ID_ANNOTATION } from './workloads.ts'
 
 export interface Quorum {
   readonly clusterId: string
   /** The pool whose first node must start alone; undefined once it has. */
-  readonly founder: NodePool | undefined
+  readonly founder: Pool | undefined
+}
+
+interface Present {
+  readonly controllers: readonly Node[]
+  readonly claims: readonly Claim[]
+  readonly pods: readonly Pod[]
 }
 
 /** Reads the state from the ConfigMap, or else from the status or the volumes of an earlier Kafka of this name, and writes it back. */
@@ -20,13 +26,12 @@ export async function ensureQuorum(
   { api, world }: Context,
   kafka: Kafka,
   names: Names,
-  { claims, pods }: { readonly claims: readonly Claim[]; readonly pods: readonly Pod[] },
+  { controllers, claims, pods }: Present,
 ): Promise<Quorum> {
   const { data: stored } = (await api.get<WithData>('ConfigMap', names.of('kafka-quorum'))) ?? {}
-  const pools = kafka.spec.nodePools.filter(({ roles, replicas }) => roles.includes('controller') && replicas > 0)
-  const hosts = pools.flatMap((pool) => nodeIds(pool, pool.replicas).map((id) => names.nodeHost(pool.name, id)))
-  const [first] = pools
-  const firstPod = first && names.pod(first.name, first.firstNodeId)
+  // Those that are leaving count too, because the others must find the quorum there.
+  const hosts = controllers.map(({ pool, id }) => names.nodeHost(pool.name, id))
+  const [first] = controllers
   const clusterId =
     stored?.['clusterId'] ??
     kafka.status?.clusterId ??
@@ -36,13 +41,13 @@ export async function ensureQuorum(
     stored?.['founded'] === 'true' ||
     kafka.status?.clusterId !== undefined ||
     pods.some(isReady) ||
-    claims.some(({ metadata }) => metadata.name !== `data-${firstPod}`)
+    claims.some(({ metadata }) => metadata.name !== `data-${first?.podName}`)
   // A single node without a volume has nothing to lose, and must begin again after each restart.
-  const isThrowaway = kafka.spec.nodePools.length === 1 && hosts.length === 1 && first?.storage.type === 'ephemeral' && pods.length <= 1
+  const isThrowaway = kafka.spec.nodePools.length === 1 && hosts.length === 1 && first?.pool.spec?.storage.type === 'ephemeral'
   const servers = isFounded && !isThrowaway ? [...hosts, names.host('kafka-controllers')] : hosts.slice(0, 1)
   const data = { clusterId, founded: String(isFounded), servers: servers.map((host) => `${host}:${PORTS.controller}`).join() }
   await api.apply({ kind: 'ConfigMap', metadata: names.metadata('kafka-quorum'), data })
-  return { clusterId, founder: isFounded ? undefined : first }
+  return { clusterId, founder: isFounded ? undefined : first?.pool }
 }
 
 /** Kafka's ids do not begin with a dash. */

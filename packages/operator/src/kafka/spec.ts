@@ -61,8 +61,3 @@ export interface KafkaStatus {
 }
 
 export type Kafka = CustomResource<KafkaSpec, KafkaStatus>
-
-/** The ids of `count` nodes of a pool. They are also the numbers of their pods. */
-export function nodeIds({ firstNodeId }: Pick<NodePool, 'firstNodeId'>, count: number): number[] {
-  return Array.from({ length: count }, (_each, at) => firstNodeId + at)
-}

@@ -32,6 +32,7 @@ export interface Scene extends Context {
 
 /** A controller refuses requests that make too many records. */
 const PARTITIONS_PER_REQUEST = 1000
+const MIN_ISR = 'min.insync.replicas'
 /** Voters fetch twice a second. */
 const CATCH_UP_MS = 1500
 
@@ -131,7 +132,13 @@ async function settle({ kafka, admin, state }: Scene): Promise<Outcome> {
     const topics = [...new Set(partitions.map(({ topic }) => topic))].map(unthrottledTopic)
     ;(await admin.incrementalAlterConfigs([...brokers.map(({ id }) => unthrottledBroker(id)), ...topics])).all()
   }
-  if (kafka.status?.conditions?.[0]?.status !== 'True') await admin.electLeaders('PREFERRED', null)
+  if (kafka.status?.conditions?.[0]?.status !== 'True') {
+    await admin.electLeaders('PREFERRED', null)
+    // The cluster stores this key at its first start, and from then on ignores the files (KIP-966).
+    const minIsr = kafka.spec.config?.[MIN_ISR]
+    const configs = [{ name: MIN_ISR, operation: 'SET', value: String(minIsr) } as const]
+    if (minIsr !== undefined) (await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
+  }
   const message = `${counted(brokers.length, 'broker')} and ${counted(controllers.length, 'controller')} are up, and all replicas are in sync.`
   return { isReady: true, reason: 'Ready', message, status: { throttled: false, balancedBrokers: brokers.map(({ id }) => id) } }
 }

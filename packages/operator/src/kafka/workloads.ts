@@ -20,6 +20,8 @@ export interface Blueprint {
   readonly clusterId: string
   /** The number of brokers, which decides the default number of replicas. */
   readonly brokers: number
+  /** The controllers that stay. */
+  readonly controllerHosts: readonly string[]
 }
 
 interface Program extends Workload {
@@ -81,19 +83,19 @@ export function nodeSet(blueprint: Blueprint, pool: NodePool, replicas: number, 
   }
 }
 
-/** The addresses of the controllers come from a ConfigMap, so that a change of their number restarts no node. */
-function nodeVariables({ names, spec, clusterId }: Blueprint, pool: NodePool): object[] {
+function nodeVariables({ names, spec, clusterId, controllerHosts }: Blueprint, pool: NodePool): object[] {
   const id = '$(SAMSA_NODE_ID)'
   const advertised = endpointsOf(spec.listeners, pool).map(
     (listener) => `${listener.name.toUpperCase()}://${externalHost(listener, id) ?? names.nodeHost(pool.name, id)}:${listener.port}`,
   )
+  // A controller needs the addresses only to join (quorum.ts). Other nodes ask there after each election, so they restart for new ones.
+  const quorum = pool.roles.includes('controller')
+    ? { valueFrom: { configMapKeyRef: { name: names.of('kafka-quorum'), key: 'servers' } } }
+    : { value: controllerHosts.map((host) => `${host}:${PORTS.controller}`).join() }
   return [
     { name: 'SAMSA_NODE_ID', valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } },
     { name: 'SAMSA_ADVERTISED_LISTENERS', value: advertised.join() },
-    {
-      name: 'SAMSA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS',
-      valueFrom: { configMapKeyRef: { name: names.of('kafka-quorum'), key: 'servers' } },
-    },
+    { name: 'SAMSA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS', ...quorum },
     { name: 'CLUSTER_ID', value: clusterId },
   ]
 }

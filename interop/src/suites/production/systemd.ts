@@ -1,4 +1,5 @@
 // The unit under a real systemd, which runs as process 1 of a container that shares only /usr with this machine, read-only.
+import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -107,5 +108,9 @@ function controlGroups(): string[] {
   const own = readFileSync('/proc/self/cgroup', 'utf8')
   const [named, unified] = [/:name=systemd:(.*)/.exec(own)?.[1], /^0::(.*)/m.exec(own)?.[1]]
   const parents = named === undefined ? [unified] : [`/systemd${named}`, `/unified${unified}`]
-  return parents.map((parent) => mkdtempSync(`/sys/fs/cgroup${parent}/samsa-`))
+  // systemd-nspawn repeats the name of one hierarchy in the other.
+  const name = `samsa-${randomUUID()}`
+  const groups = parents.map((parent) => `/sys/fs/cgroup${parent}/${name}`)
+  for (const group of groups) mkdirSync(group)
+  return groups
 }

@@ -105,7 +105,7 @@ test('a node loses its replicas, then its vote, then its pod, then its registrat
 })
 
 test('a controller keeps its vote until the brokers have the addresses of the others', () => {
-  const pool: Pool = { ...present(observed().pools[0]), roles: ['broker'] }
+  const pool: Pool = { ...present(observed().pools[0], 'a pool'), roles: ['broker'] }
   const nodes = (id: number): Partial<Node> => (id === 2 ? { pool, isOutdated: true } : { isWanted: id !== 3 })
   assert.equal(decide({ size: 4, nodes, voters: [0, 1, 3] }), 'restart 2')
 })

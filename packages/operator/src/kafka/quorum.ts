@@ -41,7 +41,7 @@ export async function ensureQuorum(
     stored?.['founded'] === 'true' ||
     kafka.status?.clusterId !== undefined ||
     pods.some(isReady) ||
-    claims.some(({ metadata }) => metadata.name !== `data-${first?.podName}`)
+    claims.some(({ metadata, status }) => status?.phase === 'Bound' && metadata.name !== `data-${first?.podName}`)
   // A single node without a volume has nothing to lose, and must begin again after each restart.
   const isThrowaway = kafka.spec.nodePools.length === 1 && hosts.length === 1 && first?.pool.spec?.storage.type === 'ephemeral'
   const servers = isFounded && !isThrowaway ? [...hosts, names.host('kafka-controllers')] : hosts.slice(0, 1)

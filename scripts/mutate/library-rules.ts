@@ -5,6 +5,23 @@ const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbe
 /** The invariants of the packages around the broker and its cores, in the form of rules.ts. */
 export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   stdx: [{ line: 'No dependency', heldBy: NO_CLOCK }],
+  tier: [
+    {
+      line: 'byte for byte',
+      faults: [{ file: 'records.ts', code: '[halfAt(8), halfAt(0), index]', broken: '[halfAt(0), halfAt(8), index]' }],
+    },
+    { line: 'the same leader epoch', faults: [{ file: 'lineage.ts', code: 'Math.min(to, end - 1)', broken: 'to' }] },
+    { line: 'up to its end', faults: [{ file: 'history.ts', code: 'to === segment.endOffset', broken: 'to >= 0' }] },
+    { line: 'of a later epoch', faults: [{ file: 'expiry.ts', code: 'lastEpochOf(segment) <= leaderEpoch', broken: 'true' }] },
+  ],
+  'object-store': [
+    {
+      line: 'a whole object or none',
+      faults: [{ file: 'folder-store.ts', code: '`${path}.${random.below(2 ** 31)}${PARTIAL}`', broken: 'path' }],
+    },
+    { line: 'cannot leave the folder', faults: [{ file: 'content.ts', code: " || name === '..'", broken: '' }] },
+    { line: 'moved in pieces', heldBy: 'the interop suite tiered-small-disk, which reports the memory of the node' },
+  ],
   console: [
     {
       line: "that person's credential",
@@ -342,6 +359,13 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     { line: 'counts as sent', faults: [{ file: 'alerts/channels.ts', code: 'status >= 300', broken: 'false' }] },
     { line: 'outlives', faults: [{ file: 'monitor.ts', code: 'await this.#state.catchUp().catch(failed)', broken: '' }] },
+  ],
+  balance: [
+    { line: 'breaks a hard goal', faults: [{ file: 'planner/layout.ts', code: 'this.effect(rank, changes) > 0', broken: 'false' }] },
+    { line: 'is empty', faults: [{ file: 'planner/plan.ts', code: 'hasChanged = true', broken: 'hasChanged = false' }] },
+    { line: 'in the journal', faults: [{ file: 'throttling.ts', code: '!noted.has(configResourceKey(change))', broken: 'false' }] },
+    { line: 'unhealthy or busy', faults: [{ file: 'survey.ts', code: 'this.meter.recentTraffic > busyTraffic', broken: 'false' }] },
+    { line: 'One balancer', heldBy: 'scenarios/balance.sim.ts' },
   ],
   resources: [
     { line: 'has created is deleted', faults: [{ file: 'steps.ts', code: '!isOwnWork || removal', broken: 'removal' }] },

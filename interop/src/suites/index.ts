@@ -4,6 +4,7 @@ import { permissions } from './access/permissions.ts'
 import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
 import { asCode } from './as-code.ts'
+import { balance } from './balance.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
@@ -90,6 +91,7 @@ import { streamsEos } from './streams-eos.ts'
 import { streamsLargeStore } from './streams-large-store.ts'
 import { streamsMigration } from './streams-migration.ts'
 import { streamsQueries } from './streams-queries.ts'
+import { tieredSuites } from './tiered/index.ts'
 import { tls } from './tls.ts'
 import { transactionClients } from './transaction-clients.ts'
 import { transactionFrames } from './transaction-frames.ts'
@@ -174,6 +176,7 @@ export const suites: readonly Suite[] = [
   fuzz,
   storageTool,
   asCode,
+  balance,
   realInput,
   ...consolePageSuites,
   ...mirrorSuites,
@@ -194,6 +197,7 @@ export const suites: readonly Suite[] = [
   registrySecurity,
   registryPython,
   ...shareSuites,
+  ...tieredSuites,
   ...platformSuites,
   ...productionSuites,
   apacheTests,

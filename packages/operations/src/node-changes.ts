@@ -3,13 +3,14 @@ import { counted, listed } from '@samsa/stdx'
 import type { ClusterState } from './cluster-state.ts'
 import { failures } from './diagnosis.ts'
 import { partitionName } from './partition-name.ts'
-import type { Assignment } from './replica-plan.ts'
 
 export interface ClusterMember {
   readonly id: number
   readonly host: string
 }
 
+/** Their number of replicas follows the number of brokers, so they never keep a broker from leaving. */
+export const STATE_TOPICS: readonly string[] = ['_samsa_balance', '_samsa_resources']
 /** The last fetch of a controller that has stopped can still wait at the leader for this time. */
 const WAITING_FETCH_MS = 600
 /** The directory id of the voters of a static quorum. */
@@ -49,17 +50,11 @@ export function refuseRemoval(state: ClusterState, id: number): string | undefin
   const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
   if (offline.length > 0)
     return `partitions without a leader cannot be copied: ${listed(offline.map(partitionName))}. samsa cluster status shows what to do`
-  const crowded = targetsOf(state).filter(({ replicas }) => replicas.includes(id) && replicas.length > others.length)
+  const crowded = partitions.filter(({ topic, replicas, removing }) => {
+    const target = replicas.filter((each) => !removing.includes(each))
+    return target.includes(id) && target.length > others.length && !STATE_TOPICS.includes(topic)
+  })
   if (crowded.length === 0) return undefined
   const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
   return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`
-}
-
-/** The assignments as they will be when the running reassignments are complete. */
-export function targetsOf({ partitions }: ClusterState): Assignment[] {
-  return partitions.map(({ topic, partition, replicas, removing }) => ({
-    topic,
-    partition,
-    replicas: replicas.filter((id) => !removing.includes(id)),
-  }))
 }

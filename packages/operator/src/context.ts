@@ -1,4 +1,5 @@
 import type { Logger, World } from '@samsa/ports'
+import type { ReplicaMoves } from './kafka/replica-moves.ts'
 import type { Api } from './kubernetes/api.ts'
 
 /** What a reconciliation works with. */
@@ -6,6 +7,7 @@ export interface Context {
   readonly api: Api
   readonly world: World
   readonly log: Logger
+  readonly moves: ReplicaMoves
   /** For the pods of a Kafka without `spec.image`. */
   readonly image: string
 }

@@ -7,6 +7,7 @@ import { topics } from './entities/topic.ts'
 import { users } from './entities/user.ts'
 import { CLUSTER_LABEL, NODE_SELECTOR } from './kafka/names.ts'
 import { reconcileKafka } from './kafka/reconcile.ts'
+import { ReplicaMoves } from './kafka/replica-moves.ts'
 import type { CustomResource, Kind, Stored } from './kubernetes/objects.ts'
 import { failure, writeStatus } from './kubernetes/status.ts'
 import type { Outcome } from './kubernetes/status.ts'
@@ -34,8 +35,8 @@ export class Operator {
   /** By kind and name: the runs since the resource was last ready. */
   readonly #unreadyRuns = new Map<Kind, Map<string, number>>()
 
-  constructor(context: Context) {
-    this.#context = context
+  constructor(context: Omit<Context, 'moves'>) {
+    this.#context = { ...context, moves: new ReplicaMoves() }
   }
 
   start(): void {
@@ -85,10 +86,11 @@ export class Operator {
     name: string,
     reconcile: Reconcile<Resource>,
   ): Promise<Outcome | undefined> {
-    const { api, log, world } = this.#context
+    const { api, log, world, moves } = this.#context
     const resource = await api.get<Resource>(kind, name)
+    const isPaused = resource?.metadata.annotations?.[PAUSE_ANNOTATION] === 'true'
+    if (kind === 'Kafka' && (resource === undefined || isPaused)) moves.stop(name)
     if (resource === undefined) return undefined
-    const isPaused = resource.metadata.annotations?.[PAUSE_ANNOTATION] === 'true'
     const outcome = isPaused ? PAUSED : await reconcile(this.#context, resource).catch(failure)
     if (outcome !== undefined && (await writeStatus(api, resource, outcome, world.clock.nowMs())))
       log.info('The status has changed', { kind, namespace: api.namespace, name, reason: outcome.reason, details: outcome.message })

@@ -177,7 +177,7 @@ spec:
                   default: {}
                   properties:
                     onScaleUp: { type: boolean, default: true, description: Gives new brokers their share of the replicas. }
-                    throttle: { type: integer, minimum: 1, description: 'The limit for moving replicas, in bytes per second and broker.' }
+                    throttle: { type: integer, minimum: 1024, description: 'The limit for moving replicas, in bytes per second and broker.' }
                 connect:
                   type: object
                   description: Workers for the KafkaConnectors of this cluster.
@@ -204,7 +204,7 @@ spec:
                   items: { type: object, properties: { name: { type: string }, bootstrapServers: { type: string } } }
                 balancedBrokers:
                   { type: array, items: { type: integer }, description: The brokers that have got their share of the replicas. }
-                throttled: { type: boolean, description: The operator has set a throttle. }
+                balancing: { type: boolean, description: The operator has begun to move replicas and has not finished. }
                 observedGeneration: { type: integer }
                 conditions:
                   type: array

@@ -1,3 +1,4 @@
+import { forgetBroker } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { refuseRemoval } from '@samsa/operations'
@@ -27,6 +28,7 @@ export async function removeNode(session: ClusterSession, id: number, options: M
   }
   await session.admin((admin) => unregister(admin, state, id))
   await session.until(({ brokers }) => (brokers.some((each) => each.id === id) ? `Broker ${id} is still registered.` : undefined))
+  await session.cluster((cluster) => forgetBroker(cluster, id))
   await terminal.out(`Removed node ${id} from the cluster.\n`)
 }
 
@@ -35,8 +37,8 @@ function isUp(nodes: readonly { readonly id: number; readonly state: string }[] 
 }
 
 async function drain(session: ClusterSession, state: ClusterState, id: number, options: MoveOptions): Promise<void> {
-  const others = state.brokers.filter((each) => each.id !== id && each.state === 'up')
-  await moveReplicas(session, state, { racks: new Map(others.map((each) => [each.id, each.rack])), minReplicas: 1, leaving: id }, options)
+  const isBroker = state.brokers.some((each) => each.id === id) || state.partitions.some(({ replicas }) => replicas.includes(id))
+  await moveReplicas(session, { remove: isBroker ? [id] : [], isRepair: true }, options)
 }
 
 async function unregister(admin: Admin, { brokers, controllers }: ClusterState, id: number): Promise<void> {

@@ -46,7 +46,7 @@ function observed({ size = 3, nodes: changed, partition, voters, downVoter, remo
     ],
   }
   const nodes = ids.map((id) => ({ ...healthy, id, podName: `pod-${id}`, ...changed?.(id) }))
-  return { pools: [pool], nodes, isStopping: false, state, observers: [], balancedBrokers: undefined, ...rest }
+  return { pools: [pool], nodes, isStopping: false, state, observers: [], balancedBrokers: undefined, isBalancing: false, ...rest }
 }
 
 function decide(changes?: Changes): string {
@@ -95,7 +95,8 @@ test('a controller with a new disk replaces its old entry, once that is down', (
 test('a node loses its replicas, then its vote, then its pod, then its registration', () => {
   const leaving = { size: 4, nodes: without(3) }
   assert.equal(decide({ ...leaving, partition: { replicas: [0, 1, 3] } }), 'drain 3')
-  assert.match(decide({ ...leaving, partition: { replicas: [0, 1, 2, 3], adding: [2], removing: [3] } }), /^ScalingDown: .* leaving node 3/)
+  assert.equal(decide({ ...leaving, partition: { replicas: [0, 1, 2, 3], adding: [2], removing: [3] } }), 'drain 3')
+  assert.equal(decide({ ...leaving, rest: { isBalancing: true } }), 'drain 3')
   assert.match(decide({ ...leaving, downVoter: 1 }), /^Degraded: Controller 1/)
   assert.equal(decide(leaving), 'removeVoter 3 disk-3')
   assert.equal(decide({ ...leaving, voters: [0, 1, 2], rest: { observers: [{ replicaId: 3, replicaDirectoryId: 'disk-3' }] } }), 'stop 3')
@@ -113,6 +114,10 @@ test('a controller keeps its vote until the brokers have the addresses of the ot
 test('a refused removal does not hold up a rolling restart', () => {
   assert.match(decide({ nodes: without(2) }), /^ScaleDownRefused: .*2 running brokers cannot hold all replicas of orders/)
   assert.equal(decide({ nodes: (id) => ({ isWanted: id !== 2, isOutdated: true }) }), 'restart 1')
+})
+
+test('moves that an earlier operator has begun are finished', () => {
+  assert.equal(decide({ rest: { isBalancing: true } }), 'finishMoves')
 })
 
 test('a new broker gets replicas once', () => {

@@ -16,6 +16,8 @@ export interface Observed {
   readonly observers: readonly Pick<QuorumReplica, 'replicaId' | 'replicaDirectoryId'>[]
   /** The brokers that have got their share of the replicas; undefined if none has to. */
   readonly balancedBrokers: readonly number[] | undefined
+  /** Moves have begun and not been finished, perhaps by an operator that has ended since. */
+  readonly isBalancing: boolean
 }
 
 export type Step =
@@ -23,7 +25,7 @@ export type Step =
   | { readonly action: 'restart' | 'replace' | 'drain' | 'stop'; readonly node: Node }
   | { readonly action: 'addVoter' | 'removeVoter'; readonly node: Node; readonly directoryId: string }
   | { readonly action: 'unregister' | 'revive'; readonly pool: Pool; readonly id: number }
-  | { readonly action: 'rebalance' | 'none' }
+  | { readonly action: 'rebalance' | 'finishMoves' | 'none' }
 
 interface Running extends Observed {
   readonly state: ClusterState
@@ -51,10 +53,10 @@ export function nextStep(observed: Observed): Step {
   const outdated = restartOrder(state).flatMap(({ id }) => nodes.filter((node) => node.id === id && node.isOutdated))
   if (outdated[0] !== undefined) return { action: 'restart', node: outdated[0] }
   if (removal !== undefined) return removal
+  if (state.brokers.some(({ id }) => observed.balancedBrokers?.includes(id) === false)) return { action: 'rebalance' }
+  if (observed.isBalancing) return { action: 'finishMoves' }
   const moving = state.partitions.filter(isMoving)
-  if (moving.length > 0) return wait('MovingReplicas', `Replicas of ${counted(moving.length, 'partition')} are moving.`)
-  const isBalanced = state.brokers.every(({ id }) => observed.balancedBrokers?.includes(id) ?? true)
-  return { action: isBalanced ? 'none' : 'rebalance' }
+  return moving.length > 0 ? wait('MovingReplicas', `Replicas of ${counted(moving.length, 'partition')} are moving.`) : { action: 'none' }
 }
 
 /** Why the cluster cannot spare a node; undefined if all nodes take part and all replicas are in sync. */
@@ -94,16 +96,18 @@ function removedNodeStep({ pools, isStopping, state }: Running): Step | undefine
 }
 
 /** The last node of a pool that is too large loses its replicas, then its vote, then its pod. */
-function removalStep({ nodes, state }: Running): Step | undefined {
+function removalStep({ nodes, state, isBalancing }: Running): Step | undefined {
   const node = nodes.findLast(({ isWanted }) => !isWanted)
   if (node === undefined) return undefined
   const { id } = node
   const voter = state.controllers?.find((each) => each.id === id)
-  if (voter === undefined && !hasReplicas(state, id)) return { action: 'stop', node }
+  // The balancer needs the broker until it has removed its throttles.
+  const isDrained = !hasReplicas(state, id) && !(isBalancing && state.brokers.some((each) => each.id === id))
+  if (voter === undefined && isDrained) return { action: 'stop', node }
   const staying = nodes.filter(({ isWanted }) => isWanted)
   const missing = staying.find((each) => !each.isReady || !hasJoined(each, state))
   if (missing !== undefined) return wait('ScalingDown', `Node ${id} stays until node ${missing.id} is ready.`)
-  if (voter !== undefined && !hasReplicas(state, id)) {
+  if (voter !== undefined && isDrained) {
     const weak = state.controllers?.find((each) => each.id !== id && (each.state === 'down' || each.state === 'behind'))
     if (weak !== undefined) return wait('ScalingDown', `Node ${id} stays until controller ${weak.id} has caught up.`)
     // Such a node may know no other controller, and would lose the quorum.
@@ -111,9 +115,6 @@ function removalStep({ nodes, state }: Running): Step | undefined {
     if (unaware !== undefined) return wait('ScalingDown', `Node ${id} stays until node ${unaware.id} has restarted.`)
     return { action: 'removeVoter', node, directoryId: voter.directoryId }
   }
-  const left = state.partitions.filter(({ replicas }) => replicas.includes(id))
-  if (left.every(({ removing }) => removing.includes(id)))
-    return wait('ScalingDown', `Replicas of ${counted(left.length, 'partition')} are leaving node ${id}.`)
   const brokers = state.brokers.filter((each) => each.id === id || staying.some((other) => other.id === each.id))
   const refusal = refuseRemoval({ ...state, brokers, controllers: [] }, id)
   return refusal === undefined ? { action: 'drain', node } : wait('ScaleDownRefused', `Node ${id} cannot be removed: ${refusal}.`)

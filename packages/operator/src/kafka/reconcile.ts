@@ -48,7 +48,7 @@ async function advance(context: Context, kafka: Kafka, names: Names, deployed: D
   await api.apply(disruptionBudget(names, obstacleToDisruption({ nodes, state }) === undefined ? 1 : 0))
 
   const balancedBrokers = kafka.spec.rebalance.onScaleUp ? kafka.status?.balancedBrokers : undefined
-  const step = nextStep({ ...deployed, ...seen, balancedBrokers })
+  const step = nextStep({ ...deployed, ...seen, balancedBrokers, isBalancing: kafka.status?.balancing === true })
   if (step.action === 'replace') return await evict(context, step.node)
   // A rolling update lasts until its last node has caught up.
   const isRolling = kafka.status?.conditions?.[0]?.reason === 'RollingUpdate'

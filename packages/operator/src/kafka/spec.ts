@@ -56,8 +56,8 @@ export interface KafkaStatus {
   readonly clusterId?: string
   /** The brokers that have got their share of the replicas. */
   readonly balancedBrokers?: readonly number[]
-  /** The operator has set a throttle that it must remove. */
-  readonly throttled?: boolean
+  /** A balancer has begun and not finished, so throttles or marks of leaving brokers may remain. */
+  readonly balancing?: boolean
 }
 
 export type Kafka = CustomResource<KafkaSpec, KafkaStatus>

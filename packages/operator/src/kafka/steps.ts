@@ -1,20 +1,14 @@
 // Carries out the decisions of next-step.ts.
+import { Balancer, balanceSettings, forgetBroker } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import {
-  obstacleToRestart,
-  planReplicas,
-  readClusterState,
-  replicationThrottles,
-  targetsOf,
-  unthrottledBroker,
-  unthrottledTopic,
-} from '@samsa/operations'
+import { obstacleToRestart, readClusterState } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { Conditions } from '@samsa/ports'
 import { counted } from '@samsa/stdx'
 import type { Context } from '../context.ts'
 import type { Outcome } from '../kubernetes/status.ts'
+import { connectTo } from './connection.ts'
 import { PORTS } from './names.ts'
 import type { Names } from './names.ts'
 import type { Step } from './next-step.ts'
@@ -30,8 +24,8 @@ export interface Scene extends Context {
   readonly state: ClusterState
 }
 
-/** A controller refuses requests that make too many records. */
-const PARTITIONS_PER_REQUEST = 1000
+/** The canary places its partitions itself, so they move only off a broker that leaves. */
+const BALANCE_SETTINGS = balanceSettings({ 'interval.ms': '0', 'cooldown.ms': '0', 'excluded.topics': '__samsa_canary' })
 const MIN_ISR = 'min.insync.replicas'
 /** Voters fetch twice a second. */
 const CATCH_UP_MS = 1500
@@ -39,7 +33,7 @@ const CATCH_UP_MS = 1500
 export const busy = (reason: string, message: string): Outcome => ({ isReady: false, reason, message })
 
 export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait' }>): Promise<Outcome> {
-  const { admin, names, state } = scene
+  const { admin, names } = scene
   switch (step.action) {
     case 'replace':
     case 'restart':
@@ -54,8 +48,9 @@ export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait
       await admin.removeRaftVoter(step.node.id, step.directoryId)
       return busy('ChangingQuorum', `Node ${step.node.id} has left the quorum.`)
     case 'drain':
-      await moveReplicas(scene, step.node.id)
-      return busy('ScalingDown', `Replicas are leaving node ${step.node.id}.`)
+    case 'finishMoves':
+    case 'rebalance':
+      return await moveReplicas(scene, step.action)
     case 'stop':
       await resize(scene, step.node.pool, -1, step.node.id)
       return busy('ScalingDown', `Node ${step.node.id} is stopping.`)
@@ -65,11 +60,6 @@ export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait
     case 'unregister':
       await unregister(scene, step.pool, step.id)
       return busy('ScalingDown', `Node ${step.id} has been removed.`)
-    case 'rebalance': {
-      const count = await moveReplicas(scene)
-      const status = { balancedBrokers: state.brokers.map(({ id }) => id) }
-      return { ...busy('MovingReplicas', `Replicas of ${counted(count, 'partition')} are moving.`), status }
-    }
     case 'none':
       return await settle(scene)
   }
@@ -88,22 +78,28 @@ async function restart(scene: Scene, node: Node): Promise<Outcome> {
   return obstacle === undefined ? await evict(scene, node) : busy('RollingUpdate', obstacle)
 }
 
-/** Empties the broker `leaving`, or else spreads all replicas. Returns the number of partitions that move. */
-async function moveReplicas({ api, kafka, admin, nodes, state }: Scene, leaving?: number): Promise<number> {
-  const staying = state.brokers.filter((broker) => broker.state === 'up' && nodes.some(({ id, isWanted }) => isWanted && id === broker.id))
-  const racks = new Map(staying.map(({ id, rack }) => [id, rack]))
-  const present = targetsOf(state)
-  const targets = planReplicas(present, { racks, minReplicas: 1, ...(leaving !== undefined && { leaving }) })
-  const { throttle } = kafka.spec.rebalance
-  if (throttle !== undefined && targets.length > 0) {
-    await api.patch('Kafka', kafka.metadata.name, { status: { throttled: true } }, '/status')
-    const { topics, brokers } = replicationThrottles({ moving: await admin.listPartitionReassignments(), targets, present }, throttle)
-    const running = brokers.filter(({ name }) => state.brokers.some((each) => `${each.id}` === name && each.state === 'up'))
-    ;(await admin.incrementalAlterConfigs([...topics, ...running])).all()
-  }
-  for (let at = 0; at < targets.length; at += PARTITIONS_PER_REQUEST)
-    (await admin.alterPartitionReassignments(targets.slice(at, at + PARTITIONS_PER_REQUEST))).all()
-  return targets.length
+/** Starts the balancer or reports its progress. It empties the brokers that are not wanted, and for `rebalance` also spreads all replicas. */
+async function moveReplicas(scene: Scene, action: 'drain' | 'finishMoves' | 'rebalance'): Promise<Outcome> {
+  const { api, moves, kafka, names, nodes, state } = scene
+  const brokerIds = new Set([...state.brokers.map(({ id }) => id), ...state.partitions.flatMap(({ replicas }) => replicas)])
+  const idsOf = (isWanted: boolean): number[] =>
+    nodes.flatMap((node) => (node.isWanted === isWanted && brokerIds.has(node.id) ? node.id : []))
+  // `add` ends the leaving of a broker that is wanted again.
+  const request = { remove: idsOf(false), add: idsOf(true), isRepair: action !== 'rebalance' }
+  const { throttle = Infinity } = kafka.spec.rebalance
+  if (kafka.status?.balancing !== true) await api.patch('Kafka', kafka.metadata.name, { status: { balancing: true } }, '/status')
+  const progress = moves.advance(kafka.metadata.name, { ...request, throttle }, async (signal, report) => {
+    await using cluster = await connectTo(scene, names)
+    const settings = { ...BALANCE_SETTINGS, throttle }
+    await new Balancer(cluster, { ...request, settings, name: 'the operator', report, signal }).run(settings.stallMs)
+  })
+  const isDone = progress === undefined
+  const balancedBrokers =
+    isDone && action === 'rebalance'
+      ? state.brokers.map(({ id }) => id)
+      : kafka.status?.balancedBrokers?.filter((id) => !request.remove.includes(id))
+  const status = { balancing: !isDone, ...(balancedBrokers !== undefined && { balancedBrokers }) }
+  return { ...busy(action === 'drain' ? 'ScalingDown' : 'MovingReplicas', progress ?? 'The replicas have moved.'), status }
 }
 
 /** The size and the note of the removed node change in one write. */
@@ -115,6 +111,8 @@ async function resize({ api, names }: Scene, { name, size }: Pool, change: numbe
 async function unregister(scene: Scene, pool: Pool, id: number): Promise<void> {
   const { api, admin, names, state } = scene
   if (state.brokers.some((each) => each.id === id)) await admin.unregisterBroker(id)
+  await using cluster = await connectTo(scene, names)
+  await forgetBroker(cluster, id)
   if (pool.roles.includes('controller')) {
     await admin.unregisterController(id).catch((error: unknown) => {
       if (!KafkaClientError.is(error, 'UNSUPPORTED_VERSION') && !KafkaClientError.is(error, 'CONTROLLER_ID_NOT_REGISTERED')) throw error
@@ -125,13 +123,9 @@ async function unregister(scene: Scene, pool: Pool, id: number): Promise<void> {
   await resize(scene, pool, 0)
 }
 
-/** After a change, removes the throttles and returns the leaderships. */
+/** After a change, returns the leaderships. */
 async function settle({ kafka, admin, state }: Scene): Promise<Outcome> {
-  const { brokers, controllers = [], partitions } = state
-  if (kafka.status?.throttled === true) {
-    const topics = [...new Set(partitions.map(({ topic }) => topic))].map(unthrottledTopic)
-    ;(await admin.incrementalAlterConfigs([...brokers.map(({ id }) => unthrottledBroker(id)), ...topics])).all()
-  }
+  const { brokers, controllers = [] } = state
   if (kafka.status?.conditions?.[0]?.status !== 'True') {
     await admin.electLeaders('PREFERRED', null)
     // The cluster stores this key at its first start, and from then on ignores the files (KIP-966).
@@ -140,5 +134,5 @@ async function settle({ kafka, admin, state }: Scene): Promise<Outcome> {
     if (minIsr !== undefined) (await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
   }
   const message = `${counted(brokers.length, 'broker')} and ${counted(controllers.length, 'controller')} are up, and all replicas are in sync.`
-  return { isReady: true, reason: 'Ready', message, status: { throttled: false, balancedBrokers: brokers.map(({ id }) => id) } }
+  return { isReady: true, reason: 'Ready', message, status: { balancedBrokers: brokers.map(({ id }) => id) } }
 }

@@ -29,11 +29,7 @@ export async function applicationLayers(work: string): Promise<Layer[]> {
     const target = `${HOME}/node_modules/${manifestOf(folder).name}`
     const dist = join(work, folder)
     const code = await bundle(folder, dist, '')
-    const manifest = publishedManifest(
-      { folder, description: '', guide: '', node: '24.0', keywords: manifestOf(folder).keywords ?? [] },
-      code,
-      {},
-    )
+    const manifest = publishedManifest({ folder, description: '', node: '24.0', keywords: manifestOf(folder).keywords ?? [] }, code, {})
     // Source maps name the folder of the build.
     own.copy(dist, `${target}/dist`, (path) => path.endsWith('.map'))
     own.file(`${target}/package.json`, JSON.stringify(manifest))

@@ -140,6 +140,29 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'an unwritten record', faults: [{ file: 'sink/task.ts', code: 'before(unwritten, each)', broken: 'each' }] },
     { line: 'only rows that were returned', faults: [{ file: 'source/table-poller.ts', code: 'rows[index + 1]', broken: 'undefined' }] },
   ],
+  'connect-iceberg': [
+    {
+      line: 'in a table once',
+      faults: [
+        { file: 'positions.ts', code: '?? 0) !== base', broken: '?? 0) < 0' },
+        { file: 'table-writer.ts', code: 'this.positions.isNew(record)', broken: 'record' },
+      ],
+    },
+    { line: 'that a table lacks', faults: [{ file: 'task.ts', code: 'this.#firstWaiting.get(keyOf(each)) ?? each', broken: 'each' }] },
+  ],
+  iceberg: [
+    { line: 'at most one succeeds', faults: [{ file: 'storage/local-storage.ts', code: 'bytes, link)', broken: 'bytes, rename)' }] },
+    { line: 'Expiry deletes no file', faults: [{ file: 'expiry.ts', code: '!used.has(path)', broken: 'true' }] },
+    { line: 'only used below', faults: [{ file: 'storage/local-storage.ts', code: 'join(this.#root, sep)', broken: 'sep' }] },
+  ],
+  sql: [
+    {
+      line: 'A range that is not read',
+      faults: [{ file: 'engine/topic-table.ts', code: 'latenessMs = Infinity', broken: 'latenessMs = 0' }],
+    },
+    { line: 'also after its first rows', faults: [{ file: 'engine/printer.ts', code: 'connection.run(', broken: 'connection.stream(' }] },
+    { line: 'reads no file', faults: [{ file: 'engine/database.ts', code: 'enable_external_access = false', broken: 'threads = 1' }] },
+  ],
   'connect-s3': [
     { line: 'exactly one object', faults: [{ file: 'partition-writer.ts', code: 'this.#journal.from(offset)', broken: 'undefined' }] },
   ],
@@ -352,6 +375,19 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'store/schemas-topic.ts', code: "policy?.trim() !== 'compact'", broken: "policy === 'delete'" }],
     },
   ],
+  delay: [
+    { line: 'stored in the state before', faults: [{ file: 'state-log.ts', code: 'this.#values.get(key) === value', broken: 'true' }] },
+    { line: 'in the order of their places', faults: [{ file: 'due-index.ts', code: 'isFull ? undefined : chunk', broken: 'undefined' }] },
+    {
+      line: 'within their limit',
+      faults: [{ file: 'due-index.ts', code: 'this.loadedBytes > this.#limits.memoryBytes', broken: 'false' }],
+    },
+  ],
+  gateway: [
+    { line: 'after the position', faults: [{ file: 'streams/stream-request.ts', code: 'Number(offset) + 1', broken: 'Number(offset)' }] },
+    { line: 'has taken the last', heldBy: 'records.test.ts: a client that does not read gets no more than its buffers hold' },
+    { line: 'A ticket allows', faults: [{ file: 'access/tickets.ts', code: '!topics[operation].includes(topic)', broken: 'false' }] },
+  ],
   monitor: [
     {
       line: 'exactly once',
@@ -372,6 +408,19 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'another owner', faults: [{ file: 'steps.ts', code: 'options.takeOver !== true', broken: 'false' }] },
     { line: 'with a problem', faults: [{ file: 'plan.ts', code: 'kinds.flatMap((each) => each.problems)', broken: '[]' }] },
     { line: 'One run', faults: [{ file: 'apply.ts', code: '({ plan, stages } = await draft())', broken: '' }] },
+  ],
+  backup: [
+    {
+      line: 'An object is never changed',
+      faults: [{ file: 'store/checked-objects.ts', code: 'checksumOf(bytes) !== CHECKSUM.exec(key)?.[1]', broken: 'false' }],
+    },
+    { line: 'without a hole', faults: [{ file: 'store/chunks.ts', code: 'chunk.fromOffset <= endOffset && ', broken: '' }] },
+    { line: 'no aborted record', faults: [{ file: 'partition-requests.ts', code: '!isAborted && ', broken: '' }] },
+    {
+      line: 'has the offset n',
+      faults: [{ file: 'restore/partition-restore.ts', code: 'setProducerState(producerId, 0,', broken: 'setProducerState(-1, -1,' }],
+    },
+    { line: 'changes nothing before', faults: [{ file: 'store/chunks.ts', code: 'reached < endOffset', broken: 'false' }] },
   ],
   serde: [
     { line: 'A cached id', faults: [{ file: 'cached.ts', code: 'this.#value ?? this.#request', broken: 'this.#request' }] },

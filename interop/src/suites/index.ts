@@ -5,9 +5,11 @@ import { quotaRates } from './access/quota-rates.ts'
 import { securityJudge } from './access/security-judge.ts'
 import { asCode } from './as-code.ts'
 import { balance } from './balance.ts'
+import { backupSuites } from './backup.ts'
 import { compaction } from './compaction.ts'
 import { compactionCoordinators } from './compaction-coordinators.ts'
 import { compactionLarge } from './compaction-large.ts'
+import { analyticsSuites } from './analytics/index.ts'
 import { apacheTests } from './apache-tests.ts'
 import { consolePageSuites } from './console-page/index.ts'
 import { cdcSuites } from './cdc/index.ts'
@@ -25,6 +27,7 @@ import { connectorSuites } from './connectors/index.ts'
 import { connectWorkerSuites } from './connect-worker/index.ts'
 import { copier } from './copier.ts'
 import { crash } from './crash.ts'
+import { exampleSuites } from './examples.ts'
 import { files } from './files.ts'
 import { frames } from './frames.ts'
 import { frameworkSuites } from './frameworks.ts'
@@ -36,6 +39,7 @@ import { streamsGroupFrames } from './streams-group-frames.ts'
 import { consumerGroupFrames } from './consumer-group-frames.ts'
 import { coordinatorFrames } from './coordinator-frames.ts'
 import { coordinatorHandover } from './coordinator-handover.ts'
+import { gatewaySuites } from './gateway/index.ts'
 import { groupFrames } from './group-frames.ts'
 import { javaAdmin } from './java-admin.ts'
 import { javaConfigs } from './java-configs.ts'
@@ -73,6 +77,7 @@ import { mixedValidation } from './registry/mixed-validation.ts'
 import { registryGuide } from './registry/registry-guide.ts'
 import { registryJudge } from './registry/registry-judge.ts'
 import { registryKills } from './registry/registry-kills.ts'
+import { selfHealingSuites } from './self-healing.ts'
 import { registryPython } from './registry/registry-python.ts'
 import { registrySecurity } from './registry/registry-security.ts'
 import { rollingRestart } from './rolling-restart.ts'
@@ -173,6 +178,8 @@ export const suites: readonly Suite[] = [
   compactionLarge,
   compactionCoordinators,
   crash,
+  ...selfHealingSuites,
+  ...backupSuites,
   fuzz,
   storageTool,
   asCode,
@@ -182,6 +189,7 @@ export const suites: readonly Suite[] = [
   ...mirrorSuites,
   ...nestSuites,
   ...connectorSuites,
+  ...analyticsSuites,
   serializers,
   avroValues,
   connectData,
@@ -200,6 +208,8 @@ export const suites: readonly Suite[] = [
   ...tieredSuites,
   ...platformSuites,
   ...productionSuites,
+  ...exampleSuites,
+  ...gatewaySuites,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

@@ -1,13 +1,18 @@
 import { Argument, Command, Option } from 'commander'
+import { VERSION } from '@samsa/stdx'
 import { access } from './access/command-line.ts'
 import { asCode } from './as-code/command-line.ts'
 import { balance } from './balance/command-line.ts'
+import { backup } from './backup/command-line.ts'
 import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
+import { delays } from './delays/command-line.ts'
+import { gateway } from './gateway/command-line.ts'
 import { mirror } from './mirror/command-line.ts'
 import { monitor } from './monitor/command-line.ts'
+import { sql } from './sql/command-line.ts'
 import { bootstrap, collect, integer, outputOption } from './options.ts'
 import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
@@ -17,8 +22,6 @@ import { secure } from './security/command-line.ts'
 import { streams } from './streams/command-line.ts'
 import { CommandError } from './terminal.ts'
 import type { Terminal } from './terminal.ts'
-
-const VERSION = '0.1.0'
 
 const TOPIC_VERBS = ['list', 'create', 'describe', 'alter', 'delete'] as const
 const GROUP_VERBS = ['list', 'describe', 'reset', 'delete'] as const
@@ -46,13 +49,17 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   transactions(root, terminal, exit)
   access(root, terminal)
   asCode(root, terminal, exit)
+  backup(root, terminal, exit)
   mirror(root, terminal, exit)
   registry(root, terminal)
   schemas(root, terminal, exit)
   connect(root, terminal, exit)
   streams(root, terminal)
+  sql(root, terminal, exit)
   webConsole(root, terminal)
   monitor(root, terminal)
+  gateway(root, terminal)
+  delays(root, terminal)
   tool(root, terminal)
   completion(root, terminal)
   return root
@@ -112,12 +119,12 @@ function start(root: Command, terminal: Terminal, exit: (code: number) => void):
   root
     .command('start')
     .description(
-      'run the platform: broker, console, schema registry, Connect and lag monitor. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
+      'run the platform: broker, console, schema registry, Connect, lag monitor and gateway. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
     )
     .option('-p, --port <port>', 'the port for clients; 0 selects a free one. The other parts then take free ports too', collect, [])
     .option('-c, --config <file>', "Kafka's own server.properties")
     .option('--override <key=value...>', 'set a configuration key; this overrides the file and the environment', collect, [])
-    .option('--without <parts>', 'leave out console, registry, connect, monitor or all, separated by commas', collect)
+    .option('--without <parts>', 'leave out console, registry, connect, monitor, gateway or all, separated by commas', collect)
     .option('--with <parts>', 'add such parts to a node with -c, which has at most the registry by default', collect)
     .option('--demo', 'also run a small shop with orders, payments and a Streams application')
     .addOption(new Option('--supervised').hideHelp())

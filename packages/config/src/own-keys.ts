@@ -4,6 +4,9 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ['audit.log.file.max.bytes', 'The size at which the audit file replaces FILE.1; 0 means never. The default is 1 GiB.'],
   ['audit.log.topic', 'A topic for the audit log. It is created if it does not exist.'],
   ['audit.log.events', 'What the audit log records: any of denials, changes, logins and data. The default is all but data.'],
+  ['log.scrub.enable', 'false turns off the checks and repairs of stored records (docs/self-healing.md). The default is true.'],
+  ['log.scrub.interval.ms', 'The time after which a closed segment is checked again. The default is 7 days. Dynamic.'],
+  ['log.scrub.bytes.per.second', 'The rate of these checks on an idle broker; a busy one takes an eighth. The default is 16 MiB. Dynamic.'],
   ['schema.validation.value.TOPIC', 'What the broker checks in the values of a topic: none, id or payload (docs/schemas.md). Dynamic.'],
   ['schema.validation.key.TOPIC', 'The same for its keys.'],
   [
@@ -46,6 +49,11 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ['connect.listener', 'The same for a Connect worker. Its other keys start with connect.'],
   ['monitor.listener', 'The same for the lag monitor. Its other keys start with monitor.'],
   ['balance.enable', 'true runs the balancer in this broker (docs/balance.md). Its other keys start with balance.'],
+  ['gateway.listener', 'The same for server-sent events and WebSocket (docs/gateway.md). Its other keys start with gateway.'],
+  [
+    'delayed.delivery.TOPIC',
+    'true delivers the records of TOPIC.delayed when they are due (docs/delayed-delivery.md). Only dynamic, for all brokers.',
+  ],
   ['http.allowed.hosts', 'Host names besides localhost under which HTTP services without logins answer, such as that of a proxy.'],
   [
     'metadata.log.start.empty',
@@ -54,7 +62,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The services in the process of a node check these keys themselves. */
-export const SERVICE_KEY = /^(?:balance|console|connect|monitor)\./
+export const SERVICE_KEY = /^(?:balance|console|connect|monitor|gateway)\./
 
 /** The plain form of what Kafka reads from JAAS (docs/authentication.md). These keys can have the prefix of a listener and a mechanism. */
 export const OWN_SASL_KEY = /^sasl\.(?:username|password|jaas\.file|kerberos\.keytab|kerberos\.principal|plain\.user\..+)$/

@@ -3,7 +3,7 @@ import type { RetentionLimits } from './log-config.ts'
 import type { EpochStart } from './partition/leader-epochs.ts'
 
 /** A segment that is no longer written. It holds the offsets `[baseOffset, nextOffset)`. */
-export interface ClosedSegment {
+export interface CopyableSegment {
   readonly baseOffset: number
   readonly nextOffset: number
   readonly sizeBytes: number
@@ -39,7 +39,7 @@ export interface LogTier {
   /** Replaces the epochs by a list that reaches further back, after their checkpoint was lost. */
   restoreEpochs(epochs: readonly EpochStart[]): void
   /** The closed segments that have offsets from `fromOffset` on. */
-  closedSegments(fromOffset: number): ClosedSegment[]
+  closedSegments(fromOffset: number): CopyableSegment[]
   /** Waits until a closed segment is durable, checks its batches in a worker, and opens its files. Fails if it is damaged, or the log changes under it. */
   prepareCopy(baseOffset: number, compute: Compute, done: (copy: SegmentCopy | Error) => void): void
   /**

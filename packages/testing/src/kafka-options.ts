@@ -9,11 +9,13 @@ export interface TopicOptions {
   /** The default is the number of brokers, but at most 3. */
   readonly replicationFactor?: number
   readonly configs?: Readonly<Record<string, string | number | boolean>>
+  /** Switches delayed delivery on: records of `NAME.delayed` reach the topic when they are due by the broker's clock. */
+  readonly delays?: boolean
 }
 
 /** One line of the broker's log. */
 export interface KafkaLogLine {
-  /** The broker, or 1000 for the controller of a cluster, or -1 for the schema registry. */
+  /** The broker, or 1000 for the controller of a cluster, or -1 for the schema registry and delayed delivery. */
   readonly nodeId: number
   readonly atMs: number
   readonly level: LogLevel
@@ -37,6 +39,8 @@ export interface KafkaOptions {
   readonly listeners?: Readonly<Record<string, number>>
   /** Also starts a schema registry, on a free port: see `registryUrl`. */
   readonly registry?: boolean
+  /** Files of `samsa snapshot`. Each gives a topic with the same offsets, timestamps and group offsets; one with schemas starts the registry. */
+  readonly snapshot?: string | URL | readonly (string | URL)[]
   /** Receives the lines of the broker log. By default nothing is logged. */
   readonly log?: (line: KafkaLogLine) => void
   /** The level for `log`; the default is INFO. */
@@ -44,7 +48,7 @@ export interface KafkaOptions {
 }
 
 const MAX_BROKERS = 32
-const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'registry', 'log', 'logLevel']
+const OPTIONS = ['brokers', 'topics', 'config', 'dataDirectory', 'port', 'listeners', 'registry', 'snapshot', 'log', 'logLevel']
 const LEVELS: readonly LogLevel[] = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF']
 
 /** Throws if a setting is unknown, because it would have no effect. */

@@ -1,3 +1,4 @@
+import { BEING_REPAIRED } from '@samsa/log'
 import type { AbortedTransaction, RecordsSlice } from '@samsa/log'
 import type { Timer } from '@samsa/ports'
 import type { ShareFetchRequest } from '@samsa/protocol'
@@ -136,6 +137,7 @@ export class ShareFetch {
       // An ACL may have been removed while the fetch waited.
       if (!access.has('Read', 'Topic', topic)) this.#fail(target, code.TOPIC_AUTHORIZATION_FAILED)
       else if (read instanceof Promise) void read.then(() => this.#parts.turn.run(() => this.wake()))
+      else if (read === BEING_REPAIRED) continue
       else if (!('records' in read)) this.#fail(target, read.errorCode)
       else if (read.records.sizeBytes > 0) {
         reads.push({ source, fetchOffset: plan.firstOffset, slice: read.records, aborted: read.abortedTransactions })
@@ -162,7 +164,7 @@ export class ShareFetch {
     let { maxRecords } = this.#request
     for (const [index, { source, fetchOffset, aborted }] of reads.entries()) {
       const bytes = records[index]
-      // Remote records may leave the cache before they are copied.
+      // Remote records have left the cache, or the first batch is damaged. The next read shows which.
       if (bytes?.length === 0) continue
       const batches = bytes === undefined ? [] : batchesOf(bytes, source.led.partition.log?.highWatermark ?? Infinity, aborted)
       if (bytes === undefined || batches.length === 0) {

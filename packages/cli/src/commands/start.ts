@@ -6,7 +6,7 @@ import { createLogging, createNodeWorld, limitYoungGeneration, loadIsalCrc32c, l
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
 import { NodeServices } from '../services/node-services.ts'
-import { hasBalancer, planServices } from '../services/service-plan.ts'
+import { planServices } from '../services/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../services/service-plan.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
 import { addressText, isLoopback, isWildcard, listenAddress } from '../start/listen-address.ts'
@@ -59,12 +59,12 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
   const plan = planServices(config, options)
-  const hasServices = hasBalancer(config) || plan.length > 0
   if (options.demo === true) checkDemo(config, plan)
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
   let services: NodeServices | undefined
   await using spans = exportsSpans(env) ? (await import('../start/span-export.ts')).exportSpans(config.nodeId, log) : undefined
+  const registry = processRegistry(world.clock.monotonicMs())
   const node = startNode({
     ownRegistryUrl: () => services?.facts.addresses.registry?.url,
     world,
@@ -72,7 +72,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     logging,
     hostName: hostname(),
     providers: providerAccess,
-    registry: processRegistry(world.clock.monotonicMs()),
+    registry,
     onSpan: spans?.report,
     taskAssignors: await loadTaskAssignors(config, log),
     onFatal: (error) => failed.resolve(error),
@@ -94,7 +94,9 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
-  services = hasServices ? new NodeServices({ config, node, logging, metricsUrl, kafkaPort: portOf(options.port ?? []) }) : undefined
+  services = config.isBroker
+    ? new NodeServices({ config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+    : undefined
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)

@@ -14,8 +14,12 @@ const MODULES: Record<HostedName, () => Promise<{ start(context: ServiceContext)
   connect: () => import('./connect.ts'),
   monitor: () => import('./monitor.ts'),
   balance: () => import('./balance.ts'),
+  gateway: () => import('./gateway.ts'),
+  delays: () => import('./delays.ts'),
   demo: () => import('./demo.ts'),
 }
+
+const TITLES = { ...SERVICES, demo: { title: 'The demo' }, balance: { title: 'The balancer' }, delays: { title: 'Delayed delivery' } }
 
 /** For this time a failed service reports its error to clients. Then it is started again. The time doubles with each failure. */
 const RESTART_MS = 5000
@@ -56,7 +60,7 @@ class HostedServices {
   }
 
   #run(name: HostedName, restartMs: number): Promise<Service> {
-    const title = name === 'demo' ? 'The demo' : name === 'balance' ? 'The balancer' : SERVICES[name].title
+    const { title } = TITLES[name]
     const started = this.#start(name).catch((error: unknown) => this.#unavailable(title, error))
     this.#services.set(name, started)
     void started.then(async (service) => {

@@ -61,7 +61,11 @@ export function isConnectPlugin(folder: string): boolean {
 }
 
 /** The manifest of a bundled package. It depends on the third-party packages whose names occur in its `code`. */
-export function publishedManifest(publication: Publication, code: string, bin: Readonly<Record<string, string>>): object {
+export function publishedManifest(
+  publication: Pick<Publication, 'folder' | 'description' | 'keywords' | 'node'>,
+  code: string,
+  bin: Readonly<Record<string, string>>,
+): object {
   const { name, version, license, peerDependencies } = manifestOf(publication.folder)
   const used = Object.entries(foreignDependencies()).filter(
     ([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`),

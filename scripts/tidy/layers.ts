@@ -27,7 +27,7 @@ const rows: readonly (readonly string[])[] = [
   ],
   ['iceberg'],
   ['mirror', 'connect-*', 'resources', 'balance', 'sql'],
-  ['console', 'cli', 'samsa'],
+  ['console', 'cli', 'samsa', 'operator'],
 ]
 
 /** … and from these siblings. */

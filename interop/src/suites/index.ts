@@ -70,6 +70,7 @@ import { nestSuites } from './nestjs/index.ts'
 import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
 import { platformSuites } from './platform/index.ts'
+import { productionSuites } from './production/index.ts'
 import { platformatic } from './platformatic.ts'
 import { realInput } from './real-input.ts'
 import { mixedValidation } from './registry/mixed-validation.ts'
@@ -206,6 +207,7 @@ export const suites: readonly Suite[] = [
   ...shareSuites,
   ...tieredSuites,
   ...platformSuites,
+  ...productionSuites,
   ...exampleSuites,
   ...gatewaySuites,
   apacheTests,

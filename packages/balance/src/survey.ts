@@ -1,6 +1,6 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { failures, isMoving, partitionName, readClusterState } from '@samsa/operations'
+import { failures, isMoving, partitionName, readClusterState, STATE_TOPICS } from '@samsa/operations'
 import type { Assignment, BrokerState, ClusterState } from '@samsa/operations'
 import { Conditions } from '@samsa/ports'
 import { formatBytes, listed } from '@samsa/stdx'
@@ -21,8 +21,6 @@ export interface BalanceRequest {
   readonly isRepair?: boolean | undefined
 }
 
-/** Their number of replicas follows the number of brokers, so they never keep a broker from leaving. */
-export const STATE_TOPICS: readonly string[] = ['_samsa_balance', '_samsa_resources']
 const WINDOW_INTERVALS = 20
 const SAMPLES_PER_MEASUREMENT = 5
 

@@ -424,9 +424,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'Each API has one handler for all its versions',
-      faults: [
-        { file: 'handlers/018-api-versions.ts', code: 'advertised.map(', broken: 'advertised.slice(1).map(' },
-      ],
+      faults: [{ file: 'handlers/018-api-versions.ts', code: 'advertised.map(', broken: 'advertised.slice(1).map(' }],
     },
     {
       line: 'Only the active controller changes metadata',

@@ -177,7 +177,8 @@ spec:
                   default: {}
                   properties:
                     onScaleUp: { type: boolean, default: true, description: Gives new brokers their share of the replicas. }
-                    throttle: { type: integer, minimum: 1024, description: 'The limit for moving replicas, in bytes per second and broker.' }
+                    throttle:
+                      { type: integer, minimum: 1024, description: 'The limit for moving replicas, in bytes per second and broker.' }
                 connect:
                   type: object
                   description: Workers for the KafkaConnectors of this cluster.

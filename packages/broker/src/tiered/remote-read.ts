@@ -40,12 +40,13 @@ export function* readRemote(from: TieredLog, offset: number, maxBytes: number, o
   const more = file.cached(first.position + first.sizeBytes, maxBytes - first.sizeBytes)
   const bound = Math.min(visibleEnd, piece.to + 1, (options.lastOffset ?? Infinity) + 1)
   const { parts, sizeBytes, nextOffset } = wholeBatches(more, first, bound)
-  prefetch(from, file, first.position + first.sizeBytes + sizeBytes, piece.to)
   const aborted = options.isolation === 'lastStable' ? yield* abortedTransactions(from, offset, nextOffset) : []
   const sent = (bytes: number): void => {
     tier.quotas.fetch.record(bytes)
     tier.metrics.count(partition.topic, 'RemoteFetchRequests')
     tier.metrics.count(partition.topic, 'RemoteFetchBytes', bytes)
+    // Not earlier: in a small cache it would push out the chunks of this read, each time the read is repeated.
+    prefetch(from, file, first.position + first.sizeBytes + sizeBytes, piece.to)
   }
   return outcomeOf(log, options, [...firstParts, ...parts], aborted, sent)
 }

@@ -3,10 +3,11 @@ import type { BrokerParts } from './broker-parts.ts'
 import { startCleaner } from './cleaner/start-cleaner.ts'
 import type { ReplicaSourcesOptions } from './healing/replica-sources.ts'
 import { SelfHealing } from './healing/self-healing.ts'
+import { tierSource } from './healing/tier-source.ts'
 
 /** Starts the background work on loaded logs: compaction and self-healing. */
 export function startLogUpkeep(parts: BrokerParts, brokers: ReplicaSourcesOptions, owned: Disposables): void {
   const cleaner = startCleaner({ ...parts, clock: parts.world.clock })
   if (cleaner !== undefined) owned.own(cleaner)
-  owned.own(new SelfHealing(parts, brokers, cleaner))
+  owned.own(new SelfHealing(parts, brokers, cleaner, [tierSource(parts.partitions)]))
 }

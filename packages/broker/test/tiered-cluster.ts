@@ -74,12 +74,16 @@ export class TieredCluster extends OperatedCluster {
   }
 
   /** One Fetch. `values` are in the form `offset:mark`. */
-  fetch(fetchOffset: number, { brokerId = 1, maxWaitMs = 0, maxBytes = 10_000 } = {}): Promise<{ errorCode: number; values: string[] }> {
+  fetch(
+    fetchOffset: number,
+    { brokerId = 1, maxWaitMs = 0, maxBytes = 10_000, isolationLevel = 0 } = {},
+  ): Promise<{ errorCode: number; values: string[] }> {
     const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }] }]
     return this.nodes.client(async (connect) => {
       const { responses } = await connect(brokerId).request({ request: FetchRequest, response: FetchResponse }, 12, {
         maxWaitMs,
         minBytes: 1,
+        isolationLevel,
         topics,
       })
       const { errorCode, records } = present(responses[0]?.partitions[0], 'the partition')

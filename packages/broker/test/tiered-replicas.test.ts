@@ -36,7 +36,9 @@ test('a new follower copies only the local part, and gets the epochs and produce
 test('with follower.fetch.last.tiered.offset.enable it skips the local segments that are copied too (KIP-1023)', async () => {
   const cluster = await TieredCluster.with([1], { 'local.retention.bytes': '2000' }, { 'follower.fetch.last.tiered.offset.enable': 'true' })
   await cluster.append(33)
-  await cluster.timeUntil(() => cluster.stored().length === 6 && cluster.log().localLogStartOffset === 20)
+  await cluster.timeUntil(
+    () => cluster.replica(1, 't').remote?.offsetFor('latestTiered')?.offset === 29 && cluster.log().localLogStartOffset === 20,
+  )
   await cluster.reassign('t', [1, 2])
   await cluster.timeUntil(() => cluster.replica(1, 't').isr.length === 2)
   assert.deepEqual([cluster.log(2).localLogStartOffset, await cluster.marks(2)], [30, 'a'.repeat(33)])

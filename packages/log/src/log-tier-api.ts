@@ -18,6 +18,8 @@ export interface SegmentCopy {
   readonly producerSnapshot: Uint8Array
   /** The epochs from the start of the log to the end of the segment. */
   readonly epochs: readonly EpochStart[]
+  /** Checks the segment again, after its files have been read. Fails if it was damaged or repaired meanwhile: what was read may be damaged then. */
+  confirm(done: (error: Error | undefined) => void): void
 }
 
 /** What a log needs to begin at `offset` on its disk, when the records from `logStartOffset` up to there are in remote storage. */
@@ -34,13 +36,18 @@ export interface LogTier {
   readonly isEnabled: boolean
   /** It is enabled, not compacted, and `remote.log.copy.disable` is not set. Then only `applyLocalRetention` deletes records that are above the log start offset. */
   readonly isCopied: boolean
+  /** A replay has missed damaged batches, so producers and aborted transactions are in doubt. Nothing is copied or deleted until the repair. */
+  readonly awaitsTransactions: boolean
   /** The leader epochs of the whole log, including its remote part. */
   readonly epochs: readonly EpochStart[]
   /** Replaces the epochs by a list that reaches further back, after their checkpoint was lost. */
   restoreEpochs(epochs: readonly EpochStart[]): void
   /** The closed segments that have offsets from `fromOffset` on. */
   closedSegments(fromOffset: number): CopyableSegment[]
-  /** Waits until a closed segment is durable, checks its batches in a worker, and opens its files. Fails if it is damaged, or the log changes under it. */
+  /**
+   * Waits until a closed segment is durable, checks it as the scrubber does, and opens its files. Fails if the log changes under it, or if it is
+   * damaged, which starts its repair.
+   */
   prepareCopy(baseOffset: number, compute: Compute, done: (copy: SegmentCopy | Error) => void): void
   /**
    * Deletes the segments beyond the limits that end at or below `copiedEndOffset`. The log start offset stays. Rolls the active segment

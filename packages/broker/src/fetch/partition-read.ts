@@ -214,6 +214,7 @@ function readRemote(
   if (follower !== undefined) return { ...nothing, errorCode: code.OFFSET_MOVED_TO_TIERED_STORAGE }
   const outcome = partition.read(log, target.fetchOffset, maxBytes, { isolation, minOneMessage })
   if (outcome instanceof Promise) return { ...nothing, remote: outcome }
+  if (outcome === BEING_REPAIRED) return nothing
   if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
   return { ...nothing, abortedTransactions: outcome.abortedTransactions, slice: outcome.records, remote: true }
 }

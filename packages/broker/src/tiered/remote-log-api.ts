@@ -8,7 +8,7 @@ export interface RemoteLog {
   /**
    * Reads from an offset between the start of the log and the start of its local part. Returns a promise if the bytes must be loaded first: read
    * again when it resolves. The errors are KAFKA_STORAGE_ERROR if the store fails, REPLICA_NOT_AVAILABLE while the list of segments is loaded,
-   * and OFFSET_OUT_OF_RANGE. The result has no records while the fetch quota is exceeded.
+   * `BEING_REPAIRED` and OFFSET_OUT_OF_RANGE. The result has no records while the fetch quota is exceeded.
    */
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome | Promise<void>
   /** Counts a fetch that has stopped waiting for a `read`. */
@@ -19,7 +19,7 @@ export interface RemoteLog {
   offsetFor(point: 'latestTiered' | 'earliestPendingUpload'): OffsetAtTime | undefined
   /**
    * Whole batches of the remote segment that covers an offset, from the batch with that offset on, whether or not the local log has them too.
-   * Undefined if no segment covers it. Rejects if the store fails.
+   * Undefined if no segment covers it. Rejects if the store fails, or the list of segments is not loaded yet.
    */
   segmentBytes(offset: number, maxBytes: number): Promise<Uint8Array | undefined>
   /** Restarts the log of a follower that got OFFSET_MOVED_TO_TIERED_STORAGE, unless `isWanted` is false by then. Logs a failure. */

@@ -15,7 +15,7 @@ export interface CopyOrder {
   readonly isWanted: () => boolean
 }
 
-/** Announces a copy, writes its objects, and reports it as finished. If that fails, a later round of expiry deletes what was written. */
+/** Announces a copy, writes its objects, and reports it as finished if the segment is still sound. If that fails, a later round of expiry deletes what was written. */
 export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   const { topic, world, metrics } = tier
   const { partition, log, closed, id, isWanted } = order
@@ -32,10 +32,12 @@ export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   } finally {
     for (const file of Object.values(copy.files)) file?.close()
   }
-  if (isWanted()) await topic.publish(partition, [{ kind: 'update', partition, id, state: 'copied' }], isWanted)
+  const doubt = await new Promise<Error | undefined>((resolve) => copy.confirm(resolve))
+  if (doubt === undefined && isWanted()) await topic.publish(partition, [{ kind: 'update', partition, id, state: 'copied' }], isWanted)
   // Another leader may have given up this copy, and deleted its objects before they were there.
   const state = topic.segmentsOf(partition)?.stateOf(id)
   if (state === 'deleting' || state === 'deleted') await deleteObjects(tier, partition, segment)
+  if (doubt !== undefined) throw doubt
   if (state !== 'copied') return
   metrics.count(partition.topic, 'RemoteCopyBytes', segment.sizeBytes)
   const { startOffset, endOffset } = segment

@@ -1,3 +1,4 @@
+import { BEING_REPAIRED } from '@samsa/log'
 import type { OffsetAtTime, ReadOptions, ReadOutcome } from '@samsa/log'
 import { Refusal } from '@samsa/protocol'
 import { History } from '@samsa/tier'
@@ -35,6 +36,7 @@ export class TieredReplica implements RemoteLog {
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome | Promise<void> {
     const current = this.#current()
     if (current === undefined) return NOT_LOADED
+    if (options.isolation === 'lastStable' && current.log.tier.awaitsTransactions) return BEING_REPAIRED
     if (maxBytes <= 0 && !options.minOneMessage) return nothingRead(current.log, options)
     if (this.#tier.quotas.fetch.throttles()) return nothingRead(current.log, options)
     try {
@@ -81,8 +83,9 @@ export class TieredReplica implements RemoteLog {
 
   async segmentBytes(offset: number, maxBytes: number): Promise<Uint8Array | undefined> {
     const current = this.#current()
-    const outcome = current && (await settle(readRemote(current, offset, maxBytes, { isolation: 'highWatermark', minOneMessage: true })))
-    return outcome !== undefined && 'records' in outcome && outcome.records.sizeBytes > 0 ? outcome.records.bytes() : undefined
+    if (current === undefined) throw new Error('the list of remote segments is not loaded yet')
+    const outcome = await settle(readRemote(current, offset, maxBytes, { isolation: 'highWatermark', minOneMessage: true }))
+    return 'records' in outcome && outcome.records.sizeBytes > 0 ? outcome.records.bytes() : undefined
   }
 
   async restartFollower(isWanted: () => boolean): Promise<void> {

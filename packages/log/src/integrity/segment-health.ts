@@ -4,6 +4,8 @@ import type { Damage } from './integrity-api.ts'
 export class SegmentHealth {
   /** In the order of the file. */
   damage: Damage[] = []
+  /** How often a repair has written to its files. */
+  repairs = 0
   /** Reads at these offsets have met damage that has not been examined yet. */
   readonly suspectOffsets = new Set<number>()
   /** The file's time of change when this process closed the segment. Another time shows that another program has written to it. */

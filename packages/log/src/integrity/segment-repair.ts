@@ -57,6 +57,11 @@ export class SegmentRepair implements ClosedSegment {
     this.#scan(pace, (result) => done(result && { ...result, damage: this.#readable(result.damage) }))
   }
 
+  /** Scans without pauses. Unlike `scan` it also reports damage below the start of the log. */
+  scanWhole(done: (result: ScanResult | undefined) => void): void {
+    this.#scan(() => 0, done)
+  }
+
   examine(done: (result: ScanResult | undefined) => void): void {
     const { health } = this.#segment
     this.#scan(
@@ -168,6 +173,7 @@ export class SegmentRepair implements ClosedSegment {
   #replaceFiles({ base }: SegmentFacts, suffixes: readonly string[], splices: readonly Splice[]): void {
     const segment = this.#segment
     const { disk, folder } = this.log.log.home
+    segment.health.repairs++
     for (const suffix of suffixes) {
       const old = suffix === LOG_SUFFIX ? disk.open(base + suffix) : undefined
       try {
@@ -198,6 +204,7 @@ export class SegmentRepair implements ClosedSegment {
 
   #write(bytes: Uint8Array, position: number, isLast: boolean): boolean {
     return this.#guard(() => {
+      this.#segment.health.repairs++
       this.#segment.file.get().write([bytes], position)
       if (isLast) this.#segment.sizeBytes = position + bytes.length
       this.#segment.recent.clear()

@@ -2,11 +2,12 @@ import { DiskError } from '@samsa/ports'
 import type { Compute, File } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import { readIfPresent } from '../files/present-file.ts'
+import { ReadChecks } from '../integrity/read-checks.ts'
+import { SegmentRepair } from '../integrity/segment-repair.ts'
 import { isTiered, totalRetention, UNLIMITED } from '../log-config.ts'
 import type { RetentionLimits } from '../log-config.ts'
 import type { CopyableSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
-import type { PartitionLog } from '../partition-log-api.ts'
-import { snapshotAt } from '../producers/producer-replay.ts'
+import { DamagedSegment, snapshotAt } from '../producers/producer-replay.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { runLoading } from '../recovery/loading.ts'
 import type { Loading } from '../recovery/loading.ts'
@@ -14,11 +15,10 @@ import type { Segment } from '../segments/segment.ts'
 import type { EpochStart } from './leader-epochs.ts'
 import { syncFileNow } from './flush-queue.ts'
 import { beyondLimits } from './log-retention.ts'
+import type { StoredLog } from './stored-log.ts'
 import type { StoredLogOptions } from './stored-log-options.ts'
 
-const SCAN_BYTES = 8 * 1024 * 1024
-
-type Parts = Pick<StoredLogOptions<unknown>, 'log' | 'producerState' | 'epochs' | 'clock'>
+type Parts = Pick<StoredLogOptions<unknown>, 'log' | 'producerState' | 'epochs' | 'clock' | 'logger'>
 
 /** The private operations of the log. */
 interface Owner {
@@ -29,11 +29,11 @@ interface Owner {
 }
 
 export class StoredTier implements LogTier {
-  readonly #stored: PartitionLog
+  readonly #stored: StoredLog
   readonly #parts: Parts
   readonly #owner: Owner
 
-  constructor(stored: PartitionLog, parts: Parts, owner: Owner) {
+  constructor(stored: StoredLog, parts: Parts, owner: Owner) {
     this.#stored = stored
     this.#parts = parts
     this.#owner = owner
@@ -52,6 +52,10 @@ export class StoredTier implements LogTier {
   /** The limits beyond which segments are deleted whether or not remote storage has them. */
   get limitsWithoutCopy(): RetentionLimits {
     return this.isCopied ? UNLIMITED : totalRetention(this.#stored.config)
+  }
+
+  get awaitsTransactions(): boolean {
+    return this.#parts.log.home.checks?.awaitsTransactions === true
   }
 
   get epochs(): readonly EpochStart[] {
@@ -79,12 +83,37 @@ export class StoredTier implements LogTier {
     const index = log.segments.floorIndex(baseOffset)
     const segment = present(log.segments.at(index), 'the segment')
     const nextOffset = log.endOf(index)
+    const { repairs } = segment.health
+    const check = (then: (error: Error | undefined) => void): void => this.#check(segment, repairs, compute, then)
     const steps = function* (tier: StoredTier): Loading<SegmentCopy> {
-      yield* checkBatches(segment)
       const producerSnapshot = yield* tier.#snapshotAt(nextOffset)
-      return { producerSnapshot, epochs: tier.epochs.filter(({ startOffset }) => startOffset < nextOffset), files: tier.#open(segment) }
+      const epochs = tier.epochs.filter(({ startOffset }) => startOffset < nextOffset)
+      return { producerSnapshot, epochs, files: tier.#open(segment), confirm: check }
     }
-    this.#run(segment, nextOffset, compute, steps(this), done)
+    this.#stored.whenFlushed(nextOffset, () =>
+      check((error) => (error === undefined ? this.#run(segment, nextOffset, compute, steps(this), done) : done(error))),
+    )
+  }
+
+  /** A damaged copy would replace the sound segments of all replicas. `repairs` is the segment's count when the copy began. */
+  #check(segment: Segment, repairs: number, compute: Compute, done: (error: Error | undefined) => void): void {
+    const { log, epochs, clock, logger } = this.#parts
+    const { checks } = log.home
+    const refuse = (reason: string): void =>
+      void clock.after(0, () => done(new Error(`${segment.file.path} ${reason}, so it is not copied`)))
+    const [known] = segment.health.damage
+    if (known !== undefined) return refuse(`is damaged at byte ${known.position}`)
+    if (this.awaitsTransactions) return refuse('is in a log that awaits a repair')
+    const scanner = new SegmentRepair(this.#stored, segment, checks ?? new ReadChecks(log, epochs, () => {}), { clock, compute, logger })
+    scanner.scanWhole((result) => {
+      if (result === undefined || segment.health.repairs !== repairs) return refuse('has changed or cannot be read')
+      const [damage] = result.damage
+      // Without self-healing an index would never be rebuilt.
+      const [index] = checks === undefined ? [] : result.damagedIndexes
+      if (damage === undefined && index === undefined) return done(undefined)
+      checks?.suspect(segment)
+      refuse(damage === undefined ? `has a damaged ${index} file` : `is damaged at byte ${damage.position}`)
+    })
   }
 
   applyLocalRetention(copiedEndOffset: number, limits: RetentionLimits, compute: Compute, done: (error: Error | undefined) => void): void {
@@ -101,7 +130,8 @@ export class StoredTier implements LogTier {
       disk.syncFileLater(producerState.snapshotPath(startOffset), (fileError) =>
         disk.syncDirectoryLater(folder.path, (error = fileError) => {
           const isSame = log.truncations === truncations && log.segments.first === doomed[0] && !this.#stored.isOffline
-          if (error === undefined && isSame && this.isCopied) this.#owner.deleteSegments(doomed, 'local retention breach')
+          if (error === undefined && isSame && this.isCopied && !this.awaitsTransactions)
+            this.#owner.deleteSegments(doomed, 'local retention breach')
           done(error)
         }),
       )
@@ -150,7 +180,7 @@ export class StoredTier implements LogTier {
   #deletable(copiedEndOffset: number, limits: RetentionLimits): Segment[] {
     const { log, clock } = this.#parts
     const { logStartOffset, highWatermark, isOffline } = this.#stored
-    if (isOffline || !this.isCopied) return []
+    if (isOffline || !this.isCopied || this.awaitsTransactions) return []
     const expired = beyondLimits(log, { logStartOffset, highWatermark, nowMs: clock.nowMs(), limits })
     const copied = expired.filter((segment, index) => segment !== log.active && log.endOf(index) <= copiedEndOffset)
     if (expired[copied.length] === log.active) this.#stored.roll(clock.nowMs())
@@ -198,16 +228,5 @@ export class StoredTier implements LogTier {
       for (const each of opened) each.close()
       throw error
     }
-  }
-}
-
-class DamagedSegment extends Error {}
-
-/** A damaged copy would replace the intact segments of all replicas. */
-function* checkBatches({ file, baseOffset, sizeBytes: end }: Segment): Loading<void> {
-  for (let position = 0, nextOffset = baseOffset; position < end;) {
-    const scan = present(yield { path: file.path, position, end, baseOffset, nextOffset, budgetBytes: SCAN_BYTES }, 'the scan')
-    ;({ position, nextOffset } = scan)
-    if (scan.isDamaged && position < end) throw new DamagedSegment(`${file.path} is damaged at byte ${position}, so it is not copied`)
   }
 }

@@ -1,6 +1,7 @@
 import { DiskError } from '@samsa/ports'
 import { batchHeader, Refusal } from '@samsa/protocol'
 import { readIfPresent } from '../files/present-file.ts'
+import { BatchSequence } from '../integrity/batch-sequence.ts'
 import { endMarkerOf } from '../partition/batch-records.ts'
 import { isIntact, scanBatches } from '../recovery/batch-scan.ts'
 import type { ProducerEntry } from './producer-entry.ts'
@@ -81,9 +82,11 @@ export function* rebuildProducerState(
   if (log.damagedInReplay.size === 0) state.takeSnapshot()
 }
 
+export class DamagedSegment extends Error {}
+
 /**
  * Returns the snapshot at the start of a segment. Snapshots are not synced, so after a loss of power it may be missing or damaged; then it is
- * made again from an earlier one and the log.
+ * made again from an earlier one and the log. Throws `DamagedSegment` if that meets damage, and starts the repair.
  */
 export function* snapshotAt(
   log: SegmentedLog,
@@ -106,8 +109,14 @@ export function* snapshotAt(
   }
   const replayed = state.fork(entries, nowMs)
   for (const segment of earlier.slice(Math.max(0, index), -1)) {
+    const endOffset = log.endOf(log.segments.floorIndex(segment.baseOffset))
+    // The log may have been compacted earlier. Leader epochs do not matter to producers.
+    const sequence = new BatchSequence(segment.baseOffset, { endOffset, hasGaps: true, epochs: [] })
+    let soundBytes = 0
     const scan = scanBatches(segment, 0, segment.sizeBytes, (bytes, at, _position, sizeBytes) => {
+      if (sequence.accept(bytes, at, () => Infinity) !== undefined) return false
       replayBatch(replayed, bytes, at, sizeBytes, undefined)
+      soundBytes += sizeBytes
       return true
     })
     for (;;) {
@@ -115,6 +124,9 @@ export function* snapshotAt(
       if (scan.next().done === true) break
       yield undefined
     }
+    if (soundBytes === segment.sizeBytes) continue
+    log.home.checks?.suspect(segment)
+    throw new DamagedSegment(`${segment.file.path} is damaged at byte ${soundBytes}, so its producers are unknown`)
   }
   const bytes = encodeProducerSnapshot(replayed.producers)
   state.storeSnapshot(offset, bytes)

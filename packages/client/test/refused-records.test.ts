@@ -130,3 +130,18 @@ test('records can be sent to partitions that were added later', async () => {
   ;(await admin.createPartitions({ t: { total: 3 } })).all()
   assert.equal((await producer.send({ topic: 't', value: 'v', partition: 2 })).partition, 2)
 })
+
+test('a record that still waits for metadata when its transaction is aborted does not join the next one', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  await using producer = new Kafka({ bootstrapServers: broker.bootstrapServers }).producer({ transactionalId: 'tx' })
+  const aborted = producer.transaction(async (transaction) => {
+    void transaction.send({ topic: 't', value: 'aborted' })
+    await transaction.sendBatch('t', [{ value: 'invalid', partition: -2 }])
+  })
+  await assert.rejects(aborted, /partition/)
+  await producer.transaction(async (transaction) => await transaction.send({ topic: 't', value: 'committed' }))
+  assert.deepEqual(
+    (await broker.records('t')).map(({ value }) => value),
+    ['committed'],
+  )
+})

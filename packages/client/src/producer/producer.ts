@@ -206,7 +206,8 @@ export class Producer<K = Data, V = Data> {
       () => delivery.complete(),
       (error: unknown) => delivery.complete(this.#refused(error)),
     )
-    if (!delivery.isPlaced) this.#order.hold(topicName, placed)
+    // An invalid batch fails before its turn, while earlier records may still wait.
+    if (!delivery.isPlaced) this.#order.hold(topicName, Promise.all([this.#order.before(topicName), placed]))
     return await pending.promise
   }
 
@@ -347,6 +348,8 @@ export class Producer<K = Data, V = Data> {
   /** Aborts the transaction. Records that were not sent yet are discarded. */
   async abortTransaction(options: OperationOptions = {}): Promise<void> {
     await this.#transactional('abortTransaction').abort(options)
+    // Records that wait for metadata, a serializer or memory must be refused before the next transaction begins, or they would join it.
+    await this.#order.settle()
   }
 
   /**

@@ -137,7 +137,8 @@ export class Listener {
     if (!isWanted()) return
     this.#failure = undefined
     for (const suffix of ['', ...suffixes]) {
-      const loop = new ConsumerLoop(this.#parts, suffix)
+      // The handlers would inherit the transaction of the caller.
+      const loop = environment.producers.outside(() => new ConsumerLoop(this.#parts, suffix))
       this.#loops.push(loop)
       void loop.finished.catch(async (error: unknown) => await this.#fail(error))
     }

@@ -7,6 +7,8 @@ export type AnyProducer = Producer<unknown, unknown>
 interface Scope {
   readonly producer: AnyProducer
   isOver: boolean
+  /** Of a part of the work. It aborts the transaction, even if it was caught. */
+  failure?: { readonly error: unknown }
 }
 
 /** A transaction has failed, but not because of its work. It may have been committed or not, and its producer has been closed. */
@@ -23,7 +25,7 @@ export class Producers {
   readonly #kafka: Kafka
   readonly #config: ProducerConfig<unknown, unknown>
   readonly #prefix: string | undefined
-  readonly #scope = new AsyncLocalStorage<Scope>()
+  readonly #scope = new AsyncLocalStorage<Scope | undefined>()
   /** By the number in the transactional id. A number is used again, because its next producer ends what the last one left open. */
   readonly #pool: { producer: AnyProducer | undefined; isBusy: boolean }[] = []
   #recovery: Promise<void> | undefined
@@ -51,6 +53,22 @@ export class Producers {
 
   get isInTransaction(): boolean {
     return this.#scope.getStore()?.isOver === false
+  }
+
+  /** Runs `work` as a part of the caller's transaction, if there is one. That is aborted if `work` fails. */
+  async join<T>(work: () => T | Promise<T>): Promise<T> {
+    const scope = this.#scope.getStore()
+    try {
+      return await work()
+    } catch (error) {
+      if (scope !== undefined) scope.failure ??= { error }
+      throw error
+    }
+  }
+
+  /** Runs `work`, and all that it starts, outside the caller's transaction. */
+  outside<T>(work: () => T): T {
+    return this.#scope.run(undefined, work)
   }
 
   /**
@@ -108,9 +126,10 @@ export class Producers {
 
   /** Returns an error only if the transaction is aborted for certain. */
   async #complete<T>(producer: AnyProducer, work: () => T | Promise<T>): Promise<Outcome<T>> {
-    const scope = { producer, isOver: false }
+    const scope: Scope = { producer, isOver: false }
     try {
       const result = await this.#scope.run(scope, work)
+      if (scope.failure !== undefined) throw scope.failure.error
       scope.isOver = true
       await producer.commitTransaction()
       return { result }

@@ -12,6 +12,7 @@ import type {
 import type { TopicMap, TypedProducerRecord } from '@samsa/serde'
 import type { Environment } from './environment.ts'
 import type { AnyRecord } from './listener-options.ts'
+import type { AnyProducer } from './producers.ts'
 import { ReplyError, replyHeaders } from './replies.ts'
 import type { ReplyInbox, RequestOptions } from './replies.ts'
 
@@ -37,24 +38,23 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
 
   /** Resolves when the broker has acknowledged the record. Within a transaction it need not be awaited: the commit fails if it does. */
   send(record: TemplateRecord<Topics>, options?: OperationOptions): Promise<RecordMetadata> {
-    const { producers } = this.#environment
-    const sent = (async () => await producers.current.send(outgoing(record), options))()
-    if (producers.isInTransaction) sent.catch(() => undefined)
-    return sent
+    return this.#sending((producer) => producer.send(outgoing(record), options))
   }
 
   /** Resolves when all are acknowledged, with the results in the same order. */
-  async sendAll(records: Iterable<TemplateRecord<Topics>>, options?: OperationOptions): Promise<RecordMetadata[]> {
-    return await this.#environment.producers.current.sendAll(
-      Array.from(records, (record) => outgoing(record)),
-      options,
+  sendAll(records: Iterable<TemplateRecord<Topics>>, options?: OperationOptions): Promise<RecordMetadata[]> {
+    return this.#sending((producer) =>
+      producer.sendAll(
+        Array.from(records, (record) => outgoing(record)),
+        options,
+      ),
     )
   }
 
-  /** Commits when `work` resolves, aborts when it rejects. Within a transaction, `work` becomes part of that one. Needs `transactionalIdPrefix`. */
+  /** Commits when `work` resolves, aborts when it rejects. Within a transaction, `work` becomes part of that one, and its failure aborts both. Needs `transactionalIdPrefix`. */
   async transaction<T>(work: () => T | Promise<T>): Promise<T> {
     const { producers } = this.#environment
-    return await (producers.isInTransaction ? work() : producers.transaction(work))
+    return await (producers.isInTransaction ? producers.join(work) : producers.transaction(work))
   }
 
   /** Adds the offsets of a consumer that is not a listener's to the current transaction. */
@@ -112,6 +112,13 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
   /** The metrics of the producer for records outside transactions, with Kafka's names. */
   metrics(): Metric[] {
     return this.#environment.producers.plain.metrics()
+  }
+
+  #sending<T>(send: (producer: AnyProducer) => Promise<T>): Promise<T> {
+    const { producers } = this.#environment
+    const sent = producers.join(() => send(producers.current))
+    if (producers.isInTransaction) sent.catch(() => undefined)
+    return sent
   }
 }
 

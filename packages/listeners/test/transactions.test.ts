@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { TestKafka } from '@samsa/testing'
+import { fixture, numbers, until } from './fixture.ts'
+
+const visible = async (kafka: TestKafka, topic: string): Promise<unknown[]> =>
+  (await kafka.records(topic, { isolation: 'read_committed' })).map(({ value }) => value)
+
+test('a listener that is started within a transaction does not send in that transaction', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'out'] })
+  await kafka.produce('orders', numbers(1))
+  const app = application({ transactionalIdPrefix: 'a-' })
+  const listener = app.listen({ topics: 'orders' }, ({ value }) => app.template.send({ topic: 'out', value }))
+  const aborted = app.template.transaction(async () => {
+    await listener.start()
+    await kafka.groups.caughtUp('shop', 'orders')
+    throw new Error('abort')
+  })
+  await assert.rejects(aborted, /abort/)
+  assert.deepEqual(await visible(kafka, 'out'), ['0'])
+})
+
+test('a send that was not awaited ends with its own transaction, also if it is slow or invalid', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'out', 'other'] })
+  const { template } = application({ transactionalIdPrefix: 'a-' })
+  const aborted = template.transaction(() => {
+    void template.send({ topic: 'out', value: 'aborted' })
+    void template.sendAll([{ topic: 'other', value: 'aborted' }])
+    throw new Error('abort')
+  })
+  await assert.rejects(aborted, /abort/)
+  for (const invalid of [{ value: 1n }, { value: 1, headers: null as never }]) {
+    const refused = template.transaction(() => {
+      void template.send({ topic: 'out', value: 'incomplete' })
+      void template.send({ topic: 'out', ...invalid })
+    })
+    await assert.rejects(refused)
+  }
+  await template.transaction(() => void template.send({ topic: 'out', value: 1 }))
+  await until(async () => (await visible(kafka, 'out')).includes('1'))
+  assert.deepEqual([await visible(kafka, 'out'), await visible(kafka, 'other')], [['1'], []])
+})
+
+test('a transaction within another one that rejects aborts both, even if its error is caught', async (t) => {
+  const { kafka, application } = await fixture(t)
+  const { template } = application({ transactionalIdPrefix: 'a-' })
+  const half = async (): Promise<void> => {
+    await template.send({ topic: 'orders', value: 'debit' })
+    throw new Error('no credit')
+  }
+  await assert.rejects(
+    template.transaction(() => template.transaction(half).catch(() => undefined)),
+    /no credit/,
+  )
+  await template.transaction(() => template.send({ topic: 'orders', value: 1 }))
+  await until(async () => (await visible(kafka, 'orders')).includes('1'))
+  assert.deepEqual(await visible(kafka, 'orders'), ['1'])
+})
+
+test('a handler that outlasts the shutdown commits nothing, and its successor handles the record once', async (t) => {
+  const { kafka, application, committed } = await fixture(t, { topics: ['orders', 'out'] })
+  await kafka.produce('orders', numbers(1))
+  const [sent, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const old = application({ transactionalIdPrefix: 'a-', shutdownTimeoutMs: 200 })
+  old.listen({ topics: 'orders', transactional: true, retries: 0 }, async () => {
+    await old.template.send({ topic: 'out', value: 'old' })
+    sent.resolve()
+    await closed.promise
+  })
+  await old.start()
+  await sent.promise
+  await old.close()
+  closed.resolve()
+  const next = application({ transactionalIdPrefix: 'b-' })
+  next.listen({ topics: 'orders', transactional: true }, () => next.template.send({ topic: 'out', value: 'next' }))
+  await next.start()
+  await until(async () => (await committed()) === 1 && (await visible(kafka, 'out')).length > 0)
+  assert.deepEqual(await visible(kafka, 'out'), ['"next"'])
+})

@@ -10,6 +10,8 @@ import { projectsOf } from './projects.ts'
 const settings = { 'num.partitions': '4', 'default.replication.factor': '3', 'min.insync.replicas': '2' }
 const OUTPUTS = ['exactly', 'exactly-dlt', 'retrying', 'input-dlt'] as const
 const WRITE_INTERVAL_MS = 20
+/** Each failure costs several transactions. Without a limit, the workers of a slow machine would fall behind for ever. */
+const LARGEST_BACKLOG = 50
 
 async function run({ target, log, nightly }: SuiteContext): Promise<void> {
   const projects = [await projectsOf({ nest: 12, type: 'module' }), await projectsOf({ nest: 11, type: 'commonjs' })]
@@ -38,6 +40,7 @@ async function run({ target, log, nightly }: SuiteContext): Promise<void> {
   const producer = kafka.producer()
   let written = 0
   using writer = setInterval(() => {
+    if (written - Number(found['exactly']?.length) - Number(found['exactly-dlt']?.length) >= LARGEST_BACKLOG) return
     const number = written++
     producer
       .send({ topic: 'input', key: `${number % 17}`, value: `${number}` })
@@ -63,14 +66,14 @@ async function run({ target, log, nightly }: SuiteContext): Promise<void> {
     const index = round % 2
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       await bothJoined()
-      await reach(written + 20, 'a join')
+      await reach(written + 5, 'a join')
       await workers[index]?.end(signal)
       workers[index] = start(index)
-      await reach(written + 50, `${signal} of worker ${index}`)
+      await reach(written + 10, `${signal} of worker ${index}`)
     }
     const node = cluster.nodes[round % 3]
     await node?.kill()
-    await reach(written + 50, 'the kill of a node')
+    await reach(written + 10, 'the kill of a node')
     await node?.start()
     await cluster.inSync()
   }

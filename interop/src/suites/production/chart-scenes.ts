@@ -134,6 +134,7 @@ export async function upgrade(log: Transcript): Promise<void> {
     await throttle('SET')
     // A throttled follower still fetches 1 MiB in eleven seconds.
     const producer = root.producer()
+    await producer.prepare('ballast')
     const ballast = setInterval(() => producer.enqueue({ topic: 'ballast', value: Buffer.alloc(200_000) }), 250).unref()
     const upgrading = section('Upgrades')
     upgrading.catch(() => undefined)

@@ -1,5 +1,6 @@
 import { cpSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import { present } from '@samsa/stdx'
 import { kafkaJars, repositoryDir } from '../../harness/artifacts.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { canaryUser, connectors, entities, install, mistakes, upgrade } from './chart-scenes.ts'
@@ -9,6 +10,20 @@ import { maintenance, ownCluster, scaling } from './pool-scenes.ts'
 
 const REPOSITORY = 'localhost/samsa'
 const SHORT = [install, entities, canaryUser, connectors, upgrade]
+const ALL = [...SHORT, mistakes, ownCluster, scaling, maintenance]
+
+/** `SCENES=install,ownCluster,scaling` runs only these. A scene needs the cluster and the users that earlier ones create. */
+function chosenScenes(nightly: boolean): typeof ALL {
+  const names = process.env['SCENES']?.split(',')
+  return (
+    names?.map((name) =>
+      present(
+        ALL.find((scene) => scene.name === name),
+        `a scene ${name}`,
+      ),
+    ) ?? (nightly ? ALL : SHORT)
+  )
+}
 
 export const kubernetes: Suite = {
   name: 'kubernetes',
@@ -31,7 +46,7 @@ export const kubernetes: Suite = {
         NEW_TAG: 'next',
         PATH: `${join(repositoryDir, 'node_modules/.bin')}:${process.env['PATH']}`,
       })
-      for (const scene of nightly ? [...SHORT, mistakes, ownCluster, scaling, maintenance] : SHORT) {
+      for (const scene of chosenScenes(nightly)) {
         if (log.verbose) console.error(`--- ${scene.name}`)
         await scene(log)
       }

@@ -68,7 +68,12 @@ export async function scaling(log: Transcript): Promise<void> {
 
     await change({ 'nodePools/0/replicas': 1, 'nodePools/1/replicas': 1 })
     await untilCondition('kafka/lab', /^ScaleDownRefused: Node 10\d cannot be removed: .*cannot hold all replicas/)
-    await change({ 'nodePools/1/replicas': 2 })
+    // The operator ends during a slow batch. The next one takes it over, and begins anew when the throttle changes.
+    await change({ 'nodePools/1/replicas': 2, 'rebalance/throttle': 1024 })
+    await untilCondition('kafka/lab', /^ScalingDown: Copying/)
+    await shell('kubectl delete pods -l app.kubernetes.io/component=operator')
+    await untilCondition('kafka/lab', /^ScalingDown: Finishing the work of an earlier run/)
+    await change({ 'rebalance/throttle': 50_000_000 })
     await untilCondition('kafka/lab', /^Ready: 2 brokers and 1 controller /)
 
     // Another pool takes over the quorum.

@@ -1,6 +1,6 @@
 import { DiskError } from '@samsa/ports'
 import type { Clock, Compute, Logger } from '@samsa/ports'
-import { LOG_SUFFIX, offsetName, SEGMENT_SUFFIXES } from '../files/file-name.ts'
+import { LOG_SUFFIX, offsetName, SEGMENT_SUFFIXES, TRANSACTION_INDEX_SUFFIX } from '../files/file-name.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { ClosedSegment, Damage, Patch, ScanResult } from './integrity-api.ts'
@@ -187,6 +187,7 @@ export class SegmentRepair implements ClosedSegment {
       }
     }
     segment.indexesReplaced()
+    if (suffixes.includes(TRANSACTION_INDEX_SUFFIX)) segment.transactionIndex.reload()
     disk.syncDirectory(folder.path)
   }
 

@@ -133,10 +133,9 @@ export class Segment {
     this.health.damage = []
   }
 
-  /** The same for the indexes of a sealed segment. */
+  /** The same for the offset and time indexes of a sealed segment. */
   indexesReplaced(): void {
     this.unloadIndexes()
-    this.transactionIndex.unload()
     this.#largest = undefined
     this.#firstTimestampMs = undefined
   }

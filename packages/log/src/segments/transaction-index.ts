@@ -91,9 +91,10 @@ export class TransactionIndex {
     this.file.resize(count * ABORTED_ENTRY_BYTES)
   }
 
-  /** The next use reads the file again. */
-  unload(): void {
+  /** Reads a file that a repair has just written. Its entries have no checksum, so a later read could bring damage to consumers. */
+  reload(): void {
     if (this.#unwrittenCount === 0) this.#entries = undefined
+    this.#loaded()
   }
 
   reset(): void {

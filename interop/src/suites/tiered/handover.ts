@@ -58,24 +58,23 @@ async function checkRecords(log: Transcript, bootstrapServers: string): Promise<
 
 export const mixed: Suite = {
   name: 'tiered-mixed',
-  title: 'a partition moves between a broker of Apache Kafka and one of Samsa; each new follower starts from the remote folder',
+  title: 'a partition moves between a broker of Apache Kafka and one of the target; each new follower starts from the remote folder',
   ownNode: true,
   async run({ target, tools, log }) {
-    if (target !== 'samsa') return
     using cold = new ColdFolder()
     const settings = { ...(await folderTiering(cold.dir)), 'transaction.state.log.replication.factor': '1' }
-    await using cluster = await Cluster.start(['kafka', { target: 'samsa', roles: 'broker' }], { settings })
+    await using cluster = await Cluster.start(['kafka', { target, roles: 'broker' }], { settings })
     const { admin, bootstrap } = cluster
-    const ledger = new Ledger()
+    // Producers whose last record is older than a day are left out when a snapshot is loaded.
+    const ledger = new Ledger(Date.now() - 600_000)
     ;(await admin.createTopics([{ name: TOPIC, assignments: new Map([[0, [1]]]), configs: TOPIC_CONFIGS }])).all()
     for (const brokerId of [2, 1, 2]) {
       const name = cluster.node(brokerId).target
       await untilRemote(admin, TOPIC, (await ledger.write(bootstrap)) - 9)
-      const producers = async (): Promise<unknown> =>
+      const producers = async (): Promise<unknown[]> =>
         [...(await admin.describeProducers([{ topic: TOPIC, partition: 0 }])).all().values()]
           .flat()
-          .map(({ producerId }) => producerId)
-          .sort((a, b) => a - b)
+          .sort((a, b) => a.producerId - b.producerId)
       const [before, localStart] = [await producers(), await offsetOf(admin, TOPIC, 'earliestLocal')]
       ;(await admin.alterPartitionReassignments([{ topic: TOPIC, partition: 0, replicas: [brokerId] }])).all()
       await eventually(`the partition is on ${name}`, async () => {
@@ -83,7 +82,9 @@ export const mixed: Suite = {
         return partition?.leaderId === brokerId && partition.replicas.length === 1 ? undefined : JSON.stringify(partition)
       })
       log.check(`${name} has not copied the remote part`, (await offsetOf(admin, TOPIC, 'earliestLocal')) >= localStart)
-      log.equal(`${name} has the producers`, await producers(), before)
+      // Apache Kafka deletes the snapshot that it has downloaded before it loads it, whichever broker has written it.
+      if (name === 'kafka') log.note(`kafka has ${(await producers()).length} of ${before.length} producers`)
+      else log.equal('samsa has the producers', await producers(), before)
       log.equal(`${name} serves all records`, await ledger.read(tools, bootstrap), ledger.committed)
     }
   },

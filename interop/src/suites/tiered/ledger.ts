@@ -35,7 +35,12 @@ export class ColdFolder implements Disposable {
 /** Writes numbered records, and knows which of them a `read_committed` consumer must get. */
 export class Ledger {
   readonly committed: number[] = []
+  readonly #firstTimeMs: number
   #count = 0
+
+  constructor(firstTimeMs = FIRST_TIME_MS) {
+    this.#firstTimeMs = firstTimeMs
+  }
 
   /** 45 records and two markers: an aborted transaction over three segments, a committed one, and records without one. Returns the last offset. */
   async write(bootstrapServers: string): Promise<number> {
@@ -50,7 +55,7 @@ export class Ledger {
           partition: 0,
           key: `${number}`,
           value: Buffer.alloc(1000, 'x'),
-          timestampMs: FIRST_TIME_MS + 1000 * number,
+          timestampMs: this.#firstTimeMs + 1000 * number,
         }
         lastOffset = (await producer.send(record)).offset
         if (isKept) this.committed.push(number)

@@ -127,14 +127,23 @@ export class StoredTier implements LogTier {
     // A transaction may begin in a deleted segment and end in a kept one. Then only this snapshot shows recovery where it began.
     this.#run(last, startOffset, compute, this.#snapshotAt(startOffset), (snapshot) => {
       if (snapshot instanceof Error) return done(snapshot)
-      disk.syncFileLater(producerState.snapshotPath(startOffset), (fileError) =>
-        disk.syncDirectoryLater(folder.path, (error = fileError) => {
-          const isSame = log.truncations === truncations && log.segments.first === doomed[0] && !this.#stored.isOffline
-          if (error === undefined && isSame && this.isCopied && !this.awaitsTransactions)
-            this.#owner.deleteSegments(doomed, 'local retention breach')
+      const sync = (start: () => void): void => {
+        try {
+          start()
+        } catch (error) {
+          if (!(error instanceof DiskError)) throw error
           done(error)
-        }),
-      )
+        }
+      }
+      const synced = (error: Error | undefined): void => {
+        const isSame = log.truncations === truncations && log.segments.first === doomed[0] && !this.#stored.isOffline
+        if (error === undefined && isSame && this.isCopied && !this.awaitsTransactions)
+          this.#owner.deleteSegments(doomed, 'local retention breach')
+        done(error)
+      }
+      const syncFolder = (error: Error | undefined): void =>
+        error === undefined ? sync(() => disk.syncDirectoryLater(folder.path, synced)) : done(error)
+      sync(() => disk.syncFileLater(producerState.snapshotPath(startOffset), syncFolder))
     })
   }
 

@@ -20,7 +20,7 @@ public class Job {
             .createTempView("topic");
 
         spark.sql("""
-            with ends as (select _partition as partition, max(_offset) as last from exported group by _partition),
+            with ends as (select _kafka_partition as partition, max(_offset) as last from exported group by _kafka_partition),
             recent as (
               select from_json(cast(value as string), 'customer string, cents long') as fields
               from topic left join ends using (partition)

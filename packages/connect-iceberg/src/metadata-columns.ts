@@ -10,10 +10,11 @@ interface MetadataColumn {
 
 const TEXTS: Type = { type: 'map', 'key-id': 0, key: 'string', 'value-id': 0, 'value-required': false, value: 'string' }
 
-/** `samsa sql` gives a topic columns of the same names. */
+/** `samsa sql` gives a topic columns of the same names, except for the partition. */
 export const METADATA_COLUMNS: ReadonlyMap<string, MetadataColumn> = new Map<string, MetadataColumn>([
   ['_topic', { type: 'string', of: (record) => record.originalTopic }],
-  ['_partition', { type: 'int', of: (record) => record.originalPartition }],
+  // Iceberg reserves `_partition`: Spark can neither select such a column nor compact its table.
+  ['_kafka_partition', { type: 'int', of: (record) => record.originalPartition }],
   ['_offset', { type: 'long', of: (record) => record.offset }],
   ['_timestamp', { type: 'timestamptz', of: ({ timestamp }) => (timestamp === undefined ? null : new Date(timestamp)) }],
   ['_key', { type: 'string', of: (record) => textOf(record.keySchema, record.key) }],

@@ -55,8 +55,8 @@ export const settings = {
     importance: 'HIGH',
   }),
   'iceberg.tables.metadata-columns': setting.list({
-    default: ['_partition', '_offset', '_timestamp'],
-    doc: 'The columns beside the fields of the value: `_topic`, `_partition`, `_offset`, `_timestamp`, `_key`, `_headers`.',
+    default: ['_kafka_partition', '_offset', '_timestamp'],
+    doc: 'The columns beside the fields of the value: `_topic`, `_kafka_partition`, `_offset`, `_timestamp`, `_key`, `_headers`.',
   }),
   'iceberg.tables.expire-snapshots-enabled': setting.boolean({
     default: true,

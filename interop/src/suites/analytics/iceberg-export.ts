@@ -116,7 +116,7 @@ async function kills(
     const { rows } = await samsaSql(
       pipeline,
       lake,
-      `select ${totals} from kafka.events semi join events topic using (_partition, _offset, id)`,
+      `select ${totals} from (select *, _kafka_partition as _partition from kafka.events) semi join events topic using (_partition, _offset, id)`,
     )
     log.equal(`the totals in ${name} for PyIceberg, DuckDB and samsa sql`, [pyiceberg, duckdb, rows], [expected, expected, expected])
     log.note(`${name}: ${count} records in ${files} files`)

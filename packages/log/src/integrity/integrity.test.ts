@@ -262,6 +262,22 @@ test('neighbours whose base offsets have grown alike are found', () => {
   assert.deepEqual(replica.file(), other.file())
 })
 
+test('neighbours whose leader epochs have grown alike are found', () => {
+  const [replica, other] = [new Replica(10), new Replica(10)]
+  for (const batch of [3, 4]) replica.volume.corrupt(`${FIRST}.log`, (batch * other.file().length) / 10 + 13, 32)
+  assert.ok(replica.heal(other))
+  assert.deepEqual(replica.file(), other.file())
+})
+
+test('a batch is not taken for the successor of a damaged one only because its wrong base offset fits', () => {
+  const [replica, other] = [new Replica(10), new Replica(10)]
+  const startOf = (batch: number): number => (batch * other.file().length) / 10
+  for (const batch of [1, 2]) replica.volume.corrupt(`${FIRST}.log`, startOf(batch) + 70, 1)
+  replica.volume.corrupt(`${FIRST}.log`, startOf(3) + 7, 6 ^ 4)
+  assert.ok(replica.heal(other))
+  assert.deepEqual(replica.file(), other.file())
+})
+
 test('the gaps of a log that is no longer compacted are no damage', () => {
   const replica = new Replica(12, COMPACT)
   replica.clean()

@@ -12,8 +12,8 @@ import { withSegment } from './segment-reader.ts'
 import type { SegmentFacts } from './segment-reader.ts'
 
 const SEARCH_BYTES = 64 * 1024
-/** This many batches must confirm a gap in a log that is not compacted. */
-const GAP_WITNESSES = 4
+/** This many batches must confirm a gap in a log that is not compacted, or an epoch that the checkpoint does not have. */
+const WITNESSES = 4
 
 export interface ScrubInput {
   readonly facts: SegmentFacts
@@ -51,7 +51,7 @@ export default function scrubSlice({ facts, budgetBytes, progress }: ScrubInput,
       for (const stopAt = Math.min(facts.sizeBytes, position + budgetBytes); position < stopAt && wrongFact === undefined;) {
         const found = batches.accept(position, sequence)
         if (typeof found === 'string') {
-          if (found === 'epoch' && batches.nextHasSameWrongEpoch(position, sequence)) wrongFact = 'epochs'
+          if (found === 'epoch' && batches.disproveCheckpoint(position, sequence)) wrongFact = 'epochs'
           if (found === 'offset' && !facts.hasGaps && batches.followsRealGap(position, sequence.nextOffset)) wrongFact = 'hasGaps'
           const next = batches.nextSound(position, found, sequence.nextOffset)
           damage.push({ fault: found, position, firstOffset: sequence.nextOffset, ...next, isLost: false })
@@ -98,10 +98,18 @@ class Batches {
     return sequence.accept(bytes, 0, followingOffset) ?? bytes.subarray(0, sizeBytes)
   }
 
-  nextHasSameWrongEpoch(position: number, sequence: BatchSequence): boolean {
+  /** The next batch must have the same wrong epoch. Since both may be damaged alike, the epochs behind them must not go down either. */
+  disproveCheckpoint(position: number, sequence: BatchSequence): boolean {
     const own = this.#header(position)
     const next = own && this.#header(position + own.sizeBytes)
-    return next !== undefined && next.epoch === own?.epoch && next.epoch !== sequence.epochAt(next.baseOffset)
+    if (next === undefined || next.epoch !== own?.epoch || next.epoch === sequence.epochAt(next.baseOffset)) return false
+    for (let at = position, count = 0; count < WITNESSES; count++) {
+      const header = this.#header(at)
+      if (header === undefined) break
+      if (header.epoch < own.epoch) return false
+      at += Math.max(header.sizeBytes, RECORD_BATCH_OVERHEAD)
+    }
+    return true
   }
 
   /** Behind a wrong base offset, the batches return to the offsets that they would have without a gap. Behind a real gap they do not. */
@@ -109,7 +117,7 @@ class Batches {
     const { sizeBytes, endOffset } = this.#facts
     const sequence = new BatchSequence(expectedOffset, { endOffset, hasGaps: true, epochs: [] })
     let gapless = expectedOffset
-    for (let at = position, count = 0; count < GAP_WITNESSES; count++) {
+    for (let at = position, count = 0; count < WITNESSES; count++) {
       if (at === sizeBytes) return gapless < endOffset
       const batch = this.accept(at, sequence)
       if (typeof batch === 'string' || batchHeader.baseOffset(batch, 0) === gapless) return false
@@ -133,9 +141,8 @@ class Batches {
       if (typeof this.accept(end, new BatchSequence(hasGaps ? firstOffset : header.baseOffset, this.#facts)) === 'string') continue
       // Without a sound predecessor, a neighbour must confirm its base offset.
       const following = end + header.sizeBytes === sizeBytes ? endOffset : this.#header(end + header.sizeBytes)?.baseOffset
-      if (hasGaps || header.baseOffset === firstOffset + (own?.span ?? 0) || header.baseOffset + header.span === following) {
-        return { end, nextOffset: header.baseOffset }
-      }
+      const continuesDamaged = end === claimedEnd && header.baseOffset === firstOffset + (own?.span ?? 0)
+      if (hasGaps || continuesDamaged || header.baseOffset + header.span === following) return { end, nextOffset: header.baseOffset }
     }
     return { end: sizeBytes, nextOffset: endOffset }
   }

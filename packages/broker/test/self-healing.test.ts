@@ -99,6 +99,19 @@ test('the scrubber keeps to its rate, and checks again after its interval, which
   assert.deepEqual(follower.bytes(), original)
 })
 
+test('retention does not believe a time index that makes a segment older than it is', async () => {
+  const cluster = await clusterWith([1], { 'log.initial.task.delay.ms': '0', 'log.retention.check.interval.ms': '100' })
+  const path = `${cluster.replica(1, 'events').log?.directory}/events-0/00000000000000000000.timeindex`
+  await cluster.stop(1)
+  const disk = new MemoryDisk(cluster.nodes.machine(1).volume)
+  const index = Buffer.from(disk.readFile(path))
+  index.writeBigInt64BE(1000n, index.length - 12)
+  disk.writeFile(path, index)
+  await cluster.restart(1)
+  await cluster.run(1000)
+  assert.equal(await fetch(cluster, 0), '0,1,2')
+})
+
 test('with log.scrub.enable=false the bytes are sent as they are', async () => {
   const cluster = await clusterWith([1, 2], { 'log.scrub.enable': 'false' })
   firstSegment(cluster, 1).flip(1)

@@ -47,7 +47,9 @@ function bySize(log: SegmentedLog, bounds: RetentionBounds): Deletion {
 function byTime(log: SegmentedLog, bounds: RetentionBounds): Deletion {
   const limit = bounds.limits.ms
   if (limit < 0) return { segments: [], reason: 'retention time breach' }
-  const segments = deletable(log, bounds, (segment) => bounds.nowMs - segment.largestTimestampMs > limit)
+  const isOld = (timestampMs: number): boolean => bounds.nowMs - timestampMs > limit
+  // The time index has no checksum. One flipped bit in it must not delete a segment.
+  const segments = deletable(log, bounds, (segment) => isOld(segment.largestTimestampMs) && isOld(segment.newestBatchTimestampMs()))
   return { segments, reason: 'retention time breach' }
 }
 

@@ -224,6 +224,17 @@ export class Segment {
     return timestampMs >= 0 ? timestampMs : this.modifiedMs
   }
 
+  /** The timestamp of the batch that the time index names as the newest; -1 if that batch is known to be damaged. */
+  newestBatchTimestampMs(): number {
+    let timestampMs = -1
+    this.file.scanHeaders(this.positionOf(this.largest.offset), this.sizeBytes, (bytes, at, start) => {
+      const isDamaged = this.#health?.damage.some(({ position, end }) => position <= start && start < end) === true
+      if (!isDamaged) timestampMs = batchHeader.maxTimestamp(bytes, at)
+      return false
+    })
+    return timestampMs
+  }
+
   get modifiedMs(): number {
     return this.#home.disk.stat(this.file.path)?.modifiedMs ?? 0
   }

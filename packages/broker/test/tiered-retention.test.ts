@@ -25,6 +25,20 @@ test('DeleteRecords, retention.bytes and retention.ms delete remote segments, an
   await cluster.timeUntil(() => cluster.log(2).logStartOffset === 23 && cluster.bucket.objects.size === 0)
 })
 
+test('records that were deleted before they were copied leave no hole between the tiers after a loss of power', async () => {
+  const cluster = await filled()
+  cluster.bucket.state = 'down'
+  await cluster.append(10)
+  await cluster.admin((admin) => admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 25 }]))
+  await cluster.timeUntil(() => cluster.log().segmentCount === 2)
+  cluster.nodes.machine(1).losePower()
+  await cluster.restart(1)
+  assert.equal(cluster.log().logStartOffset, 25)
+  await cluster.stop(1)
+  await cluster.restart(1)
+  assert.equal(cluster.log().logStartOffset, 25)
+})
+
 test('local.retention.ms and remote.copy.lag.* decide when a segment leaves the disk and when it is copied', async () => {
   const cluster = await TieredCluster.with([1], {
     'local.retention.bytes': '-2',

@@ -2,7 +2,7 @@ import type { PartitionId, RemoteSegment } from '@samsa/tier'
 import { ownCaller } from '../controller/controller-channel.ts'
 import { allocateProducerIdsApi } from '../controller/controller-decisions.ts'
 import { keyOf } from './metadata-topic.ts'
-import { deleteSegments } from './segment-deletion.ts'
+import { deleteObjects, deleteSegments } from './segment-deletion.ts'
 import type { Tier } from './tier.ts'
 
 const IMAGE_CHECK_MS = 20
@@ -27,7 +27,11 @@ export class Purge {
   }
 
   async run(): Promise<void> {
-    const { topic, purging } = this.#tier
+    const { topic, purging, leftovers } = this.#tier
+    for (const [segment, partition] of leftovers) {
+      await deleteObjects(this.#tier, partition, segment)
+      leftovers.delete(segment)
+    }
     const lastLed = [...this.#lastLed]
     const orphans = topic.partitions().flatMap((partition): [PartitionId, RemoteSegment[]][] => {
       const segments = this.#isOrphan(partition) ? topic.segmentsOf(partition) : undefined

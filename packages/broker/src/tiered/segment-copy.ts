@@ -1,8 +1,7 @@
 import { encodeEpochs } from '@samsa/log'
 import type { CopyableSegment, PartitionLog, SegmentCopy } from '@samsa/log'
 import { objectKey } from '@samsa/tier'
-import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/tier'
-import { deleteObjects } from './segment-deletion.ts'
+import type { ObjectKind, PartitionId, RemoteSegment, SegmentState } from '@samsa/tier'
 import type { Tier } from './tier.ts'
 
 export interface CopyOrder {
@@ -23,22 +22,26 @@ export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   const copy = await new Promise<SegmentCopy | Error>((resolve) => log.tier.prepareCopy(closed.baseOffset, world.compute, resolve))
   if (copy instanceof Error) throw copy
   let segment: RemoteSegment
+  let failure: unknown
   try {
     if (!isWanted()) return
     segment = describe(order, copy, maxTimestampMs, tier.config.static.nodeId)
     await topic.publish(partition, [{ kind: 'add', partition, segment }], isWanted)
     metrics.count(partition.topic, 'RemoteCopyRequests')
-    await upload(tier, partition, segment, copy)
+    failure = await upload(tier, partition, segment, copy)
   } finally {
     for (const file of Object.values(copy.files)) file?.close()
   }
-  const doubt = await new Promise<Error | undefined>((resolve) => copy.confirm(resolve))
-  if (doubt === undefined && isWanted()) await topic.publish(partition, [{ kind: 'update', partition, id, state: 'copied' }], isWanted)
-  // Another leader may have given up this copy, and deleted its objects before they were there.
-  const state = topic.segmentsOf(partition)?.stateOf(id)
-  if (state === 'deleting' || state === 'deleted') await deleteObjects(tier, partition, segment)
-  if (doubt !== undefined) throw doubt
-  if (state !== 'copied') return
+  failure ??= await new Promise<Error | undefined>((resolve) => copy.confirm(resolve))
+  const isReported = failure === undefined && isWanted()
+  const state = (): SegmentState | undefined => topic.segmentsOf(partition)?.stateOf(id)
+  try {
+    if (isReported) await topic.publish(partition, [{ kind: 'update', partition, id, state: 'copied' }], isWanted)
+  } finally {
+    if (state() === 'deleting' || state() === 'deleted' || !(isReported || isWanted())) tier.leftovers.set(segment, partition)
+  }
+  if (failure !== undefined) throw failure
+  if (state() !== 'copied') return
   metrics.count(partition.topic, 'RemoteCopyBytes', segment.sizeBytes)
   const { startOffset, endOffset } = segment
   tier.log.info('Copied a segment to remote storage', { partition: `${partition.topic}-${partition.index}`, startOffset, endOffset, id })
@@ -55,7 +58,8 @@ function describe({ closed, id }: CopyOrder, copy: SegmentCopy, maxTimestampMs: 
   return { id, startOffset: baseOffset, endOffset: nextOffset - 1, maxTimestampMs, sizeBytes, epochs, mayHaveAborts, brokerId }
 }
 
-async function upload({ store }: Tier, partition: PartitionId, segment: RemoteSegment, copy: SegmentCopy): Promise<void> {
+/** Returns the first failure, if any. */
+async function upload({ store }: Tier, partition: PartitionId, segment: RemoteSegment, copy: SegmentCopy): Promise<unknown> {
   const { log, offsetIndex, timeIndex, transactionIndex } = copy.files
   const files = [
     ['index', offsetIndex],
@@ -70,5 +74,5 @@ async function upload({ store }: Tier, partition: PartitionId, segment: RemoteSe
   ]
   // The files must stay open until every write has ended.
   const outcomes = await Promise.allSettled(contents.map(([kind, content]) => store.put(objectKey(partition, segment, kind), content)))
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  return outcomes.find((outcome) => outcome.status === 'rejected')?.reason
 }

@@ -1,4 +1,5 @@
 import type { ObjectStore } from '@samsa/ports'
+import type { PartitionId, RemoteSegment } from '@samsa/tier'
 import type { BrokerCalls } from './broker-calls.ts'
 import type { ReaderParts } from './metadata-reader.ts'
 import type { MetadataTopic } from './metadata-topic.ts'
@@ -20,4 +21,6 @@ export interface Tier extends ReaderParts {
   readonly metrics: TierMetrics
   /** The partitions, by `keyOf`, whose segments are being deleted because their topic had turned remote storage off. */
   readonly purging: Set<string>
+  /** Copies that this broker has given up, and that another leader may have deleted before their objects were there. */
+  readonly leftovers: Map<RemoteSegment, PartitionId>
 }

@@ -158,6 +158,7 @@ function makeTier(
     quotas: { copy: new TierQuota(parts, 'copy'), fetch: new TierQuota(parts, 'fetch') },
     metrics: new TierMetrics(registry),
     purging: new Set(),
+    leftovers: new Map(),
   }
   registry.gauge('kafka.log.remote:type=RemoteLogManager,name=RemoteLogManagerTasksAvgIdlePercent', () => tier.pools.copy.idleShare)
   for (const domain of ['kafka.log.remote', 'org.apache.kafka.storage.internals.log']) {

@@ -53,6 +53,11 @@ export class OffsetCheckpoint {
     return this.#versions.some((version) => (version.get(name) ?? 0) > offset)
   }
 
+  /** The same for a lower offset. */
+  mayBeBelow(name: string, offset: number): boolean {
+    return this.#versions.some((version) => (version.get(name) ?? 0) < offset)
+  }
+
   write(offsets: readonly PartitionOffset[]): void {
     if (this.#closed) return
     if (this.#busy) {

@@ -73,6 +73,7 @@ export function openPartitionLog(options: OpenPartitionLogOptions): OpenedPartit
       onFailed: (_directory, error) => failed(error),
       onFlush: () => {},
       onCut: () => {},
+      keepLogStart: () => {},
     },
     {
       topic: name.topic,

@@ -33,6 +33,7 @@ export interface LogSurroundings {
   readonly onFailed: (directory: string, error: DiskError) => void
   readonly onFlush: (log: PartitionLog, durationMs: number) => void
   readonly onCut: (log: StoredLog) => void
+  readonly keepLogStart: (log: StoredLog) => void
   /** Without it reads are not checked. */
   readonly integrity?: StoreIntegrity | undefined
 }
@@ -123,6 +124,7 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
     onFailed,
     onFlush: around.onFlush,
     onCut: around.onCut,
+    keepLogStart: around.keepLogStart,
   })
   if (around.integrity !== undefined) {
     const checks: ReadChecks = new ReadChecks(log, epochs, (segment) => around.integrity?.suspect(stored, segment, checks))

@@ -22,4 +22,6 @@ export interface StoredLogOptions<Log> {
   readonly onFlush: (log: PartitionLog, durationMs: number) => void
   /** Called after a truncation. */
   readonly onCut: (log: Log) => void
+  /** Makes the log start offset durable. */
+  readonly keepLogStart: (log: Log) => void
 }

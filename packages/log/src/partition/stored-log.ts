@@ -331,6 +331,7 @@ export class StoredLog implements PartitionLog {
     if (last === undefined) return 0
     const newStart = log.segments.at(log.segments.floorIndex(last.baseOffset) + 1)?.baseOffset ?? this.logEndOffset
     this.maybeIncrementLogStartOffset(newStart, 'segment deletion')
+    if (this.tier.isEnabled && !this.isFuture) this.#options.keepLogStart(this)
     this.#removeSegments(doomed, reason)
     return doomed.length
   }
@@ -357,7 +358,9 @@ export class StoredLog implements PartitionLog {
   #rollAt(baseOffset: number, nowMs: number): void {
     this.log.roll(baseOffset, nowMs)
     this.#producers.mapEndOffset = this.logEndOffset
-    this.#producers.takeSnapshot()
+    const snapshot = this.#producers.takeSnapshot()
+    // Recovery can do without it, so a failure is ignored. The scrubber needs it to check the transaction index.
+    if (snapshot !== undefined) this.log.home.disk.syncFileLater(snapshot, () => {})
     if (!this.flushQueue.firstNameIsSafe) this.flushQueue.syncFolders()
     this.flushQueue.flushTo(this.logEndOffset, () => {})
   }

@@ -85,7 +85,7 @@ export function* rebuildProducerState(
 export class DamagedSegment extends Error {}
 
 /**
- * Returns the snapshot at the start of a segment. Snapshots are not synced, so after a loss of power it may be missing or damaged; then it is
+ * Returns the snapshot at the start of a segment. Nothing waits for the sync of a snapshot, so after a loss of power it may be missing or damaged; then it is
  * made again from an earlier one and the log. Throws `DamagedSegment` if that meets damage, and starts the repair.
  */
 export function* snapshotAt(

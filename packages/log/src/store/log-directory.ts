@@ -117,6 +117,13 @@ export class LogDirectory implements LogDirectoryState {
     if (stale.length > 0) this.#disk.syncDirectory(this.path)
   }
 
+  /** Call it before a tiered log deletes segments that may not be copied. With its former start it would have a hole between the tiers. */
+  keepLogStart(log: StoredLog, all: () => readonly StoredLog[]): void {
+    const { logStart } = this.#checkpoints
+    if (logStart.mayBeBelow(`${log.topic}-${log.partition}`, log.logStartOffset)) logStart.writeNow(logStartLines(all()))
+    this.#disk.syncDirectory(this.path)
+  }
+
   checkpointLogStarts(logs: readonly StoredLog[]): void {
     this.#checkpoints.logStart.write(logStartLines(logs))
   }
@@ -166,10 +173,10 @@ function recoveryLines(logs: readonly StoredLog[]): { topic: string; partition: 
   return logs.map(({ topic, partition, log }) => ({ topic, partition, offset: log.safeRecoveryPoint }))
 }
 
-/** Only start offsets that differ from the first segment's name. */
+/** The first segment's name gives the start of most logs. A tiered log without a line would begin at 0. */
 function logStartLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
   return logs
-    .filter(({ logStartOffset, log }) => logStartOffset !== log.segments.first.baseOffset)
+    .filter(({ logStartOffset, log, tier }) => tier.isEnabled || logStartOffset !== log.segments.first.baseOffset)
     .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }))
 }
 

@@ -86,13 +86,14 @@ class DirectoryLogStore implements LogStore {
         this.compaction.wasCut(log)
         this.#lowerCheckpoints(log)
       },
+      keepLogStart: (log) => this.#directoryOf(log)?.keepLogStart(log, () => this.#logsBeside(log)),
     }
     this.#firstFiles = new FirstFiles(clock, disk)
     this.compaction = new StoreCompaction({
       clock,
       compute: options.world.compute,
       logger: options.logging.logger('kafka.log.LogCleaner'),
-      directoryOf: (log) => this.directories.find(({ path }) => path === log.directory),
+      directoryOf: (log) => this.#directoryOf(log),
       has: (name) => this.#current.has(name),
       isMoving: (name) => this.#future.get(name)?.isOffline === false,
     })
@@ -399,9 +400,15 @@ class DirectoryLogStore implements LogStore {
   }
 
   #lowerCheckpoints(log: StoredLog): void {
-    if (log.isFuture) return
-    const all = (): StoredLog[] => [...this.#current.values()].filter(({ directory }) => directory === log.directory)
-    this.directories.find(({ path }) => path === log.directory)?.lowerCheckpoints(log, all)
+    if (!log.isFuture) this.#directoryOf(log)?.lowerCheckpoints(log, () => this.#logsBeside(log))
+  }
+
+  #directoryOf(log: PartitionLog): LogDirectory | undefined {
+    return this.directories.find(({ path }) => path === log.directory)
+  }
+
+  #logsBeside(log: StoredLog): StoredLog[] {
+    return [...this.#current.values()].filter(({ directory }) => directory === log.directory)
   }
 
   *#storedLogs(): Generator<StoredLog, void> {
@@ -421,29 +428,19 @@ class DirectoryLogStore implements LogStore {
 
   #fail(directory: LogDirectory, error: DiskError): void {
     if (directory.isOffline) return
+    const facts = { directory: directory.path, code: error.code, path: error.path, reason: error.message }
     if (isPassing(error)) {
-      this.#logger.warn(
+      return this.#logger.warn(
         'The system refused an operation: the process has too few file descriptors or too little memory. Raise its limits if this continues',
-        {
-          directory: directory.path,
-          code: error.code,
-          reason: error.message,
-        },
+        facts,
       )
-      return
     }
     directory.error = error
     const logs = [...this.#storedLogs()].filter((log) => log.directory === directory.path)
     for (const log of logs) log.stop()
     this.#logger.error(
       'Log directory is offline because its disk failed. Its partitions return KAFKA_STORAGE_ERROR until the broker is restarted',
-      {
-        directory: directory.path,
-        code: error.code,
-        path: error.path,
-        reason: error.message,
-        partitions: logs.length,
-      },
+      { ...facts, partitions: logs.length },
     )
     this.#options.onDirectoryFailed?.(directory, error)
   }
@@ -454,7 +451,7 @@ class DirectoryLogStore implements LogStore {
       return true
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
-      const directory = this.directories.find(({ path }) => path === log.directory)
+      const directory = this.#directoryOf(log)
       if (directory !== undefined) this.#fail(directory, incomplete(`A change of ${nameOf(log)}`, error))
       return false
     }

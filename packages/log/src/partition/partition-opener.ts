@@ -120,23 +120,26 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
     logStartOffset,
     clock,
     logger,
-    isVerificationEnabled: around.isVerificationEnabled,
     onFailed,
+    isVerificationEnabled: around.isVerificationEnabled,
     onFlush: around.onFlush,
     onCut: around.onCut,
     keepLogStart: around.keepLogStart,
   })
-  if (around.integrity !== undefined) {
-    const checks: ReadChecks = new ReadChecks(log, epochs, (segment) => around.integrity?.suspect(stored, segment, checks))
-    home.checks = checks
-    for (const segment of log.damagedInReplay) checks.suspect(segment)
-  }
+  if (around.integrity !== undefined) checkReads(stored, epochs, around.integrity)
   // After a crash it is unknown which names and checkpoints had reached the device.
   if (options.isNew || !options.wasCleanShutdown) {
     stored.flushQueue.folderCreated()
     epochs.doubt()
   }
   return stored
+}
+
+function checkReads(stored: StoredLog, epochs: LeaderEpochs, integrity: StoreIntegrity): void {
+  const { log } = stored
+  const checks: ReadChecks = new ReadChecks(log, epochs, (segment) => integrity.suspect(stored, segment, checks))
+  log.home.checks = checks
+  for (const segment of log.damagedInReplay) checks.suspect(segment)
 }
 
 /** The id in the folder. Where the file was lost (power), the caller's is written again. */

@@ -104,8 +104,9 @@ export class Mover {
         last.reportMs = nowMs
         this.#report(`Copying ${counted(moving.length, 'partition')}: ${formatBytes(bytes)} left.`)
       }
-      // Reading a large cluster is work for its brokers.
-      await survey.sleep(reason === undefined ? Math.max(pauseMs, 2 * (nowMs - askedMs)) : FIRST_PAUSE_MS, reason === undefined)
+      // Reading a large cluster is work for its brokers. The limit is for a read that was slow because a broker did not answer.
+      const restMs = Math.min(2 * (nowMs - askedMs), REPORT_MS)
+      await survey.sleep(reason === undefined ? Math.max(pauseMs, restMs) : FIRST_PAUSE_MS, reason === undefined)
     }
   }
 

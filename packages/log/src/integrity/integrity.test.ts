@@ -278,6 +278,16 @@ test('a batch is not taken for the successor of a damaged one only because its w
   assert.deepEqual(replica.file(), other.file())
 })
 
+test('a repair that gets only a part of a range keeps a sound batch that the range hides', () => {
+  const [replica, other, original] = [new Replica(10), new Replica(10), new Replica(10).file()]
+  const startOf = (batch: number): number => (batch * original.length) / 10
+  replica.volume.corrupt(`${FIRST}.log`, startOf(1) + 9, 1)
+  replica.volume.corrupt(`${FIRST}.log`, startOf(3) + 3, 1)
+  other.restart().volume.corrupt(`${FIRST}.log`, startOf(2) + 70, 1)
+  for (let attempt = 0; attempt < 2; attempt++) replica.heal(other)
+  assert.deepEqual(replica.file(), original)
+})
+
 test('the gaps of a log that is no longer compacted are no damage', () => {
   const replica = new Replica(12, COMPACT)
   replica.clean()

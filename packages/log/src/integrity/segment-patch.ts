@@ -129,7 +129,9 @@ export class SegmentPatch implements Patch {
       return false
     }
     if (!fits) return true
-    const bytes = joinedBytes(this.#isComplete ? this.#held : [...this.#held, STILL_DAMAGED])
+    // A scan may miss a sound batch between two damaged ones. It may be the only copy, and shows once its predecessor is repaired.
+    const keepsRest = !bounds.hasGaps && damage.firstOffset >= logStartOffset && roomBytes >= STILL_DAMAGED.length
+    const bytes = joinedBytes(this.#isComplete || keepsRest ? this.#held : [...this.#held, STILL_DAMAGED])
     const end = Math.max(damage.end, damage.position + bytes.length)
     if (!this.#segment.write(bytes, damage.position, end > damage.end)) return false
     damage.position += this.#heldBytes

@@ -224,15 +224,15 @@ export class Segment {
     return timestampMs >= 0 ? timestampMs : this.modifiedMs
   }
 
-  /** The timestamp of the batch that the time index names as the newest; -1 if that batch is known to be damaged. */
+  /** The timestamp of the batch that the time index names as the newest, or the file's time of change if damage hides that batch. */
   newestBatchTimestampMs(): number {
-    let timestampMs = -1
+    let timestampMs: number | undefined
     this.file.scanHeaders(this.positionOf(this.largest.offset), this.sizeBytes, (bytes, at, start) => {
       const isDamaged = this.#health?.damage.some(({ position, end }) => position <= start && start < end) === true
       if (!isDamaged) timestampMs = batchHeader.maxTimestamp(bytes, at)
       return false
     })
-    return timestampMs
+    return timestampMs ?? this.modifiedMs
   }
 
   get modifiedMs(): number {

@@ -74,8 +74,11 @@ export class ReplicaWatch {
   }
 
   committedOffset(topicId: string, index: number): number {
-    const { endOffset = 0, logs = [] } = this.#histories.get(topicId)?.[index] ?? {}
-    return Math.max(endOffset, ...Array.from(logs, (log) => log.highWatermark))
+    const history = this.#histories.get(topicId)?.[index]
+    if (history === undefined) return 0
+    // A former leader takes over the lower high watermark of its successor.
+    history.endOffset = Math.max(history.endOffset, ...Array.from(history.logs, (log) => log.highWatermark))
+    return history.endOffset
   }
 
   #historyOf({ topicId, index }: Partition): History {

@@ -15,7 +15,6 @@ export interface ExpiryInput {
   /** The size of the local segments that are not copied yet. */
   readonly uncopiedBytes: number
   readonly leaderEpoch: number
-  readonly brokerId: number
   /** The segment that this broker is copying now. */
   readonly copyingId: string | undefined
   readonly nowMs: number
@@ -47,8 +46,9 @@ export function planExpiry(input: ExpiryInput): Expiry {
   }
   // A leader that was replaced may not know it yet. It must leave the work of its successors alone.
   const isOwnPast = (segment: RemoteSegment): boolean => lastEpochOf(segment) <= leaderEpoch
-  const isAbandoned = ({ id, brokerId, endOffset }: RemoteSegment): boolean =>
-    id !== input.copyingId && (brokerId === input.brokerId || endOffset <= input.highestOffset || endOffset < logStartOffset)
+  // The report of a copy that seems to have failed may still arrive, and replicas then delete their segment. So another copy must exist first.
+  const isAbandoned = ({ id, endOffset }: RemoteSegment): boolean =>
+    id !== input.copyingId && (endOffset <= input.highestOffset || endOffset < logStartOffset)
   const expired = [...segments.copied.filter(({ endOffset }) => endOffset < logStartOffset), ...history.foreign.filter(isOld)]
   const abandoned = segments.inState('copying').filter(isAbandoned)
   const doomed = [...segments.inState('deleting'), ...new Set([...expired, ...abandoned].filter(isOwnPast))]

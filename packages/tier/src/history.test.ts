@@ -74,7 +74,7 @@ test('a copy that was given up cannot be finished', () => {
   assert.deepEqual([segments.copied, segments.stateOf('b'), segments.count], [[a], 'deleting', 2])
 })
 
-test('the leader deletes by size, time and start offset, and leaves the work of others alone', () => {
+test('the leader deletes by size, time and start offset, and failed copies only when they are replaced', () => {
   const [failed, running, ofSuccessor] = [segment('failed', '2@25', 29), segment('running', '2@25', 29), segment('other', '2@25', 29, 2)]
   const later = segment('later', '7@5', 8)
   const segments = segmentsOf(
@@ -95,15 +95,15 @@ test('the leader deletes by size, time and start offset, and leaves the work of 
       highestOffset: 24,
       uncopiedBytes: 50,
       leaderEpoch: 2,
-      brokerId: 1,
       copyingId: 'running',
     }
     const { logStartOffset, doomed } = planExpiry({ segments, history, limits: { bytes: -1, ms: -1 }, nowMs: 100, ...leader, ...more })
     return [logStartOffset, ...doomed.map(({ id }) => id)].join(' ')
   }
-  assert.equal(plan({}), '0 failed')
-  assert.equal(plan({ limits: { bytes: 201, ms: -1 } }), '0 failed')
-  assert.equal(plan({ limits: { bytes: 200, ms: -1 } }), '10 a failed')
-  assert.equal(plan({ logStartOffset: 20 }), '20 a b failed')
-  assert.equal(plan({ limits: { bytes: -1, ms: 70 } }), '25 a b d c failed')
+  assert.equal(plan({}), '0')
+  assert.equal(plan({ highestOffset: 29 }), '0 failed other')
+  assert.equal(plan({ limits: { bytes: 201, ms: -1 } }), '0')
+  assert.equal(plan({ limits: { bytes: 200, ms: -1 } }), '10 a')
+  assert.equal(plan({ logStartOffset: 20 }), '20 a b')
+  assert.equal(plan({ limits: { bytes: -1, ms: 70 } }), '25 a b d c')
 })

@@ -81,7 +81,7 @@ export class ReplicaTasks {
   }
 
   async #expire(): Promise<void> {
-    const { topic, world, config, metrics } = this.#tier
+    const { topic, world, metrics } = this.#tier
     const partition = this.#partition
     const led = this.#led()
     const segments = topic.segmentsOf(partition)
@@ -100,7 +100,6 @@ export class ReplicaTasks {
       highestOffset,
       uncopiedBytes: log.sizeInBytes - sizeOf(copiedLocally),
       leaderEpoch: partition.leaderEpoch,
-      brokerId: config.static.nodeId,
       copyingId: this.#copyingId,
       nowMs: world.clock.nowMs(),
     })

@@ -14,7 +14,7 @@ export interface CopyOrder {
   readonly isWanted: () => boolean
 }
 
-/** Announces a copy, writes its objects, and reports it as finished if the segment is still sound. If that fails, a later round of expiry deletes what was written. */
+/** Announces a copy, writes its objects, and reports it as finished if the segment is still sound. Otherwise the next purge deletes the objects. */
 export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   const { topic, world, metrics } = tier
   const { partition, log, closed, id, isWanted } = order
@@ -38,7 +38,7 @@ export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   try {
     if (isReported) await topic.publish(partition, [{ kind: 'update', partition, id, state: 'copied' }], isWanted)
   } finally {
-    if (state() === 'deleting' || state() === 'deleted' || !(isReported || isWanted())) tier.leftovers.set(segment, partition)
+    if (!isReported || state() === 'deleting' || state() === 'deleted') tier.leftovers.set(segment, partition)
   }
   if (failure !== undefined) throw failure
   if (state() !== 'copied') return

@@ -21,6 +21,6 @@ export interface Tier extends ReaderParts {
   readonly metrics: TierMetrics
   /** The partitions, by `keyOf`, whose segments are being deleted because their topic had turned remote storage off. */
   readonly purging: Set<string>
-  /** Copies that this broker has given up, and that another leader may have deleted before their objects were there. */
+  /** Copies whose objects this broker must delete: it has not reported them, or another leader has given them up while they were written. */
   readonly leftovers: Map<RemoteSegment, PartitionId>
 }

@@ -1,13 +1,16 @@
-// node bench/src/nestjs.ts [--smoke]: records per second of CPU time in four ways to handle a topic, each in its own process, in alternating rounds.
+// node bench/src/nestjs.ts [--smoke] [--context]: records per second of CPU time in five ways to handle a topic, each in its own process, in alternating rounds.
+// With --context only the two transports run, and the handler also reads the key from its KafkaContext.
 import { Controller, Module } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
-import { EventPattern, Transport } from '@nestjs/microservices'
+import { Ctx, EventPattern, Payload, ServerKafka, Transport } from '@nestjs/microservices'
+import type { KafkaContext } from '@nestjs/microservices'
 import { Kafka } from '@samsa/client'
 import { KafkaListener, KafkaModule, SamsaServerKafka } from '@samsa/nestjs'
 import { mustRun } from '../../interop/src/harness/children.ts'
 import { BrokerNode } from '../../interop/src/harness/nodes.ts'
 
 const isSmoke = process.argv.includes('--smoke')
+const readsContext = process.argv.includes('--context')
 const ROUNDS = isSmoke ? 1 : 3
 const PARTITIONS = 6
 const RECORDS = isSmoke ? 12_000 : 1_200_000
@@ -19,13 +22,18 @@ interface Order {
 type Start = (bootstrapServers: string, groupId: string, handle: (order: Order) => void) => Promise<unknown>
 
 /** A module with one controller, whose method has this decorator. */
-function moduleOf(decorator: unknown, method: (input: never) => Promise<void>, imports: ReturnType<typeof KafkaModule.forRoot>[]): never {
+function moduleOf(
+  decorator: unknown,
+  method: (input: never, context: never) => Promise<void>,
+  imports: ReturnType<typeof KafkaModule.forRoot>[],
+): never {
   class Orders {
     placed(_input: never): void {}
   }
   Object.assign(Orders.prototype, { placed: method })
   const descriptor = Object.getOwnPropertyDescriptor(Orders.prototype, 'placed')
   Reflect.decorate([decorator as MethodDecorator], Orders.prototype, 'placed', descriptor)
+  if (readsContext) for (const [index, decorate] of [Payload(), Ctx()].entries()) decorate(Orders.prototype, 'placed', index)
   Controller()(Orders)
   // oxlint-disable-next-line typescript/no-extraneous-class
   class Root {}
@@ -37,21 +45,33 @@ const transport =
   (isSamsa: boolean): Start =>
   async (brokers, groupId, handle) => {
     const options = { client: { brokers: [brokers] }, consumer: { groupId }, subscribe: { fromBeginning: true } }
-    const root = moduleOf(EventPattern(TOPIC), async (order: Order) => handle(order), [])
+    const withKey = async (order: Order, context: KafkaContext) => handle(context.getMessage().key === null ? { cents: 0 } : order)
+    const root = moduleOf(EventPattern(TOPIC), readsContext ? withKey : async (order: Order) => handle(order), [])
     const choice = isSamsa ? { strategy: new SamsaServerKafka(options) } : { transport: Transport.KAFKA, options }
     await (await NestFactory.createMicroservice(root, { ...choice, logger: false })).listen()
   }
 
-/** Every side parses the JSON and calls an asynchronous handler. The slow ones read a part of the topic. */
+const bare: Start = async (bootstrapServers, groupId, handle) =>
+  consume(bootstrapServers, groupId, async ({ value }) => handle(value as Order))
+
+function consume(bootstrapServers: string, groupId: string, eachRecord: (record: { readonly value: unknown }) => unknown): void {
+  const consumer = new Kafka({ bootstrapServers }).consumer({ groupId, autoOffsetReset: 'earliest', valueDeserializer: 'json' })
+  consumer.subscribe([TOPIC])
+  consumer.run({ eachRecord })
+}
+
+/** The limit for any transport: the bare client calls the function that Nest has made of the controller's method, without a message or a KafkaContext. */
+const ceiling: Start = async (bootstrapServers, groupId, handle) => {
+  const strategy = new ServerKafka({})
+  const root = moduleOf(EventPattern(TOPIC), async (order: Order) => handle(order), [])
+  await (await NestFactory.createMicroservice(root, { strategy, logger: false })).init()
+  const handler = strategy.getHandlerByPattern(TOPIC) ?? process.exit(2)
+  consume(bootstrapServers, groupId, ({ value }) => handler(value))
+}
+
+/** Every side parses the JSON and calls an asynchronous handler. The slowest reads a part of the topic. */
 const sides: Readonly<Record<string, { readonly records: number; readonly start: Start }>> = {
-  'consumer.run': {
-    records: RECORDS,
-    start: async (bootstrapServers, groupId, handle) => {
-      const consumer = new Kafka({ bootstrapServers }).consumer({ groupId, autoOffsetReset: 'earliest', valueDeserializer: 'json' })
-      consumer.subscribe([TOPIC])
-      consumer.run({ eachRecord: async ({ value }) => handle(value as Order) })
-    },
-  },
+  'consumer.run': { records: RECORDS, start: bare },
   '@KafkaListener': {
     records: RECORDS,
     start: async (bootstrapServers, groupId, handle) => {
@@ -60,7 +80,8 @@ const sides: Readonly<Record<string, { readonly records: number; readonly start:
       await NestFactory.createApplicationContext(root, { logger: false })
     },
   },
-  SamsaServerKafka: { records: RECORDS / 3, start: transport(true) },
+  "consumer.run with Nest's pipeline": { records: RECORDS, start: ceiling },
+  SamsaServerKafka: { records: RECORDS, start: transport(true) },
   "Nest's transport on kafkajs": { records: RECORDS / 3, start: transport(false) },
 }
 
@@ -96,12 +117,12 @@ async function compare(): Promise<void> {
   const node = await BrokerNode.start('samsa')
   await using _cleanup = { [Symbol.asyncDispose]: () => node.kill().then(() => node.remove()) }
   await fill(node.bootstrap)
-  const names = Object.keys(sides)
+  const names = Object.keys(sides).slice(readsContext ? -2 : 0)
   const rounds: number[][] = []
   for (let round = 0; round < ROUNDS; round++) {
     const rates: number[] = []
     for (const [index, name] of round % 2 === 0 ? [...names.entries()] : [...names.entries()].reverse()) {
-      const args = [import.meta.filename, '--side', name, node.bootstrap, `group-${round}-${index}`, ...(isSmoke ? ['--smoke'] : [])]
+      const args = [import.meta.filename, '--side', name, node.bootstrap, `group-${round}-${index}`, ...process.argv.slice(2)]
       rates[index] = Number((await mustRun(process.execPath, args, { timeoutMs: 200_000 })).stdout)
     }
     console.error(`round ${round + 1}: ${rates.map(Math.round).join(', ')}`)
@@ -112,10 +133,12 @@ async function compare(): Promise<void> {
     const [low, median, high] = [0, sorted.length >> 1, sorted.length - 1].map((at) => sorted[at]?.toFixed(digits))
     return `${median} (${low} to ${high})`
   }
-  console.log("| | records per CPU second | to Nest's transport | to consumer.run |\n|---|---|---|---|")
+  console.log("| | records per CPU second | to Nest's transport | to consumer.run | to the limit |\n|---|---|---|---|---|")
   for (const [index, name] of names.entries()) {
     const ratio = (other: number): string => summary((rates) => Number(rates[index]) / Number(rates.at(other)), 2)
-    console.log(`| ${name} | ${summary((rates) => Number(rates[index]), 0)} | ${ratio(-1)} | ${ratio(0)} |`)
+    console.log(
+      `| ${name} | ${summary((rates) => Number(rates[index]), 0)} | ${ratio(-1)} | ${readsContext ? '|' : `${ratio(0)} | ${ratio(2)}`} |`,
+    )
   }
 }
 

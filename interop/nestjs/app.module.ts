@@ -49,6 +49,7 @@ class Shop {
   }
 
   @EventPattern<string>(named('counted'))
+  @UseInterceptors(Envelope)
   async counted(@Payload() number: string, @Ctx() context: KafkaContext) {
     const offset = String(Number(context.getMessage().offset) + 1)
     await context.getConsumer().commitOffsets([{ topic: context.getTopic(), partition: context.getPartition(), offset }])

@@ -40,7 +40,7 @@ export class ConsumerLoop {
   /** The partitions with a running handler. */
   readonly #busy = new Map<string, Promise<void>>()
   /** The number of seeks per partition. A running handler uses it to detect that its batch is stale. */
-  readonly #seeks = new Map<string, number>()
+  readonly #seeks = new Map<string, { count: number }>()
   readonly #pendingSeeks = new Map<string, { readonly place: TopicPartition; readonly offset: number }>()
   #failure: Error | undefined
   #retryTimes: RetryTimes
@@ -123,7 +123,7 @@ export class ConsumerLoop {
 
   seek(place: TopicPartition, offset: number): void {
     const key = keyOf(place)
-    this.#seeks.set(key, (this.#seeks.get(key) ?? 0) + 1)
+    this.#seeksOf(key).count++
     this.#starts.delete(key)
     this.#first.delete(key)
     this.offsets.forget(place.topic, place.partition)
@@ -247,11 +247,17 @@ export class ConsumerLoop {
 
   lost(partitions: readonly TopicPartition[]): void {
     for (const place of partitions) {
-      this.#seeks.set(keyOf(place), (this.#seeks.get(keyOf(place)) ?? 0) + 1)
+      this.#seeksOf(keyOf(place)).count++
       this.#starts.delete(keyOf(place))
       this.#first.delete(keyOf(place))
       this.offsets.forget(place.topic, place.partition)
     }
+  }
+
+  #seeksOf(key: string): { count: number } {
+    const seeks = this.#seeks.get(key) ?? { count: 0 }
+    this.#seeks.set(key, seeks)
+    return seeks
   }
 
   #owns({ topic, partition }: TopicPartition): boolean {
@@ -296,10 +302,11 @@ export class ConsumerLoop {
     const batch = config.eachMessage === undefined ? new BatchFace(records) : new BatchOffsets(records)
     const { topic, partition } = batch
     const key = keyOf(batch)
-    const seeks = this.#seeks.get(key)
+    const seeks = this.#seeksOf(key)
+    const seeksBefore = seeks.count
     const first = batch.firstOffset()
     if (first !== null && !this.#first.has(key)) this.#first.set(key, Number(first))
-    const isStale = (): boolean => this.#seeks.get(key) !== seeks
+    const isStale = (): boolean => seeks.count !== seeksBefore
     const facts = {
       topic,
       partition,
@@ -337,8 +344,9 @@ export class ConsumerLoop {
     const { config, logger, isPaused } = this.#options
     const { topic, partition } = records
     const pause = (): (() => void) => this.#options.pause(topic, partition)
+    const iterator = records[Symbol.iterator]()
     let left = records.count
-    for (const record of records) {
+    for (let record = iterator.take(); record !== undefined; record = iterator.take()) {
       if (!this.isRunning || isStale()) return
       const message = messageOf(record)
       try {
@@ -406,6 +414,7 @@ export class ConsumerLoop {
 
   /** The native client sends heartbeats itself. This emits the HEARTBEAT event as often as kafkajs would send one. */
   #heartbeat(): void {
+    if (!this.#options.instrumentation.hears(consumerEvents.HEARTBEAT)) return
     const now = clock.monotonicMs()
     if (now - this.#heartbeatMs < this.#options.heartbeatIntervalMs) return
     this.#heartbeatMs = now

@@ -1,13 +1,39 @@
-import { ServerKafka } from '@nestjs/microservices'
+import { KafkaHeaders, ServerKafka } from '@nestjs/microservices'
+import type { KafkaContext, MessageHandler, ReadPacket } from '@nestjs/microservices'
 import * as kafkajs from '@samsa/kafkajs'
+import { isObservable } from 'rxjs'
 import { kafkaOf } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
+import { lazyContext } from './lazy-context.ts'
+
+type Payload = Parameters<ServerKafka['handleMessage']>[0]
+
+/** In later versions of Nest 12, a KafkaContext has a seventh argument. */
+const HAS_METADATA = 'readMetadata' in ServerKafka.prototype
+const CORRELATION_ID: string = KafkaHeaders.CORRELATION_ID
+/** Far below the size from which Nest's parser refuses a message. */
+const SMALL_BYTES = 1024 * 1024
+
+/** A stream or an error of a handler that was called directly. The versions of Nest differ in what follows from these, so the base class gets them as a message. */
+class Outcome {
+  readonly replay: MessageHandler
+  readonly context: KafkaContext
+
+  constructor(replay: MessageHandler, context: KafkaContext) {
+    this.replay = replay
+    this.context = context
+  }
+}
 
 /**
  * Nest's Kafka transport on Samsa's client: `{ strategy: new SamsaServerKafka(options) }` in place of `{ transport: Transport.KAFKA, options }`. Options, group,
  * records and `KafkaContext` stay the same, so old and new instances can run side by side.
  */
 export class SamsaServerKafka extends ServerKafka {
+  /** By topic, the handler that Nest has chosen for its first event. */
+  readonly #routes = new Map<string, MessageHandler>()
+  readonly #original = { deserializer: this.deserializer, parser: this.parser, startHook: this.onProcessingStartHook }
+
   constructor(options: TransportOptions = {}) {
     super(options)
   }
@@ -17,8 +43,88 @@ export class SamsaServerKafka extends ServerKafka {
     return kafkaOf(this.options, { clientId: this.clientId, brokers: this.brokers }, this.logger) as never
   }
 
+  override addHandler(...parameters: Parameters<ServerKafka['addHandler']>): void {
+    this.#routes.clear()
+    super.addHandler(...parameters)
+  }
+
+  /** Ordinary events go straight to their handler, which includes its guards, pipes, interceptors and filters. All other messages take Nest's way. */
+  override getMessageHandler(): (payload: Payload) => Promise<unknown> {
+    const general = super.getMessageHandler() as (payload: Payload | Outcome) => Promise<unknown>
+    return (payload) => {
+      const handler = this.#routes.get(payload.topic)
+      const { parser } = this
+      const { value } = payload.message
+      if (handler === undefined || parser === null || value === null || !this.#isPlain || !isSmallEvent(payload)) return general(payload)
+      const data = parser.decode(value)
+      const context = this.#contextOf(payload, data)
+      return Promise.resolve(handler(data, context)).then(
+        (result) => isObservable(result) && general(new Outcome(async () => result, context)),
+        (error: unknown) => general(new Outcome(() => Promise.reject(error), context)),
+      )
+    }
+  }
+
+  override handleMessage(payload: Payload | Outcome): Promise<unknown> {
+    if (!(payload instanceof Outcome)) return super.handleMessage(payload)
+    return super.handleEvent(payload as never, { pattern: payload, data: undefined }, payload.context)
+  }
+
+  override handleEvent(pattern: string, packet: ReadPacket, context: KafkaContext): Promise<unknown> {
+    // A version of Nest whose context has other arguments gets no routes.
+    if (this.#isPlain && context.getArgs().length === (HAS_METADATA ? 7 : 6) && pattern === context.getTopic()) {
+      const handler = this.getHandlerByPattern(pattern)
+      if (handler !== null) this.#routes.set(pattern, handler)
+    }
+    return super.handleEvent(pattern, packet, context)
+  }
+
+  override getHandlerByPattern(pattern: string | Outcome): MessageHandler | null {
+    return pattern instanceof Outcome ? pattern.replay : (this.#routes.get(pattern) ?? super.getHandlerByPattern(pattern))
+  }
+
   /** The constructor of Nest 11 loads kafkajs with it. */
   protected override loadPackage(): never {
     return kafkajs as never
   }
+
+  /** False if the program has changed anything between the consumer and the handler. */
+  get #isPlain(): boolean {
+    const { options } = this
+    const original = this.#original
+    return (
+      this.constructor === SamsaServerKafka &&
+      options.parser === undefined &&
+      options.deserializer === undefined &&
+      this.parser === original.parser &&
+      this.deserializer === original.deserializer &&
+      this.onProcessingStartHook === original.startHook &&
+      this.onProcessingEndHook === undefined
+    )
+  }
+
+  /** As in Nest's own context, the value of the message is the very object that the handler gets. */
+  #contextOf(payload: Payload, value: unknown): KafkaContext {
+    const { parser, consumer, producer } = this
+    return lazyContext(() => {
+      const { topic, partition, message } = payload
+      const parsed = parser?.parse<{ value: unknown }>({ ...message, value: null, topic, partition })
+      if (parsed !== undefined) parsed.value = value
+      // oxlint-disable-next-line typescript/unbound-method -- It does not use `this`.
+      const args: unknown[] = [parsed, partition, topic, consumer, payload.heartbeat, producer]
+      if (HAS_METADATA) args.push(this.readMetadata(message.headers))
+      return args
+    })
+  }
+}
+
+/** A message without a correlation id is neither a request nor a reply. */
+function isSmallEvent({ message: { key, value, headers } }: Payload): boolean {
+  let bytes = (key?.length ?? 0) + (value?.length ?? 0)
+  for (const name in headers) {
+    const header = headers[name]
+    if (name === CORRELATION_ID || Array.isArray(header)) return false
+    bytes += name.length + (header?.length ?? 0)
+  }
+  return bytes < SMALL_BYTES
 }

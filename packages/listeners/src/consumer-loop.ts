@@ -1,5 +1,5 @@
 import { partitionKey, toolkit } from '@samsa/client'
-import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, TopicPartition } from '@samsa/client'
+import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, ShareRecord, TopicPartition } from '@samsa/client'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerParts } from './deliveries.ts'
 import { messageOf } from './environment.ts'
@@ -21,6 +21,8 @@ export class ConsumerLoop {
   readonly #parts: ListenerParts
   readonly #suffix: string
   readonly #closing = new AbortController()
+  /** The records of a share group that could be neither handled nor forwarded so far. */
+  readonly #held = new Map<AnyRecord, { readonly error: unknown }>()
   #consumer: AnyConsumer | undefined
   #shareConsumer: ShareConsumer<unknown, unknown> | undefined
   #run: ConsumerRun | undefined
@@ -36,8 +38,9 @@ export class ConsumerLoop {
     this.finished = this.#supervise()
   }
 
-  /** The error of the last consumer, until its successor has proven itself. */
+  /** The error of the last consumer, until its successor has proven itself; or that of a held record. */
   get failure(): { readonly error: unknown } | undefined {
+    for (const held of this.#held.values()) return held
     return this.#failure !== undefined && this.#parts.environment.clock.monotonicMs() < this.#failure.untilMs ? this.#failure : undefined
   }
 
@@ -200,24 +203,49 @@ export class ConsumerLoop {
     return { ...common, eachRecord: (record, run) => deliveries.deliver([record], record.offset + 1, run) }
   }
 
-  /** A record that is neither handled nor a dead letter is released, and the broker delivers it again. */
   async #consumeQueue(consumer: ShareConsumer<unknown, unknown>): Promise<void> {
-    const { settings, environment } = this.#parts
-    const { signal } = this.#closing
+    const { settings } = this.#parts
     const deliveries = new Deliveries(this.#parts, '', undefined)
-    const wait = async (until: number | Promise<unknown>): Promise<void> =>
-      void (await (typeof until === 'number' ? toolkit.pause(environment.clock, until, signal) : toolkit.unlessAborted(until, signal)))
     consumer.subscribe(settings.topicNames)
     this.isReady = true
     await consumer.run({
       concurrency: settings.concurrency ?? 1,
       eachRecord: (record) =>
-        deliveries.deliver([record], record.offset + 1, { wait, defer: () => () => undefined }).catch((error: unknown) => {
+        this.#deliverHeld(deliveries, record).catch((error: unknown) => {
           if (record.acknowledgement === undefined) record.release()
           throw error
         }),
       onError: (error) => Promise.reject(error),
     })
+  }
+
+  /**
+   * Each release of a record counts as a delivery, and the broker gives the record up at the group's limit. So one that is neither handled nor a dead letter
+   * stays locked, and is delivered again from here. Rejects only if the listener stops.
+   */
+  async #deliverHeld(deliveries: Deliveries, record: ShareRecord<unknown, unknown>): Promise<void> {
+    const { clock, random, logger } = this.#parts.environment
+    const { signal } = this.#closing
+    const keep = async (work: Promise<unknown>): Promise<void> => void (await record.keepLockedDuring(work))
+    const wait = (until: number | Promise<unknown>): Promise<void> =>
+      keep(typeof until === 'number' ? toolkit.pause(clock, until, signal) : toolkit.unlessAborted(until, signal))
+    try {
+      for (let count = 0; ; count++) {
+        try {
+          return await deliveries.deliver([record], record.offset + 1, { wait, keep, defer: () => () => undefined })
+        } catch (error) {
+          if (signal.aborted || error instanceof ListenerStoppedError) throw error
+          const delayMs = toolkit.backoffMs(count, random, RESTART_BACKOFF)
+          const place = `offset ${record.offset} of ${record.topic}-${record.partition}`
+          logger.error(`Listener ${this.#parts.settings.id} keeps ${place} locked, and tries again in ${delayMs} ms: ${messageOf(error)}`)
+          this.#held.set(record, { error })
+          this.#emit({ type: 'restarting', error })
+          await wait(delayMs)
+        }
+      }
+    } finally {
+      this.#held.delete(record)
+    }
   }
 
   #emit(happening: Happening): void {

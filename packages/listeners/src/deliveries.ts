@@ -33,7 +33,10 @@ export class ListenerStoppedError extends Error {
   }
 }
 
-type Run = Pick<RecordContext, 'wait' | 'defer'>
+interface Run extends Pick<RecordContext, 'wait' | 'defer'> {
+  /** In a share group, keeps the record locked until the work has ended. */
+  readonly keep?: (work: Promise<unknown>) => Promise<void>
+}
 
 /** Records of one partition for one call of the handler. */
 interface Call {
@@ -125,7 +128,10 @@ export class Deliveries {
       if (action === 'retry') {
         await run.wait(policy.backoffMs(call.retries))
         calls.push({ ...call, retries: call.retries + 1, failed: undefined })
-      } else await this.#dispose(call, failure, action)
+      } else {
+        const disposal = this.#dispose(call, failure, action)
+        await (run.keep?.(disposal) ?? disposal)
+      }
       counts[COUNTERS[action]] += call.records.length
     }
   }

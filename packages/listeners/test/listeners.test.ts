@@ -181,6 +181,37 @@ test('a listener of a share group handles each record, and writes dead letters',
   assert.equal((await kafka.records('orders-dlt'))[0]?.value, '2')
 })
 
+test('a listener of a share group keeps a record locked until its dead letter is written', async (t) => {
+  const config = {
+    'group.share.min.record.lock.duration.ms': 1000,
+    'group.share.record.lock.duration.ms': 1000,
+    'group.share.delivery.count.limit': 2,
+  }
+  const { kafka, application } = await fixture(t, {
+    config,
+    topics: ['orders', { name: 'orders-dlt', configs: { 'max.message.bytes': 10 } }],
+  })
+  const app = application()
+  const set = async (type: 'GROUP' | 'TOPIC', name: string, key: string, value: string): Promise<unknown> =>
+    (await app.admin.incrementalAlterConfigs([{ type, name, configs: [{ name: key, operation: 'SET', value }] }])).all()
+  await set('GROUP', 'shop', 'share.auto.offset.reset', 'earliest')
+  await kafka.produce('orders', '1')
+  const deliveries: unknown[] = []
+  const options = { topics: 'orders', shareGroup: true, concurrency: 3, retries: 0, consumer: { maxPollIntervalMs: 1, fetchMaxWaitMs: 20 } }
+  const listener = app.listen(options, (record) => {
+    deliveries.push(Reflect.get(record, 'deliveryCount'))
+    throw new Error('broken')
+  })
+  await app.start()
+  // The waits between four attempts are longer than the lock.
+  await until(() => deliveries.length >= 4)
+  assert.equal(listener.status().state, 'restarting')
+  await set('TOPIC', 'orders-dlt', 'max.message.bytes', '100000')
+  await until(() => listener.status().state === 'running')
+  assert.deepEqual(new Set(deliveries), new Set([1]))
+  assert.equal((await kafka.records('orders-dlt')).length, 1)
+})
+
 test('the health is down while the cluster does not respond', async (t) => {
   const { kafka, application } = await fixture(t)
   const app = application()

@@ -23,17 +23,19 @@ type Acknowledge = (firstOffset: number, lastOffset: number, type: number) => vo
 export class Lease<K, V> implements RecordLock {
   readonly partition: SharePartition
   readonly records: ShareRecord<K, V>[] = []
-  readonly sinceMs: number
   isHeld = true
+  keepers = 0
+  wasKept = false
   endMs = 0
   /** Infinity if it is not renewed any more. */
   renewalMs = 0
   readonly #acknowledge: Acknowledge
   #acknowledgedCount = 0
+  #sinceMs: number
 
   constructor(partition: SharePartition, nowMs: number, acknowledge: Acknowledge) {
     this.partition = partition
-    this.sinceMs = nowMs
+    this.#sinceMs = nowMs
     this.#acknowledge = acknowledge
   }
 
@@ -43,6 +45,13 @@ export class Lease<K, V> implements RecordLock {
 
   lockedOffsets(): number[] {
     return this.records.filter(({ isLocked }) => isLocked).map(({ offset }) => offset)
+  }
+
+  /** Whether the program has had the records for less than `limitMs`, or has asked to keep them. */
+  mayRenew(nowMs: number, limitMs: number): boolean {
+    if (this.keepers > 0 || this.wasKept) this.#sinceMs = nowMs
+    this.wasKept = false
+    return nowMs - this.#sinceMs < limitMs
   }
 
   extend(fromMs: number, durationMs: number): void {

@@ -8,6 +8,10 @@ export type AcknowledgeType = 'accept' | 'release' | 'reject'
 /** The lock that a record shares with the others of its fetch. */
 export interface RecordLock {
   readonly isHeld: boolean
+  /** The number of `keepLockedDuring` calls that have not ended. */
+  keepers: number
+  /** Whether one of them has ended since the last renewal. */
+  wasKept: boolean
   acknowledge(offset: number, type: AcknowledgeType): void
 }
 
@@ -33,6 +37,17 @@ export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerR
   /** False once the record is acknowledged, or the consumer knows that it has lost the lock, so that another member may get the record. */
   get isLocked(): boolean {
     return this.#acknowledgement === undefined && this.#lock.isHeld
+  }
+
+  /** Returns the result of `work`. Until then, the lock of this record and the others of its fetch is renewed regardless of `maxPollIntervalMs`, which starts again afterwards. */
+  async keepLockedDuring<T>(work: Promise<T>): Promise<T> {
+    this.#lock.keepers++
+    try {
+      return await work
+    } finally {
+      this.#lock.keepers--
+      this.#lock.wasKept = true
+    }
   }
 
   /** The record is done. */

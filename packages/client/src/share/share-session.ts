@@ -208,7 +208,7 @@ export class ShareSession<K, V> {
       if (nowMs >= lease.endMs) this.#lose(lease)
       else if (nowMs >= lease.renewalMs) {
         lease.renewalMs = Infinity
-        if (nowMs - lease.sinceMs < this.#host.values.maxPollIntervalMs) due.push(lease)
+        if (lease.mayRenew(nowMs, this.#host.values.maxPollIntervalMs)) due.push(lease)
       }
     }
     if (due.length === 0 || connection === undefined || (connection.versionFor(ShareAcknowledgeRequest) ?? 0) < RENEW_VERSION) return

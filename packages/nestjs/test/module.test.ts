@@ -4,7 +4,7 @@ import type { TestContext } from 'node:test'
 import { Catch, Controller, Injectable, Scope, UseFilters, UseGuards, UseInterceptors, UsePipes } from '@nestjs/common'
 import type { CallHandler, ExecutionContext, INestApplicationContext, ModuleMetadata } from '@nestjs/common'
 import { APP_FILTER, NestFactory } from '@nestjs/core'
-import { defer, map } from 'rxjs'
+import { defer, map, of, throwError } from 'rxjs'
 import { z } from 'zod'
 import {
   KafkaApplication,
@@ -145,6 +145,54 @@ test('guards, interceptors and own filters apply, a global filter swallows nothi
     letters.map((letter) => readDeadLetter(letter)?.errorMessage),
     ['two', 'Forbidden resource'],
   )
+})
+
+test('a failure counts as handled only if a filter of the listener returns a value for it', async (t) => {
+  const outcomes: Record<string, () => unknown> = {
+    value: () => true,
+    stream: () => of(true),
+    'logs only': async () => undefined,
+    'failing stream': () => throwError(() => new Error('from the filter')),
+  }
+  class Own {
+    catch({ message }: RangeError): unknown {
+      return outcomes[message]?.()
+    }
+  }
+  class ForHttp {
+    async catch(): Promise<boolean> {
+      return true
+    }
+  }
+  Catch(RangeError)(Own)
+  Catch()(ForHttp)
+  class Orders {
+    placed({ value }: ConsumerRecord<string, string>): never {
+      throw value === 'other' ? new Error(value) : new RangeError(value)
+    }
+  }
+  decorate(Orders, 'placed', KafkaListener({ topics: 'orders', consumer: { valueDeserializer: 'string' } }), UseFilters(Own))
+  const app = await start(t, ['orders'], { providers: [Orders, { provide: APP_FILTER, useClass: ForHttp }] })
+  const tester = app.get(KafkaTester)
+  await tester.broker.produce('orders', [...Object.keys(outcomes), 'other'])
+  await tester.settled()
+  assert.deepEqual(
+    (await tester.broker.records('orders-dlt')).map((letter) => readDeadLetter(letter)?.errorMessage),
+    ['logs only', 'from the filter', 'other'],
+  )
+})
+
+test('an observable that an asynchronous listener returns is subscribed to', async (t) => {
+  class Orders {
+    async placed(): Promise<unknown> {
+      return throwError(() => new Error('in the stream'))
+    }
+  }
+  decorate(Orders, 'placed', KafkaListener('orders'))
+  const tester = (await start(t, ['orders', 'orders-dlt'], { providers: [Orders] })).get(KafkaTester)
+  await tester.broker.produce('orders', '1')
+  await tester.settled()
+  assert.equal((await tester.broker.records('orders-dlt')).length, 1)
 })
 
 test('a named module has its own tokens and listeners; a failed listener is reported', async (t) => {

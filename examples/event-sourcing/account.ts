@@ -2,8 +2,8 @@
 import { z } from 'zod'
 
 export const commandSchema = z.object({
-  /** Chosen by the sender, which may then repeat the command safely. */
-  id: z.string(),
+  /** Chosen by the sender, which may then repeat the command safely. A snapshot has 100 of them, and must fit into a record. */
+  id: z.string().max(100),
   type: z.enum(['deposit', 'withdraw']),
   cents: z.int().positive(),
 })
@@ -29,7 +29,7 @@ export const newAccount: Account = { cents: 0, version: 0, recentCommandIds: [] 
 export function decide(account: Account, { id, type, cents }: Command): AccountEvent | undefined {
   if (account.recentCommandIds.includes(id)) return undefined
   const facts = { commandId: id, cents, version: account.version + 1 }
-  if (type === 'deposit') return { type: 'deposited', ...facts }
+  if (type === 'deposit') return { type: Number.isSafeInteger(account.cents + cents) ? 'deposited' : 'refused', ...facts }
   return { type: cents <= account.cents ? 'withdrawn' : 'refused', ...facts }
 }
 

@@ -46,7 +46,7 @@ await run.finished
 
 async function handle(transaction: Transaction, ledger: Ledger, { key, value }: ConsumerRecord): Promise<void> {
   const command = parse(value)
-  if (key === null || command === undefined) return void transaction.send({ topic: 'bank.invalid', key, value })
+  if (key === null || key.length > 100 || command === undefined) return void transaction.send({ topic: 'bank.invalid', key, value })
   const id = key.toString()
   const event = decide(ledger.get(id), command)
   if (event === undefined) return

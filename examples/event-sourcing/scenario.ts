@@ -27,6 +27,7 @@ export const scenario: Scenario = {
     await command('c3', 'withdraw', 80)
     await command('c4', 'deposit', 5)
     await stage.send('bank.commands', 'account-1', 'not a command')
+    await stage.send('bank.commands', 'account-2', { id: 'x'.repeat(101), type: 'deposit', cents: 1 })
     await command('c5', 'deposit', 1)
     await caughtUp()
 
@@ -46,7 +47,11 @@ export const scenario: Scenario = {
       )
     const history = '1 deposited 100, 2 withdrawn 30, 3 refused 80, 4 deposited 5, 5 deposited 1, 6 refused 77, 7 withdrawn 75'
     await stage.expect('each command has one event', histories, forEach(history))
-    await stage.expect('invalid commands', async () => (await stage.records('bank.invalid')).map(({ value }) => value), ['not a command'])
+    await stage.expect(
+      'invalid commands',
+      async () => (await stage.records('bank.invalid')).map(({ key }) => String(key)).sort(),
+      ACCOUNTS.slice(0, 2),
+    )
     await stage.expect('accounts with snapshots', async () => Object.keys(await stage.values('bank.snapshots')).sort(), ACCOUNTS)
 
     const ledgers = await Promise.all([0, 1, 2].map((partition) => Ledger.load(stage.clients.kafka, partition)))

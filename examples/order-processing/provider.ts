@@ -22,5 +22,8 @@ export async function charge(orderId: string, card: string, cents: number): Prom
   if (response.ok) return 'paid'
   if (response.status === 402) return 'declined'
   const message = `The provider answered with ${response.status}`
-  throw response.status === 429 || response.status >= 500 ? new ProviderUnavailableError(message) : new NotRetriableError(message)
+  // 409 means that an earlier call with this key is still at work, and may yet charge the card.
+  throw [408, 409, 429].includes(response.status) || response.status >= 500
+    ? new ProviderUnavailableError(message)
+    : new NotRetriableError(message)
 }

@@ -9,7 +9,7 @@ export const scenario: Scenario = {
   topics: ['orders', 'results', 'dead-letters'].map((name) => ({ name: `checkout.${name}`, partitions: 1 })),
 
   async play(stage) {
-    // The provider. For the card `flaky` it takes the money, and then reports an error twice.
+    // The provider. For the card `flaky` it takes the money, and then reports an error and a conflict.
     const charged = new Set<unknown>()
     let [flakyCalls, isOutage] = [0, true]
     const provider = Fastify({ forceCloseConnections: true })
@@ -17,7 +17,7 @@ export const scenario: Scenario = {
       if (card === 'empty') return await reply.code(402).send()
       if (card === 'abroad' && isOutage) return await reply.code(503).send()
       charged.add(headers['idempotency-key'] ?? Symbol('another charge'))
-      return await reply.code(card === 'flaky' && ++flakyCalls <= 2 ? 500 : 201).send()
+      return await reply.code(card === 'flaky' ? ([500, 409][flakyCalls++] ?? 201) : 201).send()
     })
     const url = await provider.listen({ host: '127.0.0.1', port: 0 })
     stage.cleanup.defer(() => provider.close())

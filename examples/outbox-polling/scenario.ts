@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 
 import { Client } from 'pg'
@@ -41,6 +42,8 @@ export async function placeOrders(stage: Stage, db: Client): Promise<void> {
   for (const id of ['order-1', 'order-2', 'order-3', 'order-1']) await stage.request('PUT', `${shop.url}/orders/${id}`, { item: 'lamp' })
   await stage.expect('orders in Kafka', async () => Object.keys(await stage.values('shop.orders')).length, 3)
   await db.query('COMMIT')
+  assert.equal((await stage.request('PUT', `${shop.url}/orders/order-1`, { item: 'sofa' })).status, 409)
+  assert.equal((await stage.request('DELETE', `${shop.url}/orders/order-9`)).status, 404)
   for (const id of ['order-2', 'order-3', 'order-2']) await stage.request('DELETE', `${shop.url}/orders/${id}`)
 }
 

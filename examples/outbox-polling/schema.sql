@@ -5,7 +5,8 @@ CREATE TABLE outbox (
   id uuid NOT NULL DEFAULT gen_random_uuid(),
   topic text NOT NULL,
   key text NOT NULL,
-  payload json NOT NULL
+  -- An event that Kafka would refuse must fail here, together with its change. Later events of its key could overtake it.
+  payload json NOT NULL CHECK (octet_length(payload::text) < 500000)
 );
 
 -- The warehouse's tables. In production they are in another database.

@@ -11,9 +11,13 @@ const { KAFKA = 'localhost:9092', PORT = '3000', PUBLISH_TO = 'rabbitmq' } = pro
 
 async function toRabbit(): Promise<Publish> {
   const channel = await openChannel()
+  // RabbitMQ also confirms a message that has reached no queue, as after step 5. With `mandatory` it returns the message first.
+  let isRouted = true
+  channel.on('return', () => (isRouted = false))
   return async (orderId, message) => {
-    channel.publish(EXCHANGE, 'order.placed', Buffer.from(message), { messageId: orderId, persistent: true })
+    channel.publish(EXCHANGE, 'order.placed', Buffer.from(message), { messageId: orderId, persistent: true, mandatory: true })
     await channel.waitForConfirms()
+    if (!isRouted) throw new Error('The exchange has no queue for orders: move this publisher to Kafka, or bind one and restart it')
   }
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 
 import { connect } from 'amqplib'
+import type { ChannelModel } from 'amqplib'
 
 import type { Scenario } from '../runner/stage.ts'
 import { rowsOf } from '../runner/sqlite.ts'
@@ -17,14 +18,8 @@ export const scenario: Scenario = {
     const rabbit = await connection.createChannel()
     await rabbit.assertExchange(EXCHANGE, 'topic', { autoDelete: true })
 
-    /** The scenario deletes its queues at the end, so it must not take over existing ones. */
-    async function exists(name: string): Promise<unknown> {
-      const channel = await connection.createChannel()
-      return await channel.on('error', () => undefined).checkQueue(name)
-    }
-
     async function addQueue(name: string, pattern: string): Promise<void> {
-      await assert.rejects(exists(name), `RabbitMQ already has the queue ${name}`)
+      await assert.rejects(exists(connection, name), `RabbitMQ already has the queue ${name}`)
       await rabbit.assertQueue(name, { deadLetterExchange: EXCHANGE, deadLetterRoutingKey: 'dead' })
       stage.cleanup.defer(async () => void (await rabbit.deleteQueue(name)))
       await rabbit.bindQueue(name, EXCHANGE, pattern)
@@ -83,10 +78,20 @@ export const scenario: Scenario = {
     console.log('5. The bridge empties its queue and stops')
     await drain('billing.bridge', bridge)
     await order()
+    await rabbit.unbindQueue('billing.bridge', EXCHANGE, 'order.*')
+    const forgotten = await stage.start('publisher.ts', { name: 'forgotten' })
+    const late = async () => (await fetch(`${forgotten.url}/orders/order-97`, { method: 'PUT' })).status
+    await stage.expect('the status from a publisher that has not moved', late, 500)
 
     await stage.caughtUp('billing.invoices', 'billing.orders')
     await stage.expect('one invoice for each order', invoices, placed)
     await stage.expect('dead letters in Kafka', async () => Object.keys(await stage.values('billing.dead-letters')), ['order-99'])
     await stage.expect('a dead letter in RabbitMQ', async () => (await waiting('billing.dead-letters')) > 0, true)
   },
+}
+
+/** The scenario deletes its queues at the end, so it must not take over existing ones. */
+async function exists(connection: ChannelModel, queue: string): Promise<unknown> {
+  const channel = await connection.createChannel()
+  return await channel.on('error', () => undefined).checkQueue(queue)
 }

@@ -13,7 +13,7 @@ const kafka = new KafkaApplication({ client: { bootstrapServers: KAFKA }, replyT
 const app = Fastify()
 closeOnSignals(app, kafka)
 
-const querystring = { type: 'object', required: ['count'], properties: { count: { type: 'integer', minimum: 1 } } }
+const querystring = { type: 'object', required: ['count'], properties: { count: { type: 'integer', minimum: 1, maximum: 1000 } } }
 
 app.get<{ Params: { item: string }; Querystring: { count: number } }>(
   '/quotes/:item',

@@ -5,7 +5,7 @@ import { closeOnSignals } from '@samsa/client'
 import { KafkaStreams, Serdes, Stores, StreamsBuilder } from '@samsa/streams'
 import type { ProcessorSupplier } from '@samsa/streams'
 
-import { begin, commandOf, onReply, onTimeout } from './saga.ts'
+import { begin, commandOf, onReply, onTimeout, parseTrip } from './saga.ts'
 import type { Reply, Saga, Trip } from './saga.ts'
 
 const { KAFKA = 'localhost:9092', INSTANCE = hostname() } = process.env
@@ -45,8 +45,13 @@ const advance: ProcessorSupplier<string, Trip | Reply, string, Saga> = (context)
 }
 
 const builder = new StreamsBuilder()
-const states = builder
-  .stream(['trips.requests', 'trips.replies'], { value: Serdes.json<Trip | Reply>() })
+const requests = builder.stream('trips.requests', { value: Serdes.string })
+const tripOf = (id: string | null, text: string | null) => (id === null || id.length > 100 ? undefined : parseTrip(text))
+requests.filter((id, text) => tripOf(id, text) === undefined).to('trips.invalid', { key: Serdes.string, value: Serdes.string })
+
+const states = requests
+  .flatMapValues((text, id): (Trip | Reply)[] => [tripOf(id, text)].filter((trip) => trip !== undefined))
+  .merge(builder.stream('trips.replies', { value: Serdes.json<Trip | Reply>() }))
   .process(advance, { stores: [sagaStore, deadlineStore] })
 states
   .flatMapValues((saga) => [commandOf(saga)].filter((command) => command !== undefined))

@@ -1,14 +1,25 @@
 // The saga as a state machine. Nothing here knows of Kafka.
+import { z } from 'zod'
 
 /** Booked in this order, and cancelled in the reverse order. */
 const STEPS = ['flight', 'hotel', 'car'] as const
 export type Step = (typeof STEPS)[number]
 
-export interface Trip {
-  readonly type: 'trip'
-  readonly wishes: Readonly<Record<Step, string>>
+const tripSchema = z.object({
+  type: z.literal('trip'),
+  wishes: z.record(z.enum(STEPS), z.string().max(200)),
   /** The time for booking all steps. */
-  readonly timeoutMs: number
+  timeoutMs: z.int32().positive(),
+})
+export type Trip = z.infer<typeof tripSchema>
+
+/** Requests come from outside. One that made the orchestrator throw would stop all sagas, at each start. */
+export function parseTrip(text: string | null): Trip | undefined {
+  try {
+    return tripSchema.parse(JSON.parse(String(text)))
+  } catch {
+    return undefined
+  }
 }
 
 export interface Command {

@@ -6,7 +6,7 @@ const SUPPLIERS = ['flight', 'hotel', 'car']
 
 export const scenario: Scenario = {
   prefix: 'trips.',
-  topics: ['requests', 'replies', 'results', ...SUPPLIERS].map((name) => ({ name: `trips.${name}` })),
+  topics: ['requests', 'replies', 'results', 'invalid', ...SUPPLIERS].map((name) => ({ name: `trips.${name}` })),
 
   async play(stage) {
     const request = (id: string, wishes: Partial<Trip['wishes']>, timeoutMs = 3_600_000) =>
@@ -15,6 +15,7 @@ export const scenario: Scenario = {
 
     await stage.start('orchestrator.ts')
     await request('trip-1', {})
+    await stage.send('trips.requests', 'trip-0', { type: 'trip' })
     await request('trip-2', { flight: 'sold out' })
     await request('trip-3', { hotel: 'sold out' })
     await request('trip-4', { car: 'sold out' })
@@ -37,6 +38,7 @@ export const scenario: Scenario = {
     for (const name of SUPPLIERS) await stage.caughtUp(`trips.${name}`, `trips.${name}`)
     await stage.caughtUp('trips.orchestrator', 'trips.requests', 'trips.replies')
     await stage.expect('results after all repeats', () => stage.values('trips.results'), results)
+    await stage.expect('invalid requests', () => stage.values('trips.invalid'), { 'trip-0': [{ type: 'trip' }] })
 
     const bookings = (name: string) => rowsOf(stage, `${name}.db`, 'SELECT * FROM bookings ORDER BY trip').join(', ')
     await stage.expect('flights, hotels and cars', () => SUPPLIERS.map(bookings), [

@@ -14,7 +14,7 @@ const WRITE_INTERVAL_MS = 20
 const LARGEST_BACKLOG = 50
 
 async function run({ target, log, nightly }: SuiteContext): Promise<void> {
-  const projects = [await projectsOf({ nest: 12, type: 'module' }), await projectsOf({ nest: 11, type: 'commonjs' })]
+  const projects = await Promise.all([projectsOf({ nest: 12, type: 'module' }), projectsOf({ nest: 11, type: 'commonjs' })])
   await using cluster = await Cluster.start([target, target, target], { settings })
   ;(await cluster.admin.createTopics(['input', ...OUTPUTS].map((name) => ({ name })))).all()
   await using kafka = new Kafka({ bootstrapServers: cluster.bootstrap })
@@ -51,7 +51,9 @@ async function run({ target, log, nightly }: SuiteContext): Promise<void> {
       const counts = [OUTPUTS.slice(0, 2), OUTPUTS.slice(2)].map(
         (topics) => new Set(topics.flatMap((topic) => found[topic] ?? []).filter((number) => number < end)).size,
       )
-      return counts.every((count) => count === end)
+      const isDone = counts.every((count) => count === end)
+      if (log.verbose && isDone) console.log(`${Math.round(performance.now() / 1000)} s: ${end} numbers after ${after}`)
+      return isDone
         ? undefined
         : `${counts.join(' and ')} of ${end}\n${workers.map((each) => each.log).join('\n')}`
     })

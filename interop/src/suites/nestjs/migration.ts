@@ -97,6 +97,8 @@ export const nestMigration: Suite = {
   name: 'nestjs-migration',
   title: "a NestJS service with ten listeners moves from Nest's transport to ours, by the migration page",
   async run(context) {
-    for (const variant of VARIANTS.slice(0, context.nightly ? undefined : 2)) await migrate(context, variant)
+    const variants = VARIANTS.slice(0, context.nightly ? undefined : 2)
+    await Promise.all(variants.map(projectsOf))
+    for (const variant of variants) await migrate(context, variant)
   },
 }

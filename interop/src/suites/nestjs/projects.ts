@@ -1,7 +1,7 @@
 // The sources of `interop/nestjs` as projects of their own, before and after docs/nestjs-migration.md, with the packed archive and TypeScript's compiler.
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { interopDir, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 
@@ -36,7 +36,8 @@ const compilerOptions = {
 const WORKER = 'worker.ts'
 const sources = join(interopDir, 'nestjs')
 
-let packed: Promise<string> | undefined
+let root: string | undefined
+let packed: Promise<void> | undefined
 const built = new Map<string, Promise<Projects>>()
 
 /** They are built once for both targets. */
@@ -47,27 +48,38 @@ export function projectsOf(variant: Variant): Promise<Projects> {
   return projects
 }
 
-async function pack(): Promise<string> {
+/** With NESTJS_PROJECTS, the projects stay in that folder and are used again, even if the sources have changed. */
+function createRoot(): string {
+  const kept = process.env['NESTJS_PROJECTS']
+  if (kept !== undefined) {
+    mkdirSync(kept, { recursive: true })
+    return resolve(kept)
+  }
   const folder = mkdtempSync(join(tmpdir(), 'samsa-nestjs-'))
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
-  await shell(repositoryDir, `'${process.execPath}' scripts/pack.ts --out '${folder}/archives' nestjs`)
   return folder
 }
 
-async function build(name: string, { nest, type }: Variant): Promise<Projects> {
-  const folder = await (packed ??= pack())
+async function build(name: string, variant: Variant): Promise<Projects> {
+  const folder = (root ??= createRoot())
   const [before, after] = [join(folder, `${name}-before`), join(folder, `${name}-after`)]
+  if (!existsSync(join(after, 'built/worker.js'))) await create(folder, before, after, variant)
+  const textOf = (project: string, file: string): string => readFileSync(join(project, file), 'utf8')
+  const changed = readdirSync(before).filter((file) => file.endsWith('.ts') && textOf(before, file) !== textOf(after, file))
+  return { before: join(before, 'built'), after: join(after, 'built'), changed }
+}
+
+async function create(folder: string, before: string, after: string, { nest, type }: Variant): Promise<void> {
+  packed ??= shell(repositoryDir, `'${process.execPath}' scripts/pack.ts --out '${folder}/archives' nestjs`)
+  for (const project of [before, after]) rmSync(project, { recursive: true, force: true })
   cpSync(sources, before, { recursive: true, filter: (path) => !path.endsWith(WORKER) })
   writeFileSync(join(before, 'package.json'), JSON.stringify({ private: true, type }))
   writeFileSync(join(before, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
-  await shell(before, `npm install --save-exact ${[...NEST[nest], ...OTHERS].join(' ')} && npx tsc`)
+  await Promise.all([packed, shell(before, `npm install --save-exact ${[...NEST[nest], ...OTHERS].join(' ')} && npx tsc`)])
   await shell(folder, `cp -a '${before}' '${after}' && cp archives/*.tgz '${after}'`)
   await migrate(after, nest)
-  const textOf = (project: string, file: string): string => readFileSync(join(project, file), 'utf8')
-  const changed = readdirSync(before).filter((file) => file.endsWith('.ts') && textOf(before, file) !== textOf(after, file))
   cpSync(join(sources, WORKER), join(after, WORKER))
-  await shell(after, 'npx tsc')
-  return { before: join(before, 'built'), after: join(after, 'built'), changed }
+  await shell(after, 'npx tsc --noEmitOnError')
 }
 
 /** Runs the commands of the page's numbered steps and applies their diffs, each of which begins with the name of its file. */

@@ -53,9 +53,7 @@ async function run({ target, log, nightly }: SuiteContext): Promise<void> {
       )
       const isDone = counts.every((count) => count === end)
       if (log.verbose && isDone) console.log(`${Math.round(performance.now() / 1000)} s: ${end} numbers after ${after}`)
-      return isDone
-        ? undefined
-        : `${counts.join(' and ')} of ${end}\n${workers.map((each) => each.log).join('\n')}`
+      return isDone ? undefined : `${counts.join(' and ')} of ${end}\n${workers.map((each) => each.log).join('\n')}`
     })
   const bothJoined = (): Promise<void> =>
     eventually('both workers are in the group', async () => {

@@ -43,12 +43,13 @@ export class SamsaServerKafka extends ServerKafka {
     return kafkaOf(this.options, { clientId: this.clientId, brokers: this.brokers }, this.logger) as never
   }
 
+  /** @internal */
   override addHandler(...parameters: Parameters<ServerKafka['addHandler']>): void {
     this.#routes.clear()
     super.addHandler(...parameters)
   }
 
-  /** Ordinary events go straight to their handler, which includes its guards, pipes, interceptors and filters. All other messages take Nest's way. */
+  /** @internal Ordinary events go straight to their handler, which includes its guards, pipes, interceptors and filters. All other messages take Nest's way. */
   override getMessageHandler(): (payload: Payload) => Promise<unknown> {
     const general = super.getMessageHandler() as (payload: Payload | Outcome) => Promise<unknown>
     return (payload) => {
@@ -65,11 +66,13 @@ export class SamsaServerKafka extends ServerKafka {
     }
   }
 
+  /** @internal */
   override handleMessage(payload: Payload | Outcome): Promise<unknown> {
     if (!(payload instanceof Outcome)) return super.handleMessage(payload)
     return super.handleEvent(payload as never, { pattern: payload, data: undefined }, payload.context)
   }
 
+  /** @internal */
   override handleEvent(pattern: string, packet: ReadPacket, context: KafkaContext): Promise<unknown> {
     // A version of Nest whose context has other arguments gets no routes.
     if (this.#isPlain && context.getArgs().length === (HAS_METADATA ? 7 : 6) && pattern === context.getTopic()) {
@@ -79,6 +82,7 @@ export class SamsaServerKafka extends ServerKafka {
     return super.handleEvent(pattern, packet, context)
   }
 
+  /** @internal */
   override getHandlerByPattern(pattern: string | Outcome): MessageHandler | null {
     return pattern instanceof Outcome ? pattern.replay : (this.#routes.get(pattern) ?? super.getHandlerByPattern(pattern))
   }

@@ -39,6 +39,20 @@ test('records that were deleted before they were copied leave no hole between th
   assert.equal(cluster.log().logStartOffset, 25)
 })
 
+test('records that a crash brings back after DeleteRecords get their leader epochs again, and are copied', async () => {
+  const cluster = await TieredCluster.with([1], {}, { 'remote.log.manager.task.interval.ms': '3000' })
+  cluster.bucket.state = 'down'
+  await cluster.append(13)
+  await cluster.run(60_500)
+  await cluster.admin((admin) => admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 12 }]))
+  await cluster.run(50)
+  cluster.nodes.machine(1).kill()
+  cluster.bucket.state = 'up'
+  await cluster.restart(1)
+  assert.equal(cluster.log().logStartOffset, 0)
+  await cluster.timeUntil(() => cluster.stored().join() === '0,5')
+})
+
 test('local.retention.ms and remote.copy.lag.* decide when a segment leaves the disk and when it is copied', async () => {
   const cluster = await TieredCluster.with([1], {
     'local.retention.bytes': '-2',

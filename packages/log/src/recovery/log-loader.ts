@@ -56,6 +56,7 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
       partition: options.topicPartition,
       reason: unusable,
     })
+  if (options.isTiered && !options.wasCleanShutdown && beginsBeforeEpochs(options, names)) epochs.clear()
   // Without epochs nothing of a tiered log can be copied, or found in remote storage.
   yield* openSegments(options, names, unusable !== undefined || (options.isTiered && epochs.latest === undefined))
   producerState.reloadSnapshots(names.filter((name) => !name.endsWith(DELETED_SUFFIX)))
@@ -88,6 +89,12 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
   producerState.removeStraySnapshots(log.segments.all().map(({ baseOffset }) => baseOffset))
   yield* finishProducerState(options, logStartOffset)
   return logStartOffset
+}
+
+/** The checkpoint of epochs follows a new log start offset at once. That offset is written later, so a crash can bring records back without epochs. */
+function beginsBeforeEpochs({ epochs, logStartOffset }: LoaderOptions, names: readonly string[]): boolean {
+  const epochsStart = epochs.entries[0]?.startOffset ?? 0
+  return logStartOffset < epochsStart && names.some((name) => name.endsWith(LOG_SUFFIX) && (offsetOfName(name) ?? Infinity) < epochsStart)
 }
 
 /** A clean log without any snapshot comes from a time before snapshots, or never had producers: nothing is replayed. */

@@ -70,13 +70,16 @@ export class ReplicaWatch {
 
   /** Includes the high watermark of this replica in `committedOffset`. */
   remember(partition: Partition): void {
-    if (partition.openedLog !== undefined) this.#historyOf(partition).logs.add(partition.openedLog)
+    if (partition.openedLog === undefined) return
+    const history = this.#historyOf(partition)
+    history.logs.add(partition.openedLog)
+    // A former leader takes over the high watermark of its successor, which may be lower.
+    history.endOffset = Math.max(history.endOffset, partition.openedLog.highWatermark)
   }
 
   committedOffset(topicId: string, index: number): number {
     const history = this.#histories.get(topicId)?.[index]
     if (history === undefined) return 0
-    // A former leader takes over the lower high watermark of its successor.
     history.endOffset = Math.max(history.endOffset, ...Array.from(history.logs, (log) => log.highWatermark))
     return history.endOffset
   }

@@ -46,7 +46,7 @@ export class WatchedCluster {
         quorumOpened: (quorum, log) => {
           this.#quorumHosts.set(id, quorum)
           this.quorum.watch(id, quorum, log)
-          // This runs before the broker applies the change, which may remove a replica that no regular check has seen.
+          // This runs before the broker applies the change, which may remove a replica or end a leadership since the last regular check.
           quorum.publishTo({
             name: 'replica watch',
             onMetadataUpdate: () => {

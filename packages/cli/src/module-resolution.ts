@@ -1,4 +1,4 @@
-import { registerHooks } from 'node:module'
+import { flushCompileCache, registerHooks } from 'node:module'
 
 /**
  * Skips Node's disk checks for each import, which take a third of the time of a start. This works because the modules of a clone import each
@@ -12,6 +12,8 @@ export function resolveOwnModulesQuickly(): void {
   registerHooks({
     resolve(specifier, context, next) {
       if (context.parentURL?.startsWith(packages) !== true) return next(specifier, context)
+      // Node keeps a copy of every cached module until a flush. Early flushes let the next modules reuse that memory (docs/adr/0010).
+      flushCompileCache()
       if (specifier.startsWith('.') && specifier.endsWith('.ts'))
         return { url: new URL(specifier, context.parentURL).href, format: 'module-typescript', shortCircuit: true }
       if (!specifier.startsWith('@samsa/')) return next(specifier, context)

@@ -1,10 +1,14 @@
-import * as http from 'node:http'
-import * as https from 'node:https'
+import type { IncomingMessage } from 'node:http'
+import type { Agent } from 'node:https'
 import { tlsSettingsOf } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
 import { NodeTlsContext } from '@samsa/node-runtime'
+
+// Every worker loads this plugin. An import of node:http would also load all of undici.
+const http = () => process.getBuiltinModule('node:http')
+const https = () => process.getBuiltinModule('node:https')
 
 export interface HttpRequest {
   readonly method: string
@@ -36,8 +40,8 @@ class BusyError extends RetriableError {
 export class HttpClient {
   readonly #context: TaskContext
   readonly #timeoutMs: number
-  readonly #plain = new http.Agent({ keepAlive: true })
-  readonly #secure: https.Agent
+  readonly #plain = new (http().Agent)({ keepAlive: true })
+  readonly #secure: Agent
 
   /** Kafka's `ssl.*` keys configure TLS, after `sslPrefix`. */
   constructor(context: TaskContext, sslPrefix: string, timeoutMs: number) {
@@ -45,7 +49,7 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
     const ssl = Object.entries(withPrefix(context.properties, sslPrefix)).filter(([key]) => key.startsWith('ssl.'))
     const tls = tlsSettingsOf(sslConfigOf(new Map(ssl)), context.world.disk)
-    this.#secure = new https.Agent({
+    this.#secure = new (https().Agent)({
       keepAlive: true,
       ...(ssl.length > 0 && { secureContext: new NodeTlsContext(tls).secureContext }),
       ...(tls.verifiesHostName === false && { checkServerIdentity: () => undefined }),
@@ -59,15 +63,13 @@ export class HttpClient {
     const options = { method, headers, signal: this.#context.signal }
     const request =
       protocol === 'https:'
-        ? https.request(url, { ...options, agent: this.#secure })
-        : http.request(url, { ...options, agent: this.#plain })
+        ? https().request(url, { ...options, agent: this.#secure })
+        : http().request(url, { ...options, agent: this.#plain })
     const timer = this.#context.world.clock.after(this.#timeoutMs, () =>
       request.destroy(new Error(`no response within ${this.#timeoutMs} ms`)),
     )
     try {
-      const message = await new Promise<http.IncomingMessage>((resolve, reject) =>
-        request.on('response', resolve).on('error', reject).end(body),
-      )
+      const message = await new Promise<IncomingMessage>((resolve, reject) => request.on('response', resolve).on('error', reject).end(body))
       const response = { target, status: message.statusCode ?? 0, text: await textOf(message, target) }
       if (response.status < 500 && response.status !== 408 && response.status !== 429) return response
       throw Object.assign(new BusyError(statusText(response)), { retryAfterMs: this.#delayMs(message.headers['retry-after']) })
@@ -89,7 +91,7 @@ export class HttpClient {
   }
 }
 
-async function textOf(message: http.IncomingMessage, target: string): Promise<string> {
+async function textOf(message: IncomingMessage, target: string): Promise<string> {
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of message) {

@@ -16,29 +16,35 @@ function folderWith(files: Record<string, string>) {
   return folder
 }
 
-const get = (path: string, encodings = ''): Request => new Request(`http://localhost${path}`, { headers: { 'accept-encoding': encodings } })
+function serverOf(locate: () => Promise<string>): (path: string, encodings?: string) => Promise<Response> {
+  const serve = pageServer(locate)
+  return async (path, encodings) => {
+    const { status, body, headers = [] } = await serve(path, encodings)
+    return new Response(String(body), { status, headers: headers.flatMap((name, at) => (at % 2 ? [] : [[name, headers[at + 1] ?? '']])) })
+  }
+}
 
 test('every address of a view gets the page, and no address gets a file outside the build', async () => {
   using folder = folderWith({ 'build/index.html': 'page', other: 'other' })
-  const serve = pageServer(async () => join(folder.path, 'build'))
+  const serve = serverOf(async () => join(folder.path, 'build'))
   for (const path of ['/', '/topics/orders.js', '/..%2Fother']) {
-    const response = await serve(get(path))
+    const response = await serve(path)
     assert.equal(await response.text(), 'page')
     assert.equal(response.headers.get('cache-control'), 'no-cache')
     assert.match(response.headers.get('content-security-policy') ?? '', /^default-src 'self';/)
   }
-  assert.equal((await serve(get('/assets/old.js'))).status, 404)
+  assert.equal((await serve('/assets/old.js')).status, 404)
 })
 
 test('an asset has the best encoding that the browser accepts', async () => {
   using folder = folderWith({ 'assets/a.js': 'plain', 'assets/a.js.br': 'br', 'assets/a.js.gzip': 'gzip' })
-  const serve = pageServer(async () => folder.path)
+  const serve = serverOf(async () => folder.path)
   for (const [accepted, encoding] of [
     ['gzip, deflate, br', 'br'],
     ['gzip, br;q=0', 'gzip'],
     ['', null],
   ] as const) {
-    const response = await serve(get('/assets/a.js', accepted))
+    const response = await serve('/assets/a.js', accepted)
     assert.deepEqual([await response.text(), response.headers.get('content-encoding')], [encoding ?? 'plain', encoding])
     assert.equal(response.headers.get('content-type'), 'text/javascript; charset=utf-8')
   }
@@ -47,9 +53,9 @@ test('an asset has the best encoding that the browser accepts', async () => {
 test('a failed build is reported and tried again, once for all waiting requests', async () => {
   using folder = folderWith({ 'index.html': 'page' })
   let builds = 0
-  const serve = pageServer(() => (++builds === 1 ? Promise.reject(new Error('no space left')) : Promise.resolve(folder.path)))
-  assert.match(await (await serve(get('/'))).text(), /npm ci.*no space left/s)
-  const responses = await Promise.all([serve(get('/')), serve(get('/'))])
+  const serve = serverOf(() => (++builds === 1 ? Promise.reject(new Error('no space left')) : Promise.resolve(folder.path)))
+  assert.match(await (await serve('/')).text(), /npm ci.*no space left/s)
+  const responses = await Promise.all([serve('/'), serve('/')])
   assert.deepEqual([responses.map(({ status }) => status), builds], [[200, 200], 2])
 })
 

@@ -1,9 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
+import type { ServerReply } from '@samsa/http'
 
 import { builtPage, filesIn } from './builds.ts'
 
-type Files = ReadonlyMap<string, Buffer<ArrayBuffer>>
+type Files = ReadonlyMap<string, Buffer>
+/** It does not use `Request` and `Response`, which load all of undici. */
+type Handler = (pathname: string, acceptEncoding?: string) => Promise<ServerReply>
 
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -20,15 +23,15 @@ const SECURITY_HEADERS = {
 }
 
 /** Returns a handler that serves the files of a folder from memory. It calls `locate` at the first request, and again after a failure. */
-export function pageServer(locate: () => Promise<string>): (request: Request) => Promise<Response> {
+export function pageServer(locate: () => Promise<string>): Handler {
   let loading: Promise<Files> | undefined
-  return async (request) => {
+  return async (pathname, acceptEncoding = '') => {
     try {
       loading ??= locate().then(load)
-      return respond(await loading, request)
+      return respond(await loading, pathname, acceptEncoding)
     } catch (error) {
       loading = undefined
-      return new Response(`The console's page could not be built. Run "npm ci" and reload.\n\n${String(error)}\n`, { status: 503 })
+      return textReply(503, `The console's page could not be built. Run "npm ci" and reload.\n\n${String(error)}\n`)
     }
   }
 }
@@ -41,15 +44,14 @@ async function load(folder: string): Promise<Files> {
   return new Map(await Promise.all(paths.map(async (path) => [`/${path}`, await readFile(join(folder, path))] as const)))
 }
 
-function respond(files: Files, request: Request): Response {
-  const { pathname } = new URL(request.url)
+function respond(files: Files, pathname: string, acceptEncoding: string): ServerReply {
   const isAsset = pathname.startsWith('/assets/')
   // Every other path is the address of a view.
   const path = isAsset || files.has(pathname) ? pathname : '/index.html'
-  const accepted = request.headers.get('accept-encoding')?.split(/\s*,\s*/) ?? []
+  const accepted = acceptEncoding.split(/\s*,\s*/)
   const encoding = ['br', 'gzip'].find((name) => accepted.includes(name) && files.has(`${path}.${name}`))
   const body = files.get(encoding === undefined ? path : `${path}.${encoding}`)
-  if (body === undefined) return new Response('There is no such file.\n', { status: 404 })
+  if (body === undefined) return textReply(404, 'There is no such file.\n')
   const headers = {
     ...SECURITY_HEADERS,
     'content-type': MEDIA_TYPES[extname(path)] ?? 'text/plain; charset=utf-8',
@@ -58,5 +60,9 @@ function respond(files: Files, request: Request): Response {
     vary: 'accept-encoding',
     ...(encoding === undefined ? {} : { 'content-encoding': encoding }),
   }
-  return new Response(body, { headers })
+  return { status: 200, body, headers: Object.entries(headers).flat() }
+}
+
+function textReply(status: number, body: string): ServerReply {
+  return { status, body, headers: ['content-type', 'text/plain; charset=utf-8'] }
 }

@@ -1,4 +1,3 @@
-import { planBalance } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { ConfigAlteration } from '@samsa/client'
 import { ANSWER_MS, LEADER_RATE, partitionName, replicationThrottles, unthrottledBroker, unthrottledTopic } from '@samsa/operations'
@@ -98,6 +97,7 @@ async function plan(call: Call, { topics, brokers, replicationFactor }: Input<'p
     }
     return { topic, partition, replicas: needed < replicas.length ? inSyncFirst.slice(0, needed) : replicas, replicaCount: needed, ...load }
   })
+  const { planBalance } = await import('@samsa/balance')
   const { moves } = planBalance({ brokers: open, partitions: kept }, { maxReplicas: Infinity })
   const targets = new Map([...kept, ...moves].map((each) => [partitionName(each), each]))
   return present

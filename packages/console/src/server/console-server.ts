@@ -95,8 +95,7 @@ function requireLogins({ name, login, lendsIdentity }: ConsoleCluster, { isOpen,
 
 async function frontEnd({ method, headers }: IncomingMessage, url: URL): Promise<ServerReply> {
   if (method !== 'GET' && method !== 'HEAD') refuse(405, 'Pages are read with GET')
-  const response = await serveFrontEnd(new Request(url, { headers: Object.entries(headers).map(([name, value]) => [name, String(value)]) }))
-  return { status: response.status, headers: [...response.headers].flat(), body: await response.bytes() }
+  return await serveFrontEnd(url.pathname, headers['accept-encoding']?.toString())
 }
 
 /** Listens on the world's network. Port 0 selects a free one. Rejects with a ConfigError or a NetworkError. */

@@ -82,6 +82,37 @@ describe('access', () => {
     await assert.rejects(root.call('deleteRecords', { topic: '_console-audit' }), /403/)
   })
 
+  test('a denied search is audited as denied, and a validation without its values', async () => {
+    const login = { world, bootstrapServers: kafka.bootstrapServersOf('PEOPLE'), mechanisms: ['SCRAM-SHA-256'] }
+    await using watched = await visit(kafka, { 'audit.reads': 'true' }, { login })
+    await watched.call('logIn', alice)
+    await watched.values('shop')
+    await assert.rejects(watched.values('salaries'))
+    await assert.rejects(watched.call('validateConnector', { config: { password: 'hunter2' } }))
+    const entries = (await root.call('audit')).slice(0, 3)
+    assert.deepEqual(
+      entries.map(({ operation, outcome }) => `${operation} ${outcome}`),
+      ['validateConnector failed', 'search denied', 'search done'],
+    )
+    assert.doesNotMatch(JSON.stringify(entries), /hunter2/)
+  })
+
+  test('a change is in the audit log before it happens, and once afterwards', async (t) => {
+    const outcomes = async (text: string) => (await root.call('audit', { text })).map(({ outcome }) => outcome)
+    const during = Promise.withResolvers<string[]>()
+    t.mock.method(operations.silence, 'run', async () => during.resolve(await outcomes('interrupted')))
+    await root.call('silence', { group: 'interrupted', durationMs: 1 })
+    assert.deepEqual([await during.promise, await outcomes('interrupted'), await outcomes('"started"')], [['started'], ['done'], []])
+  })
+
+  test('after five wrong passwords the right one has to wait', async () => {
+    const stranger = Object.assign(new Visitor(page.url), { cluster: 'second' })
+    for (let n = 0; n < 5; n++) await assert.rejects(stranger.call('logIn', { ...alice, password: 'wrong' }), /401/)
+    await assert.rejects(stranger.call('logIn', alice), /429 Too many logins have failed. Try again in \d+ seconds/)
+    skippedMs += 60_000
+    await stranger.call('logIn', alice)
+  })
+
   test('strangers cannot fill the audit log', async () => {
     for (let n = 0; n < 42; n++) await assert.rejects(root.call('logIn', { user: 'stranger', password: 'x' }))
     const minutes = Map.groupBy(await root.call('audit', { text: 'stranger' }), ({ atMs }) => Math.floor(atMs / 60_000))

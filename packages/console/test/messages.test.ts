@@ -263,6 +263,40 @@ describe('messages', () => {
     )
   })
 
+  test('the warning stays until every letter is redriven', async () => {
+    const [target, topic] = [await newTopic('parcels'), await newTopic('parcels-dead')]
+    await kafka.produce(
+      topic,
+      ['first', 'second'].map((reason) => ({ value: 'v', headers: { ...origin(target), 'samsa-error-message': reason } })),
+    )
+    const becomes = async (expected: RegExp): Promise<void> => {
+      let text = ''
+      // The overview returns the result of an earlier check if the present one is slow.
+      for (let n = 0; n < 200 && !expected.test(text); n++)
+        text = (await page.call('overview')).problems.find(({ about }) => about?.name === topic)?.problem ?? 'none'
+      assert.match(text, expected)
+    }
+    await becomes(/2 dead letters. The last reason: second/)
+    await page.call('redrive', { topic, letters: [{ partition: 0, offset: 1 }] })
+    await becomes(/not all have been redriven. The last reason: first/)
+    await page.call('redrive', { topic, letters: [{ partition: 0, offset: 0 }] })
+    await becomes(/^none$/)
+  })
+
+  test("the headers to edit are the original's, and those of a masked letter are not shown", async () => {
+    const [target, topic] = [await newTopic('tasks'), await newTopic('tasks-dead')]
+    await kafka.produce(target, { value: 'v', headers: { trace: 't', tenant: 'wrong' } })
+    await kafka.produce(topic, [
+      { value: null, headers: sharedFrom(target) },
+      { value: '{}', headers: { number: '4111', ...origin('cards') } },
+    ])
+    const place = { partition: 0, offset: 0 }
+    const shown = (await page.call('redriveHeaders', { topic, ...place })) ?? []
+    await page.call('redrive', { topic, letters: [{ ...place, headers: shown.with(1, { key: 'tenant', value: 'right' }) }] })
+    assert.deepEqual((await kafka.records(target))[1]?.headers, { trace: 't', tenant: 'right' })
+    assert.equal(await page.call('redriveHeaders', { topic, partition: 0, offset: 1 }), null)
+  })
+
   test('the dead letter of a listener goes back to its first topic, and has all its attempts again', async () => {
     const topic = await newTopic('payments')
     const logger = { warn: () => undefined, error: () => undefined }

@@ -32,8 +32,8 @@ export class Visitor {
   }
 
   async *events<Event extends { type: 'progress' | 'done' } = SearchEvent>(
-    name: 'search' | 'analyze',
-    input: Partial<Search>,
+    name: 'search' | 'analyze' | 'ksqlQuery',
+    input: Partial<Search> | Input<'ksqlQuery'>,
   ): AsyncGenerator<Event, undefined> {
     let rest = ''
     for await (const text of (await this.post(name, input)).body?.pipeThrough(new TextDecoderStream()) ?? []) {

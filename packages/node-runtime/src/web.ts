@@ -14,18 +14,25 @@ export const nodeWeb: Web = {
     timeoutMs,
     maxResponseBytes = MAX_RESPONSE_BYTES,
     tls,
+    onBody,
+    signal,
   }) {
     const { request } = url.startsWith('https:') ? await import('node:https') : await import('node:http')
-    const options = { method, headers, agent: false, signal: AbortSignal.timeout(timeoutMs) }
+    const timeout = AbortSignal.timeout(timeoutMs)
+    const options = { method, headers, agent: false, signal: signal ? AbortSignal.any([timeout, signal]) : timeout }
     const secure = tls === undefined ? {} : { secureContext: new NodeTlsContext(tls).secureContext }
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { ...options, ...secure }, resolve)
-        .on('error', (error) => reject(options.signal.aborted ? new Error(`no response within ${timeoutMs} ms`) : error))
+        .on('error', (error) => reject(timeout.aborted ? new Error(`no response within ${timeoutMs} ms`) : error))
         .end(body)
     })
     const chunks: Buffer[] = []
     let bytes = 0
     for await (const chunk of response) {
+      if (onBody !== undefined && response.statusCode === 200) {
+        await onBody(chunk)
+        continue
+      }
       bytes += chunk.length
       if (bytes > maxResponseBytes) throw new Error(`the response is larger than ${maxResponseBytes} bytes`)
       chunks.push(chunk)

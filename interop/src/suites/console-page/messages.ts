@@ -109,7 +109,11 @@ export const produce: Chapter = async (visitor, stage) => {
 export const deadLetters: Chapter = async (visitor, stage) => {
   await visitor.open('/dead-letters/payments-dead', 'key-2')
   await visitor.press('Open 0-0')
-  await visitor.act('Edit and redrive', { Value: '{"amount": 1}' }, 'Sent the dead letter')
+  await visitor.press('Edit and redrive')
+  await visitor.press('Add header')
+  await visitor.fill({ Value: '{"amount": 1}', 'Header 1': 'corrected-by', 'Value of header 1': 'grete' })
+  await visitor.inspect('form Edit and redrive')
+  await visitor.submit('Sent the dead letter')
   await visitor.sees('Redriven')
   await visitor.fill({ 'Filter dead letters': 'waiting', 'Select this page': true })
   await visitor.act('Redrive 2 dead letters', {}, 'Sent 2 dead letters')
@@ -118,6 +122,10 @@ export const deadLetters: Chapter = async (visitor, stage) => {
   const texts = records.map(({ key, value }) => `${String(key)} ${String(value)}`)
   // The page lists the newest first, but the records return in their original order.
   assert.deepEqual(texts.slice(3), ['key-0 {"amount": 1}', ...texts.slice(1, 3)])
+  assert.deepEqual(
+    records[3]?.headers.map(({ key, value }) => `${key}: ${String(value)}`),
+    ['corrected-by: grete'],
+  )
   assert.ok(records.every(({ headers }) => !headers.some(({ key }) => key.startsWith('samsa-error'))))
 }
 

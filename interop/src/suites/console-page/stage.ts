@@ -96,7 +96,8 @@ export function startConsole(running: AsyncDisposableStack, settings: Record<str
   return startService(running, ['console', '--override', ...Object.entries(settings).map((entry) => entry.join('='))])
 }
 
-async function startService(running: AsyncDisposableStack, command: string[]): Promise<string> {
+/** Returns its URL. */
+export async function startService(running: AsyncDisposableStack, command: string[]): Promise<string> {
   const port = await freePort()
   const [program = '', ...args] = BrokerNode.samsa([...command, '--port', String(port)])
   const child = running.adopt(start(program, args), (started) => void started.kill('SIGKILL'))

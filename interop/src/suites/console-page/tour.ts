@@ -1,7 +1,9 @@
 import type { Suite } from '../../harness/suite.ts'
 import * as applications from './applications.ts'
+import * as ksql from './ksql.ts'
 import * as messages from './messages.ts'
 import * as security from './security.ts'
+import * as setup from './setup.ts'
 import { openShop } from './shop.ts'
 import { startStage } from './stage.ts'
 import * as topics from './topics.ts'
@@ -17,7 +19,7 @@ export const consoleTour: Suite = {
     const stage = await startStage(target, running)
     await openShop(stage)
     const visitor = await Visitor.arrive(running.use(await launchBrowser()), stage.url, log)
-    for (const [name, chapter] of Object.entries({ ...views, ...topics, ...messages, ...applications, ...security }))
+    for (const [name, chapter] of Object.entries({ ...views, ...topics, ...messages, ...applications, ...security, ...ksql, ...setup }))
       await visitor.attempt(name, () => chapter(visitor, stage))
 
     const { operations } = await import('../../../../packages/console/src/operations/catalogue.ts')

@@ -63,9 +63,9 @@ export const consoleConnectClusters: Suite = {
 /** Answers the questions, twice wrongly, then adds a second cluster. Returns the saved settings. */
 async function setUp(file: string, bootstrap: string, registry: string, connect: string): Promise<Record<string, string>> {
   const [program = '', ...args] = BrokerNode.samsa(['console', '--setup', file])
-  const { stderr } = await mustRun(program, args, { stdin: ['my shop', 'shop', '', bootstrap, connect, registry, connect].join('\n') })
+  const { stderr } = await mustRun(program, args, { stdin: ['my shop', 'shop', '', bootstrap, connect, registry, connect, '-'].join('\n') })
   assert.match(stderr, /only letters.*\nAnother service/)
-  await mustRun(program, args, { stdin: ['other', '', bootstrap, '', '-'].join('\n') })
+  await mustRun(program, args, { stdin: ['other', '', bootstrap, '', '-', '-'].join('\n') })
   const settings = Object.fromEntries(
     readFileSync(file, 'utf8')
       .trim()

@@ -7,7 +7,7 @@ export function webConsole(root: Command, terminal: Terminal): void {
   bootstrap(root.command('console'))
     .description('run the web console for any Kafka cluster, by default on 127.0.0.1:8080')
     .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
-    .option('-c, --config <file>', 'a properties file (docs/console-server.md)')
+    .option('-c, --config <file>', 'a properties file (docs/console-server.md); if it does not exist, the page asks for a cluster')
     .option('--override <key=value...>', 'set a configuration key; this overrides the file', collect, [])
     .option('--setup <file>', 'ask for a cluster, try its addresses, and save it in this file')
     .addHelpText(

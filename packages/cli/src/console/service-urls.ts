@@ -9,10 +9,10 @@ export function checkedUrl(key: string, text: string, hasSecureLogins: boolean):
   return text
 }
 
-/** Checks the URLs of registries and Connect clusters among these settings. */
+/** Checks the URLs of registries, Connect clusters and ksqlDB among these settings. */
 export function checkServiceUrls(settings: Readonly<Record<string, string>>, hasSecureLogins: boolean): void {
   for (const [key, urls] of Object.entries(settings)) {
-    if (key !== 'schema.registry.url' && connectClusterOf(key) === undefined) continue
+    if (key !== 'schema.registry.url' && key !== 'ksqldb.url' && connectClusterOf(key) === undefined) continue
     for (const url of urls.match(/[^,\s]+/g) ?? []) checkedUrl(key, url, hasSecureLogins)
   }
 }

@@ -2,20 +2,24 @@
 import type { ClusterApi } from './cluster.ts'
 import type { ConnectApi } from './connect.ts'
 import type { GroupsApi } from './groups.ts'
+import type { KsqlApi } from './ksql.ts'
 import type { MessagesApi } from './messages.ts'
 import type { SchemasApi } from './schemas.ts'
 import type { SecurityApi } from './security.ts'
 import type { SessionApi } from './session.ts'
+import type { SetupApi } from './setup.ts'
 import type { SqlApi } from './sql.ts'
 import type { TopicsApi } from './topics.ts'
 
 export type * from './cluster.ts'
 export type * from './connect.ts'
 export type * from './groups.ts'
+export type * from './ksql.ts'
 export type * from './messages.ts'
 export type * from './schemas.ts'
 export type * from './security.ts'
 export type * from './session.ts'
+export type * from './setup.ts'
 export type * from './sql.ts'
 export type * from './topics.ts'
 
@@ -24,7 +28,8 @@ export type * from './topics.ts'
  * The response is its output as JSON, and `{}` for void. An AsyncIterable has one JSON value per line and stops when the request is aborted.
  * Times are milliseconds since 1970. Null stands for a figure that is unknown, or that the user may not see.
  */
-export interface Api extends SessionApi, ClusterApi, TopicsApi, MessagesApi, GroupsApi, SchemasApi, ConnectApi, SecurityApi, SqlApi {}
+export interface Api
+  extends SessionApi, ClusterApi, TopicsApi, MessagesApi, GroupsApi, SchemasApi, ConnectApi, SecurityApi, SqlApi, KsqlApi, SetupApi {}
 
 export type Input<Name extends keyof Api> = Parameters<Api[Name]> extends [infer Given] ? Given : object
 export type Output<Name extends keyof Api> = ReturnType<Api[Name]>

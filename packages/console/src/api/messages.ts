@@ -9,6 +9,8 @@ export interface MessagesApi {
   produce(input: { topic: string; partition?: number; key: Draft | null; value: Draft | null; headers?: Header[] }): Place
   /** The topics whose last records are dead letters. `search` lists their messages. */
   deadLetterTopics(): DeadLetterTopic[]
+  /** The headers that a redrive sends unless they are edited. Null if the letter is masked, and so cannot be edited. */
+  redriveHeaders(input: Place): Header[] | null
   /**
    * Sends up to 1000 dead letters to their original topic and partition, or to the topic `to`, without the headers of the failure.
    * Parts that are not given keep their bytes. The results are in the order of `letters`; `letter` identifies one in the audit log.

@@ -57,6 +57,7 @@ export interface AuditEntry {
   operation: string
   /** The input, without secrets and without the contents of records. */
   details: unknown
-  outcome: 'done' | 'denied' | 'failed'
+  /** `started` has no outcome yet: it still runs, or the console has stopped during it. */
+  outcome: 'started' | 'done' | 'denied' | 'failed'
   error?: string
 }

@@ -8,11 +8,12 @@ export interface SessionApi {
 
 export interface SessionInfo {
   cluster: string
+  /** Empty before the first set-up. */
   clusters: string[]
   connectClusters: string[]
   /** Empty if the console has no logins. */
   loginMethods: ('password' | 'oidc')[]
   user: string | null
   isReadOnly: boolean
-  has: { registry: boolean; connect: boolean; monitor: boolean; metrics: boolean }
+  has: { registry: boolean; connect: boolean; monitor: boolean; metrics: boolean; ksqldb: boolean; setup: boolean }
 }

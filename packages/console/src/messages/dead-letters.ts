@@ -2,14 +2,16 @@
 import { readDeadLetter, retryHeaders } from '@samsa/client'
 import type { ProducerRecord, RecordHeader } from '@samsa/client'
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
-import type { DeadLetterTopic, Input, LetterEdit, Output } from '../api/api.ts'
+import type { DeadLetterFacts, DeadLetterTopic, Header, Input, LetterEdit, Output, Place } from '../api/api.ts'
 import { offsetRanges, recordsIn, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import type { Clients } from '../server/clients.ts'
 import { ifAvailable, messageOf, refuse, statusOf } from '../server/failure.ts'
 import { encodeDraft } from './drafts.ts'
+import { findRanges } from './ranges.ts'
 import type { RawRecord } from './record-run.ts'
 import { headerText, letterKey, RecordDecoder } from './record-decoder.ts'
+import { HistoryScan } from './scans.ts'
 import { firstRecord, recordAt } from './search.ts'
 
 const USUAL_NAME = /dead|dl[qt]|error|fail/i
@@ -18,6 +20,8 @@ const FAILURE_HEADER =
 /** In a large cluster, topics with other names are examined over several calls. */
 const OTHER_TOPICS_PER_CALL = 50
 const EXAMINE_AGAIN_MS = 600_000
+/** The search for a letter that still waits ends after this many records. */
+const MAX_SKIPPED_RECORDS = 100_000
 
 /** When a topic's last record was not a dead letter, by topic. 0 if it was one. */
 const examined = new WeakMap<Clients, Map<string, number>>()
@@ -44,12 +48,38 @@ export async function deadLetterTopics(call: Call): Promise<DeadLetterTopic[]> {
     const records = recordsIn(ranges, partitions)
     if (!records || (examinedAtMs.get(topic) !== 0 && ++others > OTHER_TOPICS_PER_CALL)) continue
     const raw = await ifAvailable(firstRecord(clients.cluster, { topic, order: 'newest' }))
-    const isLetter = raw && readDeadLetter(raw) !== undefined && !raw.headers.some(({ key }) => key === retryHeaders.notBefore)
+    const isLetter = raw && isDeadLetter(raw)
     examinedAtMs.set(topic, isLetter ? 0 : nowMs)
     const last = isLetter && (await new RecordDecoder(call, { topic }).one({ ...raw, key: null, value: null })).deadLetter
     if (last) found.push({ topic, records, lastTimestampMs: raw.timestampMs, last })
   }
   return found.sort((a, b) => b.lastTimestampMs - a.lastTimestampMs)
+}
+
+/** The newest letter from this time on that has not been redriven. */
+export async function waitingLetter(call: Call, topic: string, fromTimeMs: number): Promise<DeadLetterFacts | undefined> {
+  const { cluster } = call.clients
+  const redrives = await call.site.audit.redrives(topic)
+  const search = { topic, order: 'newest', fromTimeMs } as const
+  const scan = new HistoryScan(cluster, search, (await findRanges(cluster, search)).ranges)
+  while (!scan.isDone && scan.scanned < MAX_SKIPPED_RECORDS) {
+    const raw = (await scan.next()).find((each) => !redrives.has(letterKey(each)) && isDeadLetter(each))
+    if (raw !== undefined) return (await new RecordDecoder(call, { topic }).one({ ...raw, key: null, value: null })).deadLetter
+  }
+  return undefined
+}
+
+/** A record that waits for its next attempt has the same headers. */
+function isDeadLetter(record: RawRecord): boolean {
+  return readDeadLetter(record) !== undefined && !record.headers.some(({ key }) => key === retryHeaders.notBefore)
+}
+
+export async function redriveHeaders(call: Call, place: Place): Promise<Header[] | null> {
+  const letter = await recordAt(call.clients.cluster, place, false)
+  const source = await originalOf(call.clients, letter)
+  const decoder = new RecordDecoder(call, place)
+  if ([letter, source].some((record) => decoder.masksOf(record).length > 0)) return null
+  return headersOf(source, place).map(({ key, value }) => ({ key, value: value && headerText(value) }))
 }
 
 export async function redrive(call: Call, { topic, letters, to }: Input<'redrive'>): Promise<Output<'redrive'>> {

@@ -1,9 +1,10 @@
-import type { Api, SessionApi } from '../api/api.ts'
+import type { Api, SessionApi, SetupApi } from '../api/api.ts'
 import { aclOperations } from './acls.ts'
 import { alertOperations } from './alerts.ts'
 import { brokerOperations } from './brokers.ts'
 import { connectOperations } from './connectors.ts'
 import { groupOperations } from './groups.ts'
+import { ksqlOperations } from './ksql.ts'
 import { messageOperations } from './messages.ts'
 import type { Operations } from './operation.ts'
 import { overviewOperations } from './overview.ts'
@@ -13,13 +14,14 @@ import { sqlOperations } from './sql.ts'
 import { topicOperations } from './topics.ts'
 import { userOperations } from './users.ts'
 
-export const operations: Operations<Exclude<keyof Api, keyof SessionApi>> = {
+export const operations: Operations<Exclude<keyof Api, keyof SessionApi | keyof SetupApi>> = {
   ...overviewOperations,
   ...brokerOperations,
   ...reassignmentOperations,
   ...topicOperations,
   ...messageOperations,
   ...sqlOperations,
+  ...ksqlOperations,
   ...groupOperations,
   ...alertOperations,
   ...schemaOperations,

@@ -40,8 +40,9 @@ export const connectOperations: Operations<keyof ConnectApi> = {
     run: (call, { connect }) => connectCluster(call, connect).request('GET', '/connector-plugins'),
   },
   validateConnector: {
-    kind: 'read',
+    kind: 'trial',
     input: fields({ ...ofCluster.entries, config: texts }),
+    audited: ({ connect, config }) => ({ connect, name: config['name'], class: config['connector.class'], keys: Object.keys(config) }),
     async run(call, { config, connect: clusterName }) {
       const connect = connectCluster(call, clusterName)
       // A validation connects to the addresses in the configuration, with the stored secrets.

@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import type { MessagesApi } from '../api/api.ts'
 import { analyze } from '../messages/analysis.ts'
-import { deadLetterTopics, redrive } from '../messages/dead-letters.ts'
+import { deadLetterTopics, redrive, redriveHeaders } from '../messages/dead-letters.ts'
 import { encodeDraft } from '../messages/drafts.ts'
 import { RecordDecoder } from '../messages/record-decoder.ts'
 import { recordAt, searchMessages } from '../messages/search.ts'
@@ -87,6 +87,7 @@ export const messageOperations: Operations<keyof MessagesApi> = {
     },
   },
   deadLetterTopics: { kind: 'read', input: nothing, run: deadLetterTopics },
+  redriveHeaders: { kind: 'records', input: fields({ topic: name, partition: int32, offset: int64 }), run: redriveHeaders },
   redrive: {
     kind: 'change',
     input: fields({ topic: name, letters: v.pipe(v.array(letter), v.maxLength(1000)), to: optional(name) }),

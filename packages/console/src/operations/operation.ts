@@ -16,8 +16,11 @@ export interface Call {
 }
 
 export interface Operation<In, Out> {
-  /** A change is audited, and refused in read-only mode. Reads of `records` are audited with `audit.reads`. */
-  readonly kind: 'read' | 'records' | 'change'
+  /**
+   * A `change` is audited, and refused in read-only mode. A `trial` changes nothing, but is audited because it contacts addresses of the
+   * person's choice. Reads of `records` are audited with `audit.reads`.
+   */
+  readonly kind: 'read' | 'records' | 'trial' | 'change'
   readonly input: v.GenericSchema<unknown, In>
   run(call: Call, input: In): Out | Promise<Out>
   /** What the audit log keeps; by default the input. There is no output after a failure. */

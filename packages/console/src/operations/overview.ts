@@ -1,7 +1,7 @@
 import { diagnose, readClusterState } from '@samsa/operations'
 import { counted, critical, note, warning, worstFirst } from '@samsa/stdx'
 import type { Overview, Problem } from '../api/api.ts'
-import { deadLetterTopics } from '../messages/dead-letters.ts'
+import { deadLetterTopics, waitingLetter } from '../messages/dead-letters.ts'
 import type { Clients } from '../server/clients.ts'
 import { ifAvailable, messageOf } from '../server/failure.ts'
 import { alertsFor } from './alerts.ts'
@@ -39,17 +39,22 @@ async function failedConnectors(connect: ConnectCluster): Promise<Problem[]> {
   })
 }
 
-const deadLetterProblems = slowCheck('dead letters', async (call) =>
-  (await deadLetterTopics(call))
-    .filter(({ last, lastTimestampMs }) => last.redrivenAtMs === undefined && lastTimestampMs > call.site.clock.nowMs() - DAY_MS)
-    .map(({ topic, records, last }) => ({
-      ...warning(
-        `${topic} has ${counted(records, 'dead letter')}. The last reason: ${last.errorMessage?.slice(0, 200) ?? 'none is given'}`,
-        'Remove the cause or edit the records, then redrive them.',
-      ),
+const deadLetterProblems = slowCheck('dead letters', async (call) => {
+  const sinceMs = call.site.clock.nowMs() - DAY_MS
+  const problems: Problem[] = []
+  for (const { topic, records, last, lastTimestampMs } of await deadLetterTopics(call)) {
+    if (lastTimestampMs <= sinceMs) continue
+    const waiting = last.redrivenAtMs === undefined ? last : await waitingLetter(call, topic, sinceMs)
+    if (waiting === undefined) continue
+    const amount = `${counted(records, 'dead letter')}${waiting === last ? '' : ', and not all have been redriven'}`
+    const problem = `${topic} has ${amount}. The last reason: ${waiting.errorMessage?.slice(0, 200) ?? 'none is given'}`
+    problems.push({
+      ...warning(problem, 'Remove the cause or edit the records, then redrive them.'),
       about: { kind: 'dead-letters', name: topic },
-    })),
-)
+    })
+  }
+  return problems
+})
 
 async function overview(call: Call): Promise<Overview> {
   const { admin, site } = call

@@ -3,7 +3,7 @@ import { readBody } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
 import { ownValue } from '@samsa/stdx'
 import * as v from 'valibot'
-import type { SessionInfo } from '../api/api.ts'
+import type { SessionInfo, SetupApi } from '../api/api.ts'
 import { Cookies } from '../login/cookies.ts'
 import { OidcLogins } from '../login/oidc.ts'
 import type { Session } from '../login/session.ts'
@@ -11,9 +11,10 @@ import { operations } from '../operations/catalogue.ts'
 import { name as nonEmpty, parseInput } from '../operations/operation.ts'
 import type { Operation } from '../operations/operation.ts'
 import { messageOf, refuse } from './failure.ts'
-import type { ConsoleOptions } from './options.ts'
-import { jsonReply, redirect, streamReply } from './replies.ts'
+import type { ConsoleCluster, ConsoleOptions } from './options.ts'
+import { isStream, jsonReply, redirect, streamReply } from './replies.ts'
 import type { Settings } from './settings.ts'
+import type { Setup } from './setup.ts'
 import { Site } from './site.ts'
 
 const MAX_BODY_BYTES = 16 * 1024 * 1024
@@ -21,22 +22,31 @@ const MAX_LOGIN_BYTES = 4096
 /** Each can hold tens of megabytes of records. */
 const MAX_STREAMS = 32
 const MAX_STREAMS_OF_USER = 8
+const SETUP_OPERATIONS: readonly (keyof SetupApi)[] = ['configuredClusters', 'tryCluster', 'saveCluster', 'deleteCluster']
 const LOGIN = v.strictObject({ user: nonEmpty, password: nonEmpty })
 
 /** The path of every request under /api: cluster, session, input, read-only mode, operation, audit log. */
 export class ApiRouter {
   readonly #settings: Settings
-  readonly #sites: readonly Site[]
+  readonly #options: ConsoleOptions
+  /** The configuration wizard changes them. */
+  readonly #sites: Site[]
   readonly #oidc: OidcLogins | undefined
   readonly #isHttps: boolean
   /** The user of each running stream. */
   readonly #streams = new Map<AsyncIterable<unknown>, string | null>()
+  #setup: Promise<Setup> | undefined
 
   constructor(options: ConsoleOptions, settings: Settings) {
     this.#settings = settings
+    this.#options = options
     this.#sites = options.clusters.map((cluster) => new Site(cluster, settings, options))
     this.#oidc = settings.oidc && new OidcLogins(settings.oidc, options.world)
     this.#isHttps = (settings.url?.protocol ?? options.scheme).startsWith('https')
+  }
+
+  get clusters(): ConsoleCluster[] {
+    return this.#sites.map(({ cluster }) => cluster)
   }
 
   async serve(request: IncomingMessage, url: URL, host: string): Promise<ServerReply> {
@@ -47,6 +57,9 @@ export class ApiRouter {
         redirect(`/?loginError=${encodeURIComponent(messageOf(error))}`),
       )
     if (request.method !== 'POST') refuse(405, 'Operations are called with POST')
+    const setupOperation = SETUP_OPERATIONS.find((each) => each === name)
+    if (setupOperation !== undefined) return jsonReply(await this.#setUp(setupOperation, request, cookies, host))
+    if (name === 'session' && this.#sites.length === 0) return jsonReply(this.#sessionInfo(undefined, undefined))
     const site = this.#site(url.searchParams.get('cluster'))
     const { sessions, cookie } = site
     if (name === 'logIn') {
@@ -70,12 +83,37 @@ export class ApiRouter {
     const run = async (): Promise<unknown> => {
       if (operation.kind === 'change' && this.#settings.isReadOnly) refuse(403, 'The console is read-only')
       if (operation.kind === 'change' && role?.isReadOnly === true) refuse(403, `The role ${role.name} is read-only`)
-      return await operation.run({ site, user, clients, admin: clients.admin, isReadOnly: this.#isReadOnly(session) }, input)
+      const output = await operation.run({ site, user, clients, admin: clients.admin, isReadOnly: this.#isReadOnly(session) }, input)
+      return isStream(output) ? this.#stream(output, session) : output
     }
-    const isAudited = operation.kind === 'change' || (operation.kind === 'records' && this.#settings.auditsReads)
+    const isAudited = operation.kind === 'records' ? this.#settings.auditsReads : operation.kind !== 'read'
     const details = (output: unknown): unknown => operation.audited?.(input, output) ?? input
     const output = await (isAudited ? site.audit.record({ user, host, operation: name }, details, run) : run())
-    return isStream(output) ? streamReply(this.#stream(output, session)) : jsonReply(output)
+    return isStream(output) ? streamReply(output) : jsonReply(output)
+  }
+
+  async #setUp(operation: keyof SetupApi, request: IncomingMessage, cookies: Cookies, host: string): Promise<unknown> {
+    const store = this.#options.store ?? refuse(404, 'The configuration wizard is off: set setup.admins')
+    const [site] = this.#sites
+    const session = site && ((await site.sessions.find(cookies.get(site.cookie))) ?? refuse(401, 'Log in first'))
+    const user = session?.user ?? null
+    if (site && !this.#maySetUp(site, session)) {
+      const deny = async (): Promise<never> => refuse(403, 'The configuration wizard is for the users in setup.admins')
+      await site.audit.record({ user, host, operation }, () => ({}), deny)
+    }
+    const body = await readBody(request, MAX_BODY_BYTES)
+    const setup = await (this.#setup ??= import('./setup.ts').then(
+      ({ Setup }) => new Setup(this.#sites, store, this.#settings, this.#options),
+    ))
+    // A slow request must not keep the permission of the first set-up, or of a session that has ended.
+    if (this.#sites[0] !== site) refuse(409, 'The first cluster has changed. Reload the page.')
+    return await setup.serve(operation, body, { user, host, isReadOnly: this.#isReadOnly(session) })
+  }
+
+  /** A user of another cluster with the same name can be another person. Without logins the name is empty, which only `*` matches. */
+  #maySetUp(site: Site | undefined, session: Session | undefined): boolean {
+    if (site === undefined) return true
+    return site === this.#sites[0] && session !== undefined && this.#settings.setupAdmins?.test(session.user ?? '') === true
   }
 
   async *#stream(events: AsyncIterable<unknown>, session: Session): AsyncGenerator {
@@ -109,14 +147,14 @@ export class ApiRouter {
     return this.#sites.find(({ cluster }) => !name || cluster.name === name) ?? refuse(404, `There is no cluster ${name}`)
   }
 
-  #sessionInfo({ cluster, sessions }: Site, session: Session | undefined): SessionInfo {
-    const { name, registryUrl, connectUrls, monitor, metricsUrls = [] } = cluster
+  #sessionInfo(site: Site | undefined, session: Session | undefined): SessionInfo {
+    const { name = '', registryUrl, connectUrls, ksqlUrl, monitor, metricsUrls = [] } = site?.cluster ?? {}
     const connectClusters = [...(connectUrls?.keys() ?? [])]
     return {
       cluster: name,
-      clusters: this.#sites.map((site) => site.cluster.name),
+      clusters: this.clusters.map((cluster) => cluster.name),
       connectClusters,
-      loginMethods: sessions.methods,
+      loginMethods: site?.sessions.methods ?? [],
       user: session?.user ?? null,
       isReadOnly: this.#isReadOnly(session),
       has: {
@@ -124,11 +162,9 @@ export class ApiRouter {
         connect: connectClusters.length > 0,
         monitor: monitor !== undefined,
         metrics: metricsUrls.length > 0,
+        ksqldb: ksqlUrl !== undefined,
+        setup: this.#maySetUp(site, session),
       },
     }
   }
-}
-
-function isStream(output: unknown): output is AsyncIterable<unknown> {
-  return Symbol.asyncIterator in Object(output)
 }

@@ -6,12 +6,17 @@ import { findRanges } from '../messages/ranges.ts'
 import { HistoryScan } from '../messages/scans.ts'
 import type { Clients } from './clients.ts'
 import { messageOf, refuse, statusOf } from './failure.ts'
+import { isStream } from './replies.ts'
+
+type Actor = Pick<AuditEntry, 'user' | 'host' | 'operation'>
 
 const RETENTION_MS = 365 * 86_400_000
 const MAX_DETAIL_LENGTH = 200_000
 /** Older entries are found by a search in the topic. */
 const MAX_READ_ENTRIES = 100_000
 
+/** A change that repairs a broken cluster waits no longer for the audit topic. */
+const START_PATIENCE_MS = 2000
 /** Strangers must not be able to fill the topic. */
 const MAX_FAILED_LOGINS_PER_MINUTE = 20
 
@@ -24,7 +29,7 @@ const ENTRY = v.pipe(
     host: v.string(),
     operation: v.string(),
     details: v.unknown(),
-    outcome: v.picklist(['done', 'denied', 'failed']),
+    outcome: v.picklist(['started', 'done', 'denied', 'failed']),
     error: v.exactOptional(v.string()),
   }),
 )
@@ -44,22 +49,32 @@ export class AuditLog {
     this.#log = log
   }
 
-  /** Runs the work and stores its outcome before it returns. */
-  async record<T>(
-    actor: Pick<AuditEntry, 'user' | 'host' | 'operation'>,
-    details: (output?: T) => unknown,
-    work: () => Promise<T>,
-  ): Promise<T> {
-    const atMs = this.#own.cluster.world.clock.nowMs()
+  /**
+   * Stores that the work has started, runs it, and stores its outcome before it returns. A stream has its outcome at its end.
+   * Both records have the same key, so a start without an outcome shows what a crash has interrupted.
+   */
+  async record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown> {
+    const { clock, random } = this.#own.cluster.world
+    const key = Buffer.from(random.bytes(12)).toString('base64url')
+    const started: AuditEntry = { atMs: clock.nowMs(), ...actor, details: details(), outcome: 'started' }
+    await this.#writeStart(started, key)
     const output = await work().catch(async (error: unknown) => {
-      if (actor.operation === 'logIn' && !this.#admitsFailedLogin(atMs)) throw error
-      const status = statusOf(error)
-      const outcome = status === 401 || status === 403 ? 'denied' : 'failed'
-      // The reason for invalid input can quote a secret or a record.
-      await this.#write({ atMs, ...actor, details: details(), outcome, error: status === 400 ? 'The input was refused' : messageOf(error) })
+      await this.#write({ ...started, ...failure(error) }, key)
       throw error
     })
-    await this.#write({ atMs, ...actor, details: details(output), outcome: 'done' })
+    if (isStream(output)) return this.#recordEnd(output, started, key)
+    await this.#write({ ...started, details: details(output), outcome: 'done' }, key)
+    return output
+  }
+
+  /** A login changes nothing that outlives a crash, so it has only its outcome. */
+  async recordLogin<T>(actor: Omit<Actor, 'operation'>, details: unknown, logIn: () => Promise<T>): Promise<T> {
+    const entry = { atMs: this.#own.cluster.world.clock.nowMs(), ...actor, operation: 'logIn', details }
+    const output = await logIn().catch(async (error: unknown) => {
+      if (this.#admitsFailedLogin(entry.atMs)) await this.#write({ ...entry, ...failure(error) })
+      throw error
+    })
+    await this.#write({ ...entry, outcome: 'done' })
     return output
   }
 
@@ -73,8 +88,13 @@ export class AuditLog {
     const search = { topic: this.#topic, order: 'newest' } as const
     const found = await findRanges(cluster, search).catch((error: unknown) => (statusOf(error) === 404 ? undefined : Promise.reject(error)))
     const scan = new HistoryScan(cluster, search, found?.ranges ?? [])
+    const ended = new Set<string>()
     while (!scan.isDone && scan.scanned < MAX_READ_ENTRIES) {
-      for (const { value } of await scan.next()) {
+      for (const { key, value } of await scan.next()) {
+        // The outcome replaces the start. It cannot hide any other entry.
+        const isStart = String(value).endsWith('"outcome":"started"}')
+        if (isStart && ended.delete(String(key))) continue
+        if (!isStart && key !== null) ended.add(String(key))
         const parsed = String(value).toLowerCase().includes(text.toLowerCase()) && v.safeParse(ENTRY, String(value))
         if (parsed && parsed.success) yield parsed.output
       }
@@ -106,13 +126,35 @@ export class AuditLog {
     return this.#failedLogins.count++ < MAX_FAILED_LOGINS_PER_MINUTE
   }
 
-  async #write(entry: AuditEntry): Promise<void> {
-    const details = JSON.stringify(entry.details)
-    const value = JSON.stringify(
-      details.length > MAX_DETAIL_LENGTH ? { ...entry, details: `${details.slice(0, MAX_DETAIL_LENGTH)}…` } : entry,
-    )
+  /** A stream that the page has stopped counts as done. */
+  async *#recordEnd(events: AsyncIterable<unknown>, started: AuditEntry, key: string): AsyncGenerator {
+    let end: Pick<AuditEntry, 'outcome' | 'error'> = { outcome: 'done' }
     try {
-      await (await (this.#producer ??= this.#open())).send({ topic: this.#topic, value })
+      yield* events
+    } catch (error) {
+      const refusal = failure(error)
+      // The error of a query can quote a record.
+      end = refusal.outcome === 'denied' ? refusal : { outcome: 'failed' }
+      throw error
+    } finally {
+      await this.#write({ ...started, ...end }, key)
+    }
+  }
+
+  async #writeStart(entry: AuditEntry, key: string): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = this.#own.cluster.world.clock.after(START_PATIENCE_MS, () => {
+      this.#log.warn('An operation starts before the audit topic has its entry', { entry: textOf(entry) })
+      resolve()
+    })
+    await Promise.race([this.#write(entry, key), promise])
+    timer.cancel()
+  }
+
+  async #write(entry: AuditEntry, key: string | null = null): Promise<void> {
+    const value = textOf(entry)
+    try {
+      await (await (this.#producer ??= this.#open())).send({ topic: this.#topic, key, value })
     } catch (error) {
       this.#log.error('An entry is missing in the audit topic', { entry: value, reason: messageOf(error) })
       await this.close()
@@ -131,4 +173,18 @@ export class AuditLog {
       .catch(() => {})
     return this.#own.newProducer()
   }
+}
+
+function failure(error: unknown): Pick<AuditEntry, 'outcome' | 'error'> {
+  const status = statusOf(error)
+  // The reason for invalid input can quote a secret or a record.
+  return {
+    outcome: [401, 403, 429].includes(status) ? 'denied' : 'failed',
+    error: status === 400 ? 'The input was refused' : messageOf(error),
+  }
+}
+
+function textOf(entry: AuditEntry): string {
+  const details = JSON.stringify(entry.details)
+  return JSON.stringify(details.length > MAX_DETAIL_LENGTH ? { ...entry, details: `${details.slice(0, MAX_DETAIL_LENGTH)}…` } : entry)
 }

@@ -1,14 +1,14 @@
 import type { IncomingMessage } from 'node:http'
-import { ConfigError } from '@samsa/client'
 import { HttpServer } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
 import type { Connection, ConnectionHandler } from '@samsa/ports'
 import { isLoopback } from '@samsa/stdx'
 import { serveFrontEnd } from '../front-end/serve.ts'
 import type { ApiRouter } from './api-router.ts'
+import { checkClusters, hasLogins } from './cluster-checks.ts'
 import { refuseOtherSites } from './cross-site.ts'
 import { refuse, statusOf } from './failure.ts'
-import type { ConsoleCluster, ConsoleOptions } from './options.ts'
+import type { ConsoleOptions } from './options.ts'
 import { failureReply } from './replies.ts'
 import { readSettings } from './settings.ts'
 import type { Settings } from './settings.ts'
@@ -17,29 +17,17 @@ import type { Settings } from './settings.ts'
 export class ConsoleServer {
   readonly #options: ConsoleOptions
   readonly #settings: Settings
-  readonly #hasLogins: boolean
   readonly #http: HttpServer
-  #api: Promise<ApiRouter> | undefined
+  #loading: Promise<ApiRouter> | undefined
+  #api: ApiRouter | undefined
 
   /** Throws a ConfigError if the settings are invalid, or would open a cluster by accident. */
   constructor(options: ConsoleOptions) {
     const settings = readSettings(options.properties)
-    for (const cluster of options.clusters) requireLogins(cluster, settings, options.isLoopback)
-    if (settings.ldap && options.clusters.every(({ login }) => login))
-      throw new ConfigError(
-        'ldap.url',
-        'ldap.url has no effect, since the brokers check the passwords. Use samsa console with login.mechanisms=NONE',
-      )
-    if (settings.roles.length > 0 && options.clusters.every(({ login }) => login))
-      throw new ConfigError('roles', 'roles have no effect, since people log in to the brokers, whose ACLs decide')
-    // With a misspelt name, the role would act as the console.
-    for (const name of options.clusters.flatMap(({ roles }) => [...(roles?.keys() ?? [])]))
-      if (!settings.roles.some((role) => role.name === name))
-        throw new ConfigError('roles', `role.${name}.client.config is set, but roles lacks ${name}`)
+    checkClusters(options.clusters, settings, options)
     this.#options = options
     this.#settings = settings
-    this.#hasLogins = !settings.isOpen && options.clusters.every(({ login }) => login ?? settings.oidc ?? settings.ldap)
-    if (this.#hasLogins && !options.isLoopback && !(settings.url?.protocol ?? options.scheme).startsWith('https'))
+    if (hasLogins(options.clusters, settings) && !options.isLoopback && !(settings.url?.protocol ?? options.scheme).startsWith('https'))
       options.log.warn('Logins reach the console unencrypted: use https')
     for (const { name, login } of options.clusters)
       if (settings.oidc && login?.mechanisms.includes('OAUTHBEARER') === false)
@@ -55,42 +43,22 @@ export class ConsoleServer {
 
   async close(): Promise<void> {
     this.#http.close()
-    await (await this.#api)?.close()
+    await (await this.#loading)?.close()
   }
 
   async #serve(request: IncomingMessage, { remoteHost }: Connection): Promise<ServerReply> {
-    refuseOtherSites(request, this.#settings.url, this.#hasLogins)
+    refuseOtherSites(request, this.#settings.url, hasLogins(this.#api?.clusters ?? this.#options.clusters, this.#settings))
     const url = URL.parse(`http://console${request.url}`) ?? refuse(400, 'The path is invalid')
     if (!url.pathname.startsWith('/api/')) return await frontEnd(request, url)
-    this.#api ??= import('./api-router.ts').then((module) => new module.ApiRouter(this.#options, this.#settings))
-    return await (await this.#api).serve(request, url, remoteHost)
+    this.#loading ??= import('./api-router.ts').then((module) => new module.ApiRouter(this.#options, this.#settings))
+    this.#api = await this.#loading
+    return await this.#api.serve(request, url, remoteHost)
   }
 
   #failed(error: unknown): ServerReply {
     if (statusOf(error) === 500) this.#options.log.error('A request has failed', { reason: error instanceof Error ? error.stack : error })
     return failureReply(error)
   }
-}
-
-function requireLogins({ name, login, lendsIdentity }: ConsoleCluster, { isOpen, oidc, ldap, roles }: Settings, isLocal: boolean): void {
-  if (isOpen) return
-  if (login !== undefined) {
-    if (login.mechanisms.some((each) => /^(SCRAM-|PLAIN$)/.test(each) || (each === 'OAUTHBEARER' && oidc))) return
-    throw new ConfigError('oidc.issuer', `Logins to ${name} need SCRAM, PLAIN, or OAUTHBEARER with oidc.issuer`)
-  }
-  if (oidc !== undefined) {
-    if (oidc.allowedUsers !== undefined || roles.length > 0) return
-    throw new ConfigError(
-      'oidc.allowed.users',
-      `${name} has no logins, so its ACLs cannot tell people apart: set oidc.allowed.users or roles`,
-    )
-  }
-  if (ldap !== undefined || (isLocal && lendsIdentity !== true)) return
-  const danger = isLocal ? `lend its permissions at ${name} to every visitor` : `open ${name} to the network`
-  throw new ConfigError(
-    'authentication.method',
-    `Without logins the console would ${danger}. Use SASL or OIDC, or set authentication.method=NONE`,
-  )
 }
 
 async function frontEnd({ method, headers }: IncomingMessage, url: URL): Promise<ServerReply> {

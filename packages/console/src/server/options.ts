@@ -1,6 +1,7 @@
 import type { ClusterOptions } from '@samsa/client'
 import type { LagReports } from '@samsa/monitor'
 import type { Logger, Web, World } from '@samsa/ports'
+import type { ClusterDraft, ClusterTrial, ConfiguredCluster } from '../api/api.ts'
 
 export interface ConsoleOptions {
   readonly world: World
@@ -10,8 +11,19 @@ export interface ConsoleOptions {
   readonly isLoopback: boolean
   /** The settings of docs/console-server.md. */
   readonly properties: ReadonlyMap<string, string>
-  /** At least one. */
+  /** At least one, except before the first set-up. */
   readonly clusters: readonly ConsoleCluster[]
+  /** For the configuration wizard. */
+  readonly store?: ClusterStore | undefined
+}
+
+/** Where the settings of the clusters are kept. The console makes one call at a time, and shows the message of an error. */
+export interface ClusterStore {
+  list(): ConfiguredCluster[]
+  trial(draft: ClusterDraft): Promise<ClusterTrial[]>
+  /** Saves nothing if an address does not answer, or if `check` throws. */
+  save(draft: ClusterDraft, check: (cluster: ConsoleCluster) => void): Promise<ConsoleCluster>
+  remove(name: string): Promise<void>
 }
 
 export interface ConsoleCluster {
@@ -26,6 +38,7 @@ export interface ConsoleCluster {
   readonly registryUrl?: string | undefined
   /** By the name of the Connect cluster, which has no colon. */
   readonly connectUrls?: ReadonlyMap<string, string> | undefined
+  readonly ksqlUrl?: string | undefined
   readonly metricsUrls?: readonly string[] | undefined
   /** For these URLs; by default that of the world. */
   readonly web?: Web | undefined

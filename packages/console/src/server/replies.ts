@@ -22,6 +22,10 @@ export function redirect(location: string, headers: readonly string[] = []): Ser
   return { status: 303, body: '', headers: ['Location', location, ...PRIVATE, ...headers] }
 }
 
+export function isStream(output: unknown): output is AsyncIterable<unknown> {
+  return Symbol.asyncIterator in Object(output)
+}
+
 export function streamReply(events: AsyncIterable<unknown>): ServerReply {
   return { status: 200, body: linesOf(events), headers: ['Content-Type', 'application/x-ndjson', 'X-Accel-Buffering', 'no', ...PRIVATE] }
 }

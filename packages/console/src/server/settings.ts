@@ -20,6 +20,8 @@ export interface Settings {
   readonly ldap: LdapSettings | undefined
   /** A person has the first role that matches. If there are roles, people without one are refused. */
   readonly roles: readonly Role[]
+  /** The users of the first cluster who may use the configuration wizard. */
+  readonly setupAdmins: RegExp | undefined
 }
 
 /** For people whom the cluster does not know. */
@@ -78,6 +80,7 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     oidc: properties.keys().some((key) => key.startsWith('oidc.')) ? oidcSettings(keys, url) : undefined,
     ldap: keys.prefixes(/^ldap\./).length > 0 ? ldapSettings(keys) : undefined,
     roles: (keys.text('roles')?.split(/\s*,\s*/) ?? []).map((name) => role(keys, name)),
+    setupAdmins: keys.names('setup.admins'),
   }
   keys.refuseUnknown()
   if (settings.isOpen && settings.oidc) throw new ConfigError('authentication.method', 'authentication.method=NONE contradicts oidc.issuer')

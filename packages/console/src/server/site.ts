@@ -1,5 +1,6 @@
 import type { Clock, Web } from '@samsa/ports'
 import { present } from '@samsa/stdx'
+import { LoginLimits } from '../login/login-limits.ts'
 import type { Credential } from '../login/session.ts'
 import { Sessions } from '../login/sessions.ts'
 import { AuditLog } from './audit-log.ts'
@@ -17,6 +18,7 @@ export class Site {
   readonly sessions: Sessions
   readonly audit: AuditLog
   readonly #own: Clients
+  readonly #limits: LoginLimits
 
   constructor(cluster: ConsoleCluster, settings: Settings, { world, log }: ConsoleOptions) {
     this.cluster = cluster
@@ -25,18 +27,18 @@ export class Site {
     this.web = present(cluster.web ?? world.web, 'the world has the Web port')
     this.cookie = `session ${cluster.name}`
     this.#own = new Clients(cluster.own, { ...cluster, web: this.web })
+    this.#limits = new LoginLimits(world.clock)
     this.sessions = new Sessions({ ...cluster, web: this.web }, settings, world)
     this.audit = new AuditLog(this.#own, settings.auditTopic, log)
   }
 
   /** Resolves to the id of the new session. */
   logIn(credential: Credential, host: string): Promise<string> {
-    const details = { method: 'password' in credential ? 'password' : 'oidc' }
-    return this.audit.record(
-      { user: credential.user, host, operation: 'logIn' },
-      () => details,
-      () => this.sessions.open(credential, host),
-    )
+    const { user } = credential
+    const open = (): Promise<string> => this.sessions.open(credential, host)
+    return 'password' in credential
+      ? this.audit.recordLogin({ user, host }, { method: 'password' }, () => this.#limits.attempt(user, host, open))
+      : this.audit.recordLogin({ user, host }, { method: 'oidc' }, open)
   }
 
   async close(): Promise<void> {

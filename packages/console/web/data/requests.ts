@@ -15,7 +15,7 @@ export async function call<Name extends keyof Api>(name: Name, input: Sent<Name>
 }
 
 /** Runs an operation that reports events. `signal` also stops the work on the server. */
-export async function* stream<Name extends 'search' | 'analyze' | 'sql'>(
+export async function* stream<Name extends 'search' | 'analyze' | 'sql' | 'ksqlQuery'>(
   name: Name,
   input: Sent<Name>,
   signal: AbortSignal,

@@ -8,12 +8,12 @@ import { ErrorNotice, Loaded, Loading } from '../parts/status.tsx'
 import { Toasts } from '../parts/toast.tsx'
 import { Login } from './login.tsx'
 import { Sidebar } from './sidebar.tsx'
-import { Views } from './views.tsx'
+import { SetupPage, Views } from './views.tsx'
 
 export function App() {
   const query = useApi('session', {}, SELDOM)
   // Another topic or group starts with fresh state. Another tab of the same one does not.
-  const subject = useLocation().pathname.replace(/^(\/(?:cluster|security)\b|\/[^/]+\/[^/]+).*/, '$1')
+  const subject = useLocation().pathname.replace(/^(\/(?:cluster|security|ksqldb)\b|\/[^/]+\/[^/]+).*/, '$1')
   const session = query.data
   if (session === undefined)
     return (
@@ -25,6 +25,18 @@ export function App() {
     return (
       <Session value={session}>
         <Login />
+      </Session>
+    )
+  if (session.clusters.length === 0)
+    return (
+      <Session value={session}>
+        <Toasts>
+          <main className="login stack">
+            <Suspense fallback={<Loading />}>
+              <SetupPage />
+            </Suspense>
+          </main>
+        </Toasts>
       </Session>
     )
   return (

@@ -7,7 +7,7 @@ import type { Section } from '../data/address.ts'
 import { useApi, useSession } from '../data/queries.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
-import { SECTIONS } from './sections.ts'
+import { sectionsFor } from './sections.ts'
 
 const MAX_TARGETS = 11
 
@@ -37,7 +37,7 @@ function useTargets(text: string) {
   const { has } = useSession()
   const named = (section: Section, names: string[] = []) => names.map((title) => ({ title, kind: section, path: pathTo(section, title) }))
   const matching = [
-    ...SECTIONS.map(({ title, path }) => ({ title, kind: '', path })),
+    ...sectionsFor(has).map(({ title, path }) => ({ title, kind: '', path })),
     ...named(
       'topics',
       useApi('topics', {}).data?.map(({ name }) => name),

@@ -9,11 +9,11 @@ import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/status.tsx'
 import { Announce } from '../parts/toast.tsx'
 import { GoTo } from './go-to.tsx'
-import { SECTIONS } from './sections.ts'
+import { sectionsFor } from './sections.ts'
 import { ThemeChoice } from './theme.tsx'
 
 export function Sidebar() {
-  const { isReadOnly, user } = useSession()
+  const { isReadOnly, user, has } = useSession()
   const [isMenuOpen, setMenuOpen] = useState(false)
   const { key } = useLocation()
   useEffect(() => setMenuOpen(false), [key])
@@ -36,7 +36,7 @@ export function Sidebar() {
         <GoTo />
         <nav aria-label="Sections">
           {Array.from(
-            Map.groupBy(SECTIONS, ({ heading }) => heading),
+            Map.groupBy(sectionsFor(has), ({ heading }) => heading),
             ([heading, sections]) => (
               <div key={heading}>
                 {heading && <p>{heading}</p>}

@@ -24,6 +24,9 @@ import { TopicsPage } from '../views/topics/topics.tsx'
 
 /** Only this view needs the library for graph layout. */
 const TopologyPage = lazy(async () => ({ default: (await import('../views/streams/topology.tsx')).TopologyPage }))
+/** Most consoles have neither of these. */
+const KsqlPage = lazy(async () => ({ default: (await import('../views/ksql/ksql.tsx')).KsqlPage }))
+export const SetupPage = lazy(async () => ({ default: (await import('../views/setup/setup.tsx')).SetupPage }))
 
 export function Views() {
   const { has } = useSession()
@@ -50,6 +53,8 @@ export function Views() {
       <Route path="brokers/:name/*" element={<BrokerPage />} />
       <Route path="security/*" element={<SecurityPage />} />
       <Route path="audit" element={<AuditPage />} />
+      {has.ksqldb && <Route path="ksqldb/*" element={<KsqlPage />} />}
+      {has.setup && <Route path="setup" element={<SetupPage />} />}
       <Route path="*" element={<Page title="Not found">No view has this address.</Page>} />
     </Routes>
   )

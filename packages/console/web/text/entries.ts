@@ -19,6 +19,11 @@ export class Entries {
     return this.#source.getAll(name).map(String)
   }
 
+  /** The files that were chosen. */
+  files(name: string): Blob[] {
+    return this.#source.getAll(name).flatMap((value) => (typeof value === 'string' || value.size === 0 ? [] : [value]))
+  }
+
   optional(name: string): string | undefined {
     return this.text(name).trim() || undefined
   }

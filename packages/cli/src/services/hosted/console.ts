@@ -13,6 +13,7 @@ export async function start({ broker, facts, log, properties, serviceNamed }: Se
   const {
     'schema.registry.url': registryUrl = addresses.registry?.url,
     'connect.url': connectUrl = addresses.connect?.url,
+    'ksqldb.url': ksqlUrl,
     ...own
   } = properties
   const cluster: ConsoleCluster = {
@@ -20,6 +21,7 @@ export async function start({ broker, facts, log, properties, serviceNamed }: Se
     own: broker.clusterOf(facts, 'samsa-console'),
     lendsIdentity: facts.hasLogins || facts.hasAuthorizer,
     registryUrl,
+    ksqlUrl: ksqlUrl || undefined,
     connectUrls: connectUrlsOf(Object.keys(own), (key) => (key === 'connect.url' ? connectUrl : own[key])),
     metricsUrls: metricsUrl === undefined ? [] : [metricsUrl],
     monitor: addresses.monitor && (await serviceNamed('monitor')).reports,

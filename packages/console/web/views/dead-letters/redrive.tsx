@@ -1,14 +1,15 @@
 import { useRef } from 'react'
 
-import type { Draft, LetterEdit, Message } from '../../data/api.ts'
+import type { Draft, Header, LetterEdit, Message } from '../../data/api.ts'
+import { ONCE, useApi } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../parts/action.tsx'
 import { Field } from '../../parts/fields.tsx'
-import { Notice } from '../../parts/status.tsx'
+import { Loaded, Notice } from '../../parts/status.tsx'
 import type { Entries } from '../../text/entries.ts'
 import { counted } from '../../text/figures.ts'
 import { draftOf } from '../messages/formats.ts'
-import { DraftFields, editableText, readDraft } from '../messages/record-fields.tsx'
+import { DraftFields, editableText, HeaderFields, readDraft, readHeaders } from '../messages/record-fields.tsx'
 
 const PARTS = ['key', 'value'] as const
 
@@ -50,6 +51,8 @@ export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { l
       const [before, after] = [draftOf(letter[part]), readDraft(form, part)]
       if (before !== undefined && isEdited(before, after)) edit[part] = after
     }
+    const headers = form.has('headers') ? editedHeaders(JSON.parse(form.text('headers')), readHeaders(form)) : undefined
+    if (headers !== undefined) edit.headers = headers
     const [result] = await call('redrive', { topic, to: form.optional('to'), letters: [edit] })
     if (result !== undefined && 'error' in result) throw new Error(result.error)
     onRedriven()
@@ -61,9 +64,38 @@ export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { l
         if (draft === undefined) return <p key={part}>The {part} is masked or cannot be edited in this format. It is sent unchanged.</p>
         return <DraftFields key={part} topic={topic} part={part} initial={draft} />
       })}
+      <LetterHeaders topic={topic} letter={letter} />
       <Destination letters={[letter]} />
     </Action>
   )
+}
+
+function LetterHeaders({ topic, letter: { partition, offset } }: { topic: string; letter: Message }) {
+  return (
+    <Loaded query={useApi('redriveHeaders', { topic, partition, offset }, ONCE)}>
+      {(headers) =>
+        headers === null ? (
+          <p>The headers of a masked record are sent unchanged.</p>
+        ) : (
+          <>
+            <input type="hidden" name="headers" value={JSON.stringify(headers)} />
+            <HeaderFields initial={headers} />
+          </>
+        )
+      }
+    </Loaded>
+  )
+}
+
+/** Undefined if nothing was edited. A field cannot hold null or a line break, so a header that looks unchanged keeps its value. */
+function editedHeaders(before: Header[], typed: Header[]): Header[] | undefined {
+  const shown = (text: string | null): string => text?.replace(/[\r\n]/g, '') ?? ''
+  const unused = [...before]
+  const after = typed.map((header) => {
+    const at = unused.findIndex(({ key, value }) => shown(key) === header.key && shown(value) === header.value)
+    return at < 0 ? header : (unused.splice(at, 1)[0] ?? header)
+  })
+  return JSON.stringify(after) === JSON.stringify(before) ? undefined : after
 }
 
 /** A part that is not edited keeps its bytes. A text area changes line breaks by itself. */

@@ -31,7 +31,11 @@ export function AuditPage() {
                 cell: (row) => (
                   <>
                     <Details json={JSON.stringify(row.details ?? null)} />
-                    <p>{row.error}</p>
+                    <p>
+                      {row.outcome === 'started'
+                        ? 'It still runs, or the console has stopped during it. It may have taken effect.'
+                        : row.error}
+                    </p>
                   </>
                 ),
               },

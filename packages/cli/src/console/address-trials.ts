@@ -1,0 +1,39 @@
+// Tries the addresses of a cluster, for the wizards in the terminal and on the page. Each function rejects with the reason.
+import { Admin } from '@samsa/client'
+import type { ServiceKey } from '@samsa/console'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { usesTls } from '../http-login.ts'
+import { CommandError } from '../terminal.ts'
+import { checkedUrl } from './service-urls.ts'
+import { webOf } from './web.ts'
+
+interface Service {
+  readonly key: ServiceKey
+  readonly path: string
+  /** The start of the right answer. */
+  readonly answer: RegExp
+}
+
+export const SERVICES: readonly Service[] = [
+  { key: 'schema.registry.url', path: '/schemas/types', answer: /^\[/ },
+  { key: 'connect.url', path: '/connectors', answer: /^\[/ },
+  { key: 'ksqldb.url', path: '/info', answer: /^\{\s*"KsqlServerInfo"/ },
+  { key: 'metrics.urls', path: '', answer: /^\s*[#\w]/ },
+]
+
+export async function tryBrokers(options: ConnectionOptions): Promise<void> {
+  await withCluster(options, (cluster) => new Admin(cluster).describeCluster())
+}
+
+/** A service that asks for a login passes, because it will get that of each person. `client` has the settings of the client file. */
+export async function tryService({ key, path, answer }: Service, urls: string, client: ReadonlyMap<string, string>): Promise<void> {
+  for (const each of urls.match(/[^,\s]+/g) ?? []) {
+    const url = checkedUrl(key, each, usesTls(client) && client.has('sasl.mechanism')).replace(/\/$/, '') + path
+    const request = { url, headers: {}, timeoutMs: 10_000, maxResponseBytes: 64 * 1024 * 1024 }
+    const { status, body } = await webOf(createNodeWorld(), client).request(request)
+    if (status !== 401 && status !== 403 && !(status === 200 && answer.test(body)))
+      throw new CommandError(`Another service answers there: ${new URL(url).pathname} gave an unexpected answer (status ${status})`)
+  }
+}

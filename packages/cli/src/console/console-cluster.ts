@@ -1,0 +1,77 @@
+import { clusterOptionsOf } from '@samsa/client'
+import type { ConsoleCluster } from '@samsa/console'
+import { Monitor } from '@samsa/monitor'
+import type { Logger, Web, World } from '@samsa/ports'
+import { clientProperties } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { inheritedLogin, usesTls } from '../http-login.ts'
+import type { RegistryFile } from '../registry/registry-file.ts'
+import { checkedUrl, connectUrlsOf } from './service-urls.ts'
+import { webOf } from './web.ts'
+
+/** Its monitor runs until the owner closes it. */
+export type OpenCluster = ConsoleCluster & { readonly monitor: Monitor | undefined }
+
+/** The keys of the cluster begin with `prefix`. The command line has priority over them. */
+export async function openCluster(
+  { world, log }: { world: World; log: Logger },
+  file: RegistryFile,
+  name: string,
+  prefix: string,
+  options: ConnectionOptions = {},
+): Promise<OpenCluster> {
+  const text = (key: string): string | undefined => file.text(prefix + key) || undefined
+  const inFile = { bootstrapServer: text('bootstrap.servers'), commandConfig: text('client.config') }
+  const client = new Map(Object.entries(await clientProperties({ ...inFile, ...options })))
+  const own = clusterOptionsOf(world, client)
+  const mechanisms = text('login.mechanisms')?.split(/\s*,\s*/) ?? (own.sasl && [own.sasl.mechanism, 'OAUTHBEARER'])
+  const login =
+    mechanisms === undefined || mechanisms.join() === 'NONE'
+      ? undefined
+      : { world: own.world, bootstrapServers: text('login.bootstrap.servers') ?? own.bootstrapServers, mechanisms }
+  const urls = (key: string): string[] | undefined =>
+    (text(key) ?? client.get(key))?.split(/\s*,\s*/).map((url) => checkedUrl(key, url, login !== undefined && usesTls(client)))
+
+  const ownKeys = file.unread.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length))
+  const monitorKeys = file.unread.filter((key) => key.startsWith(`${prefix}monitor.`))
+  const config = Object.fromEntries(monitorKeys.map((key) => [key.slice(`${prefix}monitor.`.length), file.text(key)]))
+  return {
+    name,
+    own,
+    login,
+    roles: await rolesOf(world, own.bootstrapServers, ownKeys, text),
+    lendsIdentity: own.sasl !== undefined || client.has('ssl.keystore.location') || client.has('ssl.keystore.key'),
+    registryUrl: urls('schema.registry.url')?.join(),
+    connectUrls: connectUrlsOf(ownKeys, (key) => urls(key)?.[0]),
+    ksqlUrl: urls('ksqldb.url')?.[0],
+    metricsUrls: urls('metrics.urls'),
+    // A service could take the console's certificate instead of a person's password.
+    web: webOf(world, new Map([...client].filter(([key]) => login === undefined || !key.startsWith('ssl.key')))),
+    monitor: file.flag(`${prefix}monitor`) === false ? undefined : new Monitor({ cluster: own, config, log }),
+  }
+}
+
+/** The identities of the roles that have a client file. They never send the console's own login to a service. */
+async function rolesOf(
+  world: World,
+  bootstrapServer: string,
+  keys: readonly string[],
+  text: (key: string) => string | undefined,
+): Promise<ConsoleCluster['roles']> {
+  const roles = new Map<string, { own: ConsoleCluster['own']; web: Web }>()
+  for (const name of keys.flatMap((key) => /^role\.(.+)\.client\.config$/.exec(key)?.[1] ?? [])) {
+    const commandConfig = text(`role.${name}.client.config`)
+    if (commandConfig === undefined) continue
+    const client = new Map(Object.entries(await clientProperties({ bootstrapServer, commandConfig })))
+    const web = webOf(world, client)
+    const request: Web['request'] = ({ headers, ...rest }) => {
+      const login = inheritedLogin(client, new URL(rest.url).origin, world)
+      const others = Object.entries(headers).filter(([header]) => header.toLowerCase() !== 'authorization')
+      if (login !== undefined)
+        others.push(['authorization', `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}`])
+      return web.request({ ...rest, headers: Object.fromEntries(others) })
+    }
+    roles.set(name, { own: clusterOptionsOf(world, client), web: { request } })
+  }
+  return roles
+}

@@ -1,0 +1,45 @@
+// ksqlDB reads and writes with an identity of its own, and can rename a field or compute with it. So the console checks the person's ACLs
+// and the masks itself. It does not parse SQL: every word of a statement counts as a possible name, which refuses too much and never too little.
+import type { KsqlSource } from '../api/api.ts'
+import type { MaskRule } from '../messages/masking.ts'
+import { RecordDecoder } from '../messages/record-decoder.ts'
+import { firstRecord } from '../messages/search.ts'
+import { visibleTopics } from '../operations/lookups.ts'
+import type { Call } from '../operations/operation.ts'
+import { ifAvailable, refuse, resultOf } from '../server/failure.ts'
+import { namesIn } from './statements.ts'
+import type { Statement } from './statements.ts'
+
+export function sourcesIn(statement: Statement, sources: readonly KsqlSource[]): KsqlSource[] {
+  const names = new Set(namesIn(statement).map((name) => name.toUpperCase()))
+  return sources.filter(({ name }) => names.has(name.toUpperCase()))
+}
+
+export async function requireRead({ admin }: Call, sources: readonly KsqlSource[]): Promise<void> {
+  const described = await admin.describeTopics([...new Set(sources.map(({ topic }) => topic))], { includeAuthorizedOperations: true })
+  for (const { name, topic } of sources)
+    if (resultOf(described.get(topic))?.authorizedOperations?.includes('READ') !== true)
+      refuse(403, `The topic of ${name} does not exist, or you lack the permission READ on it`)
+}
+
+/** A topic of dead letters also has the masks of its newest record's origin. */
+export async function masksOf(call: Call, topic: string): Promise<readonly MaskRule[]> {
+  const { masks } = call.site.settings
+  if (masks.length === 0) return masks
+  const newest = await ifAvailable(firstRecord(call.clients.cluster, { topic, order: 'newest' }))
+  return newest ? new RecordDecoder(call, { topic }).masksOf(newest) : masks.filter(({ topics }) => topics.test(topic))
+}
+
+/** Refuses a change that could alter the audit log, or copy masked data to a place without its masks. */
+export async function checkChange(call: Call, statement: Statement, sources: readonly KsqlSource[]): Promise<void> {
+  const { audit, settings } = call.site
+  const topics = [...namesIn(statement), ...sourcesIn(statement, sources).map(({ topic }) => topic)]
+  for (const topic of topics) audit.protect(topic)
+  const canCopy = ['CREATE', 'ALTER'].includes(statement.verb) || (statement.verb === 'INSERT' && statement.tokens.includes('SELECT'))
+  if (!canCopy || settings.masks.length === 0) return
+  const existing = new Set((await visibleTopics(call)).map(({ name }) => name))
+  for (const topic of new Set(topics)) {
+    const isMasked = existing.has(topic) ? (await masksOf(call, topic)).length > 0 : settings.masks.some((rule) => rule.topics.test(topic))
+    if (isMasked) refuse(403, `${topic} is masked, and the statement could copy its data to a place without masks`)
+  }
+}

@@ -1,0 +1,60 @@
+// Splits a script of ksqlDB into statements and tokens. That is enough to know what a statement does, and which names it can refer to.
+import { refuse } from '../server/failure.ts'
+
+export interface Statement {
+  /** The first word, in capitals. */
+  readonly verb: string
+  /** Without spaces and comments. Words are in capitals, and quoted names and strings keep their quotes. */
+  readonly tokens: readonly string[]
+  /** With its semicolon. It has no comments, so ksqlDB cannot see their ends at other places than the console does. */
+  readonly text: string
+}
+
+const TOKEN = /--[^\r\n]*|\/\*.*?(?:\*\/|$)|'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|[\w@]+|[ \t\r\n]+|./gs
+const GAP = /^(--|\/\*|[ \t\r\n])/
+/** Such a statement has a record, or settings that can be secret. */
+const HAS_PRIVATE_VALUES = ['VALUES', 'CONNECTOR', 'SET', 'SYSTEM', 'DEFINE']
+
+/** Refuses text that ksqlDB could read differently. The last semicolon is optional. */
+export function parseScript(script: string): Statement[] {
+  const statements = split(script)
+  if (statements.length === 0) refuse(400, 'There is no statement')
+  for (const token of statements.flatMap(({ tokens }) => tokens)) {
+    if (/^['"`]$/.test(token)) refuse(400, `A quote ${token} is not closed`)
+    // ksqlDB reads some other letters as the Latin capitals that they resemble.
+    if (/^[^ -~]/.test(token)) refuse(400, `The character ${token} is only allowed within quotes`)
+  }
+  return statements
+}
+
+/** What the audit log keeps of a script, also of an invalid one. */
+export function auditedText(script: string): string {
+  const withoutValues = (text: string): string => text.replace(TOKEN, (token) => (/^['"\d]/.test(token) ? '?' : token))
+  return split(script)
+    .map(({ verb, tokens, text }) => {
+      if (tokens.includes("'")) return `${verb} …;`
+      return HAS_PRIVATE_VALUES.some((word) => tokens.includes(word)) ? withoutValues(text) : text
+    })
+    .join(' ')
+}
+
+/** Every word, quoted name and string of a statement, without quotes. */
+export function namesIn({ tokens }: Statement): string[] {
+  return tokens.flatMap((token) => {
+    const quote = /^['"`]/.exec(token)?.[0]
+    if (quote !== undefined) return [token.slice(1, -1).replaceAll(quote + quote, quote)]
+    return /^\w/.test(token) ? [token] : []
+  })
+}
+
+function split(script: string): Statement[] {
+  const groups: string[][] = [[]]
+  for (const token of script.match(TOKEN) ?? []) {
+    if (token === ';') groups.push([])
+    else groups.at(-1)?.push(/^(--|\/\*)/.test(token) ? ' ' : token)
+  }
+  return groups.flatMap((all) => {
+    const tokens = all.filter((token) => !GAP.test(token)).map((token) => (/^\w/.test(token) ? token.toUpperCase() : token))
+    return tokens[0] === undefined ? [] : [{ verb: tokens[0], tokens, text: `${all.join('').trim()};` }]
+  })
+}

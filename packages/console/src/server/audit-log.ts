@@ -42,6 +42,7 @@ export class AuditLog {
   readonly #log: Logger
   #failedLogins = { minute: 0, count: 0 }
   #producer: Promise<Producer> | undefined
+  #isClosed = false
 
   constructor(own: Clients, topic: string, log: Logger) {
     this.#own = own
@@ -114,6 +115,11 @@ export class AuditLog {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#disconnect()
+  }
+
+  async #disconnect(): Promise<void> {
     const producer = this.#producer
     this.#producer = undefined
     await (await producer)?.close()
@@ -157,8 +163,10 @@ export class AuditLog {
       await (await (this.#producer ??= this.#open())).send({ topic: this.#topic, key, value })
     } catch (error) {
       this.#log.error('An entry is missing in the audit topic', { entry: value, reason: messageOf(error) })
-      await this.close()
+      await this.#disconnect()
     }
+    // A search can end after its cluster was removed.
+    if (this.#isClosed) await this.#disconnect()
   }
 
   async #open(): Promise<Producer> {

@@ -24,8 +24,10 @@ const TITLES = { ...SERVICES, demo: { title: 'The demo' }, balance: { title: 'Th
 /** For this time a failed service reports its error to clients. Then it is started again. The time doubles with each failure. */
 const RESTART_MS = 5000
 const MAX_RESTART_MS = 300_000
-/** The collection must not delay the first responses, also of other services. */
+/** After the first responses, also of other services. */
 const COLLECT_AFTER_MS = 1000
+/** These load the most code, and also collect at once, which lowers the peak of a start. In the console that would delay the first view. */
+const COLLECTS_EARLY: readonly HostedName[] = ['registry', 'connect']
 
 /** Runs the services that the thread of the broker asks for. */
 export function serveBroker(): void {
@@ -82,6 +84,7 @@ class HostedServices {
     const properties = Object.fromEntries(own.map(([key, value]) => [key.slice(name.length + 1), value]))
     const log = broker.logging.logger(`samsa.${name}`)
     const service = await module.start({ broker, facts, log, properties, serviceNamed: (other) => this.named(other) })
+    if (COLLECTS_EARLY.includes(name)) setTimeout(tidyAfterStart, 0)
     setTimeout(tidyAfterStart, COLLECT_AFTER_MS)
     return service
   }

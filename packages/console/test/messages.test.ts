@@ -239,6 +239,21 @@ describe('messages', () => {
     assert.deepEqual(await page.values(target), ['other', 'copy'])
   })
 
+  test('a letter without a copy is not redriven from a record that is newer than the letter', async () => {
+    const [target, topic] = [await newTopic('refilled'), await newTopic('pointers')]
+    await kafka.produce(target, { value: 'other' })
+    const headers = Object.entries(sharedFrom(target)).map(([key, value]) => ({ key, value }))
+    await kafka
+      .client()
+      .producer()
+      .send({ topic, value: null, headers, timestampMs: startMs - 120_000 })
+    assert.match(
+      JSON.stringify(await page.call('redrive', { topic, letters: [{ partition: 0, offset: 0 }] })),
+      /newer than its dead letter/,
+    )
+    assert.deepEqual(await page.values(target), ['other'])
+  })
+
   test('a redrive restores the record, and is remembered', async () => {
     const [target, topic] = [await newTopic('jobs', 2), await newTopic('parked')]
     const letter = { key: 'k', value: 'old', headers: { trace: 't', ...origin(target) } }

@@ -22,6 +22,8 @@ const OTHER_TOPICS_PER_CALL = 50
 const EXAMINE_AGAIN_MS = 600_000
 /** The search for a letter that still waits ends after this many records. */
 const MAX_SKIPPED_RECORDS = 100_000
+/** Between a producer and the broker that writes a dead letter. */
+const MAX_CLOCK_SKEW_MS = 60_000
 
 /** When a topic's last record was not a dead letter, by topic. 0 if it was one. */
 const examined = new WeakMap<Clients, Map<string, number>>()
@@ -136,8 +138,12 @@ async function originalOf({ cluster }: Clients, letter: RawRecord): Promise<RawR
   const { writtenBy, topic, partition, offset } = readDeadLetter(letter) ?? {}
   if (writtenBy !== 'share-group' || topic === undefined || partition === undefined || offset === undefined) return letter
   const original = recordAt(cluster, { topic, partition, offset }, true)
-  if (letter.key === null && letter.value === null) return await original
   // A topic that was created again has another record at this offset.
+  if (letter.key === null && letter.value === null) {
+    const record = await original
+    if (record.timestampMs <= letter.timestampMs + MAX_CLOCK_SKEW_MS) return record
+    refuse(409, `The record at offset ${offset} of ${topic}-${partition} is newer than its dead letter. Was the topic created again?`)
+  }
   const found = await ifAvailable(original)
   return found !== null && isSame(found.key, letter.key) && isSame(found.value, letter.value) ? found : letter
 }

@@ -393,7 +393,7 @@ export class Cluster {
   }
 
   #refreshInBackground(topic: string): void {
-    // The next use of the topic reports the failure.
+    // A later use of the topic repeats it.
     this.#refreshTogether(topic, false).catch(() => undefined)
   }
 

@@ -41,6 +41,15 @@ test('the new leader in a response is stored with its address (KIP-951)', () => 
   assert.equal(cache.brokers.get(3)?.host, 'h3')
 })
 
+test('a refresh in the background that gets no response is repeated', () => {
+  const clock = { nowMs: 0 }
+  const refreshed: string[] = []
+  const cache = cacheAt(clock, refreshed)
+  cache.update(answer(1, 5))
+  for (clock.nowMs of [1001, 2000, 7000]) cache.known('t')
+  assert.deepEqual(refreshed, ['t', 't'])
+})
+
 test('old metadata is refreshed in the background and still used; stale metadata is not used', () => {
   const clock = { nowMs: 0 }
   const refreshed: string[] = []

@@ -43,6 +43,8 @@ export interface LeaderEndpoint {
   readonly rack: string | null
 }
 
+const REFRESH_AGAIN_MS = 5000
+
 /** Kafka's MetadataSnapshot: the brokers and topics of the last responses. Leaders are those with the newest leader epoch. */
 export class MetadataCache {
   readonly #clock: Clock
@@ -50,8 +52,8 @@ export class MetadataCache {
   readonly #refreshInBackground: (topic: string) => void
   readonly #topics = new Map<string, TopicMetadata>()
   readonly #names = new Map<string, string>()
-  /** Topics whose metadata is being refreshed because of its age. */
-  readonly #refreshing = new Set<string>()
+  /** Topics whose metadata is being refreshed because of its age, with the time at which that is repeated if it fails. */
+  readonly #refreshing = new Map<string, number>()
   brokers = new Map<number, NodeAddress>()
   controllerId = -1
   clusterId: string | null = null
@@ -98,8 +100,9 @@ export class MetadataCache {
   known(topic: string): TopicMetadata | undefined {
     const found = this.#topics.get(topic)
     if (found === undefined || found.fetchedAtMs === -Infinity) return undefined
-    if (this.#clock.monotonicMs() - found.fetchedAtMs > this.#maxAgeMs && !this.#refreshing.has(topic)) {
-      this.#refreshing.add(topic)
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs - found.fetchedAtMs > this.#maxAgeMs && nowMs >= (this.#refreshing.get(topic) ?? nowMs)) {
+      this.#refreshing.set(topic, nowMs + REFRESH_AGAIN_MS)
       this.#refreshInBackground(topic)
     }
     return found

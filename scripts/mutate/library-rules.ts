@@ -414,13 +414,13 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'An object is never changed',
       faults: [{ file: 'store/checked-objects.ts', code: 'checksumOf(bytes) !== CHECKSUM.exec(key)?.[1]', broken: 'false' }],
     },
-    { line: 'without a hole', faults: [{ file: 'store/chunks.ts', code: 'chunk.fromOffset <= endOffset && ', broken: '' }] },
+    { line: 'without a hole', faults: [{ file: 'store/chunks.ts', code: 'fromOffset < toOffset', broken: 'false' }] },
     { line: 'no aborted record', faults: [{ file: 'partition-requests.ts', code: '!isAborted && ', broken: '' }] },
     {
       line: 'has the offset n',
       faults: [{ file: 'restore/partition-restore.ts', code: 'setProducerState(producerId, 0,', broken: 'setProducerState(-1, -1,' }],
     },
-    { line: 'changes nothing before', faults: [{ file: 'store/chunks.ts', code: 'reached < endOffset', broken: 'false' }] },
+    { line: 'changes nothing before', faults: [{ file: 'restore/restore.ts', code: 'options.skipsDamaged !== true', broken: 'false' }] },
   ],
   serde: [
     { line: 'A cached id', faults: [{ file: 'cached.ts', code: 'this.#value ?? this.#request', broken: 'this.#request' }] },

@@ -4,16 +4,22 @@ import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from './backup-error.ts'
 import { readGroupOffsets } from './group-offsets.ts'
 import { PartitionBackup } from './partition-backup.ts'
+import type { PartitionBackupOptions } from './partition-backup.ts'
 import { sideBySide } from './side-by-side.ts'
 import { chainOf, listChunks } from './store/chunks.ts'
 import { retrying } from './store/retrying-store.ts'
-import { listRuns, putRun } from './store/runs.ts'
-import type { RunTopic } from './store/runs.ts'
+import { firstWith, listRuns, putRun } from './store/runs.ts'
+import type { RunTopic, TopicOfRun } from './store/runs.ts'
 import { describeTopics, offsetRanges, partitionsOf } from './topic-facts.ts'
 import type { TopicFacts } from './topic-facts.ts'
 
+/** They describe the brokers of this cluster. In another one they would, for example, make a balancer empty a broker. */
+const OF_THE_CLUSTER = /^(__|_samsa_balance$|_samsa-delays$)/
+/** Delayed delivery and Streams delete the records of these when they have passed them on. */
+const PASSING = /(\.delayed|-repartition)$/
+
 export interface BackupOptions {
-  /** By default all that are not internal. */
+  /** By default all but those that describe the cluster itself. */
   readonly topics?: readonly string[] | undefined
   /** Whether the offsets of groups are saved; true. */
   readonly groups?: boolean
@@ -43,14 +49,20 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
   const { clock } = cluster.world
   const store = retrying(target, clock)
   const admin = new Admin(cluster, async () => {})
-  const lastRun = (await listRuns(store)).at(-1)
-  const names = options.topics ?? (await admin.listTopics()).map(({ name }) => name)
+  const newestFirst = (await listRuns(store)).reverse()
+  const [lastRun] = newestFirst
+  const names = options.topics ?? (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))
   const topics = await describeTopics(admin, [...new Set(names)].sort())
   const { clusterId } = await admin.describeCluster()
   const owner = (await lastRun?.read())?.clusterId ?? clusterId
   if (owner !== clusterId)
     throw new BackupError(`${store.url} has the backup of the cluster ${owner}, not of ${clusterId}. Use another place.`)
-  const stored = await sideBySide(topics, (topic) => listChunks(store, topic))
+  const stored = await sideBySide(topics, async (topic) => {
+    const chunks = await listChunks(store, topic)
+    // For a new topic the search would read all runs.
+    const runs = chunks.size > 0 ? newestFirst : newestFirst.slice(0, 1)
+    return { chunks, last: await firstWith(runs, ({ name, topicId }) => name === topic.name && topicId === topic.topicId) }
+  })
   // Groups come first, so that none is ahead of the records.
   const groups = options.groups === false ? undefined : await readGroupOffsets(admin)
   const timeMs = Math.max(clock.nowMs(), (lastRun?.timeMs ?? 0) + 1)
@@ -59,18 +71,25 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
   const added = topics.map(() => ({ records: 0, bytes: 0 }))
   const backups = topics.flatMap((topic, index) =>
     partitionsOf(topic).map((place) => {
-      const storedOffset = chainOf(stored[index]?.get(place.partition) ?? []).at(-1)?.toOffset ?? 0
+      const { chunks, last } = stored[index] ?? {}
+      const history = {
+        chain: chainOf(chunks?.get(place.partition) ?? []),
+        previous: last && (last.topic.partitions[place.partition] ?? { endOffset: 0, openProducers: [] }),
+        reports: lossesToReport(topic, last, timeMs),
+      }
       const onProgress = (records: number, bytes: number): void => {
         added[index] = { records: (added[index]?.records ?? 0) + records, bytes: (added[index]?.bytes ?? 0) + bytes }
         options.onProgress?.(records, bytes)
       }
       const hooks = { onProgress, onWarning: (text: string) => warnings.push(text), checkIdentity: () => checkIdentity(cluster, topic) }
-      return new PartitionBackup({ cluster, store, ...place, topic, ...rangeOf(place), storedOffset, chunkBytes, waitMs, ...hooks })
+      return new PartitionBackup({ cluster, store, ...place, topic, ...rangeOf(place), ...history, chunkBytes, waitMs, ...hooks })
     }),
   )
   const partitions = await sideBySide(backups, (backup) => backup.run())
   const saved = topics.map(({ name, topicId, replicationFactor, configs, partitionCount }): RunTopic => {
-    return { name, topicId, replicationFactor, configs, partitions: partitions.splice(0, partitionCount), groups: groups?.get(name) ?? [] }
+    // A partition may have been added meanwhile.
+    const own = (groups?.get(name) ?? []).filter(({ partition }) => partition < partitionCount)
+    return { name, topicId, replicationFactor, configs, partitions: partitions.splice(0, partitionCount), groups: own }
   })
   await putRun(store, { timeMs, clusterId, topics: saved })
   const summaries = saved.map((topic, index) => {
@@ -83,6 +102,13 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
     return { name: topic.name, ...counts, ...added[index] }
   })
   return { timeMs, topics: summaries, warnings }
+}
+
+function lossesToReport(topic: TopicFacts, last: TopicOfRun | undefined, nowMs: number): PartitionBackupOptions['reports'] {
+  return {
+    deleted: !(PASSING.test(topic.name) && topic.configs['retention.ms'] === '-1'),
+    compacted: last !== undefined && nowMs - last.runMs > Number(topic.effectiveConfigs['delete.retention.ms']),
+  }
 }
 
 async function checkIdentity(cluster: Cluster, { name, topicId }: TopicFacts): Promise<void> {

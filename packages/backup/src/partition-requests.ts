@@ -13,6 +13,8 @@ export interface Fetched {
   readonly batches: readonly RecordBatch[]
   /** Where the next fetch begins. The same offset if there is nothing to read now. */
   readonly nextOffset: number
+  /** Whether compaction has removed records in between. */
+  readonly hasGaps: boolean
 }
 
 /** Sends a request to the leader of a partition, again after retriable errors. */
@@ -54,17 +56,20 @@ export async function fetchCommitted(cluster: Cluster, place: TopicPartition, of
   const reader = new BatchReader(answer?.records ?? new Uint8Array(0))
   const batches: RecordBatch[] = []
   let nextOffset = offset
+  let hasGaps = false
   for (let view = reader.next(); view !== undefined; view = reader.next()) {
     const batch = new RecordBatch(view.buffer, view.start)
-    if (batch.baseOffset >= endOffset) return { batches, nextOffset: Math.max(nextOffset, endOffset) }
+    hasGaps ||= Math.min(batch.baseOffset, endOffset) > nextOffset
+    if (batch.baseOffset >= endOffset) return { batches, nextOffset: Math.max(nextOffset, endOffset), hasGaps }
     if (!batch.isCrcValid) throw damaged(place, nextOffset)
     const isAborted = aborted.includes(batch)
     if (batch.nextOffset <= nextOffset) continue
     nextOffset = batch.nextOffset
+    hasGaps ||= batch.recordCount <= batch.lastOffsetDelta
     if (batch.isControlBatch ? isCommitMarker(batch) : !isAborted && batch.recordCount > 0) batches.push(batch)
   }
   if (reader.error !== undefined) throw damaged(place, nextOffset)
-  return { batches, nextOffset }
+  return { batches, nextOffset, hasGaps }
 }
 
 function isCommitMarker(batch: RecordBatch): boolean {

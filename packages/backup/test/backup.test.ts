@@ -2,116 +2,13 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { after, before, test } from 'node:test'
 import { Cluster } from '@samsa/client'
-import { createNodeWorld } from '@samsa/node-runtime'
-import type { ObjectStore } from '@samsa/ports'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { backUp, restore, verifyBackup } from '../src/index.ts'
-import type { BackupOptions, RestoreOptions } from '../src/index.ts'
+import { Case, clusters, contents, moment, newCase, ownConfigs, source, start, stop, target } from './cases.ts'
 
-const KEEPING = { config: { 'log.retention.ms': -1 } }
-const world = createNodeWorld()
-let source: TestKafka
-let target: TestKafka
-let clusters: Record<'source' | 'target', Cluster>
-
-before(async () => {
-  ;[source, target] = await Promise.all([startKafka(KEEPING), startKafka(KEEPING)])
-  const connect = ({ bootstrapServers }: TestKafka): Cluster => new Cluster({ world, bootstrapServers })
-  clusters = { source: connect(source), target: connect(target) }
-})
-
-after(async () => {
-  for (const each of [clusters.source, clusters.target, source, target, world]) await each.close()
-})
-
-/** One topic with a store of its own, in memory. */
-class Case implements ObjectStore {
-  readonly url = 'memory:'
-  readonly objects = new Map<string, Uint8Array>()
-  readonly topic: string
-  putsLeft = Infinity
-
-  constructor(topic: string) {
-    this.topic = topic
-  }
-
-  async put(key: string, content: Uint8Array): Promise<void> {
-    if (this.putsLeft-- <= 0) throw new Error('killed')
-    this.objects.set(key, content)
-  }
-  get = async (key: string) => this.objects.get(key)
-  list = async (prefix: string) => this.keys(prefix).map((key) => ({ key, sizeBytes: 0 }))
-  delete = async (key: string) => void this.objects.delete(key)
-  close(): void {}
-
-  keys(prefix = 'topics/'): string[] {
-    return [...this.objects.keys()].filter((key) => key.startsWith(prefix)).sort()
-  }
-
-  backUp(options: BackupOptions = {}) {
-    return backUp(clusters.source, this, { topics: [this.topic], chunkBytes: 200, ...options })
-  }
-
-  restore(options: RestoreOptions = {}) {
-    return restore(clusters.target, this, options)
-  }
-
-  /** Restores under a new name, and returns the values. */
-  async values(name: string, options: RestoreOptions = {}): Promise<string[]> {
-    await this.restore({ ...options, names: new Map([[this.topic, name]]) })
-    return (await target.records(name)).map(({ value }) => String(value))
-  }
-
-  async write(...values: string[]): Promise<void> {
-    for (const value of values) await source.produce(this.topic, { partition: 0, value })
-  }
-
-  async transaction(id: string, ...values: string[]) {
-    const producer = source.client().producer({ transactionalId: `${this.topic}-${id}` })
-    await producer.initTransactions()
-    producer.beginTransaction()
-    for (const value of values) await producer.send({ topic: this.topic, partition: 0, value })
-    return producer
-  }
-
-  async commit(group: string, offset: number): Promise<void> {
-    const offsets = [{ topic: this.topic, partition: 0, offset, metadata: 'note' }]
-    ;(await source.client().admin().alterConsumerGroupOffsets(group, offsets)).all()
-  }
-}
-
-async function newCase(topic: string, options = {}): Promise<Case> {
-  await source.createTopic(topic, options)
-  return new Case(topic)
-}
-
-async function contents(kafka: TestKafka, topic: string): Promise<unknown[]> {
-  const records = await kafka.records(topic, { isolation: 'read_committed' })
-  return records.map(({ offset: _offset, ...record }) => record)
-}
-
-async function ownConfigs(kafka: TestKafka, name: string): Promise<unknown> {
-  const entries = (
-    await kafka
-      .client()
-      .admin()
-      .describeConfigs([{ type: 'TOPIC', name }])
-  ).one(`TOPIC ${name}`)
-  return [...entries.values()]
-    .filter(({ source: from }) => from === 'DYNAMIC_TOPIC_CONFIG')
-    .map((entry) => `${entry.name}=${entry.value}`)
-    .sort()
-}
-
-/** A time that lies strictly between what was written before and what is written next. */
-async function moment(): Promise<number> {
-  const pause = (): Promise<void> => new Promise((resolve) => world.clock.after(3, resolve))
-  await pause()
-  const timeMs = world.clock.nowMs()
-  await pause()
-  return timeMs
-}
+before(start)
+after(stop)
 
 test('keys, values, headers, timestamps, partitions and configs come back, with every codec and size of batch', async () => {
   const it = await newCase('all', { partitions: 3, configs: { 'retention.ms': '-1', 'max.message.bytes': '300000' } })
@@ -156,12 +53,7 @@ test('aborted and deleted records are left out, and each group continues with th
   await (await it.transaction('1', 'aborted')).abortTransaction()
   await (await it.transaction('1', 'b', 'c')).commitTransaction()
   await source.produce('gaps', [{ value: 'd' }, { value: 'e' }])
-  ;(
-    await source
-      .client()
-      .admin()
-      .deleteRecords([{ topic: 'gaps', partition: 0, beforeOffset: 1 }])
-  ).all()
+  await it.deleteBefore(1)
   const expected = [0, 0, 1, 1, 1, 2, 3, 3, 4, 5]
   for (const offset of expected.keys()) await it.commit(`at${offset}`, offset)
   ;(
@@ -274,7 +166,7 @@ test('damaged and missing objects are named, and the next run fills a hole', asy
   await assert.rejects(it.restore(), /its checksum does not match/)
   it.objects.delete(first)
   it.objects.delete(second)
-  await assert.rejects(it.restore(), /lost the object with the records of hurt-0 from offset 0/)
+  await assert.rejects(it.restore(), /lost the offsets 0 to 5 of hurt-0/)
   await it.backUp()
   assert.deepEqual(await it.values('hurt'), 'abcdefgh'.split(''))
 })
@@ -289,12 +181,7 @@ test('a topic in use and the backup of another cluster are refused, and deleted 
   await assert.rejects(backUp(clusters.target, it, { topics: ['used'] }), /has the backup of the cluster/)
   await assert.rejects(it.restore({ topics: ['other'] }), /no topic other. It has: used/)
   await it.write('b', 'c')
-  ;(
-    await source
-      .client()
-      .admin()
-      .deleteRecords([{ topic: 'used', partition: 0, beforeOffset: 2 }])
-  ).all()
+  await it.deleteBefore(2)
   assert.match((await it.backUp()).warnings.join(), /offsets 1 to 1 of used-0 were deleted/)
   assert.deepEqual(await it.values('unused'), ['a', 'c'])
 })
@@ -309,6 +196,7 @@ test('a topic that was deleted and created again has two histories', async () =>
   await it.write('new')
   await it.backUp()
   assert.deepEqual([await it.values('second'), await it.values('former', { atMs })], [['new'], ['old1', 'old2']])
+  assert.match((await it.restore()).warnings.join(), /another topic with the name reborn.*--run 20/)
 })
 
 test('without names, the topics of services that the target has already are left alone', async () => {
@@ -319,4 +207,93 @@ test('without names, the topics of services that the target has already are left
   assert.partialDeepStrictEqual(await it.restore(), { topics: [], failures: [] })
   assert.match((await it.restore()).warnings.join(), /_schemas was left out/)
   await assert.rejects(it.restore({ topics: ['_schemas'] }), /has been written to/)
+})
+
+test('a lost object costs only its own records, also if the cluster has deleted those of the later objects', async () => {
+  for (const [lost, rest] of ['defghij', 'abcghij'].entries()) {
+    const it = await newCase(`hole${lost}`)
+    await it.write(...'abcdefghi'.split(''))
+    await it.backUp()
+    await it.write('j')
+    await it.deleteBefore(9)
+    it.objects.delete(it.keys()[lost] ?? '')
+    const { warnings } = await it.backUp()
+    assert.deepEqual(await it.values(it.topic), rest.split(''))
+    assert.match(warnings.join(), new RegExp(`offsets ${3 * lost} to ${3 * lost + 2} of`))
+  }
+})
+
+test('without the source, the rest of a damaged backup can be restored', async () => {
+  const it = await newCase('salvage')
+  await it.write(...'abcdefghijkl'.split(''))
+  await it.commit('saver', 10)
+  await it.backUp()
+  const [first = '', , third = ''] = it.keys()
+  it.objects.delete(first)
+  it.objects.set(third, Buffer.from('junk'))
+  await assert.rejects(it.restore(), /--skip-damaged/)
+  assert.match((await it.restore({ skipsDamaged: true })).losses.join(), /offsets 0 to 2 of salvage-0.*offsets 6 to 8 of salvage-0/)
+  assert.deepEqual(await it.values('salvage', { skipsDamaged: true }), 'defjkl'.split(''))
+  assert.equal((await target.groups.offsets('saver'))[0]?.offset, 4)
+})
+
+test('runs that stop at the same open transaction never have half of another one', async () => {
+  const it = await newCase('stuck')
+  const whole = await it.transaction('whole', 'first half')
+  await it.transaction('hanging', 'never')
+  await whole.send({ topic: 'stuck', value: 'second half' })
+  await whole.commitTransaction()
+  for (const name of ['one', 'two', 'three']) {
+    // The run before the third was killed, and has left only its chunks.
+    if (name === 'three') for (const key of it.keys('runs/')) it.objects.delete(key)
+    assert.match((await it.backUp({ waitMs: 0 })).warnings.join(), /only to offset 1 of/)
+    assert.deepEqual(await it.values(`stuck-${name}`), [])
+  }
+})
+
+test('a slow store is not taken for an open transaction', async () => {
+  const it = await newCase('slow')
+  await it.write(...'abcdefgh'.split(''))
+  assert.deepEqual((await it.backUp({ waitMs: 0 })).warnings, [])
+})
+
+test('records that were deleted are reported also if the topic was empty at the last run, but not those of a queue', async () => {
+  for (const [topic, count] of Object.entries({ fresh: 1, 'jobs.delayed': 0 })) {
+    const it = await newCase(topic, { configs: { 'retention.ms': '-1' } })
+    await it.backUp()
+    await it.write('a', 'b')
+    await it.deleteBefore(1)
+    assert.equal((await it.backUp()).warnings.length, count)
+  }
+})
+
+test('a run reports that compaction may have removed tombstones that it has not seen', async () => {
+  const config = { 'log.cleaner.backoff.ms': 1000 }
+  const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': 0, 'segment.ms': 1000, 'min.cleanable.dirty.ratio': 0 }
+  await using kafka = await startKafka({ config, topics: [{ name: 'table', configs }] })
+  await using cluster = new Cluster({ world: clusters.source.world, bootstrapServers: kafka.bootstrapServers })
+  const store = new Case('table')
+  await kafka.produce('table', { key: 'deleted', value: 'old' })
+  await backUp(cluster, store)
+  await kafka.produce('table', { key: 'deleted', value: null })
+  while ((await kafka.records('table')).some(({ key }) => key === 'deleted')) {
+    await kafka.clock.advance({ seconds: 2 })
+    await kafka.produce('table', { key: 'other', value: 'new' })
+  }
+  assert.match((await backUp(cluster, store)).warnings.join(), /table-0 .*delete.retention.ms/)
+})
+
+test('--config also changes the topic of an earlier attempt, and a misspelt one is refused', async () => {
+  const it = await newCase('aged', { configs: { 'retention.ms': '86400000' } })
+  await source.produce('aged', { value: 'old', timestampMs: 5000 })
+  await it.backUp()
+  await assert.rejects(it.restore({ configs: { 'retention.m': '-1' } }), /Unknown topic config name: retention.m/)
+  assert.match((await it.restore()).warnings.join(), /--config retention.ms=-1/)
+  assert.deepEqual((await it.restore({ configs: { 'retention.ms': '-1' } })).warnings, [])
+  assert.deepEqual(await ownConfigs(target, 'aged'), ['retention.ms=-1'])
+})
+
+test('topics that describe the cluster itself are only saved by name', async () => {
+  const it = await newCase('_samsa_balance')
+  assert.ok((await it.backUp({ topics: undefined, waitMs: 0 })).topics.every(({ name }) => name !== it.topic))
 })

@@ -16,6 +16,7 @@ const SEQUENCES = 2 ** 31
 
 /** A partition that is empty, or has only records of an earlier attempt. */
 export interface TargetPartition extends TopicPartition {
+  readonly startOffset: number
   readonly endOffset: number
   /** Undefined if it is empty, or retention has removed its records. */
   readonly lastRecord: Record | undefined
@@ -120,7 +121,7 @@ async function write(options: PartitionRestoreOptions, batch: RecordBatch, offse
     const answer = (await connection.call(PRODUCE, request, { atMost: PRODUCE_BY_NAME })).responses[0]?.partitionResponses[0]
     if (answer?.errorCode === errorCodes.MESSAGE_TOO_LARGE) {
       throw new BackupError(
-        `A batch of ${batch.sizeInBytes} bytes is too large for ${topic}. Raise its max.message.bytes, and repeat the restore.`,
+        `A batch of ${batch.sizeInBytes} bytes is too large for ${topic}. Repeat the restore with --config max.message.bytes=${batch.sizeInBytes} or more.`,
       )
     }
     if (answer?.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) {

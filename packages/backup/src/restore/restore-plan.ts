@@ -1,5 +1,6 @@
 import { listed } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
+import { firstWith } from '../store/runs.ts'
 import type { ListedRun, RunTopic } from '../store/runs.ts'
 
 export interface TopicPlan {
@@ -22,20 +23,12 @@ export async function planRestore(runs: readonly ListedRun[], names: readonly st
   const known = [...new Set(around.flatMap(({ topics }) => topics.map(({ name }) => name)))].sort()
   const plans: TopicPlan[] = []
   for (const name of new Set(names ?? known)) {
-    const before = await firstWith(earlier, name)
-    const next = await firstWith(later, name)
+    const before = await firstWith(earlier, (each) => each.name === name)
+    const next = await firstWith(later, (each) => each.name === name)
     const after = before === undefined || next?.topic.topicId === before.topic.topicId ? (next ?? before) : before
     if (after === undefined) throw new BackupError(`The backup has no topic ${name}. It has: ${listed(known)}`)
     const { topic, runMs } = before ?? after
     plans.push({ topic: { ...after.topic, configs: topic.configs, groups: topic.groups }, runMs: after.runMs, groupsMs: runMs })
   }
   return plans
-}
-
-async function firstWith(runs: readonly ListedRun[], name: string): Promise<{ topic: RunTopic; runMs: number } | undefined> {
-  for (const run of runs) {
-    const topic = (await run.read()).topics.find((each) => each.name === name)
-    if (topic !== undefined) return { topic, runMs: run.timeMs }
-  }
-  return undefined
 }

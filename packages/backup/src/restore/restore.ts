@@ -4,16 +4,18 @@ import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from '../backup-error.ts'
 import { commitOffsets } from '../group-offsets.ts'
 import { sideBySide } from '../side-by-side.ts'
-import { chainTo, listChunks } from '../store/chunks.ts'
+import { chainOf, holesIn, listChunks, spanText, topicIdsOf } from '../store/chunks.ts'
+import type { Span } from '../store/chunks.ts'
 import { retrying } from '../store/retrying-store.ts'
-import { readRuns } from '../store/runs.ts'
+import { firstWith, readRuns } from '../store/runs.ts'
+import type { ListedRun, RunTopic } from '../store/runs.ts'
 import { describeTopics, portableConfigs } from '../topic-facts.ts'
 import { restorePartition } from './partition-restore.ts'
 import type { RestoredPartition } from './partition-restore.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
-import { StoredPartition } from './stored-partition.ts'
-import { createTarget, finishTarget, inspectTarget, isUnfinished, producerIdFor } from './target-topic.ts'
+import { DAMAGE_ADVICE, StoredPartition } from './stored-partition.ts'
+import { createTarget, finishTarget, inspectTarget, isUnfinished, overrideConfigs, producerIdFor } from './target-topic.ts'
 import type { TargetTopic, Wanted } from './target-topic.ts'
 
 /** The topics of a registry, a Connect worker or a monitor. A cluster that runs these has its own. */
@@ -28,12 +30,14 @@ export interface RestoreOptions {
   readonly runMs?: number | undefined
   /** New names by old name. */
   readonly names?: ReadonlyMap<string, string>
-  /** Replace the saved configs of new topics. An empty value removes one. */
+  /** Replace the saved configs, also in the topics of an earlier attempt. An empty value removes one. */
   readonly configs?: Readonly<Record<string, string>>
   /** By default the saved one, but at most the number of brokers. */
   readonly replicationFactor?: number | undefined
   /** Whether the offsets of groups are committed; true. */
   readonly groups?: boolean
+  /** Leaves out the records of objects that are missing or damaged, and reports them in `losses`; false. */
+  readonly skipsDamaged?: boolean
   /** Called before anything is changed, with the time of the last run that counts. */
   readonly onStart?: (runMs: number) => void
   readonly onProgress?: (records: number, bytes: number) => void
@@ -45,6 +49,8 @@ export interface RestoreReport {
   readonly warnings: string[]
   /** Groups whose offsets were not committed. The restore can be repeated for them. */
   readonly failures: string[]
+  /** With `skipsDamaged`: what was left out. */
+  readonly losses: string[]
 }
 
 interface Task {
@@ -68,7 +74,7 @@ export async function restore(cluster: Cluster, from: ObjectStore, options: Rest
   checkNames(plans, options)
   const brokers = (await admin.describeCluster()).nodes.length
   const present = new Set((await admin.listTopics({ includeInternal: true })).map(({ name }) => name))
-  const report: RestoreReport = { topics: [], warnings: [], failures: [] }
+  const report: RestoreReport = { topics: [], warnings: [], failures: [], losses: [] }
   const tasks: Task[] = []
   for (const plan of plans) {
     const wanted = wantedOf(plan, options, brokers)
@@ -77,16 +83,40 @@ export async function restore(cluster: Cluster, from: ObjectStore, options: Rest
       report.warnings.push(`${wanted.name} was left out, because this cluster has it already.`)
       continue
     }
-    const chunks = await listChunks(store, plan.topic)
-    const sources = plan.topic.partitions.map((end, index) => {
-      const chain = chainTo(chunks.get(index) ?? [], end.endOffset, `${plan.topic.name}-${index}`)
-      return new StoredPartition(store, chain, end, options.atMs)
-    })
+    const sources = await sourcesOf(store, plan.topic, options, report)
+    report.warnings.push(...(await namesakeOf(store, runs, plan.topic)))
     tasks.push({ plan, wanted, sources, existing: present.has(wanted.name) ? await inspectTarget(cluster, admin, wanted) : undefined })
   }
   options.onStart?.(lastRun.timeMs)
   for (const task of tasks) await restoreTopic(cluster, admin, task, options, report)
   return report
+}
+
+async function sourcesOf(
+  store: ObjectStore,
+  topic: RunTopic,
+  options: RestoreOptions,
+  { losses }: RestoreReport,
+): Promise<StoredPartition[]> {
+  const chunks = await listChunks(store, topic)
+  return topic.partitions.map((end, index) => {
+    const lose = (span: Span): void => {
+      const text = `The backup has lost the ${spanText(span, `${topic.name}-${index}`)}.`
+      if (options.skipsDamaged !== true) throw new BackupError(`${text} ${DAMAGE_ADVICE}`)
+      if (!losses.includes(text)) losses.push(text)
+    }
+    const chain = chainOf(chunks.get(index) ?? [], end.endOffset)
+    holesIn(chain, end.endOffset).forEach(lose)
+    return new StoredPartition(store, chain, end, options.atMs, options.skipsDamaged === true ? lose : undefined)
+  })
+}
+
+/** After a topic was deleted by mistake, a producer may create it again, and the next run then saves that one. */
+async function namesakeOf(store: ObjectStore, runs: readonly ListedRun[], { name, topicId }: RunTopic): Promise<string[]> {
+  if ([...(await topicIdsOf(store, name))].every((id) => id === topicId)) return []
+  const other = await firstWith(runs.toReversed(), (each) => each.name === name && each.topicId !== topicId)
+  if (other === undefined) return []
+  return [`The backup has another topic with the name ${name}. To restore that one, use --run ${new Date(other.runMs).toISOString()}.`]
 }
 
 function checkNames(plans: readonly TopicPlan[], { names = new Map() }: RestoreOptions): void {
@@ -101,14 +131,14 @@ function wantedOf({ topic }: TopicPlan, options: RestoreOptions, brokers: number
   const replicationFactor = options.replicationFactor ?? Math.min(topic.replicationFactor, brokers)
   const entries = Object.entries({ ...portableConfigs(topic.configs, replicationFactor), ...options.configs })
   const configs = Object.fromEntries(entries.filter(([name]) => options.configs?.[name] !== ''))
-  return { name: options.names?.get(topic.name) ?? topic.name, source: topic, replicationFactor, configs }
+  return { name: options.names?.get(topic.name) ?? topic.name, source: topic, replicationFactor, configs, overrides: options.configs ?? {} }
 }
 
 async function restoreTopic(cluster: Cluster, admin: Admin, task: Task, options: RestoreOptions, report: RestoreReport): Promise<void> {
   const { name, source } = task.wanted
   const unknown = task.existing === undefined ? await createTarget(cluster, admin, task.wanted) : []
   if (unknown.length > 0) report.warnings.push(`${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`)
-  const target = task.existing ?? (await inspectTarget(cluster, admin, task.wanted))
+  const target = await (task.existing ? overrideConfigs(admin, task.existing, task.wanted) : inspectTarget(cluster, admin, task.wanted))
   const groups = options.groups === false ? [] : source.groups
   const checkWritable = (): void => {
     if (target.effectiveConfigs['message.timestamp.type'] !== 'LogAppendTime') return
@@ -138,7 +168,7 @@ async function restoreTopic(cluster: Cluster, admin: Admin, task: Task, options:
 
 function* warningsOf(
   { topic, runMs, groupsMs }: TopicPlan,
-  { name, effectiveConfigs }: TargetTopic,
+  { name, effectiveConfigs, partitions: found }: TargetTopic,
   partitions: readonly RestoredPartition[],
   { atMs, groups }: RestoreOptions,
   nowMs: number,
@@ -146,6 +176,9 @@ function* warningsOf(
   const retentionMs = effectiveConfigs['cleanup.policy']?.includes('delete') === true ? Number(effectiveConfigs['retention.ms']) : -1
   if (retentionMs >= 0 && partitions.some(({ oldestTimestampMs }) => oldestTimestampMs < nowMs - retentionMs)) {
     yield `${name} has records that are older than its retention.ms, and will soon be deleted. To keep them, restore with --config retention.ms=-1.`
+  }
+  if (found.some(({ startOffset }) => startOffset > 0)) {
+    yield `${name} has already deleted records of an earlier attempt. To get them, delete the topic, and restore with a longer retention.`
   }
   if (atMs === undefined) return
   if (runMs < atMs) yield `The backup of ${topic.name} ends before that time, at ${new Date(runMs).toISOString()}.`

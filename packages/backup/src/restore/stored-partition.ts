@@ -1,9 +1,12 @@
 import type { ObjectStore } from '@samsa/ports'
 import type { RecordBatch } from '@samsa/protocol'
+import { BackupError } from '../backup-error.ts'
 import { withOnly } from '../batch-rebuilding.ts'
 import { readChunk } from '../store/chunks.ts'
 import type { Chunk } from '../store/chunks.ts'
 import type { RunPartition } from '../store/runs.ts'
+
+export const DAMAGE_ADVICE = 'To restore all other records, add --skip-damaged.'
 
 interface Marker {
   readonly offset: number
@@ -16,6 +19,7 @@ export class StoredPartition {
   readonly #chain: readonly Chunk[]
   readonly #end: RunPartition
   readonly #atMs: number
+  readonly #onDamaged: ((chunk: Chunk) => void) | undefined
   /** The chunk in use and the next one. */
   readonly #loaded = new Map<number, Promise<RecordBatch[]>>()
   /** The commit markers ahead of the reader, by producer id, the nearest last. */
@@ -23,11 +27,13 @@ export class StoredPartition {
   /** The markers of the chunks before this one are known. */
   #searched = 0
 
-  constructor(store: ObjectStore, chain: readonly Chunk[], end: RunPartition, atMs = Infinity) {
+  /** With `onDamaged` a damaged chunk counts as empty. It may be called more than once for a chunk. */
+  constructor(store: ObjectStore, chain: readonly Chunk[], end: RunPartition, atMs = Infinity, onDamaged?: (chunk: Chunk) => void) {
     this.#store = store
     this.#chain = chain
     this.#end = end
     this.#atMs = atMs
+    this.#onDamaged = onDamaged
   }
 
   /** Yields the batches of each chunk. A transaction counts as a whole, at the time of its commit; other records at their timestamps. */
@@ -86,7 +92,17 @@ export class StoredPartition {
     this.#loaded.set(index, loading)
   }
 
-  #read(index: number): Promise<RecordBatch[]> {
-    return this.#loaded.get(index) ?? readChunk(this.#store, this.#chain[index] as Chunk)
+  async #read(index: number): Promise<RecordBatch[]> {
+    const loading = this.#loaded.get(index)
+    if (loading !== undefined) return await loading
+    const chunk = this.#chain[index] as Chunk
+    try {
+      return await readChunk(this.#store, chunk)
+    } catch (error) {
+      if (!(error instanceof BackupError)) throw error
+      if (this.#onDamaged === undefined) throw new BackupError(`${error.message}. ${DAMAGE_ADVICE}`)
+      this.#onDamaged(chunk)
+      return []
+    }
   }
 }

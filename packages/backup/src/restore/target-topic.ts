@@ -28,6 +28,8 @@ export interface Wanted {
   readonly source: RunTopic
   readonly replicationFactor: number
   readonly configs: Configs
+  /** Those that the operator has given. They are in `configs` too, unless they are empty. */
+  readonly overrides: Configs
 }
 
 export interface TargetTopic extends TopicFacts {
@@ -43,21 +45,22 @@ export async function inspectTarget(cluster: Cluster, admin: Admin, { name, sour
   }
   const rangeOf = await offsetRanges(admin, partitionsOf(facts))
   const inspect = async (place: TopicPartition, { startOffset, endOffset }: OffsetRange): Promise<TargetPartition> => {
-    if (endOffset === 0 || (startOffset === endOffset && isUnfinished(facts))) return { ...place, endOffset, lastRecord: undefined }
+    if (endOffset === 0 || (startOffset === endOffset && isUnfinished(facts)))
+      return { ...place, startOffset, endOffset, lastRecord: undefined }
     const batch = startOffset < endOffset ? (await fetchCommitted(cluster, place, endOffset - 1, endOffset)).batches[0] : undefined
     if (batch?.producerId !== producerIdFor(source) || batch.lastSequence !== (endOffset - 1) % 2 ** 31) {
       throw new BackupError(`The topic ${name} exists, and ${partitionKey(place.topic, place.partition)} has been written to. ${advice}`)
     }
-    return { ...place, endOffset, lastRecord: [...batch.records()].at(-1) }
+    return { ...place, startOffset, endOffset, lastRecord: [...batch.records()].at(-1) }
   }
   return { ...facts, partitions: await sideBySide(partitionsOf(facts), (place) => inspect(place, rangeOf(place))) }
 }
 
-/** Returns the names of the configs that the cluster does not know. They are left out. */
+/** Returns the names of the saved configs that the cluster does not know. They are left out. */
 export async function createTarget(
   cluster: Cluster,
   admin: Admin,
-  { name, source, replicationFactor, configs }: Wanted,
+  { name, source, replicationFactor, configs, overrides }: Wanted,
 ): Promise<string[]> {
   const given = new Map(Object.entries({ ...configs, ...WHILE_RESTORING }))
   const unknown: string[] = []
@@ -67,7 +70,8 @@ export async function createTarget(
     // It exists if the answer to the first request was lost. It is inspected next.
     if (!(outcome instanceof Error) || KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) break
     const key = /Unknown topic config name: ([\w.-]*\w)/.exec(outcome.message)?.[1] ?? ''
-    if (!given.delete(key)) throw new BackupError(`Cannot create the topic ${name}: ${outcome.message}`, { cause: outcome })
+    if (key in overrides || !given.delete(key))
+      throw new BackupError(`Cannot create the topic ${name}: ${outcome.message}`, { cause: outcome })
     if (key in configs) unknown.push(key)
   }
   await knownToAll(cluster, name)
@@ -89,14 +93,27 @@ async function knownToAll(cluster: Cluster, name: string): Promise<void> {
   }
 }
 
+/** Applies the operator's configs to a topic that exists. Those for timestamps wait for `finishTarget`. */
+export async function overrideConfigs(admin: Admin, target: TargetTopic, { configs, overrides }: Wanted): Promise<TargetTopic> {
+  const names = Object.keys(overrides).filter((name) => !(name in WHILE_RESTORING && isUnfinished(target)))
+  await setConfigs(admin, target.name, names, configs)
+  const changed = Object.entries(configs).filter(([name]) => names.includes(name))
+  return { ...target, effectiveConfigs: { ...target.effectiveConfigs, ...Object.fromEntries(changed) } }
+}
+
 /** Gives a topic that the restore has created its own timestamp configs. */
 export async function finishTarget(admin: Admin, target: TargetTopic, { configs }: Wanted): Promise<void> {
-  if (!isUnfinished(target)) return
-  const changes = Object.keys(WHILE_RESTORING).map((name) => {
+  if (isUnfinished(target)) await setConfigs(admin, target.name, Object.keys(WHILE_RESTORING), configs)
+}
+
+/** Removes those of the names that `configs` does not have. */
+async function setConfigs(admin: Admin, topic: string, names: readonly string[], configs: Configs): Promise<void> {
+  if (names.length === 0) return
+  const changes = names.map((name) => {
     const value = configs[name]
     return value === undefined ? ({ name, operation: 'DELETE' } as const) : ({ name, operation: 'SET', value } as const)
   })
-  ;(await admin.incrementalAlterConfigs([{ type: 'TOPIC', name: target.name, configs: changes }])).all()
+  ;(await admin.incrementalAlterConfigs([{ type: 'TOPIC', name: topic, configs: changes }])).all()
 }
 
 export function isUnfinished({ configs }: TopicFacts): boolean {

@@ -11,12 +11,16 @@ export interface TopicIdentity {
   readonly topicId: string
 }
 
-/** An object with the committed batches and commit markers of `[fromOffset, toOffset)` of a partition, in Kafka's format. */
-export interface Chunk {
-  readonly key: string
-  readonly partition: number
+/** The offsets `[fromOffset, toOffset)`. */
+export interface Span {
   readonly fromOffset: number
   readonly toOffset: number
+}
+
+/** An object with the committed batches and commit markers of a span of a partition, in Kafka's format. */
+export interface Chunk extends Span {
+  readonly key: string
+  readonly partition: number
 }
 
 function folderOf({ name, topicId }: TopicIdentity): string {
@@ -37,26 +41,27 @@ export async function listChunks(store: ObjectStore, topic: TopicIdentity): Prom
   return Map.groupBy(chunks, ({ partition }) => partition)
 }
 
-/**
- * The chunks that cover the offsets from 0 on without a hole. The first chunk begins at 0 even if the log does not, so that its loss shows.
- * They overlap if two backups ran at once, or if one has filled a hole.
- */
-export function chainOf(chunks: readonly Chunk[]): Chunk[] {
+/** The ids of all topics that had this name, and have chunks. */
+export async function topicIdsOf(store: ObjectStore, name: string): Promise<Set<string>> {
+  return new Set((await store.list(`topics/${name}/`)).map(({ key }) => key.split('/')[2] ?? ''))
+}
+
+/** The chunks that are needed for the offsets below `endOffset`. They overlap if two backups ran at once. */
+export function chainOf(chunks: readonly Chunk[], endOffset = Infinity): Chunk[] {
   const chain: Chunk[] = []
-  for (const chunk of chunks) {
-    const endOffset = chain.at(-1)?.toOffset ?? 0
-    if (chunk.fromOffset <= endOffset && chunk.toOffset > endOffset) chain.push(chunk)
-  }
+  for (const chunk of chunks) if (chunk.fromOffset < endOffset && chunk.toOffset > (chain.at(-1)?.toOffset ?? 0)) chain.push(chunk)
   return chain
 }
 
-/** The chain up to `endOffset`. Throws if a chunk is missing. */
-export function chainTo(chunks: readonly Chunk[], endOffset: number, partitionName: string): Chunk[] {
-  const chain = chainOf(chunks)
-  const reached = chain.at(-1)?.toOffset ?? 0
-  if (reached < endOffset)
-    throw new BackupError(`The backup has lost the object with the records of ${partitionName} from offset ${reached}`)
-  return chain.filter(({ fromOffset }) => fromOffset < endOffset)
+/** The offsets below `endOffset` that no chunk has. The first chunk begins at 0 even if the log does not, so that its loss shows. */
+export function holesIn(chain: readonly Chunk[], endOffset: number): Span[] {
+  return [...chain, { fromOffset: endOffset }]
+    .map((next, at) => ({ fromOffset: chain[at - 1]?.toOffset ?? 0, toOffset: next.fromOffset }))
+    .filter(({ fromOffset, toOffset }) => fromOffset < toOffset)
+}
+
+export function spanText({ fromOffset, toOffset }: Span, partitionName: string): string {
+  return `offsets ${fromOffset} to ${toOffset - 1} of ${partitionName}`
 }
 
 export async function readChunk(store: ObjectStore, { key }: Chunk): Promise<RecordBatch[]> {

@@ -29,6 +29,11 @@ export interface RunPartition {
   readonly openProducers: readonly number[]
 }
 
+export interface TopicOfRun {
+  readonly topic: RunTopic
+  readonly runMs: number
+}
+
 /** A run that is read when it is needed. */
 export interface ListedRun {
   readonly timeMs: number
@@ -54,6 +59,15 @@ export async function readRuns(store: ObjectStore): Promise<ListedRun[]> {
   const runs = await listRuns(store)
   if (runs.length === 0) throw new BackupError(`There is no completed backup in ${store.url}`)
   return runs
+}
+
+/** The first of the runs that has such a topic. */
+export async function firstWith(runs: readonly ListedRun[], matches: (topic: RunTopic) => boolean): Promise<TopicOfRun | undefined> {
+  for (const run of runs) {
+    const topic = (await run.read()).topics.find(matches)
+    if (topic !== undefined) return { topic, runMs: run.timeMs }
+  }
+  return undefined
 }
 
 async function readRun(store: ObjectStore, key: string): Promise<Run> {

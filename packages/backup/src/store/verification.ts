@@ -1,7 +1,7 @@
 import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from '../backup-error.ts'
 import { sideBySide } from '../side-by-side.ts'
-import { chainTo, listChunks, readChunk } from './chunks.ts'
+import { chainOf, holesIn, listChunks, readChunk, spanText } from './chunks.ts'
 import { readRuns } from './runs.ts'
 import type { RunTopic } from './runs.ts'
 
@@ -32,7 +32,8 @@ export async function verifyBackup(store: ObjectStore, onProgress?: (records: nu
   for (const topic of latest.values()) {
     const stored = await listChunks(store, topic)
     for (const [index, { endOffset }] of topic.partitions.entries()) {
-      await noting(() => chainTo(stored.get(index) ?? [], endOffset, `${topic.name}-${index}`))
+      for (const hole of holesIn(chainOf(stored.get(index) ?? [], endOffset), endOffset))
+        problems.push(`The backup has lost the ${spanText(hole, `${topic.name}-${index}`)}`)
     }
     await sideBySide([...stored.values()].flat(), (chunk) =>
       noting(async () => {

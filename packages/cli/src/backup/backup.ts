@@ -24,6 +24,7 @@ interface RestoreFlags extends Flags {
   readonly rename?: readonly [string, string][]
   readonly config?: readonly [string, string][]
   readonly replicationFactor?: number
+  readonly skipDamaged?: boolean
   readonly list?: boolean
   readonly verify?: boolean
 }
@@ -47,7 +48,7 @@ export async function backup(terminal: Terminal, topics: string[], flags: Flags 
   return report.warnings.length > 0 ? 3 : 0
 }
 
-/** `samsa restore`. Returns 1 if a group has not got its offsets. */
+/** `samsa restore`. Returns 1 if a group has not got its offsets, and 3 if damaged objects were skipped. */
 export async function restore(terminal: Terminal, topics: string[], flags: RestoreFlags): Promise<number> {
   if (flags.list === true) return await withStore(flags.from, (store) => list(terminal, store, flags))
   if (flags.verify === true) return await withStore(flags.from, (store) => verify(terminal, store, flags))
@@ -60,6 +61,7 @@ export async function restore(terminal: Terminal, topics: string[], flags: Resto
     configs: Object.fromEntries(flags.config ?? []),
     replicationFactor: flags.replicationFactor,
     groups: flags.groups,
+    skipsDamaged: flags.skipDamaged === true,
     onStart: (runMs) => terminal.err(`Restoring. If this is interrupted, repeat the command with --run ${timeText(runMs)}\n`),
     onProgress: (records, bytes) => progress.add(records, bytes),
   }
@@ -70,8 +72,8 @@ export async function restore(terminal: Terminal, topics: string[], flags: Resto
   const rows = report.topics.map((each) => [each.name, each.partitions, each.records, each.written, each.groups])
   const advice = report.failures.length > 0 ? ['A group must have no members for that. Stop them, and repeat the restore.'] : []
   const text = table(['topic', 'partitions', 'records', 'written now', 'groups'], rows)
-  await print(terminal, flags, report, text, [...report.warnings, ...report.failures, ...advice])
-  return report.failures.length > 0 ? 1 : 0
+  await print(terminal, flags, report, text, [...report.warnings, ...report.losses, ...report.failures, ...advice])
+  return report.failures.length > 0 ? 1 : report.losses.length > 0 ? 3 : 0
 }
 
 async function list(terminal: Terminal, store: ObjectStore, flags: Flags): Promise<number> {

@@ -9,3 +9,18 @@ export function delayedTopicsIn(properties: Properties): string[] {
   const keys = [...properties].filter(([name, text]) => DELAYED_DELIVERY_KEY.test(name) && text.trim().toLowerCase() !== 'false')
   return keys.map(([name]) => name.slice(DELAYED_DELIVERY_PREFIX.length))
 }
+
+/** The topic to which producers send the delayed records of a topic. */
+export function queueOf(topic: string): string {
+  return `${topic}.delayed`
+}
+
+/** The topic for due records that their own topic refuses. */
+export function refusedTopicOf(topic: string): string {
+  return `${queueOf(topic)}.refused`
+}
+
+/** For an authorizer: the topic that each queue, and each topic of refused records, belongs to. */
+export function topicsByQueue(delayedTopics: readonly string[]): Map<string, string> {
+  return new Map(delayedTopics.flatMap((topic) => [queueOf(topic), refusedTopicOf(topic)].map((name) => [name, topic])))
+}

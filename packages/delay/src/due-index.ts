@@ -1,9 +1,8 @@
-import type { Record } from '@samsa/protocol'
 import { dueTimeOf } from './due-time.ts'
 import { comparePlaces, isDelivered, withMark } from './marks.ts'
 import type { Mark, Place } from './marks.ts'
 import { queuedRecord } from './queued-record.ts'
-import type { QueuedRecord } from './queued-record.ts'
+import type { FetchedRecord, QueuedRecord } from './queued-record.ts'
 
 /** A range of the queue that has waiting records. */
 export interface Chunk {
@@ -66,7 +65,7 @@ export class DueIndex {
   }
 
   /** Adds the records from `endOffset` up to `nextOffset`. */
-  append(records: Iterable<Record>, nextOffset: number, sizeBytes: number, nowMs: number): void {
+  append(records: Iterable<FetchedRecord>, nextOffset: number, sizeBytes: number, nowMs: number): void {
     let chunk = this.#chunks.at(-1)
     if (chunk?.endOffset !== this.endOffset || chunk.sizeBytes >= this.#limits.chunkBytes / 2) {
       chunk = { startOffset: this.endOffset, endOffset: nextOffset, sizeBytes: 0, loaded: 0, unloaded: 0, next: NEVER }
@@ -88,11 +87,12 @@ export class DueIndex {
   }
 
   /** `records` are all records of the chunk. */
-  load(chunk: Chunk, records: Iterable<Record>, nowMs: number): void {
+  load(chunk: Chunk, records: Iterable<FetchedRecord>, nowMs: number): void {
     chunk.unloaded = 0
     chunk.next = NEVER
-    // They are chosen first, because a record that is evicted meanwhile would be counted twice.
-    const unloaded = [...records].filter(({ offset }) => !this.#chunkOfLoaded.has(offset))
+    // They are noted first, because a record that is evicted meanwhile would be counted twice.
+    const loaded = new Set(chunk.loaded === 0 ? [] : this.#chunkOfLoaded.keys())
+    const unloaded = Iterator.from(records).filter(({ offset }) => !loaded.has(offset))
     this.#admit(chunk, unloaded, nowMs)
     if (isEmpty(chunk)) this.#dropEmptyChunks()
   }
@@ -127,7 +127,7 @@ export class DueIndex {
     return { count, isFull: false }
   }
 
-  #admit(chunk: Chunk, records: Iterable<Record>, nowMs: number): void {
+  #admit(chunk: Chunk, records: Iterable<FetchedRecord>, nowMs: number): void {
     if (this.#hasRoom) this.#ceiling = NEVER
     for (const record of records) {
       const due = dueTimeOf(record.timestamp, record.headers)

@@ -1,9 +1,10 @@
 import type { Cluster } from '@samsa/client'
+import { queueOf } from '@samsa/config'
 import { dueTimeOf } from './due-time.ts'
 import { comparePlaces, isDelivered } from './marks.ts'
+import { recordsOf } from './queued-record.ts'
 import { RemoteLog } from './remote-log.ts'
 import { StateLog, stateKey } from './state-log.ts'
-import { queueOf } from './topics.ts'
 
 export interface WaitingRecord {
   /** In the queue. */
@@ -23,7 +24,7 @@ export interface WaitingInPartition {
   readonly first: readonly WaitingRecord[]
 }
 
-/** Reads the queue of a topic, also if no scheduler runs. Needs Read on the queue and on `_samsa-delays`. */
+/** Reads the queue of a topic, also if no scheduler runs. Needs Read on the topic, on its queue and on `_samsa-delays`. */
 export async function listWaiting(cluster: Cluster, topic: string, firstCount = 1): Promise<WaitingInPartition[]> {
   const { topicId, partitions } = await cluster.topic(queueOf(topic))
   const states = new StateLog(cluster)
@@ -34,8 +35,9 @@ export async function listWaiting(cluster: Cluster, topic: string, firstCount = 
     const nowMs = cluster.world.clock.nowMs()
     const sending = new Set(outbox)
     const report = { partition, waiting: 0, overdue: 0, lastDueMs: undefined as number | undefined, first: [] as WaitingRecord[] }
-    for await (const fetched of queue.range(Math.max(startOffset, await queue.offsetAt('earliest')), await queue.offsetAt('latest'))) {
-      for (const record of fetched.records()) {
+    const fromOffset = Math.max(startOffset, await queue.offsetAt('earliest'))
+    for await (const fetched of queue.range(fromOffset, await queue.offsetAt('latest'))) {
+      for (const record of recordsOf(fetched, fromOffset)) {
         const place = { offset: record.offset, dueMs: dueTimeOf(record.timestamp, record.headers).dueMs }
         if (isDelivered(marks, place) && !sending.has(place.offset)) continue
         report.waiting++

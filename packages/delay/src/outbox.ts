@@ -1,13 +1,13 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Cluster, TopicPartition } from '@samsa/client'
+import { refusedTopicOf } from '@samsa/config'
 import { buildBatch, InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
 import { DELAY_HEADERS } from './due-time.ts'
 import type { QueuedRecord } from './queued-record.ts'
 import { RemoteLog, sequenceAfter } from './remote-log.ts'
 import { NEW_PRODUCER } from './state-log.ts'
 import type { QueueState, StateLog } from './state-log.ts'
-import { createRefusedTopic, refusedTopicOf } from './topics.ts'
+import { createRefusedTopic } from './topics.ts'
 
 export interface OutboxParts extends TopicPartition {
   readonly cluster: Cluster
@@ -26,8 +26,6 @@ const INIT_PRODUCER_ID = { request: InitProducerIdRequest, response: InitProduce
 const REFUSALS = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD'] as const
 /** After this time the broker may have forgotten the producer, so the log is searched before a batch is sent again. */
 const TRUSTED_MS = 30_000
-/** A larger record may have been compressed to fit the queue. Every client can read gzip. */
-const COMPRESS_BYTES = 512 * 1024
 
 /**
  * Writes due records to their topic exactly once, without transactions. Each batch is stored in the state, with its producer id and
@@ -95,8 +93,10 @@ export class Outbox {
   async #plan(records: readonly QueuedRecord[], most: number, refusal?: string, progress: Partial<QueueState> = {}): Promise<void> {
     const { cluster, persist } = this.#parts
     const producerId = this.state.producerId < 0 ? await persist(() => newProducerId(cluster)) : this.state.producerId
-    const count = Math.min(most, records.length)
-    const batch = count === 0 ? undefined : { count, plannedAtMs: cluster.world.clock.nowMs(), refusal }
+    // A record that is refused from the start has a batch of its own.
+    const refusedAt = records.findIndex((each) => each.refusal !== undefined)
+    const count = Math.min(most, refusedAt < 0 ? records.length : Math.max(1, refusedAt))
+    const batch = count === 0 ? undefined : { count, plannedAtMs: cluster.world.clock.nowMs(), refusal: records[0]?.refusal ?? refusal }
     await this.store({ ...progress, producerId, outbox: records.map(({ offset }) => offset), batch })
   }
 
@@ -122,7 +122,7 @@ export class Outbox {
   #encode(batch: Batch, records: readonly QueuedRecord[]): Uint8Array {
     const timestamp = Math.max(batch.plannedAtMs, this.#parts.cluster.world.clock.nowMs())
     const added = batch.refusal === undefined ? [] : [{ key: DELAY_HEADERS.error, value: batch.refusal }]
-    const compression = present(records[0], 'a batch has a record').sizeBytes > COMPRESS_BYTES ? 'gzip' : 'none'
+    const compression = records.find((each) => each.compression !== undefined)?.compression ?? 'none'
     return buildBatch(
       { producerId: this.state.producerId, producerEpoch: 0, baseSequence: this.#sequenceOf(batch), compression },
       records.map(({ key, value, headers }) => ({ timestamp, key, value, headers: [...headers, ...added] })),

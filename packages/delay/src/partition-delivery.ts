@@ -1,17 +1,16 @@
 import { toolkit } from '@samsa/client'
-import type { Cluster, TopicPartition } from '@samsa/client'
+import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
+import { queueOf, refusedTopicOf } from '@samsa/config'
 import type { Logger } from '@samsa/ports'
-import type { Record } from '@samsa/protocol'
 import { DueIndex } from './due-index.ts'
 import type { IndexLimits } from './due-index.ts'
 import { dueTimeOf } from './due-time.ts'
 import { Outbox } from './outbox.ts'
-import { queuedRecord } from './queued-record.ts'
-import type { QueuedRecord } from './queued-record.ts'
+import { queuedRecord, recordsOf } from './queued-record.ts'
+import type { FetchedRecord, QueuedRecord } from './queued-record.ts'
 import { RemoteLog } from './remote-log.ts'
 import { StateConflict, stateKey } from './state-log.ts'
 import type { StateLog } from './state-log.ts'
-import { queueOf, refusedTopicOf } from './topics.ts'
 
 export interface DeliveryParts extends TopicPartition {
   readonly cluster: Cluster
@@ -126,7 +125,7 @@ export class PartitionDelivery {
     const index = (this.#index = new DueIndex(Math.max(outbox.state.startOffset, logStartOffset), outbox.state.marks, limits))
     for await (const fetched of this.#queue.range(index.endOffset, await this.#queue.offsetAt('latest'))) {
       this.#stop.signal.throwIfAborted()
-      index.append(fetched.records(), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
+      index.append(recordsOf(fetched, index.endOffset), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
     }
     return [index, outbox]
   }
@@ -141,7 +140,7 @@ export class PartitionDelivery {
     const longestMs = outbox.stored.batch === undefined ? this.#parts.pollMs : Math.min(STORE_MS, this.#parts.pollMs)
     const waitMs = index.chunkToLoad(nowMs) === undefined ? Math.min(longestMs, Math.max(0, index.nextDueMs - this.#nowMs)) : 0
     const fetched = await this.#queue.fetch(index.endOffset, waitMs > SHORT_WAIT_MS ? waitMs : 0)
-    if (fetched !== undefined) index.append(fetched.records(), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
+    if (fetched !== undefined) index.append(recordsOf(fetched, index.endOffset), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
     else if (waitMs > 0 && waitMs <= SHORT_WAIT_MS) await toolkit.pause(this.#parts.cluster.world.clock, waitMs)
     this.#trim(outbox.stored.startOffset)
     this.#warnAtMs = undefined
@@ -159,11 +158,10 @@ export class PartitionDelivery {
     this.#sendingDueMs = Infinity
   }
 
-  async #read(startOffset: number, endOffset: number): Promise<Record[]> {
-    const records: Record[] = []
-    for await (const fetched of this.#queue.range(startOffset, endOffset))
-      for (const record of fetched.records()) if (record.offset < endOffset) records.push(record)
-    return records
+  async #read(startOffset: number, endOffset: number): Promise<Iterable<FetchedRecord>> {
+    const responses: FetchedRecords[] = await Array.fromAsync(this.#queue.range(startOffset, endOffset))
+    const records = responses.values().flatMap((fetched) => recordsOf(fetched, startOffset))
+    return records.filter(({ offset }) => offset < endOffset)
   }
 
   /** The records at these offsets that the queue still has, in the same order. */
@@ -175,7 +173,7 @@ export class PartitionDelivery {
       if (offset < position || offset >= logEndOffset) continue
       for await (const fetched of this.#queue.range(offset, offset + 1)) {
         position = fetched.nextOffset
-        for (const record of fetched.records())
+        for (const record of recordsOf(fetched, offset))
           if (wanted.has(record.offset)) found.set(record.offset, queuedRecord(record, dueTimeOf(record.timestamp, record.headers)))
       }
     }

@@ -85,7 +85,7 @@ export class RemoteLog {
     try {
       const { partitions, topicId } = await this.#cluster.topic(topic)
       const leaderId = partitions[partition]?.leaderId
-      if (leaderId === undefined) throw new Error(`Topic ${topic} has no partition ${partition}`)
+      if (leaderId === undefined) throw new Error(`Topic ${topic} has no partition ${partition}. Its records wait until it has`)
       const leader = await this.#cluster.node(leaderId, connection)
       const topicData = [{ name: topic, topicId, partitionData: [{ index: partition, records }] }]
       const response = await leader.call(PRODUCE, { acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS, topicData })

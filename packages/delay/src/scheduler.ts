@@ -1,5 +1,6 @@
 import { Cluster, toolkit } from '@samsa/client'
 import type { ClusterOptions, TopicMetadata } from '@samsa/client'
+import { queueOf } from '@samsa/config'
 import type { Logger } from '@samsa/ports'
 import { Assignment } from './assignment.ts'
 import type { IndexLimits } from './due-index.ts'
@@ -7,7 +8,7 @@ import { PartitionDelivery } from './partition-delivery.ts'
 import type { DeliveryFigures } from './partition-delivery.ts'
 import { FETCH_BYTES } from './remote-log.ts'
 import { StateLog, stateKey } from './state-log.ts'
-import { delayedTopics, prepareQueue, queueOf } from './topics.ts'
+import { delayedTopics, prepareQueue, STATE_TOPIC } from './topics.ts'
 
 export interface SchedulerOptions {
   readonly cluster: ClusterOptions
@@ -37,6 +38,8 @@ export class DelayScheduler implements AsyncDisposable {
   readonly #queues = new Map<string, TopicMetadata>()
   readonly #deliveries = new Map<string, PartitionDelivery>()
   readonly #warnedAtMs = new Map<string, number>()
+  /** Of each partition. They all share this object, which changes with their number. */
+  readonly #limits = limitsFor(1)
   #assignment: Assignment | undefined
   #refreshing: Promise<void> | undefined
   #isClosed = false
@@ -91,10 +94,13 @@ export class DelayScheduler implements AsyncDisposable {
     for (const topic of this.#queues.keys()) if (!topics.includes(topic)) this.#queues.delete(topic)
     const prepare = async (topic: string): Promise<void> => {
       const known = this.#queues.get(topic)
-      // A queue that was in order once is only prepared again if it or its topic has changed.
+      // A queue that was in order once is only prepared again if it or its topic has changed, or the states are gone.
       const [target, queue] = [this.#cluster.known(topic), this.#cluster.known(queueOf(topic))]
       const isCurrent = queue !== undefined && queue.topicId === known?.topicId && queue.partitions.length === target?.partitions.length
-      this.#queues.set(topic, isCurrent ? queue : await prepareQueue(this.#cluster, topic))
+      this.#queues.set(
+        topic,
+        isCurrent && this.#cluster.known(STATE_TOPIC) !== undefined ? queue : await prepareQueue(this.#cluster, topic),
+      )
     }
     await Promise.all(topics.map((topic) => prepare(topic).catch((error) => this.#warn(`The queue of ${topic} is not ready`, error))))
     const { alone, cluster } = this.#options
@@ -108,7 +114,7 @@ export class DelayScheduler implements AsyncDisposable {
   /** Starts and stops deliveries. */
   #assign(): void {
     if (this.#isClosed) return
-    const { log, pollMs = 1000 } = this.#options
+    const { log, pollMs = 1000, limits = this.#limits } = this.#options
     const owned = [...this.#queues]
       .flatMap(([topic, { topicId, partitions }]) => partitions.map((_, partition) => ({ topic, partition, queueId: topicId })))
       .filter(({ topic, partition }) => this.#assignment?.has(queueOf(topic), partition) ?? true)
@@ -118,13 +124,7 @@ export class DelayScheduler implements AsyncDisposable {
       delivery.stop()
       this.#deliveries.delete(key)
     }
-    const memoryBytes = Math.max(MIB, Math.min(16 * MIB, MEMORY_BYTES / owned.length))
-    const limits = this.#options.limits ?? {
-      memoryBytes,
-      batchBytes: Math.min(MIB, memoryBytes / 4),
-      chunkBytes: FETCH_BYTES,
-      soonMs: SOON_MS,
-    }
+    Object.assign(this.#limits, limitsFor(owned.length))
     const shared = { cluster: this.#cluster, states: this.#states, log, limits, pollMs }
     for (const [key, each] of byKey)
       if (!this.#deliveries.has(key)) this.#deliveries.set(key, new PartitionDelivery({ ...shared, ...each }))
@@ -136,4 +136,9 @@ export class DelayScheduler implements AsyncDisposable {
     this.#warnedAtMs.set(message, nowMs)
     this.#options.log.warn(message, { reason: toolkit.asError(error).message })
   }
+}
+
+function limitsFor(partitions: number): IndexLimits {
+  const memoryBytes = Math.max(MIB, Math.min(16 * MIB, MEMORY_BYTES / partitions))
+  return { memoryBytes, batchBytes: Math.min(MIB, memoryBytes / 4), chunkBytes: FETCH_BYTES, soonMs: SOON_MS }
 }

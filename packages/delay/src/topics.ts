@@ -1,26 +1,19 @@
 // The switch of a topic, and the topics that its delayed delivery needs.
-import { Admin, KafkaClientError } from '@samsa/client'
+import { Admin, KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
-import { DELAYED_DELIVERY_PREFIX, delayedTopicsIn } from '@samsa/config'
+import { DELAYED_DELIVERY_PREFIX, delayedTopicsIn, queueOf, refusedTopicOf } from '@samsa/config'
 
 export const STATE_TOPIC = '_samsa-delays'
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 /** Only the scheduler deletes from a queue. */
 const KEEP = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
-/** Delays count from the broker's time. Disk space is freed by whole segments. */
-const QUEUE_CONFIGS = { ...KEEP, 'message.timestamp.type': 'LogAppendTime', 'segment.bytes': String(128 * 1024 * 1024) }
+/** Delays count from the broker's time. */
+const REQUIRED = { ...KEEP, 'message.timestamp.type': 'LogAppendTime' }
+/** Disk space is freed by whole segments. */
+const QUEUE_CONFIGS = { ...REQUIRED, 'segment.bytes': String(128 * 1024 * 1024) }
 const STATE_CONFIGS = { 'cleanup.policy': 'compact', 'segment.bytes': String(8 * 1024 * 1024) }
 const INHERITED = ['max.message.bytes', 'min.insync.replicas']
-
-/** The topic to which producers send the delayed records of a topic. */
-export function queueOf(topic: string): string {
-  return `${topic}.delayed`
-}
-
-/** The topic for due records that their own topic refuses. */
-export function refusedTopicOf(topic: string): string {
-  return `${queueOf(topic)}.refused`
-}
+const MAX_TOPIC_LENGTH = 249 - refusedTopicOf('').length
 
 /** The topics whose switch is on. Needs DescribeConfigs on the cluster. */
 export async function delayedTopics(cluster: Cluster): Promise<string[]> {
@@ -29,16 +22,31 @@ export async function delayedTopics(cluster: Cluster): Promise<string[]> {
   return delayedTopicsIn(new Map(entries.map(({ name, value }) => [name, value ?? 'true']))).sort()
 }
 
-/** Creates the queue of an existing topic, and switches the delivery on. Rejects if a topic with the queue's name could lose records. */
-export async function enableDelays(cluster: Cluster, topic: string): Promise<void> {
+/**
+ * Creates the queue of an existing topic, and switches the delivery on. Rejects if a topic with the queue's name could lose records. Unless
+ * `deliversExisting` is set, it also rejects if that topic has records: no broker has checked that their producers may write to the topic.
+ */
+export async function enableDelays(cluster: Cluster, topic: string, { deliversExisting = false } = {}): Promise<void> {
   await setSwitch(cluster, topic, 'SET', true)
-  await prepareQueue(cluster, topic)
+  const queue = await prepareQueue(cluster, topic)
+  if (!deliversExisting && !(await delayedTopics(cluster)).includes(topic) && (await hasRecords(cluster, queueOf(topic), queue))) {
+    throw new Error(
+      `${queueOf(topic)} has records already, which would be moved to ${topic}. Look at them with samsa delays show ${topic}, ` +
+        'and then add --deliver-existing, or delete that topic.',
+    )
+  }
   await setSwitch(cluster, topic, 'SET', false)
 }
 
 /** Stops the delivery. Waiting records stay in the queue, and are delivered when the switch is on again. */
 export async function disableDelays(cluster: Cluster, topic: string): Promise<void> {
   await setSwitch(cluster, topic, 'DELETE', false)
+}
+
+async function hasRecords(cluster: Cluster, name: string, { partitions }: TopicMetadata): Promise<boolean> {
+  const offsetsAt = (end: 'earliest' | 'latest'): Promise<Map<number, number>> => offsetsFor(cluster, name, [...partitions.keys()], end)
+  const starts = await offsetsAt('earliest')
+  return [...(await offsetsAt('latest'))].some(([partition, endOffset]) => endOffset !== starts.get(partition))
 }
 
 async function setSwitch(cluster: Cluster, topic: string, operation: 'SET' | 'DELETE', validateOnly: boolean): Promise<void> {
@@ -50,6 +58,7 @@ async function setSwitch(cluster: Cluster, topic: string, operation: 'SET' | 'DE
 /** Creates what is missing. The queue gets as many partitions as its topic, so that a key has the same partition in both. */
 export async function prepareQueue(cluster: Cluster, topic: string): Promise<TopicMetadata> {
   if (topic.startsWith('__') || topic === STATE_TOPIC) throw new Error(`${topic} is an internal topic, and cannot have delays`)
+  if (topic.length > MAX_TOPIC_LENGTH) throw new Error(`The name of a topic with delays has at most ${MAX_TOPIC_LENGTH} characters`)
   const { partitions } = await cluster.topic(topic)
   const name = queueOf(topic)
   await createIfMissing(cluster, STATE_TOPIC, () => ({
@@ -63,8 +72,8 @@ export async function prepareQueue(cluster: Cluster, topic: string): Promise<Top
     return { partitions: partitions.length, replicationFactor: await replicasOf(cluster, topic), configs }
   })
   const configs = await cluster.retrying(`configuration of ${name}`, () => configsOf(cluster, name))
-  const unsafe = Object.entries(KEEP).find(([key, value]) => configs.get(key) !== value)
-  if (unsafe !== undefined) throw new Error(`${name} could lose waiting records, and is not used as a queue: it needs ${unsafe.join('=')}`)
+  const lacking = Object.entries(REQUIRED).flatMap(([key, value]) => (configs.get(key) === value ? [] : `${key}=${value}`))
+  if (lacking.length > 0) throw new Error(`The topic ${name} exists, and is not used as a queue: it needs ${lacking.join(', ')}`)
   if (queue.partitions.length < partitions.length) {
     const outcome = (await new Admin(cluster).createPartitions({ [name]: { total: partitions.length } })).get(name)
     if (outcome instanceof Error && !KafkaClientError.is(outcome, 'INVALID_PARTITIONS')) throw outcome

@@ -5,10 +5,12 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { Cluster } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { buildBatch } from '@samsa/protocol'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { disableDelays, enableDelays, listWaiting } from '../src/index.ts'
 import { Outbox } from '../src/outbox.ts'
+import { RemoteLog } from '../src/remote-log.ts'
 import { StateConflict, StateLog } from '../src/state-log.ts'
 import { prepareQueue } from '../src/topics.ts'
 
@@ -61,7 +63,8 @@ test('with the switch off records stay in the queue, which is only shortened by 
   await kafka.clock.advance({ minutes: 1 })
   assert.equal(await valuesOf(kafka), 'a')
   assert.equal((await listWaiting(cluster, 'jobs', 5))[0]?.first.at(-1)?.key, 'key')
-  await enableDelays(cluster, 'jobs')
+  await assert.rejects(enableDelays(cluster, 'jobs'), /jobs.delayed has records.*--deliver-existing/)
+  await enableDelays(cluster, 'jobs', { deliversExisting: true })
   while ((await valuesOf(kafka, 'jobs.delayed')) !== '') await kafka.clock.advance({ seconds: 11 })
   assert.equal(await valuesOf(kafka), 'a,b')
 })
@@ -82,8 +85,44 @@ test('a queue that is created again starts without the progress of the old one',
 test('a topic that could lose records does not become a queue', async () => {
   await using kafka = await startKafka({ topics: ['jobs', 'jobs.delayed'] })
   await using cluster = connect(kafka)
-  await assert.rejects(enableDelays(cluster, 'jobs'), /needs retention.ms=-1/)
+  await assert.rejects(enableDelays(cluster, 'jobs'), /needs retention.ms=-1, message.timestamp.type=LogAppendTime/)
+  await assert.rejects(enableDelays(cluster, 'x'.repeat(235)), /at most 233 characters/)
   await assert.rejects(enableDelays(cluster, 'absent'), /does not exist/)
+})
+
+test('a batch that is too large to be read is kept aside, and holds up no other record', async () => {
+  await using kafka = await startKafka({ topics: [{ name: 'jobs', delays: true }] })
+  await using cluster = connect(kafka)
+  await kafka.produce('jobs.delayed', later('before', 1000))
+  const batch = buildBatch({ compression: 'zstd' }, [{ timestamp: 0, value: Buffer.alloc(33 * 1024 * 1024) }])
+  await new RemoteLog(cluster, { topic: 'jobs.delayed', partition: 0, connection: '' }).append(batch)
+  await kafka.produce('jobs.delayed', later('after', 1000))
+  await kafka.clock.advance({ seconds: 1 })
+  assert.deepEqual(
+    (await kafka.records('jobs')).map(({ value }) => String(value).slice(0, 10)),
+    ['before', 'after'],
+  )
+  const [kept] = await kafka.records('jobs.delayed.refused')
+  assert.equal(kept?.valueBytes?.length, batch.length)
+  assert.match(JSON.stringify(kept.headers), /delay-error.*whole batch/)
+})
+
+test('a compressed record stays compressed, so it fits its topic and takes no more than its quota has counted', async () => {
+  await using kafka = await startKafka({ topics: [{ name: 'jobs', delays: true, configs: { 'max.message.bytes': 10_000 } }] })
+  await kafka
+    .client()
+    .producer({ compressionType: 'lz4' })
+    .send({ topic: 'jobs.delayed', value: 'x'.repeat(100_000) })
+  await kafka.clock.advance({ seconds: 1 })
+  assert.equal((await valuesOf(kafka)).length, 100_000)
+})
+
+test('the delivery continues after its state topic was deleted', async () => {
+  await using kafka = await startKafka({ topics: [{ name: 'jobs', delays: true }] })
+  await kafka.produce('jobs.delayed', later('a', 1000))
+  await kafka.deleteTopic('_samsa-delays')
+  await kafka.clock.advance({ seconds: 1 })
+  assert.equal(await valuesOf(kafka), 'a')
 })
 
 test('of two writers of a version only one succeeds', async () => {

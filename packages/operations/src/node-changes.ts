@@ -10,7 +10,7 @@ export interface ClusterMember {
 }
 
 /** Their number of replicas follows the number of brokers, so they never keep a broker from leaving. */
-export const STATE_TOPICS: readonly string[] = ['_samsa_balance', '_samsa_resources']
+export const STATE_TOPICS: readonly string[] = ['_samsa_balance', '_samsa_resources', '_samsa-delays']
 /** The last fetch of a controller that has stopped can still wait at the leader for this time. */
 const WAITING_FETCH_MS = 600
 /** The directory id of the voters of a static quorum. */

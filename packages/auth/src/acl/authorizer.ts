@@ -33,6 +33,8 @@ const PROBED_NAME = 'hardcode'
 /** Decides by ACLs, with the results of Kafka's StandardAuthorizer (KIP-801). */
 export class Authorizer {
   readonly settings: AuthorizerSettings
+  /** The topic of each queue of delayed records. Read and Write on a queue need the same permission on its topic (ADR 0047). */
+  topicsByQueue: ReadonlyMap<string, string> = new Map()
   readonly #byId = new Map<string, Acl>()
   readonly #byType: AclIndex[] = []
 
@@ -57,6 +59,13 @@ export class Authorizer {
 
   /** The first rule that applies decides: super users, a DENY entry, an ALLOW entry, the setting for resources without any ACL. */
   decide(requester: Requester, operation: Operation, type: ResourceType, name: string): Decision {
+    const decision = this.#decideByAcls(requester, operation, type, name)
+    const topic = type === 'Topic' && (operation === 'Read' || operation === 'Write') ? this.topicsByQueue.get(name) : undefined
+    if (topic === undefined || !decision.isAllowed || this.decide(requester, operation, type, topic).isAllowed) return decision
+    return { isAllowed: false, rule: `its delayed records also need ${operation} on the topic ${topic}` }
+  }
+
+  #decideByAcls(requester: Requester, operation: Operation, type: ResourceType, name: string): Decision {
     if (this.settings.superUsers.has(requester.principal)) return superUser
     const patterns = this.#index(resourceCodes[type]).matching(name)
     if (patterns.length === 0) return this.settings.allowsIfNoAcl ? openResource : notAllowed

@@ -1,8 +1,8 @@
 import { aclText, Authorizer, longHost, parseRange, principalText } from '@samsa/auth'
 import type { Access, Acl, Principal } from '@samsa/auth'
-import { authorizerConfig } from '@samsa/config'
+import { authorizerConfig, delayedTopicsIn, topicsByQueue } from '@samsa/config'
 import type { AuthorizerState, BrokerConfig } from '@samsa/config'
-import { metadataVersionSupports } from '@samsa/metadata'
+import { configKey, metadataVersionSupports, ResourceType } from '@samsa/metadata'
 import type { Manifest, MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
@@ -13,6 +13,8 @@ import { DecisionLog } from './decision-log.ts'
 import { RequestAccess } from './request-access.ts'
 import type { DecisionListener, RequestName } from './request-access.ts'
 import { groupsOf, nodesWithoutGroups } from './token-groups.ts'
+
+const ALL_BROKERS = configKey({ type: ResourceType.BROKER, name: '' })
 
 export interface AuthorizationOptions {
   readonly world: World
@@ -83,10 +85,13 @@ export class Authorization implements MetadataPublisher {
       rules.authorizer.set(id, acl)
       if (acl !== undefined) this.#warnAboutHost(acl, image)
     }
+    const mayHaveSwitched = delta.changedConfigs.has(ALL_BROKERS)
+    if (mayHaveSwitched)
+      rules.authorizer.topicsByQueue = topicsByQueue(delayedTopicsIn(image.configs.get(ALL_BROKERS)?.values ?? new Map()))
     // The snapshot that a node starts with may be old. The log is read only when the quorum has a leader.
     const isLoaded = rules.isLoaded || manifest.from === 'log'
     const usesGroups = image.cluster === delta.base.cluster ? rules.usesGroups : this.#allUseGroups(image)
-    if (delta.changedAcls.size > 0 || isLoaded !== rules.isLoaded || usesGroups !== rules.usesGroups)
+    if (delta.changedAcls.size > 0 || mayHaveSwitched || isLoaded !== rules.isLoaded || usesGroups !== rules.usesGroups)
       this.#rules = { ...rules, isLoaded, usesGroups }
   }
 

@@ -1,8 +1,8 @@
 import { AclCode, operationCodes, parseAclName, resourceCodes } from '@samsa/auth'
 import type { Acl } from '@samsa/auth'
-import { configResourceKey } from '@samsa/client'
-import type { AclBinding, Admin } from '@samsa/client'
-import { AUTHORIZER_STATE_KEY } from '@samsa/config'
+import { configResourceKey, KafkaClientError } from '@samsa/client'
+import type { AclBinding, Admin, Cluster } from '@samsa/client'
+import { AUTHORIZER_STATE_KEY, topicsByQueue } from '@samsa/config'
 import type { AuthorizerState } from '@samsa/config'
 
 /** The settings of a broker's authorizer. Undefined if it is one of Apache Kafka, or if the client may not describe its configuration. */
@@ -26,4 +26,15 @@ export function aclOf(binding: AclBinding): Acl {
 
 function codeOf(codes: Readonly<Record<string, number>>, text: string): number {
   return codes[parseAclName(codes, text) ?? ''] ?? 0
+}
+
+/** The topic of each queue of delayed records. Empty without DescribeConfigs on the cluster. */
+export async function queuesOf(cluster: Cluster): Promise<Map<string, string>> {
+  const { delayedTopics } = await import('@samsa/delay')
+  try {
+    return topicsByQueue(await delayedTopics(cluster))
+  } catch (error) {
+    if (KafkaClientError.is(error, 'CLUSTER_AUTHORIZATION_FAILED')) return new Map()
+    throw error
+  }
 }

@@ -15,7 +15,7 @@ import { principalOf } from '@samsa/operations'
 import { withCluster } from '../connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { aclOf, authorizerState } from './cluster-rules.ts'
+import { aclOf, authorizerState, queuesOf } from './cluster-rules.ts'
 import type { AccessOptions } from './grants.ts'
 
 export interface ExplainOptions extends AccessOptions {
@@ -36,16 +36,20 @@ export async function explain(
   const operation = parsed('operation', operationCodes, operationText)
   const { type, name } = parseResource(resource)
   if (host !== undefined && parseAddress(host) === undefined) throw new CommandError(`--host ${host} is not an IP address`)
-  const [state, bindings] = await withCluster(options, (cluster) => {
+  const [state, bindings, queues] = await withCluster(options, async (cluster) => {
     const admin = new Admin(cluster)
-    return Promise.all([authorizerState(admin), admin.describeAcls({ resourceName: name, patternType: 'MATCH' })])
+    const known = await queuesOf(cluster)
+    const names = [name, known.get(name)].filter((each) => each !== undefined)
+    const matching = await Promise.all(names.map((resourceName) => admin.describeAcls({ resourceName, patternType: 'MATCH' })))
+    return [await authorizerState(admin), matching.flat(), known] as const
   })
   const acls = bindings.map(aclOf).filter((acl) => acl.resourceType === resourceCodes[type])
   const requester = new Requester(principalOf(user), host ?? '', state?.usesGroups === true ? memberOf : [])
   const authorizer = new Authorizer({ superUsers: new Set(state?.superUsers), allowsIfNoAcl: state?.allowsIfNoAcl ?? false }, acls)
+  authorizer.topicsByQueue = queues
   const decision = authorizer.decide(requester, operation, type, name)
   const others = acls.filter(
-    (acl) => acl !== decision.rule && [...requester.principals, ...requester.groupPrincipals].includes(acl.principal),
+    (acl) => aclText(acl) !== ruleText(decision) && [...requester.principals, ...requester.groupPrincipals].includes(acl.principal),
   )
   const notes = [
     state === undefined && 'The broker does not report super.users and allow.everyone.if.no.acl.found. This assumes that they are not set.',
@@ -62,7 +66,7 @@ export async function explain(
     resource: `${type}:${name}`,
     allowed: decision.isAllowed,
     rule: ruleText(decision),
-    otherAcls: others.map(aclText).sort(),
+    otherAcls: [...new Set(others.map(aclText))].sort(),
     notes,
   }
   const lines = [

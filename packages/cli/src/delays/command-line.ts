@@ -9,6 +9,7 @@ export function delays(root: Command, terminal: Terminal): void {
   const verb = (name: string, description: string): Command => bootstrap(command.command(name)).description(description)
   verb('enable', 'create the queue TOPIC.delayed, and deliver its records to the topic when they are due')
     .argument('<topic>')
+    .option('--deliver-existing', 'also if the queue has records already, for example after disable')
     .action(async (topic, options) => await (await verbs()).enable(terminal, topic, options))
   verb('disable', 'stop the delivery; waiting records stay in the queue')
     .argument('<topic>')

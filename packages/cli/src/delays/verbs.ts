@@ -8,8 +8,9 @@ import { messageOf } from '../words.ts'
 
 type Options = ConnectionOptions & { readonly output: string }
 
-export async function enable(terminal: Terminal, topic: string, options: ConnectionOptions): Promise<void> {
-  await withCluster(options, (cluster) => enableDelays(cluster, topic)).catch(report)
+export async function enable(terminal: Terminal, topic: string, options: ConnectionOptions & { deliverExisting?: boolean }): Promise<void> {
+  const deliversExisting = options.deliverExisting === true
+  await withCluster(options, (cluster) => enableDelays(cluster, topic, { deliversExisting })).catch(report)
   await terminal.out(`Delayed delivery is on for ${topic}. Send records to ${queueOf(topic)} with the header delay-ms or deliver-at.\n`)
 }
 
@@ -21,16 +22,19 @@ export async function disable(terminal: Terminal, topic: string, options: Connec
   await terminal.out(`Delayed delivery is off for ${topic}. Waiting records stay in ${queueOf(topic)}.\n`)
 }
 
+/** Fails after the table if a queue cannot be read. */
 export async function list(terminal: Terminal, options: Options): Promise<void> {
+  const problems: string[] = []
   const rows: (string | number | null)[][] = []
   await withCluster(options, async (cluster) => {
     for (const topic of await delayedTopics(cluster)) {
-      const partitions = await listWaiting(cluster, topic).catch((error) => void terminal.err(`${topic}: ${messageOf(error)}\n`))
+      const partitions = await listWaiting(cluster, topic).catch((error) => void problems.push(`${topic}: ${messageOf(error)}`))
       for (const { partition, waiting, overdue, first, lastDueMs } of partitions ?? [])
         rows.push([topic, partition, waiting, overdue, timeText(first[0]?.dueMs), timeText(lastDueMs)])
     }
   })
   await printRows(terminal, options.output, ['topic', 'partition', 'waiting', 'overdue', 'next due', 'last due'], rows)
+  if (problems.length > 0) throw new CommandError(problems.join('\n'))
 }
 
 export async function show(terminal: Terminal, topic: string, options: Options & { readonly count: number }): Promise<void> {

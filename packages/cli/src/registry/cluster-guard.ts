@@ -5,7 +5,7 @@ import type { ClusterOptions, SaslOptions } from '@samsa/client'
 import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
 import { httpCredentialOf } from '@samsa/wire'
-import { aclOf, authorizerState } from '../access/cluster-rules.ts'
+import { aclOf, authorizerState, queuesOf } from '../access/cluster-rules.ts'
 import type { RegistryFile } from './registry-file.ts'
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
@@ -74,7 +74,9 @@ export class ClusterGuard {
       const acls = (await admin.describeAcls()).map(aclOf)
       const state = await authorizerState(admin)
       const superUsers = new Set(this.#superUsers ?? state?.superUsers)
-      return new Authorizer({ superUsers, allowsIfNoAcl: this.#allowsIfNoAcl ?? state?.allowsIfNoAcl ?? false }, acls)
+      const authorizer = new Authorizer({ superUsers, allowsIfNoAcl: this.#allowsIfNoAcl ?? state?.allowsIfNoAcl ?? false }, acls)
+      authorizer.topicsByQueue = await queuesOf(cluster)
+      return authorizer
     } catch (error) {
       if (KafkaClientError.is(error, 'SECURITY_DISABLED')) return undefined
       throw error

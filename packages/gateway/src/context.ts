@@ -2,6 +2,7 @@ import type { Clock } from '@samsa/ports'
 import type { Counts } from './access/counts.ts'
 import type { Quotas } from './access/quotas.ts'
 import type { Settings } from './settings.ts'
+import type { Backlog } from './streams/backlog.ts'
 
 /** The parts that all connections of a gateway share. */
 export interface Context {
@@ -9,6 +10,7 @@ export interface Context {
   readonly settings: Settings
   readonly quotas: Quotas
   readonly streams: Counts
+  readonly backlog: Backlog
   /** Since the start. */
   readonly totals: { sent: number; produced: number; stalled: number; refusedConnections: number }
 }

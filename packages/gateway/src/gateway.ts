@@ -16,6 +16,7 @@ import { Refusal, refusalOf, refuse } from './refusal.ts'
 import { grantOf, refusalReply, route, targetOf } from './routes.ts'
 import type { RouteParts } from './routes.ts'
 import { gatewayKeys } from './settings.ts'
+import { Backlog } from './streams/backlog.ts'
 import { SocketClient } from './streams/socket-client.ts'
 
 const SWEEP_MS = 250
@@ -54,6 +55,7 @@ export class Gateway implements AsyncDisposable {
       tickets: new Tickets(world, settings),
       quotas: new Quotas(sessions.own.cluster, log),
       streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
+      backlog: new Backlog(world.clock, settings.maxBufferedBytes),
       totals: { sent: 0, produced: 0, stalled: 0, refusedConnections: 0 },
       metrics: () => this.#metrics(),
     }
@@ -130,7 +132,8 @@ export class Gateway implements AsyncDisposable {
   }
 
   #sweep(): void {
-    const { clock, sessions, tickets } = this.#parts
+    const { clock, sessions, tickets, backlog } = this.#parts
+    backlog.sweep()
     tickets.sweep()
     sessions.sweep()
     if (clock.monotonicMs() >= this.#quotasAtMs) void this.#readQuotas()
@@ -154,7 +157,7 @@ export class Gateway implements AsyncDisposable {
       add('streams', 'Open event streams and WebSocket subscriptions', streams.total)
       add('sent_records_total', 'Records that were sent to streams', totals.sent)
       add('produced_records_total', 'Records of clients that the brokers have acknowledged', totals.produced)
-      add('stalled_connections_total', 'Connections that were closed after stall.timeout.ms', totals.stalled)
+      add('stalled_connections_total', 'Connections that were closed because of stall.timeout.ms or max.buffered.bytes', totals.stalled)
       add('refused_connections_total', 'Connections beyond the limits', totals.refusedConnections)
     })
     return registry.expose()

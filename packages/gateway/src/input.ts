@@ -1,12 +1,14 @@
 // Checks of what clients send. Parameters of a URL are text, and fields of JSON have their own types.
+import { isUtf8 } from 'node:buffer'
 import { isPlainObject, parseJson } from '@samsa/stdx'
 import { refuse } from './refusal.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
-export function jsonIn(text: string): unknown {
+export function jsonIn(bytes: Buffer): unknown {
+  if (!isUtf8(bytes)) refuse(400, 'The message is not UTF-8. For other bytes use the format base64')
   try {
-    return parseJson(text)
+    return parseJson(bytes.toString())
   } catch (error) {
     return refuse(400, `The message is not JSON: ${(error as Error).message}`)
   }

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { CLUSTER_NAME } from '@samsa/auth'
-import { readBody } from '@samsa/http'
+import { readBytes } from '@samsa/http'
 import type { Reply, ServerReply } from '@samsa/http'
 import type { Connection } from '@samsa/ports'
 import type { Grant } from './access/session.ts'
@@ -12,7 +12,7 @@ import type { Fields } from './input.ts'
 import { FORMAT_NAMES, formatsIn } from './records/formats.ts'
 import { produce } from './records/produce.ts'
 import { Refusal, refusalOf, refuse } from './refusal.ts'
-import { eventStream, failureEvent, STREAM_HEADERS } from './streams/event-stream.ts'
+import { ENDED_ID, eventStream, failureEvent, STREAM_HEADERS } from './streams/event-stream.ts'
 import { STREAM_NAMES, streamRequestIn } from './streams/stream-request.ts'
 import { Subscription } from './streams/subscription.ts'
 
@@ -87,6 +87,7 @@ async function serve(parts: RouteParts, request: IncomingMessage, connection: Co
 async function stream(context: Context, grant: Grant, request: IncomingMessage, fields: Fields): Promise<ServerReply> {
   // EventSource connects again with its first URL, so the header has priority.
   const after = request.headers['last-event-id'] || fields['after']
+  if (after === ENDED_ID) refuse(410, 'The stream has ended with a failure, and cannot continue at its position')
   const subscription = new Subscription(context, grant, streamRequestIn({ ...fields, after }))
   await subscription.open()
   return { status: 200, headers: STREAM_HEADERS, body: eventStream(context, subscription, request.socket) }
@@ -98,7 +99,7 @@ async function post(context: Context, grant: Grant, request: IncomingMessage, fi
   const body = await bodyOf(context, request)
   const records = Array.isArray(body) ? body : [body]
   if (records.length > MAX_RECORDS) refuse(413, `A request can have ${MAX_RECORDS} records`)
-  const outcomes = await Promise.all(await produce(context, grant, { topic, formats, records }))
+  const outcomes = await Promise.all(await produce(context, grant, { topic, formats, records }, request.socket))
   const results = outcomes.map((outcome) => (outcome instanceof Refusal ? outcome.fields : outcome))
   const refusal = outcomes.find((outcome) => outcome instanceof Refusal)
   if (refusal !== undefined) return refusalReply(refusal, Array.isArray(body) ? { results } : {})
@@ -112,7 +113,7 @@ function parametersIn(query: Fields, names: readonly string[]): Fields {
 async function bodyOf({ settings }: Context, request: IncomingMessage): Promise<unknown> {
   const tooLarge = (): never => refuse(413, `The body is longer than ${settings.maxMessageBytes} bytes (max.message.bytes)`)
   if (Number(request.headers['content-length']) > settings.maxMessageBytes) tooLarge()
-  const reading = readBody(request, settings.maxMessageBytes)
+  const reading = readBytes(request, settings.maxMessageBytes)
   return jsonIn(await reading.catch((error: Error) => (error instanceof RangeError ? tooLarge() : refuse(400, error.message))))
 }
 

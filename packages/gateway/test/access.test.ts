@@ -120,6 +120,27 @@ describe('access', () => {
     await assert.rejects(statusOf(single.url, {}))
   })
 
+  test('a request that waits for its quota ends with its connection, and is not counted', async () => {
+    users.set('carol', { topics: ['secrets'] })
+    const admin = kafka.client().admin()
+    await admin.alterClientQuotas([{ entity: { user: 'carol' }, ops: { producer_byte_rate: 100_000 } }])
+    await using limited = await start({})
+    const post = (value: string, signal?: AbortSignal): Promise<Response> =>
+      fetch(`${limited.url}/topics/secrets/records`, {
+        method: 'POST',
+        headers: as('carol'),
+        body: JSON.stringify({ value }),
+        signal: signal ?? null,
+      })
+    for (const value of ['login', 'first'.padEnd(400_000)]) await post(value)
+    await assert.rejects(post('abandoned'.padEnd(900_000), AbortSignal.timeout(300)))
+    await post('last')
+    assert.deepEqual(
+      (await kafka.records('secrets')).map(({ value }) => value?.trim()),
+      ['login', 'first', 'last'],
+    )
+  })
+
   test('a quota counts every stream, although they share one fetch', async () => {
     await kafka
       .client()

@@ -102,12 +102,15 @@ describe('records', () => {
       ['/topics/strict/records', '{', /^400 .*not JSON/],
       ['/topics/strict/records', [{ value: 'good' }, { value: 1 }], /^400 .*format json/],
       ['/topics/strict/records', [{ value: 'good' }, { value: '', partition: 1 }], /^404/],
+      ['/topics/strict/records?valueFormat=json', `{"value":${'['.repeat(50_000)}${']'.repeat(50_000)}}`, /^400 .*nested/],
       ['/topics/strict/records', { key: 'a' }, /^400 .*needs a value/],
       ['/topics/strict/records?valueFormat=base64', { value: 'a b' }, /^400 .*not base64/],
       ['/topics/strict/records', { value: 'x'.repeat(3000) }, /^413/],
       ['/topics/strict/records', { value: 'x'.repeat(2_100_000) }, /^413 .*max.message.bytes/],
     ]
     for (const [path, body, expected] of cases) assert.match(await web.send(path, body), expected)
+    const latin1 = await fetch(`${web.url}/topics/strict/records`, { method: 'POST', body: Buffer.from('{"value":"é"}', 'latin1') })
+    assert.match(await latin1.text(), /not UTF-8/)
     assert.deepEqual(await kafka.records('strict'), [])
   })
 
@@ -141,6 +144,35 @@ describe('records', () => {
     socket.destroy()
     using idle = await strict.events('/topics/large/events')
     assert.deepEqual([(await idle.next()).type, (await idle.next()).type], ['ready', 'heartbeat'])
+  })
+
+  test('slow clients together hold no more than max.buffered.bytes, and the largest is disconnected first', async () => {
+    await using strict = await startGateway(kafka.bootstrapServers, { config: { maxBufferedBytes: 16_000_000 } })
+    await kafka.createTopic('packed')
+    const producer = kafka.client().producer({ compressionType: 'zstd', maxRequestSize: 2 ** 25 })
+    await producer.send({ topic: 'packed', value: 'x'.repeat(12_000_000) })
+    const sockets = ['large', 'packed'].map((topic) => {
+      const socket = connect(Number(new URL(strict.url).port), '127.0.0.1').on('error', () => {})
+      socket.write(`GET /topics/${topic}/events?from=earliest HTTP/1.1\r\nHost: localhost\r\n\r\n`)
+      return socket
+    })
+    const startMs = Date.now()
+    await until(async () => (await strict.metric('stalled_connections_total')) > 0)
+    assert.deepEqual([await strict.metric('streams'), Date.now() - startMs < 30_000], [1, true])
+    for (const socket of sockets) socket.destroy()
+  })
+
+  test('EventSource does not continue at its old position in a topic that was created again', async () => {
+    await kafka.createTopic('reborn')
+    await kafka.produce('reborn', 'old')
+    using stream = await web.events('/topics/reborn/events')
+    const ready = await stream.next()
+    await kafka.deleteTopic('reborn')
+    await kafka.createTopic('reborn')
+    await kafka.produce('reborn', ['skipped', 'new'])
+    const { type, id = ready.id } = await stream.next()
+    assert.equal(type, 'failure')
+    await assert.rejects(web.with({ 'last-event-id': id ?? '' }).events('/topics/reborn/events'), /410/)
   })
 
   test('the samples of docs/gateway.md print the documented output', async () => {

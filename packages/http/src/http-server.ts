@@ -142,7 +142,12 @@ async function sendStream(chunks: AsyncIterable<string>, response: ServerRespons
 }
 
 /** Rejects with a RangeError if the body is longer than `maxBytes`. */
-export function readBody(message: IncomingMessage, maxBytes: number): Promise<string> {
+export async function readBody(message: IncomingMessage, maxBytes: number): Promise<string> {
+  return (await readBytes(message, maxBytes)).toString()
+}
+
+/** The same without decoding it. */
+export function readBytes(message: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let bytes = 0
@@ -154,7 +159,7 @@ export function readBody(message: IncomingMessage, maxBytes: number): Promise<st
       if (bytes <= maxBytes) chunks.push(chunk)
     })
     message.on('end', () =>
-      bytes <= maxBytes ? resolve(Buffer.concat(chunks).toString()) : reject(new RangeError(`The body is longer than ${maxBytes} bytes`)),
+      bytes <= maxBytes ? resolve(Buffer.concat(chunks)) : reject(new RangeError(`The body is longer than ${maxBytes} bytes`)),
     )
   })
 }

@@ -1,6 +1,6 @@
 export { ConnectionStream } from './connection-stream.ts'
 export { exchange } from './http-client.ts'
-export { HttpServer, readBody } from './http-server.ts'
+export { HttpServer, readBody, readBytes } from './http-server.ts'
 export type { Reply, ServerReply } from './http-server.ts'
 export { Logins } from './logins.ts'
 export type { Authenticate, Caller } from './logins.ts'

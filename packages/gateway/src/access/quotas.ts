@@ -1,4 +1,4 @@
-import { Admin } from '@samsa/client'
+import { Admin, toolkit } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import type { Logger } from '@samsa/ports'
 import { CLIENT_ID } from './clients.ts'
@@ -43,14 +43,19 @@ export class Quotas {
     }
   }
 
-  /** Counts the bytes, and returns how long they must wait. */
-  throttleMs(user: string, rate: Rate, bytes: number): number {
+  /** Counts the bytes. Returns a promise if they must wait. When the signal is aborted it rejects, and they no longer count. */
+  admit(user: string, rate: Rate, bytes: number, signal: AbortSignal): Promise<void> | undefined {
     const bytesPerSecond = this.#limits.size === 0 ? undefined : this.#limitOf(user, rate)
-    if (bytesPerSecond === undefined) return 0
-    const nowMs = this.#cluster.world.clock.monotonicMs()
-    const startMs = Math.max(this.#paidAtMs.get(rate + user) ?? -Infinity, nowMs - BURST_MS)
-    this.#paidAtMs.set(rate + user, startMs + (1000 * bytes) / bytesPerSecond)
-    return Math.max(0, startMs - nowMs)
+    if (bytesPerSecond === undefined) return undefined
+    const { clock } = this.#cluster.world
+    const [key, nowMs, costMs] = [rate + user, clock.monotonicMs(), (1000 * bytes) / bytesPerSecond]
+    const startMs = Math.max(this.#paidAtMs.get(key) ?? -Infinity, nowMs - BURST_MS)
+    this.#paidAtMs.set(key, startMs + costMs)
+    if (startMs <= nowMs) return undefined
+    return toolkit.pause(clock, startMs - nowMs, signal).catch((reason: unknown) => {
+      this.#paidAtMs.set(key, (this.#paidAtMs.get(key) ?? -Infinity) - costMs)
+      throw reason
+    })
   }
 
   /** In Kafka's order of precedence. Null is the default entity. */

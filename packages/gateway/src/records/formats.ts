@@ -57,10 +57,19 @@ function printHeaders({ headers }: Record): string {
 }
 
 export function bytesIn(name: string, given: unknown, format: Exclude<Format, 'schema'>): Buffer {
-  if (format === 'json') return Buffer.from(printJson(given))
+  if (format === 'json') return Buffer.from(jsonText(name, given))
   if (typeof given !== 'string') refuse(400, `${name} must be a string in the format ${format}. For other types use the format json`)
   if (format === 'text') return Buffer.from(given)
   const bytes = Buffer.from(given, 'base64')
   // Node skips what it cannot read.
   return bytes.toString('base64') === given.padEnd(Math.ceil(given.length / 4) * 4, '=') ? bytes : refuse(400, `${name} is not base64`)
+}
+
+function jsonText(name: string, given: unknown): string {
+  try {
+    return printJson(given)
+  } catch (error) {
+    if (error instanceof RangeError) refuse(400, `${name} is nested too deeply`)
+    throw error
+  }
 }

@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import type { Duplex } from 'node:stream'
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { isPlainObject } from '@samsa/stdx'
 import type { Clients } from '../access/clients.ts'
@@ -25,12 +25,13 @@ const RECORD_OVERHEAD_BYTES = 10
 
 /**
  * Checks all records, and then sends them with acks=all. Resolves when the producer has them, so a caller that awaits it keeps the order
- * of its calls. Each result resolves when the record has an outcome.
+ * of its calls. Each result resolves when the record has an outcome. Records that wait for a quota are dropped when the socket closes.
  */
 export async function produce(
-  { clock, quotas, totals }: Context,
+  { quotas, totals }: Context,
   grant: Grant,
   request: { readonly topic: string; readonly formats: Formats; readonly records: readonly unknown[] },
+  socket: Duplex,
 ): Promise<Promise<Produced | Refusal>[]> {
   const { topic, formats } = request
   const { clients, user } = grant.session
@@ -41,8 +42,7 @@ export async function produce(
   const stray = records.find(({ partition = 0 }) => partition >= partitions.length)
   if (stray !== undefined) refuse(404, `The topic ${topic} has no partition ${stray.partition}`)
   const bytes = records.reduce((sum, record) => sum + sizeOf(record), 0)
-  const throttleMs = quotas.throttleMs(user, 'producer_byte_rate', bytes)
-  if (throttleMs > 0) await toolkit.pause(clock, throttleMs)
+  await quotas.admit(user, 'producer_byte_rate', bytes, closingOf(socket))
   grant.check('Write', topic)
   return records.map((record) =>
     clients.producer.send(record).then(({ partition, offset }) => {
@@ -50,6 +50,18 @@ export async function produce(
       return { partition, offset }
     }, refusalOf),
   )
+}
+
+const closings = new WeakMap<Duplex, AbortSignal>()
+
+function closingOf(socket: Duplex): AbortSignal {
+  const known = closings.get(socket)
+  if (known !== undefined) return known
+  const closing = new AbortController()
+  if (socket.destroyed) closing.abort()
+  else socket.once('close', () => closing.abort())
+  closings.set(socket, closing.signal)
+  return closing.signal
 }
 
 async function encoderOf(clients: Clients, topic: string, part: Part, formats: Formats): Promise<Encode> {

@@ -9,6 +9,10 @@ import type { StreamEvent, Subscription } from './subscription.ts'
 /** `X-Accel-Buffering` stops nginx from collecting the events. */
 export const STREAM_HEADERS = ['Content-Type', 'text/event-stream', 'X-Accel-Buffering', 'no', 'Connection', 'close']
 const RETRY = 'retry: 1000\n'
+/** EventSource connects again after every end of a stream. With this id it is refused, and gives up. */
+export const ENDED_ID = 'ended'
+/** The topic is deleted, and a new one would have other records at the position; or the next batch cannot be read. */
+const FINAL_STATUSES = [404, 422]
 
 /** EventSource has its own event with the name `error`. */
 export function failureEvent(refusal: Refusal): string {
@@ -18,12 +22,12 @@ export function failureEvent(refusal: Refusal): string {
 /** The body of the response. The server asks for the next part when the client has taken the last. */
 export async function* eventStream(context: Context, subscription: Subscription, socket: Duplex): AsyncGenerator<string> {
   const stalled = (): void => {
-    context.totals.stalled++
+    if (!socket.destroyed) context.totals.stalled++
     socket.destroy()
   }
   socket.once('close', () => subscription.close())
   try {
-    for await (const text of texts(context, subscription)) {
+    for await (const text of texts(context, subscription, stalled)) {
       const timer = context.clock.after(context.settings.stallTimeoutMs, stalled)
       try {
         yield text
@@ -36,11 +40,11 @@ export async function* eventStream(context: Context, subscription: Subscription,
   }
 }
 
-async function* texts({ clock, settings }: Context, subscription: Subscription): AsyncGenerator<string> {
+async function* texts({ clock, settings }: Context, subscription: Subscription, stalled: () => void): AsyncGenerator<string> {
   const { position } = subscription
   // With this id, a client that loses its connection before the first record misses none.
   yield `${RETRY}event: ready\nid: ${position}\ndata: ${JSON.stringify({ position })}\n\n`
-  const events = subscription.events()
+  const events = subscription.events(stalled)
   const wakeup = new toolkit.Wakeup(clock)
   const ring = (): void => wakeup.ring()
   try {
@@ -57,7 +61,8 @@ async function* texts({ clock, settings }: Context, subscription: Subscription):
       yield value.map(printEvent).join('')
     }
   } catch (error) {
-    yield failureEvent(refusalOf(error))
+    const refusal = refusalOf(error)
+    yield (FINAL_STATUSES.includes(refusal.status) ? `id: ${ENDED_ID}\n` : '') + failureEvent(refusal)
   }
 }
 

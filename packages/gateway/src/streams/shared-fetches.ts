@@ -20,9 +20,12 @@ export interface Slice {
   readonly next: () => Promise<Slice | undefined>
 }
 
-/** The response to one fetch. */
+/** The response to one fetch. Each stream has its own copy. */
 export interface Page {
-  readonly first: Slice['next']
+  /** The stream replaces it as it advances, which frees the slices behind it. */
+  next: Slice['next']
+  /** At most this much is in memory: the response, its decompressed batch, and the slices so far. */
+  readonly held: { bytes: number }
   /** By partition: where the next fetch starts, behind markers and aborted records. */
   readonly nextOffsets: ReadonlyMap<number, number>
 }
@@ -59,7 +62,7 @@ export class SharedFetches {
     const key = `${topic} ${readCommitted} ${formats.key} ${formats.value} ${offsets.join(' ')}`
     const page = this.#inFlight.get(key) ?? this.#fetch(request, offsets).finally(() => this.#inFlight.delete(key))
     this.#inFlight.set(key, page)
-    return page
+    return page.then((shared) => ({ ...shared }))
   }
 
   async #fetch(request: StreamRequest, offsets: Offsets): Promise<Page> {
@@ -75,7 +78,8 @@ export class SharedFetches {
       )
       const fetched = await reader.poll()
       const nextOffsets = new Map(fetched.map(({ partition, nextOffset }) => [partition, nextOffset]))
-      return { nextOffsets, first: linked(this.#slices(request, fetched, new Map(offsets))) }
+      const held = { bytes: fetched.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) }
+      return { nextOffsets, held, next: linked(this.#slices(request, fetched, new Map(offsets), held)) }
     } finally {
       this.#freeConnections.push(connection)
     }
@@ -85,6 +89,7 @@ export class SharedFetches {
     { topic, formats }: StreamRequest,
     fetched: readonly FetchedRecords[],
     startOffsets: ReadonlyMap<number, number>,
+    held: Page['held'],
   ): AsyncGenerator<Omit<Slice, 'next'>> {
     const schemas = usesSchemas(formats) ? await this.#source.schemas() : undefined
     let slice = { records: [] as PrintedRecord[], bytes: 0, characters: 0 }
@@ -92,6 +97,8 @@ export class SharedFetches {
       const { partition } = each
       for (const batch of each.batches()) {
         const cursor = batch.cursor({ maxDecompressedBytes: MAX_DECOMPRESSED_BYTES })
+        const decompressedBytes = batch.compressionType === 'none' ? 0 : cursor.buffer.length
+        held.bytes += decompressedBytes
         while (cursor.next()) {
           const record = batch.recordAt(cursor)
           if (record.offset < (startOffsets.get(partition) ?? 0)) continue
@@ -101,10 +108,12 @@ export class SharedFetches {
           slice.records.push({ partition, offset: record.offset, json })
           slice.bytes += sizeOf(record)
           slice.characters += json.length
+          held.bytes += json.length
           if (slice.characters < SLICE_CHARACTERS) continue
           yield slice
           slice = { records: [], bytes: 0, characters: 0 }
         }
+        held.bytes -= decompressedBytes
         if (cursor.error === undefined) continue
         yield slice
         refuse(422, `The batch at offset ${batch.baseOffset} of ${topic}-${partition} cannot be read: ${cursor.error}`)

@@ -48,7 +48,7 @@ export class SocketClient {
     // After an error the library closes the socket with the right code.
     socket.on('error', () => {})
     const release = grant.lease.hold((reason) => this.#end(reason))
-    socket.on('message', (data: Buffer) => this.#serve(data.length, () => this.#answer(data.toString())))
+    socket.on('message', (data: Buffer) => this.#serve(data.length, () => this.#answer(data)))
     socket.on('ping', (data) => this.#serve(0, () => new Promise((sent) => socket.pong(data, false, () => sent()))))
     socket.on('pong', () => this.#noteLife())
     socket.once('close', () => {
@@ -72,10 +72,10 @@ export class SocketClient {
   }
 
   /** Resolves when the answer is sent. Does not reject. */
-  async #answer(text: string): Promise<void> {
+  async #answer(data: Buffer): Promise<void> {
     let id: Id = null
     try {
-      const message = jsonIn(text)
+      const message = jsonIn(data)
       if (!isPlainObject(message)) refuse(400, 'A message must be a JSON object')
       id = idIn(message['id'])
       const type = choiceIn({ type: message['type'] ?? '' }, 'type', ['subscribe', 'unsubscribe', 'produce'])
@@ -104,7 +104,7 @@ export class SocketClient {
   async #forward(id: Id, subscription: Subscription, isCurrent: () => boolean): Promise<void> {
     const idText = JSON.stringify(id)
     try {
-      for await (const events of subscription.events()) {
+      for await (const events of subscription.events(() => this.#stalled())) {
         if (!isCurrent()) return
         await this.#send(
           events.map(({ type, position, json }) => `{"type":"${type}","id":${idText},"position":"${position}","${type}":${json}}`),
@@ -127,7 +127,7 @@ export class SocketClient {
   async #produce(id: Id, fields: Fields): Promise<void> {
     const record = Object.fromEntries(RECORD_NAMES.map((name) => [name, fields[name]]))
     const request = { topic: topicIn(fields['topic']), formats: formatsIn(fields), records: [record] }
-    const sent = this.#producing.then(() => produce(this.#context, this.#grant, request))
+    const sent = this.#producing.then(() => produce(this.#context, this.#grant, request, this.#stream))
     this.#producing = sent.catch(() => undefined)
     const outcome = await (await sent)[0]
     if (outcome instanceof Refusal) throw outcome
@@ -154,15 +154,17 @@ export class SocketClient {
   }
 
   #beatLater(): void {
-    const { clock, settings, totals } = this.#context
+    const { clock, settings } = this.#context
     this.#heartbeat = clock.after(settings.heartbeatMs, () => {
-      if (clock.monotonicMs() - this.#aliveAtMs > settings.stallTimeoutMs + settings.heartbeatMs) {
-        totals.stalled++
-        return this.#socket.terminate()
-      }
+      if (clock.monotonicMs() - this.#aliveAtMs > settings.stallTimeoutMs + settings.heartbeatMs) return this.#stalled()
       this.#socket.ping()
       this.#beatLater()
     })
+  }
+
+  #stalled(): void {
+    if (!this.#stream.destroyed) this.#context.totals.stalled++
+    this.#socket.terminate()
   }
 
   /** The close code is 4000 plus the status. */

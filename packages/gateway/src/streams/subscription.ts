@@ -4,6 +4,7 @@ import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { usesSchemas } from '../records/formats.ts'
 import { refusalOf, refuse } from '../refusal.ts'
+import type { Waiting } from './backlog.ts'
 import type { Page, Slice } from './shared-fetches.ts'
 import { printPosition } from './stream-request.ts'
 import type { StreamRequest } from './stream-request.ts'
@@ -85,18 +86,26 @@ export class Subscription {
     }
   }
 
-  /** Each list is one write. Ends after `close()`, and throws a Refusal for every other end. */
-  async *events(): AsyncGenerator<StreamEvent[], void> {
+  /** Each list is one write. Ends after `close()`, and throws a Refusal for every other end. `disconnect` is called if it holds too much. */
+  async *events(disconnect: () => void): AsyncGenerator<StreamEvent[], void> {
     const { signal } = this.#stop
+    const { clock, backlog } = this.#context
+    const heldBytes = (): number => this.#arrivals.reduce((sum, { page }) => sum + (page?.held.bytes ?? 0), 0)
+    const waiting: Waiting = { sinceMs: 0, heldBytes, disconnect }
+    this.#releases.push(() => backlog.waiting.delete(waiting))
     try {
       while (!signal.aborted) {
         this.#grant.check('Read', this.#request.topic)
         await this.#fetchIdlePartitions()
         if (this.#arrivals.length === 0 && !signal.aborted) await new Promise<void>((wake) => (this.#wake = wake))
-        const arrival = this.#arrivals.shift()
+        const [arrival] = this.#arrivals
         if (arrival === undefined) continue
+        waiting.sinceMs = clock.monotonicMs()
+        if (!signal.aborted) backlog.waiting.add(waiting)
         if (arrival.page === undefined) yield await this.#skipDeleted(arrival)
-        else yield* this.#eventsOf(arrival.page)
+        else yield* this.#eventsOf(arrival.page, waiting)
+        backlog.waiting.delete(waiting)
+        this.#arrivals.shift()
         for (const partition of arrival.partitions) this.#busy.delete(partition)
       }
       signal.throwIfAborted()
@@ -145,16 +154,17 @@ export class Subscription {
     }
   }
 
-  async *#eventsOf(page: Page): AsyncGenerator<StreamEvent[]> {
+  async *#eventsOf(page: Page, waiting: Waiting): AsyncGenerator<StreamEvent[]> {
     const { clock, quotas } = this.#context
-    for (let slice = await page.first(); slice !== undefined; slice = await slice.next()) {
-      const throttleMs = quotas.throttleMs(this.#grant.session.user, 'consumer_byte_rate', slice.bytes)
-      if (throttleMs > 0) await toolkit.pause(clock, throttleMs, this.#stop.signal)
+    for (let slice = await page.next(); slice !== undefined; slice = await page.next()) {
+      page.next = slice.next
+      await quotas.admit(this.#grant.session.user, 'consumer_byte_rate', slice.bytes, this.#stop.signal)
       for (const events of this.#writesOf(slice)) {
         this.#stop.signal.throwIfAborted()
         this.#grant.check('Read', this.#request.topic)
         this.#context.totals.sent += events.length
         yield events
+        waiting.sinceMs = clock.monotonicMs()
       }
     }
     for (const [partition, offset] of page.nextOffsets) this.#nextOffsets.set(partition, offset)

@@ -62,6 +62,28 @@ test('a stop cancels the batch, a killed balancer is cleaned up, and a removed b
   assert.ok(cluster.watch.partitions().every(({ replicas }) => !replicas.includes(1)))
 })
 
+test('the throttle of a broker that is down is reported, and removed when it is back', async () => {
+  const cluster = new SimulatedCluster(1)
+  const brokers = [1, 2, 3, 4].map((id) => cluster.startBroker(id))
+  await cluster.simulation.run(3000)
+  await cluster.run(async (world) => {
+    const client = cluster.clusterOn(world)
+    await new Admin(client).createTopics([{ name: 't', assignments: new Map([0, 1, 2, 3, 4, 5, 6, 7].map((at) => [at, [1]])) }])
+    const producer = new Producer(client, { batchSize: 8192 })
+    await Promise.all(Array.from({ length: 160 }, (_, at) => producer.send({ topic: 't', partition: at % 8, value: new Uint8Array(5000) })))
+  })
+  const slow = { throttle: '1024', 'interval.ms': '0' }
+  const killed = cluster.start('killed', (world) => cluster.balancerOn(world, 'killed', slow).runContinuously())
+  await cluster.until('a batch runs', () => cluster.watch.begunMoves > 2)
+  for (const node of [killed, brokers[3]]) node?.kill()
+  await cluster.simulation.run(20_000)
+  await cluster.run((world) => assert.rejects(cluster.balancerOn(world, 'a').cleanUp(60_000), /keep a throttle: 4/))
+  brokers[3]?.start()
+  await cluster.simulation.run(10_000)
+  await cluster.run(async (world) => assert.ok(await cluster.balancerOn(world, 'a').cleanUp(60_000)))
+  assert.deepEqual(cluster.watch.throttles(), [])
+})
+
 test('a broker that is down stops all moves until it is removed', async () => {
   const cluster = new SimulatedCluster(1)
   const [dead] = [3, 1, 2].map((id) => cluster.startBroker(id))
@@ -92,5 +114,6 @@ test('a batch respects the slots and the free space of each broker', () => {
 test('a wrong setting is named', () => {
   assert.throws(() => balanceSettings({ tolerence: '0.2' }), /no setting tolerence. Did you mean tolerance/)
   assert.throws(() => balanceSettings({ throttle: '10 MB' }), /throttle must be a number of at least 1024, not '10 MB'/)
+  assert.throws(() => balanceSettings({ 'busy.traffic': '1', 'interval.ms': '0' }), /measures no traffic/)
   assert.throws(() => balanceSettings({ goals: 'disk, cpu' }), /but not 'cpu'/)
 })

@@ -63,6 +63,7 @@ export class Balancer {
 
   /** Measures for one interval. */
   async hotPartitions(): Promise<HotPartition[]> {
+    if (this.#options.settings.intervalMs === 0) throw new BalanceError('With interval.ms=0 no traffic is measured')
     await this.#survey.measure()
     return findHotPartitions(this.#survey.modelOf(await this.#survey.observe()).partitions, this.#options.settings.minTraffic)
   }
@@ -115,14 +116,18 @@ export class Balancer {
     }
   }
 
-  /** Cancels the moves that a killed balancer has left, and removes its throttles. Returns false if there were none. */
+  /** Cancels the moves that a killed balancer has left, and removes its throttles. Returns false if there were none. Throws a BalanceError if a broker that is down keeps one. */
   async cleanUp(patienceMs: number): Promise<boolean> {
     const { journal } = this.#survey
     try {
       await journal.topic.read()
-      if (!journal.isUnfinished(await this.#survey.observe())) return false
-      await this.#withLease(patienceMs, (mover) => mover.finish(journal.batch ?? [], 'An operator has cancelled them.'))
-      return true
+      const hasWork = journal.isUnfinished(await this.#survey.observe())
+      if (hasWork) await this.#withLease(patienceMs, (mover) => mover.finish(journal.batch ?? [], 'An operator has cancelled them.'))
+      const down = journal.throttlesOnDownBrokers(await this.#survey.observe()).map(({ name }) => name)
+      if (down.length === 0) return hasWork
+      throw new BalanceError(
+        `No move is in progress, but these brokers are down and keep a throttle: ${down.join(', ')}. Repeat this when they run.`,
+      )
     } finally {
       await journal.topic.close()
     }

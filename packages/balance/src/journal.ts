@@ -77,10 +77,14 @@ export class Journal {
   }
 
   /** Whether a balancer is at work, or has left something that can be cleaned up now. */
-  isUnfinished({ brokers }: ClusterState): boolean {
-    const isDown = ({ type, name }: ConfigAlteration): boolean =>
-      type === 'BROKER' && brokers.some(({ id, state }) => `${id}` === name && state !== 'up')
-    return this.batch !== undefined || !this.throttles.every(isDown)
+  isUnfinished(state: ClusterState): boolean {
+    return this.batch !== undefined || this.throttles.length > this.throttlesOnDownBrokers(state).length
+  }
+
+  throttlesOnDownBrokers({ brokers }: ClusterState): ConfigAlteration[] {
+    return this.throttles.filter(
+      ({ type, name }) => type === 'BROKER' && brokers.some(({ id, state }) => `${id}` === name && state !== 'up'),
+    )
   }
 
   /** A later broker with the id of one that has gone is a new one. */

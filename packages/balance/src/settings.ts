@@ -58,6 +58,8 @@ export function balanceSettings(properties: Readonly<Record<string, string>> = {
     graceMs: number('grace.ms', 0) ?? 30_000,
     stallMs: number('stall.ms', 1000) ?? 600_000,
   }
+  if (settings.intervalMs === 0 && settings.busyTraffic !== undefined)
+    throw new BalanceError('busy.traffic has no effect with interval.ms=0, which measures no traffic')
   const unknown = Object.keys(properties).find((key) => !keys.includes(key))
   if (unknown === undefined) return settings
   const nearest = nearestName(unknown, keys)

@@ -1,4 +1,4 @@
-import { partitionKey } from '@samsa/client'
+import { KafkaClientError, partitionKey } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
 import { BackupError } from './backup-error.ts'
 
@@ -26,6 +26,8 @@ export async function describeTopics(admin: Admin, names: readonly string[]): Pr
   const configs = await admin.describeConfigs(names.map((name) => ({ type: 'TOPIC', name })))
   return names.map((name) => {
     const found = topics.get(name)
+    if (KafkaClientError.is(found, 'UNKNOWN_TOPIC_OR_PARTITION'))
+      throw new BackupError(`The topic ${name} does not exist`, { cause: found })
     if (found instanceof Error) throw new BackupError(`Cannot read the topic ${name}: ${found.message}`, { cause: found })
     const { topicId, partitions } = topics.one(name)
     const entries = [...configs.one(`TOPIC ${name}`).values()].filter(({ value }) => value !== null)

@@ -24,6 +24,7 @@ test('a record with invalid headers is due at once, with the reason', () => {
     [due(['delay-ms', null]), /whole number/],
     [due(['deliver-at', '2027-01-02T00:00:00']), /time zone/],
     [due(['deliver-at', '2027-13-02T00:00:00Z']), /ISO 8601/],
+    [due(['deliver-at', '2027-02-31T00:00:00Z']), /ISO 8601/],
     [due(['delay-ms', '1'], ['deliver-at', '1']), /both/],
     [due(['delay-ms', String(366 * 86_400_000 + 1)]), /366 days/],
   ] as const

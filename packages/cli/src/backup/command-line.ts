@@ -58,9 +58,11 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
     .action(async (topic: string, flags) => await (await import('./snapshot.ts')).snapshot(terminal, topic, flags))
 }
 
-/** `Date.parse` alone takes almost any text with a number for a date. */
+/** `Date.parse` alone takes almost any text with a number for a date, and February 31 for a day in March. */
 function time(text: string): number {
-  const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN
+  const day = text.slice(0, 10)
+  const isDay = /^\d{4}-\d\d-\d\d$/.test(day) && new Date(day).getUTCDate() === Number(day.slice(8))
+  const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : isDay ? Date.parse(text) : Number.NaN
   if (Number.isNaN(timeMs))
     throw new InvalidArgumentError('Expected a time such as 2026-12-24T18:00:00Z, or @ and milliseconds since 1970.')
   return timeMs

@@ -10,19 +10,20 @@ const FREE_SLOTS = 1 << 23
 const SLOTS_PER_BYTE = 2
 /** Strings up to this size are cut from a window of text, if they are ASCII. */
 const SHORT_STRING_BYTES = 96
-const WINDOW_BYTES = 512
+export const WINDOW_BYTES = 512
 /** Payloads up to this size get a padded view. */
 export const MAX_PADDED_BYTES = 16 * 1024
 const PADDING_BYTES = 8
 
 /** What `toString('latin1')` calls after it has checked its arguments. Node, Deno and Bun have it. */
-type SliceableBuffer = Buffer & { latin1Slice(start: number, end: number): string }
+type SliceableBuffer = Buffer & { latin1Slice(start?: number, end?: number): string }
 
 /** Converts between the halves of a 64-bit value and the value, several times faster than bigint arithmetic. */
 const scratch = new DataView(new ArrayBuffer(8))
 
 const copy = new Uint8Array(MAX_PADDED_BYTES + PADDING_BYTES)
-const viewOfCopy = new DataView(copy.buffer)
+/** What `paddedView` returns for a small payload. */
+export const viewOfCopy = new DataView(copy.buffer)
 
 export function viewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -143,13 +144,20 @@ export class ByteReader {
   }
 
   varint64(): bigint {
-    return joined(this.varint32(), this.#high)
+    return this.joined(this.varint32(), this.#high)
   }
 
   zigzag64(): bigint {
     const low = this.varint32()
     const sign = -(low & 1)
-    return joined(((low >>> 1) | (this.#high << 31)) ^ sign, (this.#high >>> 1) ^ sign)
+    return this.joined(((low >>> 1) | (this.#high << 31)) ^ sign, (this.#high >>> 1) ^ sign)
+  }
+
+  /** The signed 64-bit value with these halves. */
+  joined(low: number, high: number): bigint {
+    scratch.setInt32(0, low, true)
+    scratch.setInt32(4, high, true)
+    return scratch.getBigInt64(0, true)
   }
 
   /** Like `zigzag64`, but rounded beyond 2^53. */
@@ -182,11 +190,11 @@ export class ByteReader {
 
   string(length: number): string {
     const start = this.skip(length)
-    return (length > SHORT_STRING_BYTES ? undefined : this.ascii(start, this.at)) ?? this.#utf8(start, this.at)
+    return (length > SHORT_STRING_BYTES ? undefined : this.#ascii(start, this.at)) ?? this.#utf8(start, this.at)
   }
 
   /** Undefined unless the bytes are ASCII. */
-  ascii(start: number, end: number): string | undefined {
+  #ascii(start: number, end: number): string | undefined {
     const { view } = this
     let bits = 0
     if (end - start < 4) for (let at = start; at < end; at++) bits |= view.getUint8(at)
@@ -200,7 +208,17 @@ export class ByteReader {
   /** The call into Node costs more than decoding a short string, so one call serves the following strings too. */
   latin1(start: number, end: number): string {
     if (start < this.#windowAt || end > this.#windowEnd) this.#moveWindow(start, end)
-    return this.#window.slice(start - this.#windowAt, end - this.#windowAt)
+    return this.#window.substring(start - this.#windowAt, end - this.#windowAt)
+  }
+
+  /** The first bytes as a text, from which generated code cuts strings itself. */
+  head(): string {
+    const bytes = this.bytes as SliceableBuffer
+    this.#windowAt = 0
+    this.#windowEnd = Math.min(bytes.length, WINDOW_BYTES)
+    // The call is faster without arguments.
+    this.#window = bytes.length <= WINDOW_BYTES ? bytes.latin1Slice() : bytes.latin1Slice(0, WINDOW_BYTES)
+    return this.#window
   }
 
   #moveWindow(start: number, end: number): void {
@@ -215,10 +233,4 @@ export class ByteReader {
       fail('the text is not valid UTF-8')
     return text
   }
-}
-
-function joined(low: number, high: number): bigint {
-  scratch.setInt32(0, low, true)
-  scratch.setInt32(4, high, true)
-  return scratch.getBigInt64(0, true)
 }

@@ -144,11 +144,13 @@ export class ByteWriter {
       bits |= first | second | third | fourth
       view.setInt32(at + index, first | (second << 8) | (third << 16) | (fourth << 24), true)
     }
-    for (; index < length; index++) {
-      const code = text.charCodeAt(index)
+    let last = 0
+    for (let back = length - 1; back >= index; back--) {
+      const code = text.charCodeAt(back)
       bits |= code
-      view.setUint8(at + index, code)
+      last = (last << 8) | code
     }
+    view.setInt32(at + index, last, true)
     return bits < 0x80
   }
 

@@ -8,13 +8,12 @@ import { ByteReader, paddedView } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
 import type { Write } from './byte-writer.ts'
-import { compileOnce } from './generated-code.ts'
 import { jsonDecoder, jsonEncoder } from './json-codec.ts'
-import { layoutOf } from './json-layout.ts'
 import { jsonValidator } from './json-validator.ts'
 import { encodeIndexes, findMessage, readIndexedMessage } from './message-indexes.ts'
 import { protobufDecoder } from './protobuf-decoder.ts'
 import { protobufEncoder } from './protobuf-encoder.ts'
+import { withSmallPayloads } from './protobuf-small.ts'
 import { fail } from './value-error.ts'
 
 export interface ValueOptions {
@@ -59,7 +58,7 @@ export function compileEncoder(schema: Schema, options: EncoderOptions = {}): En
     encode: (value, prefix) => written(write, value, prefix),
   })
   if (schema.type === 'AVRO') return encoder(avroEncoder(schema.root, logicalTypes))
-  if (schema.type === 'JSON') return encoder(jsonEncoder(layoutOf(schema), validate ? jsonValidator(schema, false) : undefined, bigints))
+  if (schema.type === 'JSON') return encoder(jsonEncoder(schema, validate ? jsonValidator(schema, false) : undefined, bigints))
   const { message, indexes } = findMessage(schema, options.message)
   return encoder(protobufEncoder(message, logicalTypes), encodeIndexes(indexes))
 }
@@ -78,9 +77,7 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
   if (writer.type === 'JSON' && reader.type === 'JSON') {
     // A default does not have to match its own schema, and must not make a valid record unreadable.
     const attempts = reader.text !== writer.text ? [true, false] : [false]
-    return decoder(
-      jsonDecoder(layoutOf(writer), validate ? attempts.map((useDefaults) => jsonValidator(reader, useDefaults)) : [], bigints),
-    )
+    return decoder(jsonDecoder(writer, reader, validate ? attempts.map((useDefaults) => jsonValidator(reader, useDefaults)) : [], bigints))
   }
   if (writer.type === 'PROTOBUF' && reader.type === 'PROTOBUF')
     return messageDecoder(writer, options.reader && findMessage(reader, options.message).message, logicalTypes, strict)
@@ -91,17 +88,25 @@ function messageDecoder(writer: ProtobufSchema, wanted: ProtoMessage | undefined
   const topLevel = protoMessages(writer)
   const reads = new Map<ProtoMessage, Read>()
   function readerOf(message: ProtoMessage): Read {
+    const known = reads.get(message)
+    if (known !== undefined) return known
     if (wanted !== undefined && wanted.name !== message.name) fail(`the payload is a ${message.name}, not a ${wanted.name}`)
-    return compileOnce(reads, message, () => protobufDecoder(wanted ?? message, logicalTypes))
+    const type = wanted ?? message
+    const read = withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes))
+    reads.set(message, read)
+    return read
   }
-  /** Most records have the message of the previous one. */
-  let last: { readonly message: ProtoMessage; readonly read: Read } | undefined
+  /** Most records have the file's first message, whose indexes are the byte 0. */
+  let readFirst: Read | undefined
   return (bytes, start, indexes) => {
+    if (indexes === undefined && readFirst !== undefined && bytes[start] === 0)
+      return readFirst(new ByteReader(bytes, start + 1, strict, paddedView(bytes)))
     const named = indexes && readIndexedMessage(new ByteReader(indexes, 0, strict, paddedView(indexes)), topLevel)
     const input = new ByteReader(bytes, start, strict, paddedView(bytes))
     const message = named ?? readIndexedMessage(input, topLevel)
-    if (last?.message !== message) last = { message, read: readerOf(message) }
-    return last.read(input)
+    const read = readerOf(message)
+    if (message === topLevel[0]) readFirst = read
+    return read(input)
   }
 }
 

@@ -8,7 +8,14 @@ import { layoutOf } from './json-layout.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
 
-const properties = { a: {}, ab: {}, 7: {}, 'long name': {}, list: { items: { anyOf: [{ $ref: '#' }, {}] } }, count: { type: 'integer' } }
+const properties = {
+  a: {},
+  ab: { type: 'string' },
+  7: { type: 'number' },
+  'long name': {},
+  list: { items: { anyOf: [{ $ref: '#' }, {}] } },
+  count: { type: 'integer' },
+}
 const schema = parseSchema({ type: 'JSON', text: JSON.stringify({ properties }) })
 assert.ok(schema.type === 'JSON')
 const [read, write] = [jsonReader(layoutOf(schema)), jsonWriter(layoutOf(schema))]
@@ -18,7 +25,7 @@ const prng = new Prng(1)
 const pick = <T>(items: ArrayLike<T>): T => items[prng.below(items.length)] as T
 const some = <T>(limit: number, item: () => T): T[] => Array.from({ length: prng.below(limit) }, item)
 const scalars: (() => unknown)[] = [
-  () => pick([null, true, false, -0, 1e9, 1e9 - 0.01, 1e15 - 1, 1e15, 2 ** 53, 0.995, 0.1 + 0.2, 1 - 2 ** -53]),
+  () => pick([null, true, false, -0, 1e9, 1e9 - 0.01, 1e15 - 1, 1e15, 2 ** 53, 0.995, 2e7 - 0.01, 2e7, 2e7 + 0.5, 0.1 + 0.2, 1 - 2 ** -53]),
   () => (pick([1, -1]) * Number(some(20, () => prng.below(10)).join(''))) / 10 ** prng.below(6),
   () => some(pick([8, 120]), () => (prng.below(20) > 0 ? pick('a !#[]~\x7f') : pick('"\\\n\0\x1f\x80éŁ😀'))).join(''),
 ]
@@ -44,6 +51,17 @@ test('generated code writes the bytes of JSON.stringify, and reads the values of
     assert.deepEqual(bytes, Buffer.from(text))
     assert.deepEqual(predictedRead(bytes), JSON.parse(text))
     assert.equal(JSON.stringify(predictedRead(bytes)), text)
+  }
+})
+
+test('a record of any size gets its room', () => {
+  for (const count of [10, 300, 5000]) {
+    const value = {
+      list: Array.from({ length: count }, (_, index) => ({ ab: 'é'.repeat(index % 150), 7: index })),
+      a: '😀'.repeat(9 * count),
+    }
+    const bytes = written((writer) => assert.ok(write(writer, value)), undefined, Buffer.from('id'))
+    assert.equal(bytes.toString(), `id${JSON.stringify(value)}`)
   }
 })
 
@@ -77,6 +95,8 @@ test('what the schema does not predict is written and read too, and everything i
   assert.throws(() => compileEncoder(schema).encode({ a: NaN }), /\$\.a: expected a finite number/)
   assert.throws(() => compileEncoder(schema).encode({ count: 0.5 }), /\$\.count: must be integer/)
   assert.throws(() => compileDecoder(schema)(Buffer.from('{"count":0.5}'), 0), /\$\.count: must be integer/)
+  const numbers = parseSchema({ type: 'JSON', text: '{"type":"number"}' })
+  assert.throws(() => compileDecoder(numbers)(Buffer.from('9'.repeat(400)), 0), /must be number/)
   assert.throws(() => compileDecoder(schema)(Buffer.from('{}1'), 0), /not JSON/)
   assert.throws(() => compileDecoder(schema, { strict: true })(Buffer.from('{"a":"é"}', 'latin1'), 0), /UTF-8/)
 })

@@ -1,8 +1,10 @@
 // Code that is generated from the schema reads and writes the usual records. `JSON.parse` and `JSON.stringify` take all others, with equal results.
+import type { JsonSchema } from '../schema.ts'
 import { MAX_DEPTH, MAX_PADDED_BYTES } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import type { Write } from './byte-writer.ts'
-import type { Layout } from './json-layout.ts'
+import { withChecks } from './json-checks.ts'
+import { layoutOf } from './json-layout.ts'
 import { jsonReader } from './json-reader.ts'
 import type { JsonValidator } from './json-validator.ts'
 import { jsonWriter } from './json-writer.ts'
@@ -20,28 +22,33 @@ function readBigint(_key: string, value: unknown, { source = '' }: { source?: st
   return typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value
 }
 
-export function jsonEncoder(layout: Layout, validate: JsonValidator | undefined, bigints: boolean): Write {
-  const [predicted, general] = [jsonWriter(layout), generalEncoder(validate, bigints)]
+export function jsonEncoder(schema: JsonSchema, validate: JsonValidator | undefined, bigints: boolean): Write {
+  const layout = layoutOf(schema)
+  const checked = validate && withChecks(layout, JSON.parse(schema.text))
+  const [predicted, general] = [jsonWriter(checked ?? layout), generalEncoder(validate, bigints)]
   let skips = 0
   return (writer, value) => {
     const { length } = writer
-    if (skips === 0 && predicted(writer, value) && validate?.(value) === undefined) return
+    if (skips === 0 && predicted(writer, value) && (checked !== undefined || validate?.(value) === undefined)) return
     skips = skips === 0 ? SKIPS_AFTER_MISS : skips - 1
     writer.length = length
     general(writer, value)
   }
 }
 
-/** The reader must have the view of `paddedView`. */
-export function jsonDecoder(layout: Layout, validators: readonly JsonValidator[], bigints: boolean): Read {
+/** The byte reader must have the view of `paddedView`. `validators` are those of the schema `wanted`. */
+export function jsonDecoder(written: JsonSchema, wanted: JsonSchema, validators: readonly JsonValidator[], bigints: boolean): Read {
   const general = generalDecoder(validators, bigints)
   if (bigints) return general
-  const [predicted, validate] = [jsonReader(layout), validators[0]]
+  const [layout, validate] = [layoutOf(written), validators[0]]
+  // Another schema may add defaults.
+  const checked = validate !== undefined && wanted.text === written.text ? withChecks(layout, JSON.parse(wanted.text)) : undefined
+  const predicted = jsonReader(checked ?? layout)
   let skips = 0
   return (reader) => {
     const { at, end } = reader
     const value = skips === 0 && end <= MAX_PADDED_BYTES ? predicted(reader) : undefined
-    if (value !== undefined && reader.at === end && validate?.(value) === undefined) return value
+    if (value !== undefined && reader.at === end && (checked !== undefined || validate?.(value) === undefined)) return value
     skips = skips === 0 ? SKIPS_AFTER_MISS : skips - 1
     reader.at = at
     return general(reader)

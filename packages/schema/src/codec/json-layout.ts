@@ -1,15 +1,25 @@
-// The names and the nesting that a JSON Schema predicts for its values. The generated readers and writers of JSON know nothing else about the schema,
-// so a wrong prediction only costs time.
+// The names and the nesting that a JSON Schema predicts for its values. A wrong prediction only costs time.
 import { InvalidSchemaError } from '../invalid-schema.ts'
 import { shapeOf } from '../json/load.ts'
 import { direct } from '../json/shape.ts'
 import type { DirectShape, Shape } from '../json/shape.ts'
 import type { JsonSchema } from '../schema.ts'
 
-export type Layout =
-  | { readonly kind: 'scalar' }
+/** A scalar can take the place of an array or object. */
+export type Layout = {
+  /** An expression that a scalar in the variable `member` must fulfil (json-checks.ts). */
+  readonly check?: string | undefined
+} & (
+  | { readonly kind: 'scalar'; readonly likely?: 'string' | 'number' }
   | { readonly kind: 'array'; readonly items: Layout }
-  | { readonly kind: 'object'; readonly properties: readonly (readonly [name: string, layout: Layout])[] }
+  | { readonly kind: 'object'; readonly properties: readonly Property[] }
+)
+
+export interface Property {
+  readonly name: string
+  readonly layout: Layout
+  readonly isRequired?: boolean
+}
 
 const SCALAR: Layout = { kind: 'scalar' }
 /** These limit the generated code, also of a recursive schema. */
@@ -33,8 +43,8 @@ export function layoutOf(schema: JsonSchema): Layout {
     if (array !== undefined) return { kind: 'array', items: layout(array.items, level + 1) }
     const named = new Map(shapes.flatMap((each) => (each.kind === 'object' ? [...each.properties.entries().take(MAX_PROPERTIES)] : [])))
     const predicted = [...named].filter(([name]) => isOrdinary(name)).slice(0, MAX_PROPERTIES)
-    if (predicted.length === 0) return SCALAR
-    return { kind: 'object', properties: predicted.map(([name, member]) => [name, layout(member, level + 1)]) }
+    if (predicted.length === 0) return scalarAmong(shapes)
+    return { kind: 'object', properties: predicted.map(([name, member]) => ({ name, layout: layout(member, level + 1) })) }
   }
 
   try {
@@ -46,15 +56,33 @@ export function layoutOf(schema: JsonSchema): Layout {
   }
 }
 
+function scalarAmong(shapes: readonly DirectShape[]): Layout {
+  if (shapes.some(({ kind }) => kind === 'string' || kind === 'enum')) return { kind: 'scalar', likely: 'string' }
+  return shapes.some(({ kind }) => kind === 'number') ? { kind: 'scalar', likely: 'number' } : SCALAR
+}
+
 function isOrdinary(name: string): boolean {
   return name.length <= MAX_NAME_LENGTH && /^[\w$@. -]+$/.test(name) && !(name in Object.prototype)
 }
 
-/** `"name":` as little-endian 32-bit words with their positions. The last word may overlap the one before it. */
-export function keyWords(name: string): { readonly size: number; readonly words: readonly (readonly [at: number, word: number])[] } {
-  const key = Buffer.from(`"${name}":`)
-  const positions = Array.from({ length: Math.ceil(key.length / 4) }, (_, index) => Math.min(4 * index, key.length - 4))
-  return { size: key.length, words: positions.map((at) => [at, key.readInt32LE(at)]) }
+/** A part of a text as one little-endian number of a DataView. */
+interface Word {
+  readonly type: 'Int32' | 'Float64'
+  readonly at: number
+  readonly value: number
+}
+
+/**
+ * A text of at least four characters in as few words as possible. The last may overlap the one before it. Eight printable ASCII characters
+ * are a double that is neither NaN nor zero, so equal doubles mean equal bytes.
+ */
+export function wordsOf(text: string): Word[] {
+  const bytes = Buffer.from(text)
+  const size = bytes.length < 8 ? 4 : 8
+  return Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => {
+    const at = Math.min(size * index, bytes.length - size)
+    return size === 4 ? { type: 'Int32', at, value: bytes.readInt32LE(at) } : { type: 'Float64', at, value: bytes.readDoubleLE(at) }
+  })
 }
 
 /** The byte of an ASCII character. */
@@ -63,9 +91,8 @@ export function byteOf(character: string): number {
 }
 
 /**
- * Finds quotes, backslashes, control characters and bytes above 127 in a little-endian word. The result is 0 if there are none; otherwise its lowest
- * bit is in the first of them. Each subtraction sets the top bit of a byte that is too small.
+ * An expression that finds quotes, backslashes, control characters and bytes above 127 in the little-endian variable `word`. It is 0 if there are none;
+ * otherwise its lowest bit is in the first of them. Each subtraction sets the top bit of a byte that is too small.
  */
-export function specialBytes(word: number): number {
-  return (word | (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)) & 0x80808080
-}
+export const SPECIAL_BYTES =
+  '((word | (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)) & 0x80808080)'

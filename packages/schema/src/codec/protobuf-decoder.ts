@@ -27,7 +27,13 @@ interface Property {
 
 const OPTIONALS_IN_LITERALS = 2
 
-export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): Read {
+export interface ProtobufDecoder {
+  readonly read: Read
+  /** For a field of the root, or of a message in it. */
+  readonly fieldReader: (field: ProtoField) => FieldReader
+}
+
+export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): ProtobufDecoder {
   const messages = new Map<ProtoMessage, Read>()
 
   function message(type: ProtoMessage): Read {
@@ -44,7 +50,7 @@ export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): Read
     return (isRepeated ? repeatedMessage : singleMessage)(each.delimited ? WireType.START_GROUP : WireType.LEN, message(type))
   }
 
-  return message(root)
+  return { read: message(root), fieldReader: field }
 }
 
 function messageReader(fields: readonly ProtoField[], readers: readonly FieldReader[]): Read {
@@ -109,7 +115,7 @@ function continuation(next: ProtoField | undefined, reader: FieldReader | undefi
 }
 
 /** Statements that build the variable `value`. A literal has no room for more properties, so the first optional ones get literals of their own. */
-function construction(always: readonly Property[], optional: readonly Property[]): string {
+export function construction(always: readonly Property[], optional: readonly Property[]): string {
   const literals = (chosen: readonly Property[], [next, ...rest]: readonly Property[]): string =>
     next === undefined
       ? `{ ${chosen.map(({ name, value }) => `${propertyKey(name)}: ${value}`).join(', ')} }`

@@ -115,23 +115,25 @@ function repeated(write: Write): Write {
   }
 }
 
-/** Equals `repeated(sized(field, write))`, without two calls for each item. */
+/** Equals `repeated(sized(field, write))`. It is generated, so that V8 knows which function it calls. */
 function repeatedMessage(field: ProtoField, write: Write): Write {
-  const tag = tagOf(field, WireType.LEN)
-  return (writer, value) => {
-    const items = asArray(value)
-    let index = 0
-    try {
-      for (; index < items.length; index++) {
-        writer.uint32(tag)
-        const mark = writer.beginSized()
-        write(writer, items[index])
-        writer.endSized(mark)
+  return generate(
+    { asArray, within, write },
+    `(writer, value) => {
+      const items = asArray(value)
+      let index = 0
+      try {
+        for (; index < items.length; index++) {
+          writer.uint32(${tagOf(field, WireType.LEN)})
+          const mark = writer.beginSized()
+          write(writer, items[index])
+          writer.endSized(mark)
+        }
+      } catch (error) {
+        throw within(error, index)
       }
-    } catch (error) {
-      throw within(error, index)
-    }
-  }
+    }`,
+  ) as Write
 }
 
 function packed(field: ProtoField, writeItem: Write): Write {

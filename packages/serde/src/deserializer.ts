@@ -53,30 +53,25 @@ export function schemaDeserializer<T = unknown>(
     })
   })
 
-  /** Most records have the topic of the previous one, and its id as their prefix. */
-  let last: { readonly topic: string; readonly isKey: boolean; readonly id: number; readonly decoder: Decoder } | undefined
-  const lastDecoder = (bytes: Buffer, context: DeserializerContext): Decoder | undefined => {
-    if (last === undefined || last.topic !== context.topic || last.isKey !== context.isKey) return undefined
-    return headerOf(context) === undefined && readSchemaId(bytes) === last.id ? last.decoder : undefined
-  }
+  const last = new LastDecoder()
 
   function decodeById(bytes: Buffer, context: DeserializerContext): unknown {
     const { topic, isKey } = context
     const header = headerOf(context)
     const id = readSchemaId(header ?? bytes) ?? failWithoutId(header ?? bytes)
     const decoder = caches(topic, isKey).get(id)
-    if (typeof id === 'number' && decoder !== last?.decoder) last = { topic, isKey, id, decoder }
+    if (typeof id === 'number') last.set(context, id, decoder)
     return header === undefined ? decoder(bytes, schemaIdBytes(id)) : decoder(bytes, 0, header.subarray(schemaIdBytes(id)))
   }
 
   const deserialize = (bytes: Buffer | null, context: DeserializerContext): T | null => {
     if (bytes === null) return null
-    const decoder = lastDecoder(bytes, context)
+    const decoder = last.get(bytes, context)
     const value = decoder === undefined ? decodeById(bytes, context) : decoder(bytes, PREFIX_BYTES)
     return (refine === undefined ? value : refine(value)) as T
   }
   const prepare: SchemaDeserializer<T>['prepare'] = (bytes, context) => {
-    if (bytes === null || lastDecoder(bytes, context) !== undefined) return undefined
+    if (bytes === null || last.get(bytes, context) !== undefined) return undefined
     const id = schemaIdOf(bytes, context)
     return id === undefined ? undefined : caches(context.topic, context.isKey).prepare(id)
   }
@@ -85,6 +80,27 @@ export function schemaDeserializer<T = unknown>(
     return deserialize(bytes, context)
   }
   return Object.assign(deserialize, { prepare, read })
+}
+
+/** Most records have the topic of the previous one, and its id as their prefix. */
+class LastDecoder {
+  #topic = ''
+  #isKey = false
+  #id = 0
+  #decoder: Decoder | undefined
+
+  get(bytes: Buffer, context: DeserializerContext): Decoder | undefined {
+    // The negations spare V8 a call: it does not know that both are booleans.
+    if (context.topic !== this.#topic || !context.isKey !== !this.#isKey) return undefined
+    return headerOf(context) === undefined && readSchemaId(bytes) === this.#id ? this.#decoder : undefined
+  }
+
+  set({ topic, isKey }: DeserializerContext, id: number, decoder: Decoder): void {
+    this.#topic = topic
+    this.#isKey = isKey
+    this.#id = id
+    this.#decoder = decoder
+  }
 }
 
 /** The id or guid of the schema with which a key or value was written; undefined if it has none. */

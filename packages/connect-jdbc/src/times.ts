@@ -8,6 +8,7 @@ export const MINUS_INFINITY = -9_223_372_036_832_400_000n
 const TIMESTAMP = /^([+-]?\d{4,6})-(\d\d)-(\d\d)(?:[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)?(?:Z|([+-])(\d\d):?(\d\d)?)?( BC)?$/
 /** Its parts have fixed positions, so they can be read without creating strings. */
 const USUAL_TIMESTAMP = /^[1-9]\d{3}-\d\d-\d\d(?:[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|\+00)?)?$/
+const ZERO = 0x30
 const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'))
 
 /** Neighbouring rows often have the same day. */
@@ -43,10 +44,8 @@ export function timestampText(ms: number, micros = 0): string {
 
 /** Reads a date or a timestamp as milliseconds. Without an offset it counts as UTC. Throws DataError. */
 export function parseTimestamp(text: string): number {
-  if (USUAL_TIMESTAMP.test(text)) {
-    const ms = text[19] === '.' ? digitsAt(text, 20, 3) : 0
-    return midnightOf(text) + ((digitsAt(text, 11) * 60 + digitsAt(text, 14)) * 60 + digitsAt(text, 17)) * 1000 + ms
-  }
+  const usualMs = usualTimestamp(text)
+  if (usualMs !== undefined) return usualMs
   const match = TIMESTAMP.exec(text)
   if (match === null) throw new DataError(`"${text}" is not a date or timestamp`)
   const part = (index: number): number => Number(match[index] ?? 0)
@@ -55,21 +54,24 @@ export function parseTimestamp(text: string): number {
   return midnight + ((part(4) * 60 + part(5) - offsetMinutes) * 60 + part(6)) * 1000 + Number(`${match[7] ?? ''}000`.slice(0, 3))
 }
 
-function midnightOf(text: string): number {
-  const month = digitsAt(text, 0, 4) * 12 + digitsAt(text, 5) - 1
+/** As `parseTimestamp` for the years 1000 to 9999 in UTC. Returns undefined for any other text. */
+export function usualTimestamp(text: string): number | undefined {
+  if (!USUAL_TIMESTAMP.test(text)) return undefined
+  const month = (pairAt(text, 0) * 100 + pairAt(text, 2)) * 12 + pairAt(text, 5) - 1
   if (month !== latestMonth.month) latestMonth = { month, startMs: Date.UTC(Math.floor(month / 12), month % 12) }
-  return latestMonth.startMs + (digitsAt(text, 8) - 1) * DAY_MS
+  const midnight = latestMonth.startMs + (pairAt(text, 8) - 1) * DAY_MS
+  if (text.length === 10) return midnight
+  let ms = ((pairAt(text, 11) * 60 + pairAt(text, 14)) * 60 + pairAt(text, 17)) * 1000
+  if (text.length > 19 && text[19] === '.')
+    for (let at = 20, unit = 100; at < text.length && unit >= 1; at++, unit /= 10) {
+      const digit = text.charCodeAt(at) - ZERO
+      if (digit < 0 || digit > 9) break
+      ms += digit * unit
+    }
+  return midnight + ms
 }
 
-/** Other characters, and those beyond the end, count as 0. */
-function digitsAt(text: string, start: number, length = 2): number {
-  let value = 0
-  for (let at = start; at < start + length; at++) {
-    const digit = at < text.length ? text.charCodeAt(at) - 0x30 : 0
-    value = value * 10 + (digit >= 0 && digit <= 9 ? digit : 0)
-  }
-  return value
-}
+const pairAt = (text: string, at: number): number => (text.charCodeAt(at) - ZERO) * 10 + text.charCodeAt(at + 1) - ZERO
 
 /** The fraction of the second in a timestamp's text. */
 export function nanosOf(text: string): number {

@@ -3,6 +3,7 @@ import pg from 'pg'
 import type { ServerAddress } from './address.ts'
 import { DatabaseError } from './database.ts'
 import type { BasicKind, Cell, Database, Kind, ResultColumn, Row, SqlType, Write } from './database.ts'
+import { decodeRowsOf } from './postgresql-rows.ts'
 import { columnList, doubleQuoted, hexOf, onConflict, singleQuoted, tableText } from './sql.ts'
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
@@ -115,6 +116,7 @@ function connect(address: ServerAddress): Promise<pg.Client> {
       connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
       types: { getTypeParser: (oid: number) => (oid === BYTEA ? fromHex : asText) },
     })
+    decodeRowsOf(client.connection)
     client.on('error', () => {}) // The next query fails.
     try {
       await client.connect()

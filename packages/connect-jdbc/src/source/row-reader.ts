@@ -1,7 +1,7 @@
 import { DataError, dateAt, DAY_MS, Decimal, Schema, Struct } from '@samsa/connect'
 import type { StructSchema, Value } from '@samsa/connect'
 import type { BasicKind, Cell, ResultColumn, Row } from '../databases/database.ts'
-import { INFINITY, MINUS_INFINITY, parseTimestamp, timeZoneOf, UTC } from '../times.ts'
+import { INFINITY, MINUS_INFINITY, parseTimestamp, timeZoneOf, usualTimestamp, UTC } from '../times.ts'
 import type { TimeZone } from '../times.ts'
 import type { SourceConfig } from './settings.ts'
 
@@ -57,7 +57,7 @@ function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): 
   switch (kind) {
     case 'string':
       return (cell) =>
-        typeof cell !== 'object' ? String(cell) : cell instanceof Uint8Array ? Buffer.from(cell).toString('base64') : JSON.stringify(cell)
+        typeof cell !== 'object' ? textOf(cell) : cell instanceof Uint8Array ? Buffer.from(cell).toString('base64') : JSON.stringify(cell)
     case 'bytes':
       return (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell)))
     case 'boolean':
@@ -65,7 +65,7 @@ function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): 
     case 'int64':
       return integerOf
     case 'decimal':
-      return (cell) => Decimal.parse(String(cell)).withScale(scale)
+      return (cell) => Decimal.parse(textOf(cell)).withScale(scale)
     case 'time':
       return (cell) => dateAt(typeof cell === 'bigint' ? cell : parseTimestamp(`1970-01-01 ${String(cell)}`))
     case 'date':
@@ -74,7 +74,7 @@ function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): 
       return dateParser(kind, optional, kind === 'timestamp' ? zone : UTC)
     default:
       return (cell) => {
-        const number = Number(cell)
+        const number = numberOf(cell)
         if (Number.isNaN(number) && cell !== 'NaN') throw new DataError(`"${String(cell)}" is not a number`)
         return number
       }
@@ -83,14 +83,30 @@ function parserOf({ kind, scale = 0, optional }: SourceColumn, zone: TimeZone): 
 
 /** A number where that is exact, since it is cheaper than a bigint. */
 export function integerOf(cell: Cell): number | bigint {
-  const number = Number(cell)
+  const number = numberOf(cell)
   return Number.isSafeInteger(number) ? number : BigInt(String(cell))
 }
+
+/** Equals `Number(cell)`, which calls into the runtime for a text. Up to 15 digits are exact. */
+function numberOf(cell: Cell): number {
+  if (typeof cell !== 'string' || cell.length > 15) return Number(cell)
+  let number = 0
+  for (let at = 0; at < cell.length; at++) {
+    const digit = cell.charCodeAt(at) - 0x30
+    if (digit < 0 || digit > 9) return Number(cell)
+    number = number * 10 + digit
+  }
+  return number
+}
+
+const textOf = (cell: Cell): string => (typeof cell === 'string' ? cell : String(cell))
 
 function dateParser(kind: BasicKind, optional: boolean, zone: TimeZone): (cell: Cell) => Date | null {
   return (cell) => {
     if (typeof cell === 'bigint') return dateAt(cell)
-    const text = String(cell)
+    const text = textOf(cell)
+    const usualMs = usualTimestamp(text)
+    if (usualMs !== undefined) return dateAt(zone.fromLocal(usualMs))
     if (text === 'infinity') return dateAt(kind === 'date' ? (2 ** 31 - 1) * DAY_MS : INFINITY)
     if (text === '-infinity') return dateAt(kind === 'date' ? -(2 ** 31) * DAY_MS : MINUS_INFINITY)
     // MariaDB's and MySQL's zero date.

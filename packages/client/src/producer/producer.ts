@@ -199,7 +199,7 @@ export class Producer<K = Data, V = Data> {
    * Sends several records to one topic; the fastest way to send. Resolves when all are acknowledged, to the partitions and offsets of the records. If one fails,
    * rejects with the first error as soon as all have an outcome. If an array contains an invalid record, none of its records are sent. Waits while the buffer is full.
    */
-  async sendBatch(topicName: string, records: Iterable<BatchRecord<K, V>>, options: OperationOptions = {}): Promise<WrittenRun[]> {
+  sendBatch(topicName: string, records: Iterable<BatchRecord<K, V>>, options: OperationOptions = {}): Promise<WrittenRun[]> {
     const pending = Promise.withResolvers<WrittenRun[]>()
     const delivery = new PendingBatch(pending.resolve, pending.reject)
     const placed = this.#placeBatch(topicName, records, delivery, options).then(
@@ -208,7 +208,8 @@ export class Producer<K = Data, V = Data> {
     )
     // An invalid batch fails before its turn, while earlier records may still wait.
     if (!delivery.isPlaced) this.#order.hold(topicName, Promise.all([this.#order.before(topicName), placed]))
-    return await pending.promise
+    // An `await` would keep the records in memory until they are acknowledged.
+    return pending.promise
   }
 
   async #placeBatch(

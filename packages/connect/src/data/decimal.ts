@@ -2,8 +2,8 @@ import { DataError } from './errors.ts'
 
 /** Bounds the powers of ten that a record can ask for. PostgreSQL's numbers have at most 131,072 digits. */
 const MAX_SHIFT = 150_000
-const PLAIN = /^-?\d+(?:\.\d+)?$/
-const SMALL_POWERS = Array.from({ length: 15 }, (_, exponent) => 10 ** exponent)
+const MAX_EXACT_DIGITS = 15
+const [MINUS, POINT, ZERO] = [0x2d, 0x2e, 0x30]
 
 function powerOfTen(exponent: number): bigint {
   if (exponent > MAX_SHIFT) throw new DataError(`A decimal with ${exponent} digits is too long`)
@@ -22,12 +22,8 @@ export class Decimal {
 
   /** Reads `-1.50` or `15e-1`, and keeps the scale as written. Returns undefined for other text. */
   static tryParse(text: string): Decimal | undefined {
-    if (text.length <= 15 && PLAIN.test(text)) {
-      const point = text.indexOf('.')
-      const places = point < 0 ? 0 : text.length - point - 1
-      // With at most 14 digits beside a point, the error of the double is far below one half.
-      return new Decimal(BigInt(Math.round(Number(text) * SMALL_POWERS[places]!)), places)
-    }
+    const short = text.length <= MAX_EXACT_DIGITS ? shortDecimal(text) : undefined
+    if (short !== undefined) return short
     const [, sign, whole = '', fraction = '', exponent = 0] = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/.exec(text) ?? []
     const scale = fraction.length - Number(exponent)
     if ((whole === '' && fraction === '') || scale !== (scale | 0)) return undefined
@@ -103,4 +99,19 @@ export class Decimal {
   #digits(): string {
     return String(this.unscaled < 0n ? -this.unscaled : this.unscaled)
   }
+}
+
+/** Reads digits with at most a minus before them and a point between them. Returns undefined for other text. */
+function shortDecimal(text: string): Decimal | undefined {
+  const first = text.charCodeAt(0) === MINUS ? 1 : 0
+  const last = text.length - 1
+  let unscaled = 0
+  let scale = 0
+  for (let at = first; at <= last; at++) {
+    const code = text.charCodeAt(at)
+    if (code >= ZERO && code <= ZERO + 9) unscaled = unscaled * 10 + (code - ZERO)
+    else if (code === POINT && scale === 0 && at < last) scale = last - at
+    else return undefined
+  }
+  return first > last ? undefined : new Decimal(BigInt(first === 0 ? unscaled : -unscaled), scale)
 }

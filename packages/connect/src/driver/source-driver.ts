@@ -11,7 +11,7 @@ import { samplesOf } from '../task/calls.ts'
 import type { Produced, Sample, SourceDriverCalls } from '../task/calls.ts'
 import { failureOf } from '../task/failure.ts'
 import type { Failure } from '../task/failure.ts'
-import { RecordUnpacker } from '../task/packed-records.ts'
+import { freeBytes, RecordUnpacker } from '../task/packed-records.ts'
 import type { PackedRecords, UnpackedRecord } from '../task/packed-records.ts'
 import { Stopwatch } from '../task/stopwatch.ts'
 import { Sequence } from '../task/waiting.ts'
@@ -108,13 +108,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
     const { sent } = await this.#enqueuing.run(async () => {
       await this.#prepareTopics(packed)
       if (this.#failure !== undefined) throw this.#failure
-      const unpacker = new RecordUnpacker(packed)
-      const nowMs = this.#parts.services.world.clock.nowMs()
-      const records: ProducerRecord[] = []
-      while (records.length < packed.count) records.push(producerRecordOf(unpacker.next(), nowMs))
-      const byTopic =
-        packed.topics.length === 1 ? packed.topics.map((topic) => [topic, records] as const) : Map.groupBy(records, ({ topic }) => topic)
-      const all = Promise.all(Array.from(byTopic, ([topic, ofTopic]) => this.#producer.sendBatch(topic, ofTopic)))
+      const all = this.#sendBatches(packed)
       this.#sentTogether = Promise.all([this.#sentTogether, all]).then(
         () => undefined,
         (error: Error) => void (this.#failure ??= error),
@@ -122,6 +116,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
       return { sent: all }
     })
     await sent
+    freeBytes(packed)
     this.#parts.moved(packed.topics)
   }
 
@@ -149,6 +144,17 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   async release(): Promise<void> {
     await this.#producer.close({ timeoutMs: CLOSE_MS }).catch(() => undefined)
     this.#stored?.then((store) => store[Symbol.asyncDispose]()).catch(() => undefined)
+  }
+
+  /** No closure of a pending promise may hold the records: the garbage collector would copy them until they are acknowledged. */
+  #sendBatches(packed: PackedRecords): Promise<unknown> {
+    const unpacker = new RecordUnpacker(packed)
+    const nowMs = this.#parts.services.world.clock.nowMs()
+    const records: ProducerRecord[] = []
+    while (records.length < packed.count) records.push(producerRecordOf(unpacker.next(), nowMs))
+    const byTopic =
+      packed.topics.length === 1 ? packed.topics.map((topic) => [topic, records] as const) : Map.groupBy(records, ({ topic }) => topic)
+    return Promise.all(Array.from(byTopic, ([topic, ofTopic]) => this.#producer.sendBatch(topic, ofTopic)))
   }
 
   async #enqueue(packed: PackedRecords, callbackOf: (index: number) => DeliveryCallback): Promise<void> {

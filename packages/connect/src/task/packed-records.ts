@@ -108,6 +108,12 @@ export class RecordPacker {
   }
 }
 
+/** Frees the memory at once. Otherwise it would wait for a full garbage collection, and cause one. All views of it become empty. */
+export function freeBytes({ bytes }: PackedRecords): void {
+  // Bytes that came from another process share their memory with other messages.
+  if (bytes.length === bytes.buffer.byteLength) bytes.buffer.transfer(0)
+}
+
 /** Reads packed records in order. Their keys and values are views of the packed bytes. */
 export class RecordUnpacker {
   readonly #packed: PackedRecords

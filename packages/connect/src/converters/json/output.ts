@@ -20,17 +20,31 @@ function escaped(character: string): string {
   return short >= 0 ? `\\${'"\\bfnrt'[short]}` : `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 }
 
+/** A short JSON text that is written often, as little-endian words. */
+export interface Label {
+  readonly length: number
+  readonly words: readonly number[]
+}
+
+export function labelOf(json: string): Label {
+  const bytes = Buffer.from(`${json}   `)
+  const length = bytes.length - 3
+  return { length, words: Array.from({ length: Math.ceil(length / 4) }, (_, index) => bytes.readInt32LE(4 * index)) }
+}
+
 /** Collects one JSON document after another as UTF-8, in memory that it reuses. Joining strings and encoding them takes twice as long. */
 export class JsonOutput {
   #bytes = Buffer.alloc(INITIAL_BYTES)
   /** `#bytes.buffer`, which is slow to read. */
   #memory = this.#bytes.buffer
+  #view = new DataView(this.#memory)
+  #capacity = INITIAL_BYTES
   #length = 0
 
   /** Starts the next document. */
   clear(): void {
     this.#length = 0
-    if (this.#bytes.length > KEPT_BYTES) this.#resize(INITIAL_BYTES)
+    if (this.#capacity > KEPT_BYTES) this.#resize(INITIAL_BYTES)
   }
 
   /** The next document overwrites the result. */
@@ -44,24 +58,31 @@ export class JsonOutput {
 
   /** Adds JSON that is already encoded. */
   encoded(part: Uint8Array): void {
-    const { length } = part
-    const bytes = this.#reserve(length)
+    this.#reserve(part.length)
+    this.#bytes.set(part, this.#length)
+    this.#length += part.length
+  }
+
+  label({ length, words }: Label): void {
+    const view = this.#reserve(4 * words.length)
     const start = this.#length
-    if (length > SHORT) bytes.set(part, start)
-    else for (let at = 0; at < length; at++) bytes[start + at] = part[at]!
-    this.#length += length
+    for (let index = 0; index < words.length; index++) view.setInt32(start + 4 * index, words[index]!, true)
+    this.#length = start + length
   }
 
   /** Adds punctuation, a keyword or a number. */
   ascii(text: string): void {
-    const bytes = this.#reserve(text.length)
-    for (let at = 0; at < text.length; at++) bytes[this.#length++] = text.charCodeAt(at)
+    const view = this.#reserve(text.length)
+    const start = this.#length
+    for (let at = 0; at < text.length; at++) view.setUint8(start + at, text.charCodeAt(at))
+    this.#length = start + text.length
   }
 
   string(text: string): void {
     if (text.length <= SHORT && this.#plainString(text)) return
     const json = quoted(text)
-    this.#length += this.#reserve(json.length * MAX_BYTES_PER_CHARACTER).write(json, this.#length)
+    this.#reserve(json.length * MAX_BYTES_PER_CHARACTER)
+    this.#length += this.#bytes.write(json, this.#length)
   }
 
   /** A number must be a safe integer. */
@@ -78,30 +99,31 @@ export class JsonOutput {
   #digits(value: number, minCount: number): void {
     let count = 1
     for (let limit = 10; value >= limit || count < minCount; limit *= 10) count++
-    const bytes = this.#reserve(count)
+    const view = this.#reserve(count)
     const start = this.#length
-    for (let at = start + count - 1, rest = value; at >= start; at--, rest = (rest / 10) | 0) bytes[at] = ZERO + (rest % 10)
+    for (let at = start + count - 1, rest = value; at >= start; at--, rest = (rest / 10) | 0) view.setUint8(at, ZERO + (rest % 10))
     this.#length += count
   }
 
   /** Adds nothing and returns false unless the text is ASCII that needs no escapes. */
   #plainString(text: string): boolean {
-    const bytes = this.#reserve(text.length + 2)
-    let end = this.#length
-    bytes[end++] = QUOTE
-    for (let at = 0; at < text.length; at++) {
+    const { length } = text
+    const view = this.#reserve(length + 2)
+    const start = this.#length + 1
+    for (let at = 0; at < length; at++) {
       const code = text.charCodeAt(at)
       if (code < SPACE || code > LAST_ASCII || code === QUOTE || code === BACKSLASH) return false
-      bytes[end++] = code
+      view.setUint8(start + at, code)
     }
-    bytes[end++] = QUOTE
-    this.#length = end
+    view.setUint8(start - 1, QUOTE)
+    view.setUint8(start + length, QUOTE)
+    this.#length = start + length + 1
     return true
   }
 
-  #reserve(count: number): Buffer {
-    if (this.#length + count > this.#bytes.length) this.#resize(2 * this.#length + count)
-    return this.#bytes
+  #reserve(count: number): DataView {
+    if (this.#length + count > this.#capacity) this.#resize(2 * this.#length + count)
+    return this.#view
   }
 
   #resize(size: number): void {
@@ -109,5 +131,7 @@ export class JsonOutput {
     this.#bytes.copy(bytes, 0, 0, this.#length)
     this.#bytes = bytes
     this.#memory = bytes.buffer
+    this.#view = new DataView(bytes.buffer)
+    this.#capacity = size
   }
 }

@@ -8,7 +8,7 @@ import { asBuffer, asMap, isList, SizedNumber, Struct } from '../../data/value.t
 import type { Value } from '../../data/value.ts'
 import { floatText } from '../../text/float-text.ts'
 import { smallToBase64 } from './base64-decimal.ts'
-import { JsonOutput, quoted } from './output.ts'
+import { JsonOutput, labelOf, quoted } from './output.ts'
 
 export interface JsonOptions {
   /** Default: BASE64, the bytes of the unscaled number. */
@@ -103,7 +103,7 @@ function mapWriter({ keys, values }: Record<'keys' | 'values', Schema>, options:
 }
 
 function structWriter(schema: StructSchema, options: JsonOptions, otherwise: JsonWriter): JsonWriter {
-  const labels = schema.fields.map(({ name, index }) => Buffer.from(`${index === 0 ? '' : ','}${quoted(name)}:`))
+  const labels = schema.fields.map(({ name, index }) => labelOf(`${index === 0 ? '' : ','}${quoted(name)}:`))
   const fieldWriters = schema.fields.map((field) => jsonWriter(field.schema, options))
   return (out, value) => {
     if (!(value instanceof Struct) || (value.schema !== schema && !fits(schema, value))) return otherwise(out, value)
@@ -112,7 +112,7 @@ function structWriter(schema: StructSchema, options: JsonOptions, otherwise: Jso
     out.ascii('{')
     try {
       for (; index < labels.length; index++) {
-        out.encoded(labels[index]!)
+        out.label(labels[index]!)
         fieldWriters[index]!(out, values[index] ?? null)
       }
     } catch (error) {

@@ -7,6 +7,7 @@ import { schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '@sam
 import { startKafka } from '@samsa/testing'
 import { avroValuesClassPath, confluentRequire } from '../../interop/src/harness/artifacts.ts'
 import { start } from '../../interop/src/harness/children.ts'
+import { readOrder, writeOrder } from './schemas/order-json-floor.ts'
 import { order, orderSchemas } from './schemas/order.ts'
 import { figure, median } from './table.ts'
 
@@ -59,6 +60,25 @@ using java = await startJava(avro.subarray(5), 'plain')
 using tunedJava = await startJava(avro.subarray(5), 'tuned')
 using javaJson = await startJava(avro.subarray(5), 'json')
 
+async function compare(format: string, operation: string, bytes: Buffer, ours: () => unknown, theirs: () => unknown): Promise<void> {
+  const turns: Record<Side, number>[] = []
+  for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
+    const turn = {
+      samsa: await rate(ours),
+      java: await java.turn(operation),
+      tunedJava: await tunedJava.turn(operation),
+      javaJson: await javaJson.turn(operation),
+      confluent: await rate(theirs),
+    }
+    if (round >= 0) turns.push(turn)
+  }
+  const speed = (side: Side): string => figure(median(turns.map((turn) => turn[side])))
+  const compared = (side: Side): string => `${speed(side)} | ${median(turns.map((turn) => turn.samsa / turn[side])).toFixed(2)}`
+  console.log(
+    `| ${format}, ${operation} | ${bytes.length} | ${speed('samsa')} | ${compared('confluent')} | ${compared('java')} | ${compared('tunedJava')} | ${compared('javaJson')} |`,
+  )
+}
+
 console.log(
   "| records/s | bytes | Samsa | Confluent | ratio | Java's Avro, plain | ratio | Java's Avro, tuned | ratio | Java's Avro as JSON | ratio |\n|---|---|---|---|---|---|---|---|---|---|---|",
 )
@@ -83,22 +103,9 @@ for (const [format, schema] of Object.entries(orderSchemas)) {
     serialize: [() => serialize(value, context), () => writer.serialize(format, theirValue)],
     deserialize: [() => deserialize.prepare(bytes, context) ?? deserialize(bytes, context), () => reader.deserialize(format, bytes)],
   } as const
-  for (const [operation, [ours, theirs]] of Object.entries(operations)) {
-    const turns: Record<Side, number>[] = []
-    for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
-      const turn = {
-        samsa: await rate(ours),
-        java: await java.turn(operation),
-        tunedJava: await tunedJava.turn(operation),
-        javaJson: await javaJson.turn(operation),
-        confluent: await rate(theirs),
-      }
-      if (round >= 0) turns.push(turn)
-    }
-    const speed = (side: Side): string => figure(median(turns.map((turn) => turn[side])))
-    const compared = (side: Side): string => `${speed(side)} | ${median(turns.map((turn) => turn.samsa / turn[side])).toFixed(2)}`
-    console.log(
-      `| ${format}, ${operation} | ${bytes.length} | ${speed('samsa')} | ${compared('confluent')} | ${compared('java')} | ${compared('tunedJava')} | ${compared('javaJson')} |`,
-    )
-  }
+  for (const [operation, [ours, theirs]] of Object.entries(operations)) await compare(format, operation, bytes, ours, theirs)
+  if (format !== 'Json') continue
+  assert.deepEqual([writeOrder(value).subarray(5), readOrder(bytes)], [bytes.subarray(5), value])
+  await compare('Json by hand', 'serialize', bytes, () => writeOrder(value), operations.serialize[1])
+  await compare('Json by hand', 'deserialize', bytes, () => readOrder(bytes), operations.deserialize[1])
 }

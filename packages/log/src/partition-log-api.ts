@@ -208,7 +208,10 @@ export interface PartitionLog {
   /** DeleteRecords: -1 as offset means the high watermark. Returns the new log start offset. */
   deleteRecordsBefore(offset: number): number | Refusal
 
-  /** Removes everything from `offset` on. True if something was removed. */
+  /**
+   * Removes everything from `offset` on. True if something was removed. If a batch has records on both sides, the log ends where that batch began.
+   * Kafka's ends at `offset`, which leaves a gap that a check of the log would take for damage.
+   */
   truncateTo(offset: number): boolean
   /** Empties the log and begins at `offset`. */
   truncateFullyAndStartAt(offset: number, logStartOffset?: number): void

@@ -71,6 +71,13 @@ test('a log that starts again keeps no records, epochs, producers or waiting flu
   assert.deepEqual([again.logStartOffset, again.logEndOffset, again.latestEpoch, again.producerIdCount], [40, 41, 2, 0])
 })
 
+test('a truncation within a batch ends the log where that batch began', () => {
+  const { log } = new LogWorld()
+  for (const keys of [['a'], ['b', 'c', 'd']])
+    log.append(buildTestBatch({ keys, values: keys }, 1000), { origin: 'client', leaderEpoch: 0, nowMs: 1000 })
+  assert.deepEqual([log.logEndOffset, log.truncateTo(2), log.logEndOffset], [4, true, 1])
+})
+
 test('a truncation ends the transactions and flushes of what it removes', () => {
   const world = new LogWorld()
   const { log } = world

@@ -255,14 +255,15 @@ export class StoredLog implements PartitionLog {
     return moved instanceof Refusal ? moved : this.logStartOffset
   }
 
-  truncateTo(offset: number): boolean {
+  truncateTo(target: number): boolean {
     if (this.isOffline) return false
     return this.#truncating(false, () => {
       const { log, logEndOffset } = this
-      if (offset >= logEndOffset) {
+      if (target >= logEndOffset) {
         this.#epochs.truncateFromEnd(logEndOffset)
         return false
       }
+      const offset = log.segments.floor(target)?.batchStartOffset(target) ?? target
       this.#options.logger.info('Truncating', { partition: this.#name, offset, logEndOffset, highWatermark: this.highWatermark })
       if (offset < log.segments.first.baseOffset) {
         // A tiered log must not begin later than it did. Its follower starts again from remote storage.

@@ -319,6 +319,17 @@ export class Segment {
     return known > 0 ? known : (this.find(offset)?.position ?? this.sizeBytes)
   }
 
+  /** The first offset of the batch that holds `offset`; `offset` itself if no batch does. */
+  batchStartOffset(offset: number): number {
+    let start = offset
+    this.file.scanHeaders(this.positionOf(offset), this.sizeBytes, (bytes, at) => {
+      const baseOffset = batchHeader.baseOffset(bytes, at)
+      if (baseOffset >= this.baseOffset && baseOffset < offset) start = baseOffset
+      return false
+    })
+    return start
+  }
+
   /** Where the batch with the byte at `position` begins; -1 if the index does not have that batch. It is noted for the reader's next fetch. */
   startOfBatchAt(position: number): number {
     const entry = this.offsetIndex.floorByPosition(position)

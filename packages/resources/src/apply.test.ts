@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { Admin, Cluster, clusterOptionsOf } from '@samsa/client'
+import { testConnect } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { aclsOf, StateTopic } from '@samsa/operations'
+import { parseSchema } from '@samsa/schema'
+import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
-import { applyResources, MARKS_TOPIC, planResources, planText } from './index.ts'
+import { applyResources, ConnectClient, MARKS_TOPIC, planResources, planText } from './index.ts'
 import type { ApplyOptions, Resources } from './index.ts'
 
 const kafka = await startKafka({
+  registry: true,
   config: { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS' },
 })
 const cluster = new Cluster(clusterOptionsOf(createNodeWorld(), new Map([['bootstrap.servers', kafka.bootstrapServers]])))
@@ -77,4 +81,40 @@ test('after a kill, a topic counts as created only if it is as declared', async 
   await apply({ owner: 'f', topics: ['same', 'other'].map((name) => ({ name, partitions: 2 })) }, { lease: { durationMs: 2000 } })
   await apply({ owner: 'f' }, { removal: 'delete' })
   assert.deepEqual([await exists('same'), await exists('other')], [false, true])
+})
+
+test('a subject or a connector that others have put in the place of ours is not deleted', async () => {
+  await using connect = await testConnect(kafka)
+  const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+  const target = { cluster, registry, connect: new ConnectClient({ url: new URL(connect.worker.url), world: cluster.world }) }
+  const run = async (resources: Resources): Promise<string> => planText(await applyResources(target, resources, { removal: 'delete' }))
+  const config = { 'connector.class': 'FileStreamSink', topics: 'none', file: '/dev/null' }
+  const declared = (names: string[], secret: object): Resources => ({
+    owner: 'g',
+    schemas: names.map((subject) => ({ subject, schema: parseSchema({ type: 'AVRO', text: '"int"' }) })),
+    connectors: names.map((name) => ({ name, config: { ...config, ...secret }, secretKeys: Object.keys(secret), state: 'STOPPED' })),
+  })
+  await run(declared(['ours', 'theirs'], { pin: 'sesame' }))
+  assert.match(await run(declared(['ours', 'theirs'], {})), /^~ change connector ours\n {4}pin: \[hidden\] -> \(not set\)/)
+
+  await target.connect.send('DELETE', '/connectors/theirs')
+  await connect.worker.putConnector('theirs', { ...config, topics: 'other' }, 'STOPPED')
+  await registry.deleteSubject('theirs')
+  await registry.register('theirs', { schema: '"string"' })
+  const removed = await run({ owner: 'g' })
+  assert.match(removed, /delete connector ours\n< release connector theirs\n.*replaced.*\n- delete schema ours\n< release schema theirs/)
+  assert.deepEqual([await registry.subjects(), await target.connect.get('/connectors')], [['theirs'], ['theirs']])
+})
+
+test('a DENY exists before and after the ALLOW that it limits', async () => {
+  const [allow] = aclsOf({ principal: 'User:bob', role: 'reader', host: '*', topics: 'pay*' })
+  assert.ok(allow)
+  const deny = { ...allow, permissionType: 'DENY', patternType: 'LITERAL', resourceName: 'payroll' } as const
+  assert.match(await apply({ owner: 'h', acls: [allow, deny] }), /^\+ create acl DENY.*\n\+ create acl ALLOW/)
+  assert.match(await apply({ owner: 'h' }), /^- delete acl ALLOW.*\n- delete acl DENY/)
+})
+
+test('the refusal of a secret does not quote it', async () => {
+  const config = { type: 'BROKER', entity: '', key: 'log.retention.ms', value: 'sesame', isSecret: true } as const
+  assert.match(await plan({ owner: 'i', configs: [config] }), /^! invalid config(?![^]*sesame)/)
 })

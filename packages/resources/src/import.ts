@@ -7,7 +7,7 @@ import type { ConnectClient } from './connect-client.ts'
 import type { Kind } from './kind.ts'
 import { acls, readAcls } from './kinds/acls.ts'
 import { configs, readConfigs } from './kinds/configs.ts'
-import { connectors, readConnectors, validateConnector } from './kinds/connectors.ts'
+import { connectors, CREATOR_KEY, readConnectors, validateConnector } from './kinds/connectors.ts'
 import { quotas } from './kinds/quotas.ts'
 import { ownLevel, schemas } from './kinds/schemas.ts'
 import { readTopics, topics } from './kinds/topics.ts'
@@ -113,7 +113,7 @@ async function existingConnectors(client: ConnectClient, isWanted: Filter): Prom
   for (const [name, { info, status }] of await readConnectors(client)) {
     if (!isWanted(name)) continue
     const { secrets } = await validateConnector(client, info.config)
-    const entries = Object.entries(info.config).filter(([key]) => key !== 'name')
+    const entries = Object.entries(info.config).filter(([key]) => key !== 'name' && key !== CREATOR_KEY)
     // A reference to a config provider (KIP-297) is no secret.
     const secret = entries.filter(
       ([key, value]) => (secrets.includes(key) || looksSecret(key, value)) && !/^\$\{[^}]*\}$/.test(value ?? ''),

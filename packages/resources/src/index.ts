@@ -1,7 +1,7 @@
 export * from './apply.ts'
 export * from './connect-client.ts'
 export * from './import.ts'
-export { compareConnector, readConnectors } from './kinds/connectors.ts'
+export { compareConnector, CREATOR_KEY, readConnectors } from './kinds/connectors.ts'
 export { MARKS_TOPIC } from './marks.ts'
 export { planResources } from './plan.ts'
 export type { Change, Plan, PlanOptions, Remark } from './plan.ts'

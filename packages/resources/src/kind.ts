@@ -6,9 +6,9 @@ export type KindName = 'topic' | 'schema' | 'config' | 'user' | 'acl' | 'quota' 
 export interface Memo {
   /** Distinguishes the resource from a later one with its name. */
   readonly id?: string | undefined
-  /** The keys that the owner has set. */
+  /** The keys that the owner has set; for a connector, those with secrets. */
   readonly keys?: readonly string[] | undefined
-  /** The salted hash of a value that cannot be read back. */
+  /** The salted hash of a value that cannot be read back, or of the configuration of a connector. */
   readonly fingerprint?: string | undefined
   /** Resources of a greater depth are deleted first. */
   readonly depth?: number | undefined
@@ -32,8 +32,8 @@ export interface Comparison {
 /** The resources of one kind, as they were when they were read. */
 export interface Snapshot<Ref, Resource> {
   compare(resource: Resource, memo: Memo): Promise<Comparison>
-  /** Undefined if the resource does not exist. */
-  find(ref: Ref, memo: Memo): Promise<{ delete(): Promise<unknown> } | undefined>
+  /** Undefined if the resource does not exist. `isReplaced` if it is not the one that the memo describes. */
+  find(ref: Ref, memo: Memo): Promise<{ readonly isReplaced?: boolean; delete(): Promise<unknown> } | undefined>
 }
 
 /** `Ref` identifies a resource. It is stored in the mark, so it has no secrets. */

@@ -11,7 +11,7 @@ import { marksTopicOf } from './marks.ts'
 import { ResourceError } from './resources.ts'
 import type { Resources, Target } from './resources.ts'
 import { stepsOf } from './steps.ts'
-import type { Stage } from './steps.ts'
+import type { Stage, Step } from './steps.ts'
 
 export interface PlanOptions {
   /**
@@ -80,7 +80,16 @@ export async function draftPlan(
     await stepsOf(connectors, context),
   ]
   // Removals come last, so a client whose ACL is replaced never lacks both.
-  const stages = [...kinds.map(({ writes }) => writes), ...kinds.map(({ removals }) => removals).reverse()]
+  const stages = [
+    ...kinds.flatMap(({ writes }) => denialsFirst(writes)),
+    ...kinds.flatMap(({ removals }) => denialsFirst(removals)).reverse(),
+  ]
   const changes = stages.flatMap(({ steps }) => steps.flatMap(({ change }) => change ?? []))
   return { plan: { owner, changes, problems: kinds.flatMap((each) => each.problems), kept: kinds.flatMap((each) => each.kept) }, stages }
+}
+
+/** An ALLOW must not exist without the DENY that limits it, also if the run ends between them. */
+function denialsFirst(stage: Stage): Stage[] {
+  const isDenial = ({ change }: Step): boolean => change?.kind === 'acl' && change.name.startsWith('DENY')
+  return [true, false].map((wanted) => ({ ...stage, steps: stage.steps.filter((step) => isDenial(step) === wanted) }))
 }

@@ -3,7 +3,7 @@ import type { Random } from '@samsa/ports'
 
 export const HIDDEN = '[hidden]'
 /** For the keys that no plugin describes, such as those of clients. */
-const SECRET_KEY = /password|secret|token|credential|jaas|user\.info|(?:keystore|api|private)\.key/i
+const SECRET_KEY = /password|passphrase|authorization|secret|token|credential|jaas|user\.info|(?:keystore|api|private)\.key/i
 const SECRET_IN_URL = /(?<=:\/\/[^/:@]*:)[^/]*(?=@)|(?<=password=)[^&;]*/gi
 
 export function looksSecret(key: string, value: string | null): boolean {
@@ -14,6 +14,11 @@ export function looksSecret(key: string, value: string | null): boolean {
 export function shown(key: string, value: string | null | undefined, isSecret = false): string {
   if (value === undefined) return '(not set)'
   return isSecret || SECRET_KEY.test(key) ? HIDDEN : String(value).replace(SECRET_IN_URL, HIDDEN)
+}
+
+/** The messages of servers can quote a value. */
+export function withoutSecrets(messages: readonly string[], secrets: readonly (string | null | undefined)[]): string[] {
+  return messages.map((message) => secrets.reduce<string>((text, secret) => (secret ? text.replaceAll(secret, HIDDEN) : text), message))
 }
 
 /** `salt:hash` with scrypt (RFC 7914), to notice that a secret has changed. */

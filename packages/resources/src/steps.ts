@@ -139,10 +139,10 @@ async function removalOf<Ref, Resource extends Ref & Declared>(
   const found = await snapshot.find(ref, mark.memo)
   if (found === undefined) return { change: undefined, run: unmark }
   const isOwnWork = mark.origin === 'created' || (mark.origin === 'creating' && kind.holdsData !== true)
-  if (!isOwnWork || removal === 'release') {
-    const details = isOwnWork ? [] : [`it remains, because ${mark.owner} is not known to have created it`]
-    return { change: { ...subject, action: 'release', details }, run: unmark }
-  }
+  const release = (...details: string[]): Step => ({ change: { ...subject, action: 'release', details }, run: unmark })
+  if (!isOwnWork) return release(`it remains, because ${mark.owner} is not known to have created it`)
+  if (found.isReplaced === true) return release('it remains, because others have changed or replaced it')
+  if (removal === 'release') return release()
   if (kind.holdsData === true && removal === 'keep-data') return { ...subject, message: 'it is no longer declared, but holds data' }
   return { change: { ...subject, action: 'delete', details: [] }, run: () => found.delete().then(unmark) }
 }

@@ -73,5 +73,6 @@ function verb(parent: Command, name: string, description: string): Command {
 function withFiles(command: Command): Command {
   return command
     .argument('<path...>', '.properties and .json files with one connector each, or their folders')
-    .option('--prune', 'delete the connectors that have no file')
+    .option('--prune', 'delete the connectors that this command has created for this owner, and that have no file now')
+    .option('--owner <name>', 'a team, if several use --prune on one cluster', 'default')
 }

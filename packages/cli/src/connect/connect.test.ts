@@ -41,7 +41,20 @@ test('samsa connect deploys, explains a failure, and moves offsets', async () =>
   write('out.json', '{ "name": "out", "connector.class": "FileStreamSink", "topics": "lines", "file": "DIR/missing/out" }')
   assert.match(await samsa('apply DIR'), /in +0 +RUNNING[^]*out, task 0:\n +Error: ENOENT.*\n +The task stays failed.*\nexit 1$/)
   assert.match(await samsa('logs out --task 0'), /ERROR .* The task has failed/)
-  assert.match(await samsa('apply DIR/in.properties --prune'), /^- delete out\nDeleted connector out/)
+
+  // Others create a connector, and a copy of `out`. A third is changed by a file, which then disappears.
+  const foreign = { 'connector.class': 'FileStreamSink', topics: 'lines', file: '/dev/null' }
+  await connect.worker.putConnector('foreign', foreign, 'STOPPED')
+  await connect.worker.putConnector('copy', { ...connect.worker.config('out') }, 'STOPPED')
+  await connect.worker.putConnector('adopted', foreign, 'STOPPED')
+  write('adopted.json', JSON.stringify({ name: 'adopted', ...foreign, topics: 'other' }))
+  assert.equal(await samsa('apply DIR --wait 0'), '~ change adopted\n    topics: lines -> other\nexit 0')
+  assert.doesNotMatch(await samsa('plan DIR/in.properties --prune --owner others'), /delete/)
+  assert.match(await samsa('apply DIR/in.properties --prune'), /^- delete out\n\? keep [^]*did not create it\nDeleted connector out\./)
+  assert.deepEqual(
+    ['foreign', 'copy', 'adopted', 'out'].filter((name) => connect.worker.config(name)),
+    ['foreign', 'copy', 'adopted'],
+  )
 
   await connect.until(async () => (await connect.offsets('in')).length > 0)
   write('offsets', (await samsa('offsets in')).replace('"position":4', '"position":2'))

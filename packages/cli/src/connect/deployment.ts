@@ -1,5 +1,5 @@
 import type { ConnectorStatus } from '@samsa/connect'
-import { compareConnector, planText, readConnectors } from '@samsa/resources'
+import { compareConnector, CREATOR_KEY, planText, readConnectors } from '@samsa/resources'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { WorkerClient } from './connect-client.ts'
@@ -13,6 +13,7 @@ const STEADY_CHECKS = 4
 
 interface PlanOptions extends ConnectOptions {
   readonly prune?: boolean
+  readonly owner: string
 }
 
 interface Plan {
@@ -65,25 +66,33 @@ function hasSettled(found: ConnectorStatus | undefined): boolean {
   return [found.connector, ...found.tasks].every(({ state }) => state !== 'UNASSIGNED' && state !== 'RESTARTING')
 }
 
-/** Compares as `samsa plan` does, but without ownership marks, which need a connection to the brokers. Undefined if a file is invalid. */
+/** Compares as `samsa plan` does. The marks of that need the brokers, so a key of the connector states who created it. Undefined if a file is invalid. */
 async function showPlan(
   terminal: Terminal,
   client: WorkerClient,
   paths: readonly string[],
-  { prune }: PlanOptions,
+  { prune, owner }: PlanOptions,
 ): Promise<Plan | undefined> {
   const files = await readConnectorFiles(paths)
   if (files.length === 0) throw new CommandError(`There are no connector files in ${paths.join(', ')}`)
   const stored = await readConnectors(client)
+  // With the name in it, a copy of the configuration does not count.
+  const markOf = (name: string): string => `${owner}/${name}`
+  const creatorOf = (name: string): string | null | undefined => stored.get(name)?.info.config[CREATOR_KEY]
   const compared = []
-  for (const file of files) compared.push({ name: file.name, ...(await compareConnector(client, file, stored.get(file.name))) })
+  for (const file of files) {
+    const creator = stored.has(file.name) ? creatorOf(file.name) : markOf(file.name)
+    compared.push({ name: file.name, ...(await compareConnector(client, file, stored.get(file.name), { creator })) })
+  }
   const problems = compared.flatMap(({ name, problems: messages = [] }) => messages.map((message) => ({ name, message })))
   const changed = compared.filter((each) => each.details.length > 0 && each.problems?.length === 0)
-  const deleted = prune === true ? [...stored.keys()].filter((name) => !files.some((file) => file.name === name)) : []
+  const withoutFile = prune === true ? [...stored.keys()].filter((name) => !files.some((file) => file.name === name)) : []
+  const { deleted = [], others = [] } = Object.groupBy(withoutFile, (name) => (creatorOf(name) === markOf(name) ? 'deleted' : 'others'))
   const changes = [
     ...changed.map(({ name, exists, details }) => ({ name, action: exists ? ('change' as const) : ('create' as const), details })),
     ...deleted.map((name) => ({ name, action: 'delete' as const, details: [] })),
   ]
-  await terminal.out(planText({ changes, problems, kept: [] }) || 'The connectors match their files.\n')
+  const kept = others.map((name) => ({ name, message: `it has no file, but samsa connect apply --owner ${owner} did not create it` }))
+  await terminal.out(planText({ changes, problems, kept }) || 'The connectors match their files.\n')
   return problems.length > 0 ? undefined : { changed, deleted }
 }

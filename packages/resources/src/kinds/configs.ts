@@ -2,7 +2,7 @@ import { Admin, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry } from '@samsa/client'
 import type { Kind } from '../kind.ts'
 import type { ConfigKeyResource } from '../resources.ts'
-import { fingerprintOf, hasFingerprint, shown } from '../secrets.ts'
+import { fingerprintOf, hasFingerprint, looksSecret, shown, withoutSecrets } from '../secrets.ts'
 import { hasValue, refusals } from './config-values.ts'
 
 type Ref = Pick<ConfigKeyResource, 'type' | 'entity' | 'key'>
@@ -32,10 +32,11 @@ export const configs: Kind<Ref, ConfigKeyResource> = {
         const isEqual = isHidden ? await hasFingerprint(value, memo.fingerprint) : entry !== undefined && hasValue(entry, value)
         const change = { name: key, operation: 'SET', value } as const
         const before = entry === undefined ? '' : `${shown(key, entry.value, isHidden || config.isSecret)} -> `
+        const secrets = config.isSecret === true || looksSecret(key, value) ? [value] : []
         return {
           exists: entry !== undefined,
           details: isEqual ? [] : [before + shown(key, value, config.isSecret)],
-          problems: isEqual ? [] : await refusals(alter(config, change, true)),
+          problems: isEqual ? [] : withoutSecrets(await refusals(alter(config, change, true)), secrets),
           memo: isEqual ? memo : {},
           async write() {
             ;(await alter(config, change)).all()

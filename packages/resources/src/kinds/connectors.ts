@@ -1,9 +1,9 @@
 import { connectorPath, ConnectRestError } from '../connect-client.ts'
 import type { ConnectClient } from '../connect-client.ts'
-import type { Comparison, Kind } from '../kind.ts'
+import type { Comparison, Kind, Memo } from '../kind.ts'
 import { ResourceError } from '../resources.ts'
 import type { ConnectorResource } from '../resources.ts'
-import { shown } from '../secrets.ts'
+import { fingerprintOf, hasFingerprint, shown, withoutSecrets } from '../secrets.ts'
 
 type Config = ConnectorResource['config']
 
@@ -16,6 +16,9 @@ interface Validation {
   readonly configs: readonly { definition: { type: string } | null; value: { name: string; errors: readonly string[] } | null }[]
 }
 
+/** In the configuration of a connector that `samsa connect apply` has created. Only such connectors are pruned. */
+export const CREATOR_KEY = 'samsa.created.by'
+
 const VERBS = { RUNNING: '/resume', PAUSED: '/pause', STOPPED: '/stop' }
 
 export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
@@ -24,14 +27,36 @@ export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
   declared: (resources) => resources.connectors,
   refOf: ({ name }) => ({ name }),
   nameOf: ({ name }) => name,
-  async read({ connect }) {
+  async read({ connect, cluster }) {
     if (connect === undefined) throw new ResourceError('Connectors need the address of a Connect worker')
     const stored = await readConnectors(connect)
     return {
-      compare: (connector) => compareConnector(connect, connector, stored.get(connector.name)),
-      find: async ({ name }) => stored.get(name) && { delete: () => connect.send('DELETE', connectorPath(name)) },
+      async compare(connector, before) {
+        const comparison = await compareConnector(connect, connector, stored.get(connector.name), { wasSecret: before.keys })
+        // A connector has no id. Its configuration distinguishes it from one that others create with its name.
+        const text = textOf(configOf(connector))
+        const isKnown = await hasFingerprint(text, before.fingerprint)
+        const fingerprint = isKnown ? before.fingerprint : await fingerprintOf(text, cluster.world.random)
+        const written: Memo = { fingerprint, keys: connector.secretKeys ?? [] }
+        const isPending = comparison.exists && comparison.details.length > 0
+        return { ...comparison, memo: isPending ? before : written, write: () => comparison.write().then(() => written) }
+      },
+      async find({ name }, { fingerprint }) {
+        const config = stored.get(name)?.info.config
+        if (config === undefined) return undefined
+        const isReplaced = fingerprint !== undefined && !(await hasFingerprint(textOf(config), fingerprint))
+        return { isReplaced, delete: () => connect.send('DELETE', connectorPath(name)) }
+      },
     }
   },
+}
+
+function configOf({ name, config: { [CREATOR_KEY]: _copied, ...config } }: ConnectorResource): Config {
+  return { ...config, name }
+}
+
+function textOf(config: Config): string {
+  return JSON.stringify(Object.entries(config).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 export async function readConnectors(client: ConnectClient): Promise<Map<string, StoredConnector>> {
@@ -42,13 +67,20 @@ export async function readConnectors(client: ConnectClient): Promise<Map<string,
 }
 
 /** The worker validates a configuration that differs from the stored one. */
-export async function compareConnector(client: ConnectClient, wanted: ConnectorResource, stored?: StoredConnector): Promise<Comparison> {
+export async function compareConnector(
+  client: ConnectClient,
+  wanted: ConnectorResource,
+  stored: StoredConnector | undefined,
+  { creator, wasSecret = [] }: { readonly creator?: string | null | undefined; readonly wasSecret?: readonly string[] | undefined },
+): Promise<Comparison> {
   const { name, state, initialState, secretKeys = [] } = wanted
-  const config: Config = { ...wanted.config, name }
+  const config: Config = { ...configOf(wanted), ...(creator !== undefined && { [CREATOR_KEY]: creator }) }
   const before = stored?.info.config
   const keys = Object.keys({ ...before, ...config }).filter((key) => before?.[key] !== config[key])
   const { errors, secrets } = keys.length === 0 ? { errors: [], secrets: [] } : await validateConnector(client, config)
-  const value = (key: string, of: Config): string => shown(key, of[key], secrets.includes(key) || secretKeys.includes(key))
+  const hidden = [...secrets, ...secretKeys, ...wasSecret]
+  const value = (key: string, of: Config): string => shown(key, of[key], hidden.includes(key))
+  const listed = keys.filter((key) => key !== 'name' && (key !== CREATOR_KEY || before !== undefined))
   const reported = stored?.status?.connector.state
   // A connector that has failed or is starting is meant to run.
   const current = reported === 'PAUSED' || reported === 'STOPPED' ? reported : 'RUNNING'
@@ -56,11 +88,12 @@ export async function compareConnector(client: ConnectClient, wanted: ConnectorR
   return {
     exists: stored !== undefined,
     details: [
-      ...keys.filter((key) => key !== 'name').map((key) => `${key}: ${before ? `${value(key, before)} -> ` : ''}${value(key, config)}`),
+      ...listed.map((key) => `${key}: ${before ? `${value(key, before)} -> ` : ''}${value(key, config)}`),
       ...(changesState ? [`state: ${current} -> ${state}`] : []),
     ],
-    problems: errors.map((error) =>
-      secretKeys.reduce((text, key) => (config[key] ? text.replaceAll(config[key], '[hidden]') : text), error),
+    problems: withoutSecrets(
+      errors,
+      hidden.map((key) => config[key]),
     ),
     async write() {
       if (stored === undefined)

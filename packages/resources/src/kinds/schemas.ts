@@ -19,7 +19,10 @@ export const schemas: Kind<{ readonly subject: string }, SchemaResource> = {
     return {
       compare: (resource, memo) => compare(registry, resource, memo, declared),
       // The deletion is soft, so records with these schemas stay readable.
-      find: async ({ subject }) => (await latestVersion(registry, subject)) && { delete: () => registry.deleteSubject(subject) },
+      async find({ subject }, { id }) {
+        if ((await latestVersion(registry, subject)) === undefined) return undefined
+        return { isReplaced: id !== undefined && id !== (await idOf(registry, subject)), delete: () => registry.deleteSubject(subject) }
+      },
     }
   },
 }
@@ -28,6 +31,12 @@ export const schemas: Kind<{ readonly subject: string }, SchemaResource> = {
 export async function ownLevel(registry: SchemaRegistryClient, subject: string): Promise<CompatibilityLevel | undefined> {
   return (await unlessMissing(registry.request<{ compatibilityLevel?: CompatibilityLevel }>('GET', configPath(subject))))
     ?.compatibilityLevel
+}
+
+/** The oldest version. A subject that is deleted and registered again continues with the next number. */
+async function idOf(registry: SchemaRegistryClient, subject: string): Promise<string> {
+  const { version, id } = await registry.version(subject, (await registry.versions(subject))[0])
+  return `${version}:${id}`
 }
 
 async function compare(
@@ -65,12 +74,12 @@ async function compare(
       ...(older === undefined ? [] : [`the declared schema is version ${older}, but the latest is ${version}`]),
       ...(level === compatibility || setsLevel ? [] : [`compatibility: ${level} is set, but not declared`]),
     ],
-    memo: memoWith(setsLevel || compatibility !== undefined),
+    memo: { ...memoWith(setsLevel || compatibility !== undefined), id: verdict === 'new' ? undefined : await idOf(registry, subject) },
     async write() {
       if (setsLevel && compatibility === undefined) await registry.request('DELETE', configPath(subject))
       else if (setsLevel && compatibility !== undefined) await registry.setCompatibility(compatibility, subject)
       if (registers) await registry.register(subject, await registrationOf(schema, placeOf))
-      return memoWith(compatibility !== undefined)
+      return { ...memoWith(compatibility !== undefined), id: await idOf(registry, subject) }
     },
   }
 }

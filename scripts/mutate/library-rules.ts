@@ -144,7 +144,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'in a table once',
       faults: [
-        { file: 'positions.ts', code: '?? 0) !== base', broken: '?? 0) < 0' },
+        { file: 'positions.ts', code: 'offset > base', broken: 'false' },
         { file: 'table-writer.ts', code: 'this.positions.isNew(record)', broken: 'record' },
       ],
     },
@@ -404,7 +404,13 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'One balancer', heldBy: 'scenarios/balance.sim.ts' },
   ],
   resources: [
-    { line: 'has created is deleted', faults: [{ file: 'steps.ts', code: '!isOwnWork || removal', broken: 'removal' }] },
+    {
+      line: 'has created is deleted',
+      faults: [
+        { file: 'steps.ts', code: 'if (!isOwnWork)', broken: 'if (false)' },
+        { file: 'steps.ts', code: 'found.isReplaced === true', broken: 'false' },
+      ],
+    },
     { line: 'another owner', faults: [{ file: 'steps.ts', code: 'options.takeOver !== true', broken: 'false' }] },
     { line: 'with a problem', faults: [{ file: 'plan.ts', code: 'kinds.flatMap((each) => each.problems)', broken: '[]' }] },
     { line: 'One run', faults: [{ file: 'apply.ts', code: '({ plan, stages } = await draft())', broken: '' }] },

@@ -5,6 +5,7 @@ import { settings } from './settings.ts'
 export const icebergSink = sinkConnector({
   className: 'samsa.connect.iceberg.IcebergSinkConnector',
   settings,
+  readsCommitted: true,
   validate: async (config, context) => (await import('./validation.ts')).problemsOf(config, context),
   // A table skips the records that it has, so it is safe to read a topic again.
   alterOffsets() {},

@@ -60,12 +60,21 @@ export class Positions {
     position.timestampMs = Math.max(position.timestampMs, record.timestamp ?? -1)
   }
 
-  /** The marks for a snapshot after `table`. Undefined if the table's offsets are no longer those on which the waiting rows build. */
+  /**
+   * The marks for a snapshot after `table`. Undefined if the table has passed the offsets on which the waiting rows build. Throws a ConnectError
+   * if it is behind them: new marks would hide the records that it has lost.
+   */
   marksAfter(table: Table): Record<string, string> | undefined {
     const stored = this.#storedIn(table)
     for (const [origin, { base, next, timestampMs }] of this.#own) {
       if (next === base) continue
-      if ((stored[origin]?.[0] ?? 0) !== base) return undefined
+      const [offset] = stored[origin] ?? [0]
+      if (offset > base) return undefined
+      if (offset < base)
+        throw new ConnectError(
+          `The table ${table.name} had ${origin} up to offset ${base}, and now only up to ${offset}. If it was rolled back, ` +
+            'reset the offsets of the connector to export these records again, or restart the task to continue without them.',
+        )
       stored[origin] = [next, timestampMs]
     }
     return { [this.#mark]: JSON.stringify(stored) }

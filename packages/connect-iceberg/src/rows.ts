@@ -92,7 +92,8 @@ function integerOf(given: Value, bits: number): bigint | undefined {
 function numberOf(given: Value): number | undefined {
   const value = unsized(given)
   if (value instanceof Decimal) return value.toNumber()
-  return typeof value === 'number' || typeof value === 'bigint' ? Number(value) : undefined
+  if (typeof value !== 'bigint') return typeof value === 'number' ? value : undefined
+  return Number.isFinite(Number(value)) && BigInt(Number(value)) === value ? Number(value) : undefined
 }
 
 /** A number is only a time if its schema names the unit. */

@@ -53,7 +53,8 @@ export class TableWriter {
     for (let attempt = 0; ; attempt++) {
       const draft = new Draft(this.#table, fresh, this.#config)
       if (!draft.isChanged) return () => this.#add(fresh, draft.refused)
-      const changed = await draft.commit(this.#catalog, this.#name, this.#context.properties)
+      // The version in memory can be days old, so the first attempt only loads the table.
+      const changed = attempt === 0 ? undefined : await draft.commit(this.#catalog, this.#name, this.#context.properties)
       if (changed !== undefined) this.#use(changed)
       if (changed === undefined || attempt >= MAX_ATTEMPTS) await this.#reloadAfter(attempt)
     }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { existsSync, mkdtempDisposableSync, readdirSync } from 'node:fs'
+import { existsSync, mkdtempDisposableSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Decimal, fromJsonText, parseSettings, RetriableError, Schema, Struct } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
-import { currentSchema, dataFiles, literalOf, openCatalog, UnavailableError } from '@samsa/iceberg'
+import { ancestry, currentSchema, dataFiles, literalOf, openCatalog, UnavailableError } from '@samsa/iceberg'
 import type { Catalog, DataFile } from '@samsa/iceberg'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { present, Prng } from '@samsa/stdx'
@@ -197,4 +197,81 @@ test('a full buffer writes files early, and they join the next snapshot', async 
       [2n, 1n],
     ],
   )
+})
+
+const inPartition = (partition: number, record: SinkRecord): SinkRecord => ({ ...record, partition, originalPartition: partition })
+
+test('a task that was idle during many commits of another can still add a column', async () => {
+  using lake = new Lake()
+  const more = { 'iceberg.tables.auto-create-props.write.metadata.previous-versions-max': '1' }
+  const [idle, busy] = [lake.task({ more }), lake.task({ more })]
+  await idle.put([recordAt(0)])
+  await idle.put([])
+  for (let offset = 0; offset < 5; offset++) await busy.put([inPartition(1, recordAt(offset))])
+  await idle.put([recordAt(1, { id: 1, note: 'new' })])
+  assert.match((await lake.table()).columns.join(), /note string/)
+})
+
+test('a new column does not bring a dropped table back', async () => {
+  using lake = new Lake()
+  const seeks: number[] = []
+  const task = lake.task({ seek: (offset) => void seeks.push(offset) })
+  await task.put([recordAt(0)])
+  await task.put([])
+  rmSync(join(lake.folder.path, 'kafka'), { recursive: true })
+  await task.put([recordAt(1, { id: 1, note: 'new' })])
+  assert.deepEqual([seeks, await lake.catalog.load('kafka.orders')], [[1], undefined])
+})
+
+test('a commit that a proxy has sent twice keeps its files', async () => {
+  using lake = new Lake()
+  const catalog: Catalog = Object.assign(openCatalog({ warehouse: lake.folder.path }, world), {
+    commit: (...args: Parameters<Catalog['commit']>) => lake.catalog.commit(...args).then(() => lake.catalog.commit(...args)),
+  })
+  const task = lake.task({ catalog })
+  await task.put([recordAt(0)])
+  await task.close([PLACE])
+  const { files } = await lake.table()
+  assert.deepEqual(
+    files.map((file) => existsSync(file.file_path)),
+    [true],
+  )
+})
+
+test('a rollback under a running task fails it, so that the lost records can be exported again', async () => {
+  using lake = new Lake()
+  const task = lake.task()
+  for (const offset of [0, 1, 2]) await task.put([recordAt(offset)])
+  const table = present(await lake.catalog.load('kafka.orders'), 'the table exists')
+  const id = present(ancestry(table.metadata)[1], 'it has two snapshots')['snapshot-id']
+  await lake.catalog.commit(table, [{ action: 'set-snapshot-ref', 'ref-name': 'main', type: 'branch', 'snapshot-id': id }])
+  await assert.rejects(task.put([]), /had orders-0 up to offset 2, and now only up to 1/)
+  await task.close([PLACE])
+
+  const afterReset = lake.task()
+  await afterReset.put([recordAt(0), recordAt(1), recordAt(2)])
+  await afterReset.close([PLACE])
+  assert.deepEqual((await lake.table()).ranges('id'), [
+    [0n, 0n, 1n],
+    [1n, 2n, 2n],
+  ])
+})
+
+test('the column of a partition can grow while its rows wait', async () => {
+  using lake = new Lake()
+  const task = lake.task({ more: { 'iceberg.tables.default-partition-by': 'id', 'iceberg.control.commit.interval-ms': '60000' } })
+  const [narrow, wide] = [Schema.struct({ id: Schema.int32() }), Schema.struct({ id: Schema.int64() })]
+  await task.put([recordAt(0, Struct.of(narrow, { id: 1 }), narrow)])
+  await task.put([recordAt(1, Struct.of(wide, { id: 2n ** 40n }), wide)])
+  await task.close([PLACE])
+  assert.deepEqual(
+    (await lake.table()).files.map((file) => file.partition['id']),
+    [1n, 2n ** 40n],
+  )
+})
+
+test('an integer is not rounded to fit a column of doubles', async () => {
+  using lake = new Lake()
+  await lake.task().put([recordAt(0, fromJsonText('{"n":0.5}')), recordAt(1, fromJsonText('{"n":9007199254740993}'))])
+  assert.match(lake.refused.join(), /^1 .*does not fit the column's type double/)
 })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, readdirSync } from 'node:fs'
+import { mkdtempDisposableSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { test } from 'node:test'
@@ -64,4 +64,20 @@ test('local files outside the warehouse are refused', async () => {
   using test = await lake({ 'write.metadata.path': tmpdir() })
   await assert.rejects(test.add(test.first, 'a'), /it is outside/)
   await assert.rejects(test.catalog.load('lake./../t'), /is not a table name/)
+})
+
+test('a writer whose snapshot has just expired has a conflict, not a damaged table', async () => {
+  using test = await lake({ 'history.expire.max-snapshot-age-ms': '1' })
+  const base = present(await test.add(test.first, 'a'), 'no conflict')
+  await expireSnapshots(test.catalog, present(await test.add(base, 'b'), 'no conflict'))
+  assert.equal(await test.add(base, 'c'), undefined)
+})
+
+test('a commit to a dropped table does not replace its successor', async () => {
+  using test = await lake({})
+  const base = present(await test.add(test.first, 'a'), 'no conflict')
+  rmSync(join(test.path, 'lake'), { recursive: true })
+  const successor = await test.catalog.create('lake.t', { schema, spec, properties: {} })
+  await assert.rejects(test.catalog.commit(base, []))
+  assert.equal((await test.catalog.load('lake.t'))?.metadata['table-uuid'], successor.metadata['table-uuid'])
 })

@@ -30,8 +30,35 @@ export function dataFolder({ properties, location }: TableMetadata): string {
 }
 
 /** One attempt to commit a snapshot with more files. Returns undefined if the table has changed since `base`. */
-export async function append(catalog: Catalog, base: Table, { files, marks }: Append): Promise<Table | undefined> {
+export async function append(catalog: Catalog, base: Table, addition: Append): Promise<Table | undefined> {
   requireWritable(base)
+  const draft = await writeSnapshot(catalog, base, addition).catch(async (error: unknown) => {
+    // Another writer can have replaced the parent, and removed it with its files.
+    if (error instanceof IcebergError && (await catalog.load(base.name))?.metadataLocation !== base.metadataLocation) return undefined
+    throw error
+  })
+  if (draft === undefined) return undefined
+  const { snapshot, locations } = draft
+  const id = snapshot['snapshot-id']
+  const committed = await catalog.commit(base, [
+    { action: 'add-snapshot', snapshot },
+    { action: 'set-snapshot-ref', 'ref-name': 'main', ...base.metadata.refs?.['main'], type: 'branch', 'snapshot-id': id },
+    { action: 'set-properties', updates: addition.marks },
+  ])
+  if (committed !== undefined) return committed
+  // If a proxy or a network file system repeats a request, the commit conflicts with itself.
+  const now = await catalog.load(base.name)
+  if (now?.metadata.snapshots?.some((each) => each['snapshot-id'] === id) === true) return now
+  for (const location of locations) await base.storage.delete(location)
+  return undefined
+}
+
+/** Writes the manifests and their list, and returns their locations. */
+async function writeSnapshot(
+  catalog: Catalog,
+  base: Table,
+  { files, marks }: Append,
+): Promise<{ snapshot: Snapshot; locations: string[] }> {
   const { metadata } = base
   const [parent] = ancestry(metadata)
   const prefix = `${(metadata.properties?.['write.metadata.path'] ?? `${metadata.location}/metadata`).replace(/\/+$/, '')}/`
@@ -59,14 +86,7 @@ export async function append(catalog: Catalog, base: Table, { files, marks }: Ap
     written.push(await writeManifest(base, { location: `${prefix}${OWN_PREFIX}${uuid}-m${written.length}.avro`, snapshot, spec }, entries))
   }
   await writeManifestList(base, snapshot, [...written, ...kept])
-  const committed = await catalog.commit(base, [
-    { action: 'add-snapshot', snapshot },
-    { action: 'set-snapshot-ref', 'ref-name': 'main', ...metadata.refs?.['main'], type: 'branch', 'snapshot-id': id },
-    { action: 'set-properties', updates: marks },
-  ])
-  if (committed === undefined)
-    for (const location of [snapshot['manifest-list'], ...written.map((each) => each.manifest_path)]) await base.storage.delete(location)
-  return committed
+  return { snapshot, locations: [snapshot['manifest-list'], ...written.map((each) => each.manifest_path)] }
 }
 
 /** The newest value of a mark in the history of the table, so a rollback takes it back too. */

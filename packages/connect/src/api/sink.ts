@@ -48,6 +48,8 @@ export interface SinkTask {
 
 export interface SinkConnector<S extends Settings = Settings> extends ConnectorDescription<S> {
   readonly kind: 'sink'
+  /** The consumers have `isolation.level=read_committed`, unless the worker or the configuration sets another. */
+  readonly readsCommitted?: boolean
   /** Divides the work. Without it the connector has `tasks.max` equal tasks. */
   start?(config: ConfigOf<S>, context: ConnectorContext): Awaitable<RunningConnector>
   /**

@@ -48,12 +48,13 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   #isPaused = false
   #isRetrying = false
 
-  constructor(parts: DriverParts) {
+  constructor(parts: DriverParts, readsCommitted: boolean) {
     const { services, connector, task, properties } = parts
     const defaults = {
       'group.id': `connect-${connector}`,
       'client.id': `connector-consumer-${connector}-${task}`,
       'auto.offset.reset': 'earliest',
+      ...(readsCommitted && { 'isolation.level': 'read_committed' }),
     }
     const given = services.config.clientProperties('consumer', properties, defaults)
     this.#parts = parts

@@ -29,6 +29,8 @@ export interface TaskSpec {
   readonly commitIntervalMs: number
   /** What ends a transaction. Undefined without exactly-once. */
   readonly boundary: string | undefined
+  /** The default for the consumer of a sink. */
+  readonly readsCommitted: boolean
 }
 
 /** A value in one of Kafka's metric groups, such as `source-task-metrics`. */

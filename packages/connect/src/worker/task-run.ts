@@ -54,7 +54,7 @@ export class TaskRun implements Run {
   }
 
   async start(): Promise<void> {
-    const { connectorName: connector, taskId: task, properties, plugins, boundary } = this.#spec
+    const { connectorName: connector, taskId: task, properties, plugins, boundary, readsCommitted } = this.#spec
     const { link } = this.#isolate
     const { signal } = this.#stopping
     const moved = (topics: readonly string[]): void => {
@@ -62,7 +62,7 @@ export class TaskRun implements Run {
       this.#events.progressed()
     }
     const parts = { services: this.#services, log: this.#log, connector, task, properties, link, moved }
-    const driver: Driver = (this.#driver = plugins[0]?.kind === 'sink' ? new SinkDriver(parts) : new SourceDriver(parts))
+    const driver: Driver = (this.#driver = plugins[0]?.kind === 'sink' ? new SinkDriver(parts, readsCommitted) : new SourceDriver(parts))
     link.serve(driver)
     this.refresh()
     if (boundary !== undefined) await this.#leader.requestFencing(connector, signal)

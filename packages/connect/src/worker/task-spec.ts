@@ -19,6 +19,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   const workerProperties = { 'header.converter': config.values['header.converter'], ...converterKeys }
   const plugins = pluginsOf(services, properties, workerProperties)
   const source = config.isExactlyOnce && plugins[0]?.kind === 'source' ? parseSettings(sourceSettings, properties) : undefined
+  const { plugin } = services.plugins.connectorOf(properties)
   return {
     connectorName,
     taskId,
@@ -28,6 +29,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
     kafkaProperties: config.connection,
     commitIntervalMs: source?.['transaction.boundary.interval.ms'] ?? config.values['offset.flush.interval.ms'],
     boundary: source?.['transaction.boundary'].toLowerCase(),
+    readsCommitted: plugin.kind === 'sink' && plugin.readsCommitted === true,
   }
 }
 

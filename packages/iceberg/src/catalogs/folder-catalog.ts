@@ -51,11 +51,11 @@ export class FolderCatalog implements Catalog {
     const metadata = updates.reduce(applyUpdate, { ...base, 'last-updated-ms': nowMs, 'metadata-log': log })
     const metadataLocation = this.#fileOf(name, versionOf(baseFile) + 1)
     if (!(await this.#storage.create(metadataLocation, Buffer.from(printJson(metadata))))) return undefined
-    // Old versions are deleted, so a writer that was suspended for long can find its name free although the table has moved on.
+    // Old versions are deleted, so a writer that was suspended for long can find its name free although the table has moved on, or was dropped.
     const versions = await this.#versions(name)
     if (!versions.includes(versionOf(baseFile))) {
-      if (Math.max(...versions) > versionOf(metadataLocation)) await this.#storage.delete(metadataLocation)
-      throw new UnavailableError(`The table ${name} has changed many times during a commit`)
+      await this.#storage.delete(metadataLocation)
+      throw new UnavailableError(`The table ${name} was dropped, or has changed many times, during a commit`)
     }
     const table = { name, metadata, metadataLocation, storage: this.#storage }
     await this.recover(table)

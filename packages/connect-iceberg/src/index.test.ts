@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { testConnect } from '@samsa/connect'
+import { dataFiles, literalOf, openCatalog } from '@samsa/iceberg'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { startKafka } from '@samsa/testing'
+import { icebergSink } from './index.ts'
+
+test('the records of an aborted transaction are not exported', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-iceberg-'))
+  await using kafka = await startKafka({ topics: ['orders'] })
+  await using producer = kafka.client().producer({ transactionalId: 'aborted' })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await producer.send({ topic: 'orders', value: '{"id":1}' })
+  await producer.abortTransaction()
+  await kafka.produce('orders', ['{"id":2}'])
+
+  await using connect = await testConnect(kafka, { plugins: [icebergSink] })
+  const config = { 'iceberg.catalog.warehouse': folder.path, 'iceberg.control.commit.interval-ms': 0 }
+  await connect.run('export', { 'connector.class': 'IcebergSink', topics: 'orders', ...config })
+  const catalog = openCatalog({ warehouse: folder.path }, createNodeWorld())
+  const lowestIds = async (): Promise<unknown[]> => {
+    const table = await catalog.load('kafka.orders')
+    const files = table === undefined ? [] : await Array.fromAsync(dataFiles(table))
+    return files.flatMap((file) => file.lower_bounds?.slice(0, 1).map(({ value }) => literalOf('long', value)) ?? [])
+  }
+  await connect.until(async () => (await lowestIds()).length > 0)
+  assert.deepEqual(await lowestIds(), [2n])
+})

@@ -124,3 +124,14 @@ test('a new broker gets replicas once', () => {
   assert.equal(decide({ size: 4, rest: { balancedBrokers: [0, 1, 2] } }), 'rebalance')
   assert.equal(decide({ size: 4, rest: { balancedBrokers: [0, 1, 2, 3] } }), 'none')
 })
+
+test('a node without a volume is not restarted if that would lose the quorum or a partition', () => {
+  const storage = { type: 'ephemeral', deleteClaim: false } as const
+  const usual = present(observed().pools[0], 'a pool')
+  const pool: Pool = { ...usual, spec: { ...usual, replicas: 3, storage } }
+  const nodes = (): Partial<Node> => ({ pool, isOutdated: true })
+  assert.equal(decide({ nodes }), 'restart 1')
+  assert.match(decide({ nodes, size: 2, partition: { replicas: [0, 1] } }), /^RestartRefused: Node 1 has no volume.*quorum/)
+  assert.match(decide({ nodes, partition: { replicas: [1], leaderId: 1, minIsr: 1 } }), /^RestartRefused: .*only replica of orders-0/)
+  assert.equal(decide({ nodes, size: 1, partition: { replicas: [0], minIsr: 1 } }), 'restart 0')
+})

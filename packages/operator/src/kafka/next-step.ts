@@ -51,7 +51,7 @@ export function nextStep(observed: Observed): Step {
   const obstacle = obstacleToDisruption(observed)
   if (obstacle !== undefined) return wait(nodes.some((node) => node.isOutdated) ? 'RollingUpdate' : 'Degraded', obstacle)
   const outdated = restartOrder(state).flatMap(({ id }) => nodes.filter((node) => node.id === id && node.isOutdated))
-  if (outdated[0] !== undefined) return { action: 'restart', node: outdated[0] }
+  if (outdated[0] !== undefined) return restartStep(running, outdated[0])
   if (removal !== undefined) return removal
   if (state.brokers.some(({ id }) => observed.balancedBrokers?.includes(id) === false)) return { action: 'rebalance' }
   if (observed.isBalancing) return { action: 'finishMoves' }
@@ -64,6 +64,17 @@ export function obstacleToDisruption({ nodes, state }: Pick<Observed, 'nodes' | 
   if (typeof state === 'string') return state
   const absent = nodes.find((node) => node.isWanted && !hasJoined(node, state))
   return unreadyPods(nodes)[0] ?? failures(state)[0]?.problem ?? (absent && `Node ${absent.id} has not joined the cluster.`)
+}
+
+/** A node without a volume comes back empty. A single such node is meant to: it begins a new cluster (quorum.ts). */
+function restartStep({ nodes, state: { controllers = [], partitions } }: Running, node: Node): Step {
+  if (node.pool.spec?.storage.type !== 'ephemeral' || nodes.length === 1) return { action: 'restart', node }
+  const refuse = (loss: string): Step => wait('RestartRefused', `Node ${node.id} has no volume, and ${loss}.`)
+  if (controllers.length < 3 && controllers.some(({ id }) => id === node.id))
+    return refuse('the quorum has no majority without it. Raise the number of controllers to three')
+  const alone = partitions.find(({ replicas }) => replicas.length === 1 && replicas[0] === node.id)
+  if (alone === undefined) return { action: 'restart', node }
+  return refuse(`the only replica of ${alone.topic}-${alone.partition}. Add a replica, or delete the topic`)
 }
 
 function unreadyPods(nodes: readonly Node[]): string[] {

@@ -26,7 +26,12 @@ export function failure(error: unknown): Outcome {
 }
 
 /** Writes the status with its condition `Ready`, unless nothing has changed. Returns whether the condition has. */
-export async function writeStatus(api: Api, resource: CustomResource<unknown, object>, outcome: Outcome, nowMs: number): Promise<boolean> {
+export async function writeStatus(
+  api: Pick<Api, 'get' | 'patch'>,
+  resource: CustomResource<unknown, object>,
+  outcome: Outcome,
+  nowMs: number,
+): Promise<boolean> {
   const { kind, metadata, status: before } = resource
   const [old] = before?.conditions ?? []
   const status = outcome.isReady ? 'True' : 'False'
@@ -35,7 +40,10 @@ export async function writeStatus(api: Api, resource: CustomResource<unknown, ob
   const message = outcome.message.slice(0, MAX_MESSAGE)
   const condition = { type: 'Ready', status, reason: outcome.reason, message, lastTransitionTime, observedGeneration }
   const changes = { ...outcome.status, observedGeneration, conditions: [condition] }
-  if (!isDeepStrictEqual(before, { ...before, ...changes }))
-    await unless([404], api.patch(kind, metadata.name, { status: changes }, '/status'))
+  if (isDeepStrictEqual(before, { ...before, ...changes })) return false
+  // The resource can be deleted and created again during a run. With the cluster id of the old Kafka, the new one would never start.
+  const { uid, resourceVersion } = (await api.get(kind, metadata.name))?.metadata ?? {}
+  if (uid !== metadata.uid) return false
+  await unless([404], api.patch(kind, metadata.name, { metadata: { resourceVersion }, status: changes }, '/status'))
   return !isDeepStrictEqual(old, condition)
 }

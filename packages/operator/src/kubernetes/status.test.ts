@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { CustomResource } from './objects.ts'
+import { writeStatus } from './status.ts'
+
+const kafkaOf = (uid: string, resourceVersion: string): CustomResource<object, object> => ({
+  kind: 'Kafka',
+  metadata: { name: 'shop', uid, resourceVersion, creationTimestamp: '' },
+  spec: {},
+})
+
+test('the status of a deleted resource is not written to its successor', async () => {
+  const versions: unknown[] = []
+  const writeOver = async (stored: CustomResource): Promise<void> => {
+    const api = {
+      get: async <T>() => stored as T,
+      patch: async <T>(_kind: string, _name: string, changes: { metadata?: object }) => versions.push(changes.metadata) as T,
+    }
+    await writeStatus(api, kafkaOf('old', '1'), { isReady: true, reason: 'Ready', message: '', status: { clusterId: 'old' } }, 0)
+  }
+  await writeOver(kafkaOf('old', '2'))
+  await writeOver(kafkaOf('new', '3'))
+  assert.deepEqual(versions, [{ resourceVersion: '2' }])
+})

@@ -25,10 +25,12 @@ export class EngineProcess implements AsyncDisposable {
     this.#folder = folder
     this.#signal = signal
     const cache = getCompileCacheDir()
+    // Yarn's Plug'n'Play has no node_modules, and finds packages with the loader that it names there.
+    const loader = process.versions['pnp'] === undefined ? undefined : process.env['NODE_OPTIONS']
     // In a group of its own, Ctrl-C does not reach it. It ends when its standard input does.
     const child = (this.#child = spawn(process.execPath, ['--max-semi-space-size=16', fileURLToPath(ENGINE)], {
       stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
-      env: { TZ: 'UTC', HOME: process.env['HOME'], NODE_COMPILE_CACHE: cache && dirname(cache) },
+      env: { TZ: 'UTC', HOME: process.env['HOME'], NODE_COMPILE_CACHE: cache && dirname(cache), NODE_OPTIONS: loader },
       detached: true,
       signal,
       killSignal: 'SIGKILL',

@@ -88,6 +88,25 @@ describe('queries', { concurrency: 2 }, () => {
     assert.deepEqual((await query('select sum(price) from prices', { sample: 2 })).rows, ['6.5'])
   })
 
+  test('with lenient, binary values can be read without a registry', async () => {
+    await kafka.produce('times', [{ value: Buffer.from('0000019b56c0a000', 'hex') }])
+    const sources = { cluster, registry: () => Promise.reject(new Error('no registry')) }
+    const run = (lenient: boolean) =>
+      Array.fromAsync(runQuery('select hex(_value) from times', sources, { cells: 'text', lenient }, new AbortController().signal))
+    await assert.rejects(run(false), /no registry.*--lenient/)
+    assert.match(JSON.stringify(await run(true)), /no registry.*0000019B56C0A000/)
+  })
+
+  test('a live query ends when its topic is created again', async () => {
+    await kafka.produce('again', ['{"n":1}'])
+    await using live = events('select n from again', { followIntervalMs: 10 })
+    for (let kind = ''; kind !== 'rows';) kind = (await live.next()).value.kind
+    ;(await kafka.client().admin().deleteTopics(['again'])).all()
+    await kafka.createTopic('again')
+    await kafka.produce('again', ['{"n":2}', '{"n":3}'])
+    await assert.rejects(live.next(), /deleted and created again/)
+  })
+
   test('a query that fails after its first rows reports that', async () => {
     await assert.rejects(query("select if(range = 200000, error('late'), 1) from range(300000)"), /late/)
   })

@@ -4,7 +4,7 @@ import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, findMessage, indexedMessageName, InvalidSchemaError, InvalidValueError, parseSchema } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
 import type { PlainRecord, SchemaText } from '../calls.ts'
-import { messageOf } from '../query-error.ts'
+import { messageOf, QueryError } from '../query-error.ts'
 import { isStruct } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { inferredType, parseJson } from '../values/json.ts'
@@ -37,11 +37,13 @@ export class PartDecoder {
   declaredType: ColumnType | undefined
   readonly #part: 'key' | 'value'
   readonly #subject: string
+  readonly #needsRegistry: boolean
   readonly #writers = new Map<SchemaId, Writer | undefined>()
   #latest: { readonly schema: Schema | undefined } | undefined
   #unknownIds = 0
 
-  constructor(topic: string, part: 'key' | 'value') {
+  constructor(topic: string, part: 'key' | 'value', isLenient = false) {
+    this.#needsRegistry = part === 'value' && !isLenient
     this.#part = part
     this.#subject = `${topic}-${part}`
   }
@@ -108,8 +110,8 @@ export class PartDecoder {
       if (text === undefined && this.#part === 'value' && this.#unknownIds === 0)
         warn(`A record for ${this.#subject} begins like one with the schema ${id}, but the registry does not have that`)
     } catch (error) {
-      if (this.#part === 'value') throw error
-      warn(`The keys are read as bytes. ${messageOf(error)}`)
+      if (this.#needsRegistry) throw new QueryError(`${messageOf(error)}. If these values have no schema, --lenient reads them as bytes.`)
+      warn(`The ${this.#part}s are read as bytes. ${messageOf(error)}`)
       this.#unknownIds = MAX_UNKNOWN_IDS
     }
     if (text === undefined) this.#unknownIds++

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { InvalidValueError } from '@samsa/schema'
-import type { Range } from '../calls.ts'
+import type { QueryOptions, Range } from '../calls.ts'
 import { fieldReader } from '../values/cells.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
@@ -36,9 +36,9 @@ export class TopicColumns {
   #otherType: ColumnType = 'unknown'
 
   /** `_value` repeats the fields, so with those it only exists if `hasValue`. */
-  constructor(topic: string, extent: readonly Range[], sampleSize: number, hasValue: boolean) {
+  constructor(topic: string, extent: readonly Range[], { sample: sampleSize = 2000, lenient }: QueryOptions, hasValue: boolean) {
     this.#keys = new PartDecoder(topic, 'key')
-    this.values = new PartDecoder(topic, 'value')
+    this.values = new PartDecoder(topic, 'value', lenient)
     for (const ranges of sampleRanges(extent, sampleSize))
       for (const batch of batchesOf(topic, ranges)) for (const record of batch) this.#learn(record)
     // Compaction and aborted transactions can leave the sampled offsets without records.

@@ -43,7 +43,7 @@ export class TopicTable implements Scannable {
     this.#options = options
     let extent = host('extent', topic)
     this.window = options.fromLatest === true ? extent.map((range) => ({ ...range, from: range.to })) : extent
-    const describe = (): TopicColumns => new TopicColumns(topic, extent, options.sample ?? 2000, hasValue)
+    const describe = (): TopicColumns => new TopicColumns(topic, extent, options, hasValue)
     this.#columns = describe()
     if (!this.#columns.isBlank || options.followIntervalMs === undefined) return
     warn(`The topic ${topic} has no values yet. The query starts with the first one.`)

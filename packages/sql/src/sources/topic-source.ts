@@ -25,6 +25,7 @@ export function topicSource(
 ): Serving<'topics' | 'extent' | 'offsetsAt' | 'openScan' | 'nextPieces' | 'closeScan'> {
   const isolation = options.uncommitted === true ? 0 : 1
   const scans = new Map<number, Scan>()
+  const topicIds = new Map<string, string>()
   let lastScan = 0
   return {
     async topics() {
@@ -34,7 +35,10 @@ export function topicSource(
     extent: (topic) =>
       explained(topic, async () => {
         cluster.forget(topic)
-        const partitions = (await cluster.topic(topic)).partitions.map(({ partition }) => partition)
+        const metadata = await cluster.topic(topic)
+        if (metadata.topicId !== (topicIds.get(topic) ?? metadata.topicId)) throw new QueryError('it was deleted and created again')
+        topicIds.set(topic, metadata.topicId)
+        const partitions = metadata.partitions.map(({ partition }) => partition)
         const starts = await offsetsFor(cluster, topic, partitions, 'earliest', isolation)
         const ends = await offsetsFor(cluster, topic, partitions, 'latest', isolation)
         return partitions.map((partition) => ({ partition, from: starts.get(partition) ?? 0, to: ends.get(partition) ?? 0 }))

@@ -1,12 +1,13 @@
-// npm run release:check [-- --keep] [MANAGER …] [PACKAGE …]: releases a clone of HEAD to a registry on loopback. Then each package manager installs
+// npm run release:check [-- --keep FOLDER] [MANAGER …] [PACKAGE …]: releases a clone of HEAD to a registry on loopback. Then each package manager installs
 // each package from there into an empty project, which uses it from CommonJS and from an ES module. It reads from npm's registry and never writes to it.
+// A later run with the same --keep continues with that release, and skips the steps that have passed.
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 
 import { mustRun, run } from '../interop/src/harness/children.ts'
@@ -16,6 +17,7 @@ import { publications } from './pack/publications.ts'
 import { checkInstallations } from './release/installations.ts'
 import { startRegistry } from './release/local-registry.ts'
 import { packageManagers, TOOLS } from './release/package-managers.ts'
+import { PassedSteps } from './release/passed-steps.ts'
 
 const VERSION = '99.0.0'
 const LIMIT_MS = 1_800_000
@@ -25,27 +27,36 @@ interface Published {
   readonly dist: { readonly tarball: string }
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { keep: { type: 'boolean' } } })
-const folder = mkdtempSync(join(tmpdir(), 'samsa-release-'))
-process.on('exit', () => (values.keep ? console.log(`kept in ${folder}`) : rmSync(folder, { recursive: true, maxRetries: 3 })))
-const tools = join(folder, 'tools')
-let clone = join(folder, 'clone')
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { keep: { type: 'string' } } })
+const folder = values.keep === undefined ? mkdtempSync(join(tmpdir(), 'samsa-release-')) : resolve(values.keep)
+if (values.keep === undefined) process.on('exit', () => rmSync(folder, { recursive: true, maxRetries: 3 }))
+const [tools, clone, otherClone] = [join(folder, 'tools'), join(folder, 'clone'), join(folder, 'another-clone')]
 
-mkdirSync(tools)
-await mustRun('npm', ['install', '--prefix', tools, '--ignore-scripts', '--prefer-offline', ...TOOLS], { timeoutMs: LIMIT_MS })
+mkdirSync(tools, { recursive: true })
+const passed = new PassedSteps(join(folder, 'passed'))
+await passed.once('the tools are installed', async () => {
+  await mustRun('npm', ['install', '--prefix', tools, '--ignore-scripts', '--prefer-offline', ...TOOLS], { timeoutMs: LIMIT_MS })
+})
 await using registry = await startRegistry(tools, folder)
-await prepareClone()
-await checkRefusals()
-await checkRelease()
-await checkProvenance()
+await passed.once('a release without an identity, or with changes, is refused', async () => {
+  await prepareClone()
+  await checkRefusals()
+})
+await passed.once('a release without a login is tagged and packed, and not published', checkFirstAttempt)
+await passed.once('npm asks for an identity for Sigstore, and publishes nothing without it', checkSigningFails)
+await passed.once('the same command continues a release that was interrupted', checkContinuation)
+await passed.once('the registry has the archives of the statement', checkStatement)
+await passed.once('other bytes in the registry are noticed', checkOtherBytes)
 
 const managers = selected(packageManagers(tools, folder, registry.url), ({ name }) => name)
 const packages = selected(publications(), (each) => each.folder)
-const failures = await checkInstallations({ folder, registry: registry.url, version: VERSION, managers, packages })
+const failures = await checkInstallations({ folder, registry: registry.url, version: VERSION, managers, packages, passed })
+await passed.once('the tag builds the same bytes again', checkSecondBuild)
 console.log(`${managers.length * packages.length} installations, ${failures} failed`)
 if (failures > 0) process.exitCode = 1
 
 async function prepareClone(): Promise<void> {
+  rmSync(clone, { recursive: true, force: true })
   await mustRun('git', ['clone', '--quiet', '--no-tags', root, clone], { timeoutMs: LIMIT_MS })
   await inClone('git', 'config', 'user.name', 'Releaser')
   await inClone('git', 'config', 'user.email', 'releaser@example.org')
@@ -62,17 +73,17 @@ async function checkRefusals(): Promise<void> {
   await release(['--unsigned'], /The checkout has changes/)
   rmSync(join(clone, 'stray'))
   assert.equal(await inClone('git', 'rev-parse', 'HEAD'), head)
-  console.log('ok      a release without an identity, or with changes, is refused')
 }
 
-async function checkRelease(): Promise<void> {
-  // The first attempt has no login, and fails at its first archive.
+async function checkFirstAttempt(): Promise<void> {
   await release(['--unsigned'], /was not published/, { npm_config_userconfig: join(folder, 'no-login') })
   assert.equal(await inClone('git', 'describe'), `v${VERSION}`)
   assert.match(readFileSync(join(clone, 'CHANGELOG.md'), 'utf8'), /## Unreleased\n\n## 99\.0\.0 \(\d{4}-\d\d-\d\d\)\n\n- A change/)
   await inClone('npm', 'run', 'deps:check')
+}
 
-  await checkSigningFails()
+async function checkContinuation(): Promise<void> {
+  registry.forgetOwnPackages()
   const [first] = publications()
   const archive = first?.archive.replace(first.version, VERSION)
   await inClone(
@@ -84,7 +95,6 @@ async function checkRelease(): Promise<void> {
     `--@samsa:registry=${registry.url}`,
   )
   await release(['--unsigned'], new RegExp(`; ${publications().length - 1} of them are new`))
-  console.log('ok      the same command continues a release that was interrupted')
 }
 
 /** In a job of CI, npm must ask for a token for Sigstore, and publish nothing if it gets none. */
@@ -97,10 +107,9 @@ async function checkSigningFails(): Promise<void> {
   await release([], /would name another commit/, { ...job, GITHUB_SHA: 'another' })
   await release([], /was not published/, { ...job, GITHUB_SHA: await inClone('git', 'rev-parse', 'HEAD') })
   assert.match(asked.join(), /audience=sigstore/)
-  console.log('ok      npm asks for an identity for Sigstore, and publishes nothing without it')
 }
 
-async function checkProvenance(): Promise<void> {
+async function checkStatement(): Promise<void> {
   const { subject }: { subject: { digest: { sha512: string } }[] } = JSON.parse(
     readFileSync(join(clone, '.publish/provenance.json'), 'utf8'),
   )
@@ -110,22 +119,30 @@ async function checkProvenance(): Promise<void> {
     const bytes = await (await fetch(dist.tarball)).bytes()
     assert.equal(createHash('sha512').update(bytes).digest('hex'), subject[index]?.digest.sha512, name)
   }
-  // Without the results of earlier builds, and in another folder.
-  await inClone('git', 'clean', '-dfx', '--exclude=node_modules')
-  renameSync(clone, (clone = join(folder, 'another-clone')))
-  await release(['--verify'], /; 0 of them are new/)
-  console.log('ok      the registry has the archives of the statement, and the tag builds the same bytes again')
-
-  await inClone('git', 'commit', '--amend', '--message', 'Another commit')
-  await inClone('git', 'tag', '--force', `v${VERSION}`)
-  await release(['--verify'], /has another @samsa\/.* than this commit builds/)
-  console.log('ok      another commit under the same tag is noticed')
 }
 
-async function release(flags: readonly string[], expected: RegExp, variables: NodeJS.ProcessEnv = {}): Promise<void> {
+async function checkOtherBytes(): Promise<void> {
+  const path = join(registry.storage, '@samsa/client/package.json')
+  const stored = readFileSync(path, 'utf8')
+  try {
+    writeFileSync(path, stored.replace('"sha512-', '"sha512-other'))
+    await release(['--unsigned'], /has another @samsa\/client@.* than this commit builds/)
+  } finally {
+    writeFileSync(path, stored)
+  }
+}
+
+/** Without the results of the first build, and in another folder. */
+async function checkSecondBuild(): Promise<void> {
+  if (existsSync(clone)) renameSync(clone, otherClone)
+  await mustRun('git', ['clean', '-dfx', '--exclude=node_modules'], { cwd: otherClone, timeoutMs: LIMIT_MS })
+  await release(['--verify'], /; 0 of them are new/, {}, otherClone)
+}
+
+async function release(flags: readonly string[], expected: RegExp, variables: NodeJS.ProcessEnv = {}, cwd = clone): Promise<void> {
   const env = { ...process.env, GITHUB_ACTIONS: '', GITLAB_CI: '', npm_config_userconfig: registry.npmrc, ...variables }
   const args = ['run', 'release', '--', VERSION, '--registry', registry.url, ...flags]
-  const { code, stdout, stderr } = await run('npm', args, { cwd: clone, env, timeoutMs: LIMIT_MS })
+  const { code, stdout, stderr } = await run('npm', args, { cwd, env, timeoutMs: LIMIT_MS })
   assert.match(stdout + stderr, expected)
   assert.equal(code === 0, stdout.includes('of them are new'), `exit code ${code}`)
 }

@@ -1,6 +1,6 @@
 // npm run release: sets the version, closes the changelog, commits, tags, packs and publishes. See "Releases" in CONTRIBUTING.md.
 import { execFileSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 
@@ -20,6 +20,7 @@ const USAGE = `npm run release -- major|minor|patch|VERSION [--registry URL [--u
   --verify        publish nothing, but check that the registry has exactly what the tag builds`
 
 const out = join(root, '.publish')
+const statementFile = join(out, 'provenance.json')
 
 try {
   release()
@@ -50,7 +51,8 @@ function release(): void {
   if (isSigned) checkSigning(isNew, manifest.repository?.url)
 
   if (isNew) commitVersion(manifest.version, version)
-  const packages = pack(tag)
+  const packages = publications()
+  if (values.verify || !isPacked(packages, tag)) pack(packages, tag)
   if (registry === undefined) return console.log(`${tag} is tagged and packed. Nothing was published; --registry URL does that.`)
 
   const missing = unpublished(registry, packages)
@@ -87,14 +89,21 @@ function commitVersion(from: string, to: string): void {
   git('tag', '--annotate', `v${to}`, '--message', `Samsa ${to}`)
 }
 
-function pack(tag: string): Publication[] {
+function pack(packages: readonly Publication[], tag: string): void {
   execFileSync(process.execPath, ['scripts/pack.ts', '--out', out], { cwd: root, stdio: 'inherit' })
-  const packages = publications()
   const faults = packages.flatMap(({ archive }) => archiveFaults(join(out, archive)))
   if (faults.length > 0) throw new Error(faults.join('\n'))
-  const statement = statementOf(packages, { root, out, tag, commit: git('rev-parse', 'HEAD') })
-  writeFileSync(join(out, 'provenance.json'), `${JSON.stringify(statement, undefined, 2)}\n`)
-  return packages
+  writeFileSync(statementFile, statementText(packages, tag))
+}
+
+/** Whether an interrupted release has left the archives of this very commit, with their statement. */
+function isPacked(packages: readonly Publication[], tag: string): boolean {
+  const files = [statementFile, ...packages.map(({ archive }) => join(out, archive))]
+  return files.every((file) => existsSync(file)) && readFileSync(statementFile, 'utf8') === statementText(packages, tag)
+}
+
+function statementText(packages: readonly Publication[], tag: string): string {
+  return `${JSON.stringify(statementOf(packages, { root, out, tag, commit: git('rev-parse', 'HEAD') }), undefined, 2)}\n`
 }
 
 /** Throws if the registry has one of these versions with other bytes. */

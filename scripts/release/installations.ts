@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 
 import { startKafka } from '@samsa/testing'
@@ -15,6 +16,7 @@ import { loadingPrograms } from '../pack/loading.ts'
 import { CONNECT, isConnectPlugin, manifestOf } from '../pack/manifest.ts'
 import type { Manifest, Publication } from '../pack/manifest.ts'
 import type { PackageManager } from './package-managers.ts'
+import type { PassedSteps } from './passed-steps.ts'
 
 const LIMIT_MS = 600_000
 
@@ -24,6 +26,7 @@ export interface Matrix {
   readonly version: string
   readonly managers: readonly PackageManager[]
   readonly packages: readonly Publication[]
+  readonly passed: PassedSteps
 }
 
 interface Project {
@@ -33,29 +36,38 @@ interface Project {
 }
 
 /** Prints a line for each pair, and returns the number of those that failed. */
-export async function checkInstallations({ folder, registry, version, managers, packages }: Matrix): Promise<number> {
+export async function checkInstallations({ folder, registry, version, managers, packages, passed }: Matrix): Promise<number> {
   await using kafka = await startKafka({ registry: true })
   await kafka.produce('words', 'lamp')
   // `npm run` passes this repository's settings on in variables.
   const inherited = Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name))
   const env = { ...Object.fromEntries(inherited), KAFKA: kafka.bootstrapServers, REGISTRY: kafka.registryUrl }
   let failures = 0
-  for (const manager of managers) {
+  // The package managers have separate caches, so they can work side by side.
+  const installAll = async (manager: PackageManager): Promise<void> => {
     for (const publication of packages) {
-      const project = newProject(join(folder, `${manager.name}-${publication.folder}`), manager, registry, env)
+      const step = `${manager.name}: ${publication.name} on ${otherRuntime(manager, publication) ? 'Node and Bun' : 'Node'}`
       try {
-        await project.run(manager.add, `${publication.name}@${version}`, ...companionsOf(publication, version))
-        const runtimes = await usePackage(project, manager, publication)
-        if (publication.name === 'samsa') await useCommand(project, manager, version)
-        console.log(`ok      ${manager.name}: ${publication.name} on ${runtimes}`)
-        rmSync(project.cwd, { recursive: true })
+        await passed.once(step, async () => {
+          const project = newProject(join(folder, `${manager.name}-${publication.folder}`), manager, registry, env)
+          await project.run(manager.add, `${publication.name}@${version}`, ...companionsOf(publication, version))
+          await usePackage(project, manager, publication)
+          if (publication.name === 'samsa') await useCommand(project, manager, version)
+          await rm(project.cwd, { recursive: true })
+        })
       } catch (error) {
         failures++
-        console.log(`FAILED  ${manager.name}: ${publication.name}\n${String(error)}`)
+        console.log(`FAILED  ${step}\n${String(error)}`)
       }
     }
   }
+  await Promise.all(managers.map(installAll))
   return failures
+}
+
+/** A package that needs Node 24 uses APIs that only Node has. */
+function otherRuntime({ runLibrary }: PackageManager, { node }: Publication): readonly string[] | undefined {
+  return Number.parseInt(node) < 24 ? runLibrary : undefined
 }
 
 /** What a project must bring: a worker for a plugin, and the peer dependencies that are not optional. */
@@ -75,6 +87,7 @@ function companionsOf({ folder }: Publication, version: string): string[] {
 }
 
 function newProject(cwd: string, manager: PackageManager, registry: string, env: NodeJS.ProcessEnv): Project {
+  rmSync(cwd, { recursive: true, force: true })
   mkdirSync(cwd)
   const files = {
     'package.json': '{ "name": "project", "private": true }',
@@ -90,25 +103,24 @@ function newProject(cwd: string, manager: PackageManager, registry: string, env:
   }
 }
 
-/** Runs a CommonJS program and an ES module. Returns the names of the runtimes. */
-async function usePackage(project: Project, manager: PackageManager, { name, folder, node }: Publication): Promise<string> {
-  const use = `uses['${isConnectPlugin(folder) ? 'plugin' : name}']`
+/** Runs a CommonJS program and an ES module. */
+async function usePackage(project: Project, manager: PackageManager, publication: Publication): Promise<void> {
+  const { name } = publication
+  const use = `uses['${name}']`
   const { 'load.cjs': required, 'load.mjs': imported } = loadingPrograms(name)
   cpSync(`${root}scripts/release/uses.cjs`, join(project.cwd, 'uses.cjs'))
   const programs = {
     'use.cjs': `${required}\nconst uses = require('./uses.cjs')\nPromise.resolve(${use}?.(require('${name}'))).then(() => console.log('done'))`,
     'use.mjs': `${imported}\nimport uses from './uses.cjs'\nawait ${use}?.(imported)\nconsole.log('done')`,
   }
-  // A package that needs Node 24 uses APIs that only Node has.
-  const other = Number.parseInt(node) < 24 ? manager.runLibrary : undefined
+  const other = otherRuntime(manager, publication)
   for (const [file, text] of Object.entries(programs)) {
     writeFileSync(join(project.cwd, file), text)
     for (const runtime of other ? [manager.run, other] : [manager.run]) assert.match(await project.run(runtime, file), /^done$/m)
   }
-  return other ? 'Node and Bun' : 'Node'
 }
 
-/** Starts the platform, uses its tools and its console, and runs a connector of a package that is added later. */
+/** Starts the platform, uses its tools, its console and SQL, and runs a connector of a package that is added later. */
 async function useCommand(project: Project, manager: PackageManager, version: string): Promise<void> {
   const samsa = [...manager.exec, 'samsa']
   assert.ok((await project.run(samsa, '--version')).includes(version), 'the command reports another version')
@@ -133,6 +145,8 @@ async function useCommand(project: Project, manager: PackageManager, version: st
     assert.equal(created.status, 201, await created.text())
     const consume = ['--bootstrap-server', `127.0.0.1:${port}`, '--topic', 'users', '--from-beginning', '--max-messages', '1']
     assert.match(await project.run(manager.exec, 'kafka-console-consumer', ...consume, '--timeout-ms', '120000'), /userid/)
+    const query = 'select upper(_value) as word from words'
+    assert.match(await project.run(samsa, 'sql', query, '--bootstrap-server', String(project.env['KAFKA'])), /LAMP/)
   } catch (error) {
     throw new Error(`${String(error)}\n${log.slice(-3000)}`, { cause: error })
   } finally {

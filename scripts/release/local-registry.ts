@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 import { mustRun, start } from '../../interop/src/harness/children.ts'
@@ -10,6 +10,9 @@ export interface LocalRegistry extends AsyncDisposable {
   readonly url: string
   /** An .npmrc with a login for this registry and for no other. */
   readonly npmrc: string
+  /** The folder with a folder for each package. */
+  readonly storage: string
+  forgetOwnPackages(): void
 }
 
 /** Verdaccio on loopback. It keeps our packages to itself, and fetches all others from the registry that npm is configured for. */
@@ -17,8 +20,10 @@ export async function startRegistry(tools: string, folder: string): Promise<Loca
   const address = `127.0.0.1:${await freePort()}`
   const url = `http://${address}/`
   const own = { access: '$all', publish: '$authenticated' }
+  const storage = join(folder, 'storage')
+  rmSync(join(folder, 'htpasswd'), { force: true })
   const config = {
-    storage: join(folder, 'storage'),
+    storage,
     auth: { htpasswd: { file: join(folder, 'htpasswd') } },
     uplinks: {
       usual: { url: (await mustRun('npm', ['config', 'get', 'registry'])).stdout.trim(), maxage: '1d', timeout: '300s', max_fails: 100 },
@@ -41,5 +46,11 @@ export async function startRegistry(tools: string, folder: string): Promise<Loca
   const npmrc = join(folder, 'npmrc')
   // The release must not be misled by a registry for the scope; nothing listens at this one.
   writeFileSync(npmrc, `//${address}/:_authToken=${token}\n@samsa:registry=http://127.0.0.1:1/\n`)
-  return { url, npmrc, [Symbol.asyncDispose]: async () => void (child.kill('SIGKILL') && (await once(child, 'exit'))) }
+  return {
+    url,
+    npmrc,
+    storage,
+    forgetOwnPackages: () => ['@samsa', 'samsa'].forEach((name) => rmSync(join(storage, name), { recursive: true, force: true })),
+    [Symbol.asyncDispose]: async () => void (child.kill('SIGKILL') && (await once(child, 'exit'))),
+  }
 }

@@ -2,6 +2,10 @@
 // KAFKA and REGISTRY are the addresses of a broker and a schema registry. A package that is missing here is only loaded.
 const assert = require('node:assert/strict')
 const { randomUUID } = require('node:crypto')
+const { once } = require('node:events')
+const { existsSync, readFileSync } = require('node:fs')
+const { createServer } = require('node:net')
+const { resolve } = require('node:path')
 const { setTimeout: sleep } = require('node:timers/promises')
 
 const { KAFKA: bootstrapServers, REGISTRY: url } = process.env
@@ -85,42 +89,95 @@ exports['@samsa/serde'] = async ({ SchemaRegistryClient, avro, jsonSchema, proto
 
 /** The topic `words` has one record. */
 exports['@samsa/streams'] = async ({ KafkaStreams, StreamsBuilder }) => {
-  const { promise: counted, resolve } = Promise.withResolvers()
+  const { promise: counted, resolve: report } = Promise.withResolvers()
   const builder = new StreamsBuilder()
   const words = builder.stream('words').groupBy((_key, word) => word)
   words
     .count({ store: 'counts', caching: false })
     .toStream()
-    .foreach((word, count) => resolve(`${word} ${count}`))
+    .foreach((word, count) => report(`${word} ${count}`))
   const streams = new KafkaStreams(builder.build(), { applicationId: topic, bootstrapServers, stateDir: 'state' })
   await streams.start()
   assert.equal(await Promise.race([counted, streams.stopped()]), 'lamp 1')
   await streams.close()
 }
 
-exports['@samsa/connect'] = async (connect) => {
-  const { existsSync, readFileSync } = require('node:fs')
-  const worker = await startWorker(connect)
-  await worker.putConnector(topic, { 'connector.class': 'FileStreamSink', topics: 'words', file: topic })
-  while (!existsSync(topic) || readFileSync(topic, 'utf8') !== 'lamp\n') {
-    assert.doesNotMatch(JSON.stringify(worker.status(topic) ?? ''), /FAILED/)
+/** Runs connectors in a worker that finds their plugins without a setting, until `isDone` returns true. */
+async function runConnectors(configs, isDone) {
+  const worker = await startWorker(require('@samsa/connect'))
+  const names = configs.map((_config, at) => `${topic}-${at}`)
+  for (const [at, config] of configs.entries()) await worker.putConnector(names[at], config)
+  while (!(await isDone())) {
+    for (const name of names) assert.doesNotMatch(JSON.stringify(worker.status(name) ?? ''), /FAILED/)
     await sleep(100)
   }
   await worker.stop()
 }
 
-/** A worker finds the plugin without a setting. */
-exports.plugin = async (api) => {
-  const classes = Object.values(api)
-    .flat()
-    .flatMap((each) => (['source', 'sink'].includes(each?.kind) ? [each.className] : []))
-  assert.notDeepEqual(classes, [])
+/** The suites of interop have the real servers. Here it is enough that the driver of each connector is loaded, and calls its server. */
+async function reachServers(...configsAt) {
   const worker = await startWorker(require('@samsa/connect'))
-  const found = await (await fetch(`${worker.url}/connector-plugins`)).json()
-  for (const name of classes)
-    assert.ok(
-      found.some((each) => each.class === name),
-      `the worker has not found ${name}`,
-    )
-  await worker.stop()
+  for (const [at, configAt] of configsAt.entries()) {
+    const name = `${topic}-${at}`
+    let isReached = false
+    const server = createServer((socket) => (isReached = true) && socket.destroy())
+    await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+    // Some connectors call their server for the validation, which then fails.
+    worker.putConnector(name, configAt(server.address().port)).catch((error) => assert.ok(isReached, error))
+    const hasFailed = () => /FAILED/.test(JSON.stringify(worker.status(name) ?? ''))
+    const isOver = () => isReached || hasFailed()
+    while (!isOver()) await sleep(100)
+    assert.ok(isReached, JSON.stringify(worker.status(name)))
+  }
+  // The drivers would keep trying.
+  console.log('done')
+  process.exit(0)
+}
+
+const sinkOf = (className, config) => ({ 'connector.class': className, topics: 'words', ...config })
+const asField = { transforms: 'word', 'transforms.word.type': 'HoistField$Value', 'transforms.word.field': 'word' }
+const fileSinkOf = (from) => ({ 'connector.class': 'FileStreamSink', topics: from, file: topic })
+const fileHas = (pattern) => () => existsSync(topic) && pattern.test(readFileSync(topic, 'utf8'))
+
+exports['@samsa/connect'] = () => runConnectors([fileSinkOf('words')], fileHas(/^lamp\n$/))
+
+exports['@samsa/connect-datagen'] = () =>
+  runConnectors([{ 'connector.class': 'Datagen', quickstart: 'users', 'kafka.topic': topic }, fileSinkOf(topic)], fileHas(/userid/))
+
+exports['@samsa/mirror'] = () => {
+  const clusters = { 'source.cluster.bootstrap.servers': bootstrapServers, 'target.cluster.bootstrap.servers': bootstrapServers }
+  const factors = { 'replication.factor': '1', 'offset-syncs.topic.replication.factor': '1' }
+  const bytes = { 'key.converter': 'ByteArrayConverter', 'value.converter': 'ByteArrayConverter' }
+  const mirror = { 'connector.class': 'MirrorSourceConnector', 'source.cluster.alias': topic, topics: 'words' }
+  return runConnectors([{ ...mirror, ...clusters, ...factors, ...bytes }, fileSinkOf(`${topic}.words`)], fileHas(/^lamp\n$/))
+}
+
+exports['@samsa/connect-iceberg'] = () => {
+  const config = { ...asField, 'iceberg.catalog.warehouse': resolve(topic), 'iceberg.control.commit.interval-ms': '0' }
+  return runConnectors([sinkOf('IcebergSink', config)], () => existsSync(`${topic}/kafka/words/metadata/v2.metadata.json`))
+}
+
+exports['@samsa/connect-http'] = () => reachServers((port) => sinkOf('HttpSink', { 'http.url': `http://127.0.0.1:${port}/` }))
+
+exports['@samsa/connect-elasticsearch'] = () =>
+  reachServers((port) => sinkOf('ElasticsearchSink', { ...asField, 'connection.url': `http://127.0.0.1:${port}`, 'key.ignore': 'true' }))
+
+exports['@samsa/connect-mongodb'] = () =>
+  reachServers((port) => ({ 'connector.class': 'MongoSource', 'connection.uri': `mongodb://127.0.0.1:${port}/` }))
+
+exports['@samsa/connect-s3'] = () => {
+  const config = { ...asField, 's3.bucket.name': 'lake', 'aws.access.key.id': 'id', 'aws.secret.access.key': 'key', 'flush.size': '1' }
+  return reachServers((port) => sinkOf('S3Sink', { ...config, 'store.url': `http://127.0.0.1:${port}` }))
+}
+
+exports['@samsa/connect-jdbc'] = () => {
+  const sinkAt = (kind) => (port) => sinkOf('JdbcSinkConnector', { ...asField, 'connection.url': `jdbc:${kind}://127.0.0.1:${port}/shop` })
+  return reachServers(sinkAt('postgresql'), sinkAt('mysql'))
+}
+
+exports['@samsa/connect-cdc'] = () => {
+  const database = { 'topic.prefix': 'shop', 'database.hostname': '127.0.0.1', 'database.user': 'ann' }
+  const sourceAt = (className, config) => (port) => ({ 'connector.class': className, ...database, 'database.port': `${port}`, ...config })
+  const binlog = { 'database.server.id': '1', 'schema.history.internal.kafka.topic': topic }
+  return reachServers(sourceAt('PostgresConnector', { 'database.dbname': 'shop' }), sourceAt('MySqlConnector', binlog))
 }

@@ -7,6 +7,9 @@ import { exampleNames } from './runner/names.ts'
 import { Stage } from './runner/stage.ts'
 import type { Scenario } from './runner/stage.ts'
 
+/** They run a job in a JVM, and have no scenario. */
+const JOBS = ['flink', 'spark']
+
 const USAGE = `npm run example -- NAME [options]
 
   --bootstrap-server HOST:PORT  use this cluster instead of an embedded broker
@@ -15,7 +18,8 @@ const USAGE = `npm run example -- NAME [options]
   --stay                        leave everything running until Enter is pressed
   --reset                       first delete the topics that an interrupted run has left
 
-NAME is one of ${exampleNames.join(', ')}.`
+NAME is one of ${exampleNames.join(', ')}.
+It can also be ${JOBS.join(' or ')}, which need Java and Maven, and have only the first option.`
 
 function readArguments() {
   const flag = { type: 'boolean', default: false } as const
@@ -23,7 +27,7 @@ function readArguments() {
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
     const [name = ''] = positionals
-    if (positionals.length === 1 && exampleNames.includes(name)) return { name, ...values }
+    if (positionals.length === 1 && [...exampleNames, ...JOBS].includes(name)) return { name, ...values }
     if (positionals.length > 0) console.error(`There is no example "${positionals.join(' ')}".\n`)
   } catch (error) {
     console.error(`${String(error)}\n`)
@@ -32,16 +36,21 @@ function readArguments() {
   return process.exit(2)
 }
 
-const args = readArguments()
-const folder = join(import.meta.dirname, args.name)
-const { scenario }: { scenario: Scenario } = await import(pathToFileURL(join(folder, 'scenario.ts')).href)
-
-try {
+async function playScenario(args: ReturnType<typeof readArguments>): Promise<void> {
+  const folder = join(import.meta.dirname, args.name)
+  const { scenario }: { scenario: Scenario } = await import(pathToFileURL(join(folder, 'scenario.ts')).href)
   await using stage = new Stage(folder, scenario, args['kill-more'] ? 2 : Number(args.kill))
   await stage.prepare(args['bootstrap-server'], args.reset)
   await scenario.play(stage)
   if (args.stay) await stage.stay()
   await stage.finish()
+}
+
+const args = readArguments()
+try {
+  // A job reads the command line itself.
+  if (JOBS.includes(args.name)) await import(`./${args.name}/run.ts`)
+  else await playScenario(args)
   console.log(`${args.name} ended right`)
 } catch (error) {
   console.error(error instanceof SuppressedError ? error.suppressed : error)

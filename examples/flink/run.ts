@@ -1,4 +1,4 @@
-// node examples/flink/run.ts [--bootstrap-server HOST:PORT]: writes orders, runs Job.java in a Flink within one JVM, and checks its results.
+// npm run example -- flink [--bootstrap-server HOST:PORT]: writes orders, runs Job.java in a Flink within one JVM, and checks its results.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,7 +13,7 @@ const [ORDERS, REVENUE] = ['flink.orders', 'flink.revenue']
 const COUNTRIES = ['DE', 'NO', 'PT']
 const START_MS = Math.floor(Date.now() / 3_600_000 - 1) * 3_600_000
 
-const { values } = parseArgs({ options: { 'bootstrap-server': { type: 'string' } } })
+const { values } = parseArgs({ allowPositionals: true, options: { 'bootstrap-server': { type: 'string' } } })
 await using running = new AsyncDisposableStack()
 const work = running.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-flink-'))).path
 const bootstrapServers = values['bootstrap-server'] ?? running.use(await startKafka()).bootstrapServers

@@ -1,4 +1,4 @@
-// node examples/spark/run.ts [--bootstrap-server HOST:PORT]: exports orders to Iceberg, runs Job.java in a local Spark, and checks its results.
+// npm run example -- spark [--bootstrap-server HOST:PORT]: exports orders to Iceberg, runs Job.java in a local Spark, and checks its results.
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdtempDisposableSync, readFileSync } from 'node:fs'
@@ -13,7 +13,7 @@ import { startKafka } from '@samsa/testing'
 const [ORDERS, REVENUE] = ['spark.orders', 'spark.lifetime-revenue']
 const CUSTOMERS = ['ada', 'grace', 'linus']
 
-const { values } = parseArgs({ options: { 'bootstrap-server': { type: 'string' } } })
+const { values } = parseArgs({ allowPositionals: true, options: { 'bootstrap-server': { type: 'string' } } })
 await using running = new AsyncDisposableStack()
 const work = running.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-spark-'))).path
 const bootstrapServers = values['bootstrap-server'] ?? running.use(await startKafka()).bootstrapServers

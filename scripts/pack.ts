@@ -1,9 +1,9 @@
 // node scripts/pack.ts [--out FOLDER] [package …]: the packages that users install, a tarball each, in FOLDER (.publish). Each holds all of
 // our code that it uses (docs/adr/0016), so that one tarball is enough.
-import { execFileSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { parseArgs } from 'node:util'
+import { parseArgs, promisify } from 'node:util'
 
 import { builtPage } from '../packages/console/src/front-end/builds.ts'
 import { root } from './command.ts'
@@ -24,13 +24,19 @@ const declared = join(out, 'declared')
 rmSync(out, { recursive: true, force: true })
 mkdirSync(declared, { recursive: true })
 declare(declared)
-for (const publication of PUBLICATIONS) {
-  if (positionals.length === 0 || positionals.includes(publication.folder)) console.log(relative(process.cwd(), await pack(publication)))
+const chosen = PUBLICATIONS.filter(({ folder }) => positionals.length === 0 || positionals.includes(folder))
+const archiving: Promise<unknown>[] = []
+for (const publication of chosen) {
+  const cwd = await layOut(publication)
+  // npm compresses while the next package is bundled.
+  archiving.push(promisify(execFile)('npm', ['pack', '--pack-destination', out, '--loglevel', 'error'], { cwd }))
 }
+await Promise.all(archiving)
+for (const { archive } of chosen) console.log(relative(process.cwd(), join(out, archive)))
 rmSync(declared, { recursive: true })
 
-/** Lays the package out and makes its tarball; returns the tarball's path. */
-async function pack(publication: Publication): Promise<string> {
+/** Writes the files of the package, and returns their folder. */
+async function layOut(publication: Publication): Promise<string> {
   const { folder } = publication
   const { name, bin = {} } = manifestOf(folder)
   const target = join(out, 'packages', folder)
@@ -43,8 +49,7 @@ async function pack(publication: Publication): Promise<string> {
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'))
   const commands = Object.fromEntries(Object.keys(bin).map((command) => [command, launcher(target, command, publication.node)]))
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(publishedManifest(publication, code, commands), undefined, 2)}\n`)
-  execFileSync('npm', ['pack', '--pack-destination', out, '--loglevel', 'error'], { cwd: target })
-  return join(out, publication.archive)
+  return target
 }
 
 /** Packages within the sources, which others look for by name, are JavaScript already. */

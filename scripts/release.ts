@@ -23,13 +23,13 @@ const out = join(root, '.publish')
 const statementFile = join(out, 'provenance.json')
 
 try {
-  release()
+  await release()
 } catch (error) {
   console.error(error instanceof Error ? error.message : error)
   process.exitCode = 1
 }
 
-function release(): void {
+async function release(): Promise<void> {
   const flag = { type: 'boolean', default: false } as const
   const { values, positionals } = parseArgs({
     allowPositionals: true,
@@ -55,7 +55,7 @@ function release(): void {
   if (values.verify || !isPacked(packages, tag)) pack(packages, tag)
   if (registry === undefined) return console.log(`${tag} is tagged and packed. Nothing was published; --registry URL does that.`)
 
-  const missing = unpublished(registry, packages)
+  const missing = await unpublished(registry, packages)
   if (values.verify && missing.length > 0) throw new Error(`The registry does not have ${missing.map(({ name }) => name).join(', ')}`)
   for (const { archive } of missing) registry.publish(join(out, archive), isPrerelease(version) ? 'next' : 'latest', isSigned)
   console.log(`The registry has the ${packages.length} archives that ${tag} builds; ${missing.length} of them are new.`)
@@ -107,9 +107,10 @@ function statementText(packages: readonly Publication[], tag: string): string {
 }
 
 /** Throws if the registry has one of these versions with other bytes. */
-function unpublished(registry: Registry, packages: readonly Publication[]): Publication[] {
-  return packages.filter(({ name, version, archive }) => {
-    const integrity = registry.integrityOf(name, version)
+async function unpublished(registry: Registry, packages: readonly Publication[]): Promise<Publication[]> {
+  const integrities = await Promise.all(packages.map(({ name, version }) => registry.integrityOf(name, version)))
+  return packages.filter(({ name, version, archive }, at) => {
+    const integrity = integrities[at]
     if (integrity === undefined) return true
     if (integrity === `sha512-${sha512(join(out, archive), 'base64')}`) return false
     throw new Error(`The registry has another ${name}@${version} than this commit builds. Nothing was published.`)

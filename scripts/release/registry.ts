@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 
 /** An npm registry, through npm itself, with the login that npm has for it. */
 export class Registry {
@@ -11,9 +11,10 @@ export class Registry {
   }
 
   /** The hash of a published version, such as `sha512-…`; undefined if the registry does not have it. */
-  integrityOf(name: string, version: string): string | undefined {
+  async integrityOf(name: string, version: string): Promise<string | undefined> {
     const args = ['view', `${name}@${version}`, 'dist.integrity', '--json', '--prefer-online', '--min-release-age=0', ...this.#flags]
-    const { stdout, stderr } = spawnSync('npm', args, { encoding: 'utf8' })
+    // npm also ends with an error if the version does not exist.
+    const [stdout, stderr] = await new Promise<[string, string]>((resolve) => execFile('npm', args, (_error, ...output) => resolve(output)))
     const answer: string | { error?: { code?: string } } = JSON.parse(stdout.trim() || '{}')
     if (typeof answer === 'string') return answer
     if (answer.error?.code === 'E404') return undefined

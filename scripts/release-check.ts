@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -18,6 +18,7 @@ import { checkInstallations } from './release/installations.ts'
 import { startRegistry } from './release/local-registry.ts'
 import { packageManagers, TOOLS } from './release/package-managers.ts'
 import { PassedSteps } from './release/passed-steps.ts'
+import { sha512 } from './release/provenance.ts'
 
 const VERSION = '99.0.0'
 const LIMIT_MS = 1_800_000
@@ -46,7 +47,7 @@ await passed.once('a release without a login is tagged and packed, and not publi
 await passed.once('npm asks for an identity for Sigstore, and publishes nothing without it', checkSigningFails)
 await passed.once('the same command continues a release that was interrupted', checkContinuation)
 await passed.once('the registry has the archives of the statement', checkStatement)
-await passed.once('other bytes in the registry are noticed', checkOtherBytes)
+await passed.once('an archive that differs from the published one is noticed', checkOtherBytes)
 
 const managers = selected(packageManagers(tools, folder, registry.url), ({ name }) => name)
 const packages = selected(publications(), (each) => each.folder)
@@ -121,15 +122,13 @@ async function checkStatement(): Promise<void> {
   }
 }
 
+/** Changes an archive and its hash in the statement, as the build of another commit would. */
 async function checkOtherBytes(): Promise<void> {
-  const path = join(registry.storage, '@samsa/client/package.json')
-  const stored = readFileSync(path, 'utf8')
-  try {
-    writeFileSync(path, stored.replace('"sha512-', '"sha512-other'))
-    await release(['--unsigned'], /has another @samsa\/client@.* than this commit builds/)
-  } finally {
-    writeFileSync(path, stored)
-  }
+  const [archive, statement] = [join(clone, `.publish/samsa-client-${VERSION}.tgz`), join(clone, '.publish/provenance.json')]
+  const before = sha512(archive, 'hex')
+  appendFileSync(archive, 'other')
+  writeFileSync(statement, readFileSync(statement, 'utf8').replace(before, sha512(archive, 'hex')))
+  await release(['--unsigned'], /has another @samsa\/client@.* than this commit builds/)
 }
 
 /** Without the results of the first build, and in another folder. */

@@ -10,8 +10,6 @@ export interface LocalRegistry extends AsyncDisposable {
   readonly url: string
   /** An .npmrc with a login for this registry and for no other. */
   readonly npmrc: string
-  /** The folder with a folder for each package. */
-  readonly storage: string
   forgetOwnPackages(): void
 }
 
@@ -49,7 +47,6 @@ export async function startRegistry(tools: string, folder: string): Promise<Loca
   return {
     url,
     npmrc,
-    storage,
     forgetOwnPackages: () => ['@samsa', 'samsa'].forEach((name) => rmSync(join(storage, name), { recursive: true, force: true })),
     [Symbol.asyncDispose]: async () => void (child.kill('SIGKILL') && (await once(child, 'exit'))),
   }

@@ -27,7 +27,7 @@ async function startWorker(connect) {
     ...converters,
     'bootstrap.servers': bootstrapServers,
     listeners: 'http://127.0.0.1:0',
-    'offset.storage.file.filename': '',
+    'offset.storage.file.filename': `${topic}.offsets`,
   }
   return await connect.startWorker({ mode: 'standalone', properties })
 }

@@ -1,5 +1,6 @@
-import { appendFileSync } from 'node:fs'
+import { appendFileSync, fdatasync } from 'node:fs'
 import { open } from 'node:fs/promises'
+import { promisify } from 'node:util'
 import { setting } from '../api/settings.ts'
 import { sinkConnector } from '../api/sink.ts'
 import type { SinkRecord } from '../data/record.ts'
@@ -19,7 +20,8 @@ export const fileSink = sinkConnector({
     return {
       // One write for each batch, so that the lines of several tasks do not mix.
       put: (records) => appendFileSync(handle.fd, linesOf(records)),
-      flush: () => (canSync ? handle.datasync() : undefined),
+      // By the descriptor, because of findings/yarn-pnp-file-handle.sh.
+      flush: () => (canSync ? promisify(fdatasync)(handle.fd) : undefined),
       stop: () => handle.close(),
     }
   },

@@ -1,5 +1,7 @@
-import { open, readFile, rename } from 'node:fs/promises'
+import { fsync } from 'node:fs'
+import { open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { promisify } from 'node:util'
 import { Sequence } from '../task/waiting.ts'
 import { isObject, jsonText, parseJson } from './json.ts'
 import type { JsonObject } from './json.ts'
@@ -49,13 +51,14 @@ async function readEntries(path: string): Promise<Entry[]> {
 
 /** After a crash the file has either its old or its new content. */
 async function replaceFile(path: string, text: string): Promise<void> {
-  {
-    await using file = await open(`${path}.new`, 'w')
-    await file.writeFile(text)
-    await file.datasync()
-  }
+  await writeFile(`${path}.new`, text, { flush: true })
   await rename(`${path}.new`, path)
   if (process.platform === 'win32') return
-  await using folder = await open(dirname(path))
-  await folder.sync()
+  // By the descriptor, because of findings/yarn-pnp-file-handle.sh.
+  const folder = await open(dirname(path))
+  try {
+    await promisify(fsync)(folder.fd)
+  } finally {
+    await folder.close()
+  }
 }

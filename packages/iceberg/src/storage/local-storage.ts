@@ -1,5 +1,7 @@
-import { link, mkdir, mkdtemp, open, readdir, readFile, rename, rm } from 'node:fs/promises'
+import { fsync } from 'node:fs'
+import { link, mkdir, mkdtemp, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve, sep } from 'node:path'
+import { promisify } from 'node:util'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import type { Storage } from './storage.ts'
 
@@ -75,16 +77,19 @@ async function publish(path: string, bytes: Uint8Array, move: (from: string, to:
   const firstCreated = await mkdir(folder, { recursive: true })
   const scratch = await mkdtemp(join(folder, '.writing-'))
   try {
-    await using file = await open(join(scratch, 'file'), 'w')
-    await file.writeFile(bytes)
-    await file.datasync()
+    await writeFile(join(scratch, 'file'), bytes, { flush: true })
     await move(join(scratch, 'file'), path)
   } finally {
     await rm(scratch, { recursive: true, force: true })
   }
   for (let changed = folder; ; changed = dirname(changed)) {
-    await using handle = await open(changed, 'r')
-    await handle.sync()
+    // By the descriptor, because of findings/yarn-pnp-file-handle.sh.
+    const handle = await open(changed, 'r')
+    try {
+      await promisify(fsync)(handle.fd)
+    } finally {
+      await handle.close()
+    }
     if (firstCreated === undefined || changed === dirname(firstCreated)) return
   }
 }

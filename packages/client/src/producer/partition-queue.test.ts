@@ -177,3 +177,22 @@ test('at most four batches follow one that has no response yet, even if they hav
   queue.answered(waiting)
   send()
 })
+
+test('a batch with an unknown outcome counts as written once a later one of its epoch is acknowledged', () => {
+  const queue = queueOf(1)
+  const [first, second] = ['a', 'b'].map((value) => {
+    queue.add(null, Buffer.from(value), [], 0, 0, silent)
+    const batch = queue.take()
+    assert.ok(batch !== undefined)
+    queue.number(batch, IDENTITY)
+    return batch
+  })
+  assert.ok(first !== undefined && second !== undefined)
+  queue.takeWritten(second)
+  assert.equal(queue.isOvertaken(first), false)
+  first.mayBeWritten = true
+  assert.equal(queue.isOvertaken(first), true)
+  queue.putBack(first)
+  queue.renumber({ ...IDENTITY, producerEpoch: 1 })
+  assert.equal(queue.isOvertaken(first), false)
+})

@@ -42,6 +42,9 @@ export class PartitionQueue {
   /** The batches in flight, oldest first, each with the number of sends before it. */
   readonly #flights = new Map<ProducerBatch, number>()
   #sends = 0
+  /** Of the newest batch that was acknowledged. */
+  #writtenOrder = -1
+  #writtenIdentity: ProducerIdentity | undefined
   identity: ProducerIdentity | undefined
   nextSequence = 0
   /** The producer id with which the broker has accepted a batch. */
@@ -201,8 +204,22 @@ export class PartitionQueue {
     return batch.isDoubted
   }
 
+  /** Whether an attempt with an unknown outcome has written the batch, because a later one is acknowledged already. */
+  isOvertaken(batch: ProducerBatch): boolean {
+    return (
+      batch.mayBeWritten &&
+      batch.order < this.#writtenOrder &&
+      batch.identity !== undefined &&
+      isSame(this.#writtenIdentity, batch.identity)
+    )
+  }
+
   /** A batch has been written. The batches before it whose outcome was in doubt are written too, because the broker accepts no gaps. Removes and returns them. */
   takeWritten(batch: ProducerBatch): ProducerBatch[] {
+    if (batch.order > this.#writtenOrder || batch.identity !== this.#writtenIdentity) {
+      this.#writtenOrder = batch.order
+      this.#writtenIdentity = batch.identity
+    }
     if (this.#again.length === 0) return []
     const written = this.#again.filter((each) => each.isDoubted && each.order < batch.order)
     for (const each of written) this.#again.splice(this.#again.indexOf(each), 1)

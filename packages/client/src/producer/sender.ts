@@ -253,7 +253,9 @@ export class Sender {
   #answered(batch: ProducerBatch, answer: BatchAnswer): void {
     const { errorCode } = answer
     const { queue } = batch
-    if (errorCode === 0 || errorCode === CODE.duplicate) {
+    // After a restart, a broker knows only the last batch as a duplicate. The response then has no offset.
+    const isForgotten = errorCode === CODE.outOfOrder && queue.isOvertaken(batch)
+    if (errorCode === 0 || errorCode === CODE.duplicate || isForgotten) {
       queue.knownProducerId = batch.identity?.producerId
       // The offsets of these batches are not known.
       for (const written of queue.takeWritten(batch)) {

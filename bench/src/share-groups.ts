@@ -10,7 +10,7 @@ const BACKLOG = isSmoke ? 60_000 : 3_000_000
 const ROUND_MS = isSmoke ? 300 : 2000
 const ROUNDS = isSmoke ? 1 : 3
 /** The JVM needs these to reach its speed. */
-const WARM_UP_ROUNDS = { kafka: 4, samsa: isSmoke ? 0 : 1 }
+const WARM_UP_ROUNDS = { kafka: 12, samsa: isSmoke ? 0 : 2 }
 const PARTITIONS = 6
 const MEMBERS = 8
 const settings = {

@@ -37,9 +37,10 @@ async function build(sources: string): Promise<void> {
   const folder = folderOf(sources)
   if (existsSync(join(testsDirOf(sources), 'test-runner'))) return
   mkdirSync(folder, { recursive: true })
+  // The minimum age in .npmrc keeps the lock file complete on all platforms. These pinned sources are not in it.
   const script = `
     [ -d /usr/include/rapidjson ] || apt-get install -y -qq rapidjson-dev
-    tar xzf "$(npm pack --silent ${sources})"
+    tar xzf "$(npm pack --silent --min-release-age=0 ${sources})"
     cd package/deps/librdkafka
     ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols
     make libs

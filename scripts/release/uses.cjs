@@ -2,10 +2,10 @@
 // KAFKA and REGISTRY are the addresses of a broker and a schema registry. A package that is missing here is only loaded.
 const assert = require('node:assert/strict')
 const { randomUUID } = require('node:crypto')
-const { once } = require('node:events')
+const events = require('node:events')
 const { existsSync, readFileSync } = require('node:fs')
 const { createServer } = require('node:net')
-const { resolve } = require('node:path')
+const path = require('node:path')
 const { setTimeout: sleep } = require('node:timers/promises')
 
 const { KAFKA: bootstrapServers, REGISTRY: url } = process.env
@@ -120,8 +120,11 @@ async function reachServers(...configsAt) {
   for (const [at, configAt] of configsAt.entries()) {
     const name = `${topic}-${at}`
     let isReached = false
-    const server = createServer((socket) => (isReached = true) && socket.destroy())
-    await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+    const server = createServer((socket) => {
+      isReached = true
+      socket.destroy()
+    })
+    await events.once(server.listen(0, '127.0.0.1').unref(), 'listening')
     // Some connectors call their server for the validation, which then fails.
     worker.putConnector(name, configAt(server.address().port)).catch((error) => assert.ok(isReached, error))
     const hasFailed = () => /FAILED/.test(JSON.stringify(worker.status(name) ?? ''))
@@ -153,7 +156,7 @@ exports['@samsa/mirror'] = () => {
 }
 
 exports['@samsa/connect-iceberg'] = () => {
-  const config = { ...asField, 'iceberg.catalog.warehouse': resolve(topic), 'iceberg.control.commit.interval-ms': '0' }
+  const config = { ...asField, 'iceberg.catalog.warehouse': path.resolve(topic), 'iceberg.control.commit.interval-ms': '0' }
   return runConnectors([sinkOf('IcebergSink', config)], () => existsSync(`${topic}/kafka/words/metadata/v2.metadata.json`))
 }
 

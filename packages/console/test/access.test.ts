@@ -8,7 +8,7 @@ import { ConsoleServer } from '../src/index.ts'
 import { Sessions } from '../src/login/sessions.ts'
 import { operations } from '../src/operations/catalogue.ts'
 import { readSettings } from '../src/server/settings.ts'
-import { log, visit, world } from './running-console.ts'
+import { log, visit, WITH_LOGINS, world } from './running-console.ts'
 import { typed, Visitor } from './visitor.ts'
 
 const alice = { user: 'alice', password: 'looking-glass' }
@@ -22,14 +22,7 @@ describe('access', () => {
   let skippedMs = 0
 
   before(async () => {
-    const config = {
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SASL_PLAINTEXT',
-      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'super.users': 'User:ANONYMOUS',
-      'connection.failed.authentication.delay.ms': 0,
-    }
-    kafka = running.use(await startKafka({ config, listeners: { PEOPLE: 0 }, topics: ['shop', 'salaries'] }))
+    kafka = running.use(await startKafka({ ...WITH_LOGINS, topics: ['shop', 'salaries'] }))
     for (const topic of ['shop', 'salaries'])
       await kafka
         .client()

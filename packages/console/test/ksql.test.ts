@@ -6,7 +6,7 @@ import type { TestKafka } from '@samsa/testing'
 import type { KsqlRows } from '../src/index.ts'
 import { ArrayReader } from '../src/ksql/array-reader.ts'
 import { KsqlServer } from './ksql-server.ts'
-import { visit, world } from './running-console.ts'
+import { visit, WITH_LOGINS, world } from './running-console.ts'
 import type { Visitor } from './visitor.ts'
 
 const CARD = { ID: 'STRING KEY', NUMBER: 'BIGINT', OWNER: 'STRUCT<`NAME` STRING, `NUMBER` INT>', RAW: 'STRING', H: 'BYTES HEADERS' }
@@ -24,13 +24,7 @@ describe('ksqlDB', () => {
   let page: Visitor
 
   before(async () => {
-    const config = {
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SASL_PLAINTEXT',
-      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'super.users': 'User:ANONYMOUS',
-    }
-    kafka = running.use(await startKafka({ config, listeners: { PEOPLE: 0 }, topics: ['orders', 'cards', 'rejected'] }))
+    kafka = running.use(await startKafka({ ...WITH_LOGINS, topics: ['orders', 'cards', 'rejected'] }))
     await kafka.produce('rejected', { value: '{}', headers: { 'samsa-original-topic': 'cards' } })
     ksql = running.use(
       await KsqlServer.start({

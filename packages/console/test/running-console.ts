@@ -8,6 +8,18 @@ import { Visitor } from './visitor.ts'
 export const world = createNodeWorld()
 export const log = createLogging({}).logger('console')
 
+/** For a broker with ACLs: people log in on the listener PEOPLE, and the other listeners may do everything. */
+export const WITH_LOGINS = {
+  config: {
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+    'connection.failed.authentication.delay.ms': 0,
+  },
+  listeners: { PEOPLE: 0 },
+}
+
 /** Starts a console on a free port. */
 export async function visit(
   { bootstrapServers }: Pick<TestKafka, 'bootstrapServers'>,

@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import type { SqlResult } from '../src/index.ts'
-import { visit, world } from './running-console.ts'
+import { visit, WITH_LOGINS, world } from './running-console.ts'
 import type { Visitor } from './visitor.ts'
 
 async function sql(visitor: Visitor, query: string): Promise<SqlResult> {
@@ -18,13 +18,7 @@ describe('sql', () => {
   let alice: Visitor
 
   before(async () => {
-    const config = {
-      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SASL_PLAINTEXT',
-      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-      'super.users': 'User:ANONYMOUS',
-    }
-    kafka = running.use(await startKafka({ config, listeners: { PEOPLE: 0 }, topics: ['shop', 'shop-dead', 'salaries'] }))
+    kafka = running.use(await startKafka({ ...WITH_LOGINS, topics: ['shop', 'shop-dead', 'salaries'] }))
     const payment = { value: '{"id":1,"card":4242}', headers: { card: '4242' } }
     await kafka.produce('shop', [payment])
     await kafka.produce('shop-dead', [{ ...payment, headers: { '__connect.errors.topic': 'shop' } }])

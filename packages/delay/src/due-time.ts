@@ -38,9 +38,10 @@ export function dueTimeOf(timestampMs: number, headers: readonly RecordHeader[])
 
 function parseTime(text: string): number {
   if (MILLISECONDS.test(text)) return Number(text)
+  if (!ISO_TIME.test(text)) return NaN
   // Date.parse takes February 31 for a day in March.
   const isDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
-  return ISO_TIME.test(text) && isDay ? Date.parse(text) : NaN
+  return isDay ? Date.parse(text) : NaN
 }
 
 function textOf(headers: readonly RecordHeader[], name: string): string | undefined {

@@ -1,7 +1,7 @@
 // The sources of `interop/nestjs` as projects of their own, before and after docs/nestjs-migration.md, with the packed archive and TypeScript's compiler.
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { interopDir, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 
@@ -48,13 +48,7 @@ export function projectsOf(variant: Variant): Promise<Projects> {
   return projects
 }
 
-/** With NESTJS_PROJECTS, the projects stay in that folder and are used again, even if the sources have changed. */
 function createRoot(): string {
-  const kept = process.env['NESTJS_PROJECTS']
-  if (kept !== undefined) {
-    mkdirSync(kept, { recursive: true })
-    return resolve(kept)
-  }
   const folder = mkdtempSync(join(tmpdir(), 'samsa-nestjs-'))
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }))
   return folder
@@ -63,7 +57,7 @@ function createRoot(): string {
 async function build(name: string, variant: Variant): Promise<Projects> {
   const folder = (root ??= createRoot())
   const [before, after] = [join(folder, `${name}-before`), join(folder, `${name}-after`)]
-  if (!existsSync(join(after, 'built/worker.js'))) await create(folder, before, after, variant)
+  await create(folder, before, after, variant)
   const textOf = (project: string, file: string): string => readFileSync(join(project, file), 'utf8')
   const changed = readdirSync(before).filter((file) => file.endsWith('.ts') && textOf(before, file) !== textOf(after, file))
   return { before: join(before, 'built'), after: join(after, 'built'), changed }
@@ -71,7 +65,6 @@ async function build(name: string, variant: Variant): Promise<Projects> {
 
 async function create(folder: string, before: string, after: string, { nest, type }: Variant): Promise<void> {
   packed ??= shell(repositoryDir, `'${process.execPath}' scripts/pack.ts --out '${folder}/archives' nestjs`)
-  for (const project of [before, after]) rmSync(project, { recursive: true, force: true })
   cpSync(sources, before, { recursive: true, filter: (path) => !path.endsWith(WORKER) })
   writeFileSync(join(before, 'package.json'), JSON.stringify({ private: true, type }))
   writeFileSync(join(before, 'tsconfig.json'), JSON.stringify({ compilerOptions }))

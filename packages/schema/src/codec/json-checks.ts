@@ -1,6 +1,7 @@
 // Many schemas only declare types, properties and enums. The generated readers and writers check those on their way, which saves Ajv's pass.
 import { literal } from './generated-code.ts'
 import type { Layout, Property } from './json-layout.ts'
+import { isObject } from './value-checks.ts'
 
 /** Generated code takes no undeclared property, so `additionalProperties` has no effect on it. */
 const KNOWN_KEYWORD =
@@ -15,8 +16,6 @@ const scalarTests = new Map<unknown, string>([
   ['integer', 'Number.isInteger(member)'],
   ['number', "typeof member === 'number'"],
 ])
-
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** The layout with checks that only valid values pass. Undefined if the schema has any other keyword. `schema` is the result of `JSON.parse`. */
 export function withChecks(layout: Layout, schema: unknown = {}): Layout | undefined {

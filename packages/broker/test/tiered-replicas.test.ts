@@ -65,6 +65,21 @@ test('after an unclean election no replica serves the remote records of the lost
   for (const id of [1, 2]) assert.equal(await cluster.marks(id), 'a'.repeat(7) + 'b'.repeat(15))
 })
 
+test('a former leader deletes the objects that it wrote after its successor had cleaned up', async () => {
+  const cluster = await TieredCluster.with([1, 2])
+  await cluster.reassign('t', [2, 1])
+  cluster.bucket.latencyMs = 30_000
+  await cluster.append(6)
+  await cluster.timeUntil(() => (cluster.topicMetric('remotecopyrequests_total') ?? 0) > 0)
+  cluster.bucket.latencyMs = 10
+  await cluster.admin((admin) => admin.electLeaders('PREFERRED', [{ topic: 't', partition: 0 }]))
+  await cluster.timeUntil(() => cluster.log(2).localLogStartOffset === 5)
+  const ofSuccessor = [...cluster.bucket.objects.keys()]
+  await cluster.timeUntil(() => cluster.bucket.objects.size > ofSuccessor.length)
+  await cluster.run(120_000)
+  assert.deepEqual([...cluster.bucket.objects.keys()], ofSuccessor)
+})
+
 test('lost epochs and snapshots are restored, and a damaged segment is not copied', async () => {
   const cluster = await TieredCluster.with([1])
   await cluster.append(11)

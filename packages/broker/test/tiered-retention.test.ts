@@ -25,6 +25,15 @@ test('DeleteRecords, retention.bytes and retention.ms delete remote segments, an
   await cluster.timeUntil(() => cluster.log(2).logStartOffset === 23 && cluster.bucket.objects.size === 0)
 })
 
+test('the start of a log without remote segments is in the checkpoint, since a tiered log without a line is loaded from 0', async () => {
+  const cluster = await filled()
+  await cluster.admin((admin) => admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 20 }]))
+  await cluster.timeUntil(() => cluster.stored().length === 0)
+  const path = `${cluster.log().directory}/log-start-offset-checkpoint`
+  await cluster.stop(1)
+  assert.match(Buffer.from(new MemoryDisk(cluster.nodes.machine(1).volume).readFile(path)).toString(), /^t 0 20$/m)
+})
+
 test('records that were deleted before they were copied leave no hole between the tiers after a loss of power', async () => {
   const cluster = await filled()
   cluster.bucket.state = 'down'

@@ -3,10 +3,12 @@ import {
   ApiVersionsResponse,
   FetchRequest,
   FetchResponse,
+  InitProducerIdResponse,
   ListOffsetsResponse,
   MetadataResponse,
   ProduceRequest,
   ProduceResponse,
+  RecordBatch,
   errors,
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
@@ -43,6 +45,8 @@ export class ScriptedBrokers {
   leaderless = 0
   /** The number of Produce requests whose response does not contain the partitions. */
   unanswered = 0
+  /** The error code for a produced batch, whose offset is its base sequence. With `never` there is no response, and `close` ends the connection. */
+  produce: (batch: RecordBatch) => number | 'never' | 'close' = () => 0
   /** The response to a fetch: undefined for no records after `fetch.max.wait.ms`, `never` for no response. */
   fetch: (asked: FetchAsked) => PartitionAnswer | undefined | 'never' = () => undefined
   /** The end offset of a leader epoch. */
@@ -98,6 +102,7 @@ export class ScriptedBrokers {
         [3, 9],
         [1, 12],
         [2, 5],
+        [22, 4],
         [23, 3],
       ] as const
       const apiKeys = limits.map(([key, maxVersion]) => ({ apiKey: key, minVersion: 0, maxVersion }))
@@ -133,9 +138,17 @@ export class ScriptedBrokers {
         }),
       )
     } else if (apiKey === 0) {
-      const asked = decodeMessage(ProduceRequest, apiVersion, frame, end).topicData[0]?.partitionData ?? []
-      const partitionResponses = this.unanswered-- > 0 ? [] : asked.map(({ index }) => ({ index, baseOffset: 0 }))
+      const batch = new RecordBatch(
+        decodeMessage(ProduceRequest, apiVersion, frame, end).topicData[0]?.partitionData[0]?.records ?? Buffer.alloc(0),
+      )
+      const errorCode = this.produce(batch)
+      if (errorCode === 'never') return
+      if (errorCode === 'close') return connection.destroy()
+      const partitionResponses =
+        this.unanswered-- > 0 ? [] : [{ index: 0, errorCode, baseOffset: errorCode === 0 ? Math.max(0, batch.baseSequence) : -1 }]
       connection.write(encodeResponseFrame(ProduceResponse, apiVersion, correlationId, { responses: [{ name: 't', partitionResponses }] }))
+    } else if (apiKey === 22) {
+      connection.write(encodeResponseFrame(InitProducerIdResponse, apiVersion, correlationId, { producerId: 7, producerEpoch: 0 }))
     } else if (apiKey === 2) {
       const partitions = [{ partitionIndex: 0, offset: 0, timestamp: -1, leaderEpoch: 0 }]
       connection.write(encodeResponseFrame(ListOffsetsResponse, apiVersion, correlationId, { topics: [{ name: 't', partitions }] }))

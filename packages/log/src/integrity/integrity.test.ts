@@ -288,6 +288,26 @@ test('a repair that gets only a part of a range keeps a sound batch that the ran
   assert.deepEqual(replica.file(), original)
 })
 
+test('retention does not believe the timestamp of a damaged batch', () => {
+  const replica = new Replica(4, { retentionMs: 500 })
+  const lastStart = (replica.file().length * 3) / 4
+  // Both the time index and the newest batch now say 491 instead of 1003.
+  replica.volume.corrupt(`${FIRST}.timeindex`, replica.file('.timeindex').length - 6, 2)
+  replica.restart().volume.corrupt(`${FIRST}.log`, lastStart + 41, 2)
+  assert.equal(replica.examine()?.damage.length, 1)
+  assert.equal(replica.log.deleteOldSegments(1100), 0)
+})
+
+test('the producer snapshot at the start of a segment survives a loss of power', () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const replica = new Replica()
+    const path = `${FOLDER}/00000000000000000008.snapshot`
+    const snapshot = Buffer.from(replica.disk.readFile(path))
+    replica.losePower(new Prng(seed))
+    assert.deepEqual(Buffer.from(replica.disk.readFile(path)), snapshot)
+  }
+})
+
 test('the gaps of a log that is no longer compacted are no damage', () => {
   const replica = new Replica(12, COMPACT)
   replica.clean()

@@ -1,5 +1,5 @@
 import type { DeserializerContext } from '@samsa/client'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes, startsWithSchemaId } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, recordName } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
@@ -92,7 +92,7 @@ class LastDecoder {
   get(bytes: Buffer, context: DeserializerContext): Decoder | undefined {
     // The negations spare V8 a call: it does not know that both are booleans.
     if (context.topic !== this.#topic || !context.isKey !== !this.#isKey) return undefined
-    return headerOf(context) === undefined && readSchemaId(bytes) === this.#id ? this.#decoder : undefined
+    return headerOf(context) === undefined && startsWithSchemaId(bytes, this.#id) ? this.#decoder : undefined
   }
 
   set({ topic, isKey }: DeserializerContext, id: number, decoder: Decoder): void {

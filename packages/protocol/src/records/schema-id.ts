@@ -19,6 +19,11 @@ export function readSchemaId(bytes: Buffer, at = 0, length = bytes.length): Sche
   return bytes[at] === 1 && length >= GUID_BYTES ? readGuid(bytes, at) : undefined
 }
 
+/** Equals `readSchemaId(bytes) === id`, and is small enough for V8 to inline. */
+export function startsWithSchemaId(bytes: Buffer, id: number): boolean {
+  return bytes.length >= ID_BYTES && bytes[0] === 0 && readInt32(bytes, 1) === id
+}
+
 function readGuid(bytes: Buffer, at: number): string {
   const hex = bytes.toString('hex', at + 1, at + GUID_BYTES)
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`

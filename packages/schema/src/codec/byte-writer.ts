@@ -1,7 +1,7 @@
 import { MAX_DEPTH } from './byte-reader.ts'
 import { fail } from './value-error.ts'
 
-const SLAB_BYTES = 32 * 1024
+const SLAB_BYTES = 64 * 1024
 /** From this length on, a call into Node copies a string faster than a loop. */
 const NATIVE_LENGTH = 28
 /** The size of the largest character, with which `putAscii` notices a text that is not ASCII. */
@@ -21,6 +21,7 @@ export type Write = (writer: ByteWriter, value: unknown) => void
 /** Writes the primitives of Avro and Protobuf. Payloads follow each other in a slab, so a finished one is neither allocated nor copied. */
 export class ByteWriter {
   depth = 0
+  isInUse = false
   /** The slab, its size, and the position in it. They are public for generated code. */
   bytes = Buffer.alloc(0)
   view = new DataView(this.bytes.buffer)
@@ -212,14 +213,18 @@ function split(value: bigint | number): void {
   scratch.setInt32(4, Math.floor(value / 2 ** 32), true)
 }
 
-let idle: ByteWriter | undefined
+const shared = new ByteWriter()
 
 /** Returns what `write` writes. A getter of the value may encode another value meanwhile, which then gets its own writer. */
 export function written<T>(write: (writer: ByteWriter, value: T) => void, value: T, prefix?: Uint8Array): Buffer {
-  const writer = idle ?? new ByteWriter()
-  idle = undefined
-  if (prefix !== undefined) writer.raw(prefix)
-  write(writer, value)
-  idle = writer
-  return writer.finish()
+  const writer = shared.isInUse ? new ByteWriter() : shared
+  writer.isInUse = true
+  try {
+    if (prefix !== undefined) writer.raw(prefix)
+    write(writer, value)
+    return writer.finish()
+  } finally {
+    writer.isInUse = false
+    writer.length = writer.depth = 0
+  }
 }

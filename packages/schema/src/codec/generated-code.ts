@@ -5,6 +5,16 @@ export function generate(scope: Readonly<Record<string, unknown>>, source: strin
   return new Function('scope', `'use strict'; const { ${Object.keys(scope).join(', ')} } = scope; return ${source}`)(scope)
 }
 
+/** Makes a value available to generated code, and returns its name there. */
+export type Bind = (value: unknown) => string
+
+/** As `generate`, for a source that finds out what it needs while it is written. */
+export function generateWith(scope: Readonly<Record<string, unknown>>, source: (bind: Bind) => string): unknown {
+  const bound: unknown[] = []
+  const text = source((value) => `bound${bound.push(value) - 1}`)
+  return generate({ ...scope, ...numbered('bound', bound) }, text)
+}
+
 /** The entries `prefix0`, `prefix1`, … of a scope. */
 export function numbered(prefix: string, values: readonly unknown[]): Record<string, unknown> {
   return Object.fromEntries(values.map((value, index) => [`${prefix}${index}`, value]))

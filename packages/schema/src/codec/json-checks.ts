@@ -1,5 +1,6 @@
 // Many schemas only declare types, properties and enums. The generated readers and writers check those on their way, which saves Ajv's pass.
 import { literal } from './generated-code.ts'
+import { isOrdinary } from './json-layout.ts'
 import type { Layout, Property } from './json-layout.ts'
 import { isObject } from './value-checks.ts'
 
@@ -28,7 +29,7 @@ export function withChecks(layout: Layout, schema: unknown = {}): Layout | undef
     tests.push(symbols.map((symbol) => `member === ${literal(symbol)}`))
   }
   const check = tests.map((alternatives) => `(${alternatives.join(' || ') || 'false'})`).join(' && ') || undefined
-  if (layout.kind === 'scalar') return { ...layout, check }
+  if (layout.kind === 'scalar') return { ...layout, check, symbols: types?.includes('string') === false ? [] : symbols?.filter(isOrdinary) }
   if (symbols !== undefined || types?.includes(layout.kind) === false) return undefined
   if (layout.kind === 'array') {
     const checked = withChecks(layout.items, items)

@@ -31,10 +31,19 @@ const scalars: (() => unknown)[] = [
 ]
 
 function randomValue(levels: number): unknown {
+  if (prng.below(3) === 0) return inSchemaOrder(levels)
   const entries = some(6, () => [pick(['a', 'ab', '7', 'long name']), pick(scalars)()])
   if (levels > 0)
     entries.splice(prng.below(3), 0, ['list', some(3, () => (prng.below(2) === 0 ? randomValue(levels - 1) : pick(scalars)()))])
   return Object.fromEntries(entries)
+}
+
+/** All properties, or the first of them. */
+function inSchemaOrder(levels: number): unknown {
+  const names = Object.keys(properties).slice(0, pick([1, 3, 5, 6, 6, 6]))
+  return Object.fromEntries(
+    names.map((name) => [name, name === 'list' && levels > 0 ? some(3, () => randomValue(levels - 1)) : pick(scalars)()]),
+  )
 }
 
 function predictedRead(bytes: Buffer): unknown {
@@ -52,6 +61,29 @@ test('generated code writes the bytes of JSON.stringify, and reads the values of
     assert.deepEqual(predictedRead(bytes), JSON.parse(text))
     assert.equal(JSON.stringify(predictedRead(bytes)), text)
   }
+})
+
+test('each character is escaped, or not, at each position of a word', () => {
+  for (let code = 0; code < 0x200; code++) {
+    for (let position = 0; position < 7; position++) {
+      const value = { ab: `${'a'.repeat(position)}${String.fromCharCode(code)}`.padEnd(7, '!') }
+      const bytes = written((writer) => assert.ok(write(writer, value)), undefined)
+      assert.equal(bytes.toString(), JSON.stringify(value))
+      assert.deepEqual(predictedRead(bytes), value)
+    }
+  }
+})
+
+test('a record that fails, or is written by a getter of another, leaves nothing in the next payload', () => {
+  const { encode } = compileEncoder(schema)
+  assert.throws(() => encode({ a: 'first', ab: 1 }, Buffer.from('id')), /must be string/)
+  const outer = {
+    a: 1,
+    get ab() {
+      return encode({ a: 2 }).toString()
+    },
+  }
+  assert.equal(encode(outer).toString(), JSON.stringify({ a: 1, ab: '{"a":2}' }))
 })
 
 test('a record of any size gets its room', () => {

@@ -9,6 +9,8 @@ import type { JsonSchema } from '../schema.ts'
 export type Layout = {
   /** An expression that a scalar in the variable `member` must fulfil (json-checks.ts). */
   readonly check?: string | undefined
+  /** Strings that fulfil it, and need no escapes. */
+  readonly symbols?: readonly string[] | undefined
 } & (
   | { readonly kind: 'scalar'; readonly likely?: 'string' | 'number' }
   | { readonly kind: 'array'; readonly items: Layout }
@@ -61,23 +63,25 @@ function scalarAmong(shapes: readonly DirectShape[]): Layout {
   return shapes.some(({ kind }) => kind === 'number') ? { kind: 'scalar', likely: 'number' } : SCALAR
 }
 
-function isOrdinary(name: string): boolean {
+/** Whether a text is short, needs no escapes, and can be the name of a property in an object literal. */
+export function isOrdinary(name: string): boolean {
   return name.length <= MAX_NAME_LENGTH && /^[\w$@. -]+$/.test(name) && !(name in Object.prototype)
 }
 
 /** A part of a text as one little-endian number of a DataView. */
 interface Word {
-  readonly type: 'Int32' | 'Float64'
+  readonly type: 'Uint8' | 'Int32' | 'Float64'
   readonly at: number
   readonly value: number
 }
 
 /**
- * A text of at least four characters in as few words as possible. The last may overlap the one before it. Eight printable ASCII characters
+ * A text in as few words as possible. The last may overlap the one before it. Eight printable ASCII characters
  * are a double that is neither NaN nor zero, so equal doubles mean equal bytes.
  */
 export function wordsOf(text: string): Word[] {
   const bytes = Buffer.from(text)
+  if (bytes.length < 4) return Array.from(bytes, (value, at) => ({ type: 'Uint8', at, value }))
   const size = bytes.length < 8 ? 4 : 8
   return Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => {
     const at = Math.min(size * index, bytes.length - size)
@@ -91,8 +95,8 @@ export function byteOf(character: string): number {
 }
 
 /**
- * An expression that finds quotes, backslashes, control characters and bytes above 127 in the little-endian variable `word`. It is 0 if there are none;
- * otherwise its lowest bit is in the first of them. Each subtraction sets the top bit of a byte that is too small.
+ * An expression that finds the quotes, backslashes and control characters among the ASCII in the little-endian variable `word`. Each subtraction sets the
+ * top bit of a byte that is too small; the bytes after the first such byte mean nothing. `^ 2` makes the quote the neighbour of the control characters.
  */
-export const SPECIAL_BYTES =
-  '((word | (word - 0x20202020) | ((word ^ 0x22222222) - 0x01010101) | ((word ^ 0x5c5c5c5c) - 0x01010101)) & 0x80808080)'
+export const ESCAPED_BYTES = '(((word ^ 0x02020202) - 0x21212121) | ((word ^ 0x5c5c5c5c) - 0x01010101))'
+export const TOP_BITS = '0x80808080'

@@ -1,7 +1,7 @@
 // Writes the most common numbers as `JSON.stringify` does, without a string.
 import { byteOf } from './json-layout.ts'
 
-/** Returns the position after the number. It needs room for 20 bytes, and may change those behind the number. */
+/** Returns the position after the number, or -1 if it does not take the number. It needs room for 20 bytes, and may change those behind the number. */
 type Put = (view: DataView, at: number, value: number) => number
 
 const MINUS = byteOf('-')
@@ -10,48 +10,45 @@ const POINT = byteOf('.')
 const MAX_INTEGER = 1e15
 /** Its hundredths fit into 31 bits. */
 const MAX_AMOUNT = 2e7
-const BILLION = 1e9
-/** The digits of 000 to 999 as little-endian words. */
-const TRIPLES = Int32Array.from(
-  { length: 1000 },
-  (_, number) => 0x30_30_30 + Math.floor(number / 100) + ((Math.floor(number / 10) % 10) << 8) + ((number % 10) << 16),
+/** The digits of 0000 to 9999 as little-endian words. */
+const QUADS = Int32Array.from(
+  { length: 10_000 },
+  (_, number) =>
+    0x30_30_30_30 + ((number / 1000) | 0) + (((number / 100) % 10) << 8) + (((number / 10) % 10) << 16) + ((number % 10) << 24),
 )
 
-/** Integers and amounts with two decimals. Returns -1 for other numbers. */
-export const putNumber: Put = (view, at, value) => {
+/** Amounts with one or two decimals. */
+export const putAmount: Put = (view, at, value) => {
   if (value < 0) view.setUint8(at++, MINUS)
   const amount = Math.abs(value)
-  if (amount < MAX_AMOUNT) {
-    const hundredths = (amount * 100 + 0.5) | 0
-    if (hundredths / 100 !== amount) return -1
-    const whole = (hundredths / 100) | 0
-    const fraction = hundredths - 100 * whole
-    at = putInteger(view, at, whole)
-    view.setInt32(at, (TRIPLES[fraction]! & ~0xff) | POINT, true)
-    return fraction === 0 ? at : fraction % 10 === 0 ? at + 2 : at + 3
-  }
-  if (!(amount < MAX_INTEGER && Number.isInteger(amount))) return -1
-  return amount < BILLION ? putInteger(view, at, amount | 0) : putLargeInteger(view, at, amount)
+  const hundredths = (amount * 100 + 0.5) | 0
+  if (!(amount < MAX_AMOUNT) || hundredths / 100 !== amount) return -1
+  const whole = (hundredths / 100) | 0
+  const fraction = QUADS[hundredths - 100 * whole]!
+  at = putBelow1e8(view, at, whole)
+  view.setInt32(at, ((fraction >> 16) << 8) | POINT, true)
+  return fraction >> 24 === 0x30 ? at + 2 : at + 3
 }
 
-const putLargeInteger: Put = (view, at, value) => {
-  const billions = (value / BILLION) | 0
-  const rest = (value - billions * BILLION) | 0
-  return putTriple(view, putTriple(view, putTriple(view, putInteger(view, at, billions), (rest / 1e6) | 0), (rest / 1000) | 0), rest)
+export const putInteger: Put = (view, at, value) => {
+  if (value < 0) view.setUint8(at++, MINUS)
+  const amount = Math.abs(value)
+  if (amount < 1e8) return putBelow1e8(view, at, amount | 0)
+  if (amount >= MAX_INTEGER) return -1
+  const high = (amount / 1e8) | 0
+  const low = (amount - high * 1e8) | 0
+  const middle = (low / 1e4) | 0
+  at = putBelow1e8(view, at, high)
+  view.setInt32(at, QUADS[middle]!, true)
+  view.setInt32(at + 4, QUADS[low - middle * 1e4]!, true)
+  return at + 8
 }
 
-/** Below a billion. */
-const putInteger: Put = (view, at, value) => {
-  const leading = value < 1000 ? value : value < 1e6 ? (value / 1000) | 0 : (value / 1e6) | 0
-  const zeros = leading < 10 ? 2 : leading < 100 ? 1 : 0
-  view.setInt32(at, TRIPLES[leading]! >> (8 * zeros), true)
-  at += 3 - zeros
-  if (value >= 1e6) at = putTriple(view, at, (value / 1000) | 0)
-  return value < 1000 ? at : putTriple(view, at, value)
-}
-
-/** The last three digits. */
-const putTriple: Put = (view, at, value) => {
-  view.setInt32(at, TRIPLES[value % 1000]!, true)
-  return at + 3
+const putBelow1e8: Put = (view, at, value) => {
+  const leading = value < 1e4 ? value : (value / 1e4) | 0
+  const digits = leading < 100 ? (leading < 10 ? 1 : 2) : leading < 1000 ? 3 : 4
+  view.setInt32(at, QUADS[leading]! >> (32 - 8 * digits), true)
+  if (value < 1e4) return at + digits
+  view.setInt32(at + digits, QUADS[value - leading * 1e4]!, true)
+  return at + digits + 4
 }

@@ -2,12 +2,15 @@
 // The reader must have a padded view. Its zeros end every token, so no function checks for the end of the payload.
 import { viewOfCopy } from './byte-reader.ts'
 import type { ByteReader, Read } from './byte-reader.ts'
-import { generate, literal, numbered, plainConstructor } from './generated-code.ts'
-import { byteOf, SPECIAL_BYTES, wordsOf } from './json-layout.ts'
+import { generate, generateWith, literal, plainConstructor } from './generated-code.ts'
+import type { Bind } from './generated-code.ts'
+import { byteOf, ESCAPED_BYTES, TOP_BITS, wordsOf } from './json-layout.ts'
 import type { Layout, Property } from './json-layout.ts'
 
 /** Reads the value at `at`, and leaves the position after it in the reader. `text` has the first bytes of the payload. */
 type Get = (reader: ByteReader, at: number, text: string) => unknown
+/** Adds the remaining properties to `value`. `at` is at the bracket or comma before the next one, or at the closing bracket. */
+type RestGet = (reader: ByteReader, at: number, text: string, value: unknown) => unknown
 
 const QUOTE = byteOf('"')
 const BACKSLASH = byteOf('\\')
@@ -22,84 +25,124 @@ const E = byteOf('e')
 const MAX_EXACT_DIGITS = 15
 const MAX_EXACT = 10 ** MAX_EXACT_DIGITS
 
+const objectGets = new WeakMap<readonly Property[], Get>()
+
 /** Also returns undefined for a value that fails a check of the layout. */
 export function jsonReader(layout: Layout): Read {
-  return compile(
-    [layout],
-    `let { at } = reader; const text = reader.head(); ${memberGet(layout, 0, 'reader.at = at; return member')}`,
-    'reader',
-  ) as Read
+  const body = (bind: Bind): string =>
+    `let { at } = reader; const text = reader.head(); ${memberGet(bind, layout, 'reader.at = at; return member')}`
+  return compile('reader', body) as Read
 }
 
-/** `get0`, `get1`, … read the arrays and objects of `members`. */
-function compile(members: readonly Layout[], body: string, parameters = 'reader, at, text'): Get {
-  const gets = members.map((layout) =>
-    layout.kind === 'array' ? arrayGet(layout.items) : layout.kind === 'object' ? objectGet(layout.properties) : undefined,
-  )
-  const scope = { view: viewOfCopy, readScalar, PlainObject: plainConstructor(), ...numbered('get', gets) }
-  return generate(scope, `(${parameters}) => { ${body} }`) as Get
+function compile(parameters: string, body: (bind: Bind) => string): unknown {
+  return generateWith({ view: viewOfCopy, readScalar, PlainObject: plainConstructor() }, (bind) => `(${parameters}) => { ${body(bind)} }`)
+}
+
+/** Most objects have all properties, in the order of the schema. For the others `restGet` continues, which is generated when the first of them comes. */
+function objectGet(properties: readonly Property[]): Get {
+  let rest: RestGet | undefined
+  const otherwise: RestGet = (reader, at, text, value) => (rest ??= restGet(properties))(reader, at, text, value)
+  const attempt = (bind: Bind, { name, layout }: Property, index: number): string => {
+    const key = `${index === 0 ? '{' : ','}"${name}":`
+    return `if (!(${isAt(key)})) break inOrder
+      at += ${key.length}
+      ${memberGet(bind, layout, `member${index} = member`)}`
+  }
+  return compile(
+    'reader, at, text',
+    (bind) => `let ${properties.map((_, index) => `member${index}`).join()}
+    at |= 0
+    inOrder: {
+      ${properties.map((property, index) => attempt(bind, property, index)).join('\n')}
+      if (!(${isAt('}')})) break inOrder
+      reader.at = at + 1
+      return { ${properties.map(({ name }, index) => `${literal(name)}: member${index}`).join()} }
+    }
+    const value = new PlainObject()
+    if (member0 === undefined) at += view.getUint8(at + 1) === ${byteOf('}')} ? 1 : 0
+    else if (view.getUint8(at) === ${byteOf('{')}) return
+    ${properties.map(({ name }, index) => `if (member${index} !== undefined) value[${literal(name)}] = member${index}`).join('\n')}
+    return ${bind(otherwise)}(reader, at, text, value)`,
+  ) as Get
 }
 
 /** One pass over the names reads properties that are in the schema's order. Another order takes more passes. */
-function objectGet(properties: readonly Property[]): Get {
-  const attempts = properties.map(({ name, layout }, index) => {
+function restGet(properties: readonly Property[]): RestGet {
+  const attempt = (bind: Bind, { name, layout }: Property): string => {
     const key = `"${name}":`
-    const comparisons = wordsOf(key).map(({ type, at, value }) => `view.get${type}(at + ${at}, true) === ${value}`)
-    return `if (${comparisons.join(' && ')}) {
+    return `if (${isAt(key)}) {
       at += ${key.length}
-      ${memberGet(layout, index, `value[${literal(name)}] = member`)}
-      if (view.getUint8(at) !== ${byteOf(',')}) break
+      ${memberGet(bind, layout, `value[${literal(name)}] = member`)}
+      if (!(${isAt(',')})) break
       at++
     }`
-  })
+  }
   const presences = properties.flatMap(({ name, isRequired }) => (isRequired === true ? ` && value[${literal(name)}] !== undefined` : []))
   return compile(
-    properties.map(({ layout }) => layout),
-    `const value = new PlainObject()
-    if (view.getUint8(++at) !== ${byteOf('}')}) for (;;) {
+    'reader, at, text, value',
+    (bind) => `if (${isAt('{')} || ${isAt(',')}) for (at++; ; ) {
       const start = at
-      ${attempts.join('\n')}
+      ${properties.map((property) => attempt(bind, property)).join('\n')}
       if (at === start) return
     }
     reader.at = at + 1
-    if (view.getUint8(at) === ${byteOf('}')}${presences.join('')}) return value`,
-  )
+    if (${isAt('}')}${presences.join('')}) return value`,
+  ) as RestGet
 }
 
-function arrayGet(items: Layout): Get {
-  return compile(
-    [items],
-    `const items = []
-    if (view.getUint8(at + 1) === ${byteOf(']')}) at++
-    else do {
-      at++
-      ${memberGet(items, 0, 'items.push(member)')}
-    } while (view.getUint8(at) === ${byteOf(',')})
-    reader.at = at + 1
-    if (view.getUint8(at) === ${byteOf(']')}) return items`,
-  )
+/** An expression that compares the bytes at `at` with a text. It stops at the first difference, so it does not read beyond the padding. */
+function isAt(text: string): string {
+  return wordsOf(text)
+    .map(({ type, at, value }) => `view.get${type}(at + ${at}, true) === ${value}`)
+    .join(' && ')
 }
 
-/** Statements that read the value at `at` as `member`, and then run `use`. Each path has a variable of its own, so that V8 knows its type. */
-function memberGet(layout: Layout, index: number, use: string): string {
-  const checked = `if (!(${layout.check ?? 'true'})) return; ${use}; break fast`
-  const nested = `if (view.getUint8(at) === ${byteOf(layout.kind === 'array' ? '[' : '{')}) {
-    const member = get${index}(reader, at, text)
-    if (member === undefined) return
-    at = reader.at; ${use}; break fast
-  }`
-  return `fast: {
-    { ${layout.kind !== 'scalar' ? nested : layout.likely === undefined ? '' : likelyGets[layout.likely](checked)} }
+/** A statement that reads the value at `at` as `member`, and then runs `use`. Each path has a variable of its own, so that V8 knows its type. */
+function memberGet(bind: Bind, layout: Layout, use: string): string {
+  const checked = `if (!(${layout.check ?? 'true'})) return; ${use}; break`
+  const constant = (value: unknown, then: string): string => {
+    const text = JSON.stringify(value)
+    return `if (${isAt(text)}) { const member = ${text}; at += ${text.length}; ${then} }`
+  }
+  return `do {
+    ${nestedGet(bind, layout, `${use}; break`)}
+    ${(layout.symbols ?? []).map((symbol) => constant(symbol, `${use}; break`)).join('\n')}
+    { ${layout.kind !== 'scalar' ? '' : layout.likely === undefined ? [true, false].map((value) => constant(value, checked)).join('\n') : likelyGets[layout.likely](checked)} }
     reader.at = at
     const member = readScalar(reader)
     if (member === undefined) return
-    at = reader.at; ${checked}
+    at = reader.at | 0; ${checked}
+  } while (false);`
+}
+
+/** The part of `memberGet` for an array or object. */
+function nestedGet(bind: Bind, layout: Layout, use: string): string {
+  if (layout.kind === 'scalar') return ''
+  if (layout.kind === 'object') {
+    const get = objectGets.get(layout.properties) ?? objectGet(layout.properties)
+    objectGets.set(layout.properties, get)
+    return `if (${isAt('{')}) {
+      const member = ${bind(get)}(reader, at, text)
+      if (member === undefined) return
+      at = reader.at | 0; ${use}
+    }`
+  }
+  return `if (${isAt('[')}) {
+    const member = []
+    if (view.getUint8(at + 1) === ${byteOf(']')}) at++
+    else for (const items = member; ; ) {
+      at++
+      ${memberGet(bind, layout.items, 'items.push(member)')}
+      if (!(${isAt(',')})) break
+    }
+    if (!(${isAt(']')})) return
+    at++; ${use}
   }`
 }
 
-/** Sets `end` to the first special byte after the quote at `at`. */
+/** Sets `end` to the first byte that needs an escape or is not ASCII, after the quote at `at`. */
 const PLAIN_END = `let end = at + 1, word, special
-  while (((word = view.getInt32(end, true)), (special = ${SPECIAL_BYTES})) === 0) end += 4
+  while (((word = view.getInt32(end, true)), (special = (word | ${ESCAPED_BYTES}) & ${TOP_BITS})) === 0) end += 4
   end += (31 - Math.clz32(special & -special)) >> 3`
 
 /** The common cases of `readString` and `readNumber`. A call would cost more than they do. */

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import type { ConnectionHandler, ListenAddress, Listener, ListenHandlers, Network, RemoteAddress } from '@samsa/ports'
 
 import { NodeConnection } from './connection.ts'
-import { descriptorLimit } from './descriptors.ts'
+import { descriptorLimit, growDescriptorTable } from './descriptors.ts'
 import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
@@ -56,9 +56,12 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
 let acceptedCount = 0
 /** The number of descriptors that are reserved for files: open segments, syncs, jobs in workers. */
 const KEPT_FOR_FILES = 5120
+/** Below this, as in most tests, a process does not prepare for more. */
+const MANY_CONNECTIONS = 16
 
 function accept(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
   const limit = descriptorLimit()
+  if (acceptedCount === MANY_CONNECTIONS) growDescriptorTable()
   if (acceptedCount >= limit - Math.min(limit / 2, KEPT_FOR_FILES)) {
     accepted.destroy()
     handlers.crowded?.(acceptedCount)

@@ -8,19 +8,18 @@ function appendTo(world: LogWorld, endOffset: number): void {
 
 test('a flush that began before a truncation does not cover later appends', () => {
   const world = new LogWorld()
-  const answers: [number, boolean][] = []
-  const ask = (offset: number): void => world.log.whenFlushed(offset, (durable) => answers.push([offset, durable]))
+  const answers: unknown[] = []
+  const ask = (offset: number): void =>
+    world.log.whenFlushed(offset, (durable) => answers.push({ offset, durable, recoveryPoint: world.log.recoveryPoint }))
   appendTo(world, 3)
   ask(3)
   world.log.truncateTo(1)
   appendTo(world, 5)
-  world.disk.settle()
-  assert.deepEqual(answers, [[3, false]])
   ask(2)
-  assert.deepEqual(answers, [[3, false]], 'offset 1 was written again and has not been synced')
   world.disk.settle()
+  // The first flush would have moved the recovery point to 3.
   assert.deepEqual(answers, [
-    [3, false],
-    [2, true],
+    { offset: 3, durable: false, recoveryPoint: 0 },
+    { offset: 2, durable: true, recoveryPoint: 5 },
   ])
 })

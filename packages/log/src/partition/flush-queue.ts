@@ -43,6 +43,7 @@ export class FlushQueue {
   #firstNameIsSafe = true
   /** No append follows: the active segment's indexes are final and count like a sealed one's. */
   #isFinal = false
+  #unsyncedCut = Infinity
 
   constructor(options: FlushQueueOptions) {
     this.#options = options
@@ -74,6 +75,7 @@ export class FlushQueue {
     names.synced = Math.max(names.synced, this.#folderNumber)
     epochs.volumeSynced()
     log.recoveryPoint = log.logEndOffset
+    this.#unsyncedCut = Infinity
   }
 
   /** Calls back when all below `offset` is durable; at once if it is. */
@@ -100,6 +102,7 @@ export class FlushQueue {
       epochs.settleNow()
       this.syncFolders()
       log.flushedTo(log.logEndOffset)
+      this.#unsyncedCut = Infinity
     } catch (error) {
       this.#fail(error)
       return false
@@ -108,11 +111,18 @@ export class FlushQueue {
     return true
   }
 
-  /** The log was truncated to `offset`. The records above it will never be durable. */
+  /** The lowest truncation that is not durable yet, or Infinity. A loss of power can bring back the old batches behind it. */
+  get unsyncedCut(): number {
+    return this.#unsyncedCut
+  }
+
+  /** The log was truncated to `offset`. The records above it will never be durable. A flush in the background makes the truncation so. */
   truncated(offset: number): void {
     const lost = this.#waiters.filter((waiter) => waiter.offset > offset)
     this.#waiters = this.#waiters.filter((waiter) => waiter.offset <= offset)
+    this.#unsyncedCut = Math.min(this.#unsyncedCut, offset)
     for (const { done } of lost) done(false)
+    this.#options.log.nextTurn(() => this.#continue())
   }
 
   /** The log was deleted or its directory failed: all waiting callbacks get false. */
@@ -123,12 +133,16 @@ export class FlushQueue {
     for (const { done } of waiters) done(false)
   }
 
+  #continue(): void {
+    if (!this.#running && !this.#dead && (this.#waiters.length > 0 || this.#unsyncedCut < Infinity)) this.#start()
+  }
+
   #start(): void {
     const { log, epochs, monotonicMs } = this.#options
     const startedMs = monotonicMs()
     const highest = this.#waiters.reduce((most, { offset }) => Math.max(most, offset), 0)
     // A roll flushes only the sealed segments. Other requests flush everything.
-    const withActive = highest > log.active.baseOffset || this.#isFinal
+    const withActive = highest > log.active.baseOffset || this.#isFinal || this.#unsyncedCut < Infinity
     const target = withActive ? log.logEndOffset : log.active.baseOffset
     const truncations = log.truncations
     const otherFiles = this.#otherFiles
@@ -160,9 +174,10 @@ export class FlushQueue {
       } catch (error) {
         return this.#fail(error)
       }
+      if (truncations === log.truncations) this.#unsyncedCut = Infinity
       this.#options.onFlushed(monotonicMs() - startedMs)
       this.#answer()
-      if (this.#waiters.length > 0 && !this.#running) this.#start()
+      this.#continue()
     }
     try {
       for (const segment of this.#unsafeSegments(withActive)) {

@@ -187,6 +187,11 @@ function cleanerLines(offsets: OffsetsByPartition): { topic: string; partition: 
   })
 }
 
+/** Stays below a truncation that is not durable: after a loss of power, the batches that it has removed must not count as committed. */
 function highWatermarkLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
-  return logs.map(({ topic, partition, highWatermark }) => ({ topic, partition, offset: highWatermark }))
+  return logs.map(({ topic, partition, highWatermark, flushQueue }) => ({
+    topic,
+    partition,
+    offset: Math.min(highWatermark, flushQueue.unsyncedCut),
+  }))
 }

@@ -252,6 +252,8 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
       truncatedBytes,
     })
     dropSegments(options, unflushed.slice(index + 1))
+    // Otherwise another loss of power could bring old batches back behind those that are appended next.
+    if (truncatedBytes > 0) segment.file.get().syncNow()
     break
   }
 }

@@ -76,3 +76,18 @@ test('batches that a loss of power brings back after a truncation do not count a
   world.losePower(new WorstCase())
   assert.equal(world.open().log('words', 0)?.latestEpoch, 2)
 })
+
+test('what a recovery has cut off does not return after the next loss of power', () => {
+  const world = new StoreWorld(['/a'])
+  const path = '/a/words-0/00000000000000000000.log'
+  const log = world.create('words', 0, TOPIC_ID)
+  append(world, log, 'kept')
+  const keptBytes = world.disk.stat(path)?.sizeBytes ?? 0
+  for (const value of ['torn', 'later']) append(world, log, value)
+  log.flushNow()
+  world.volume.corrupt(path, keptBytes + 30)
+  world.kill()
+  assert.equal(world.open().log('words', 0)?.logEndOffset, 1)
+  world.losePower(new WorstCase())
+  assert.equal(world.disk.stat(path)?.sizeBytes, keptBytes)
+})

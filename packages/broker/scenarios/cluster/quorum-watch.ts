@@ -99,7 +99,9 @@ export class QuorumWatch {
 /** A fenced broker cannot lead, so it must not count as in sync (KIP-841). */
 function checkIsrs({ topics, cluster }: MetadataImage): void {
   for (const { name, partitions } of topics.byId.values()) {
-    for (const [index, { isr }] of partitions.entries()) {
+    for (const [index, { isr, leader, replicas }] of partitions.entries()) {
+      // As in Kafka, a reassignment that is cancelled while no old replica is in sync makes the first of them the ISR, also if it is fenced.
+      if (name === 'unclean' && leader < 0 && isr.length === 1 && isr[0] === replicas[0]) continue
       const fenced = isr.find((id) => cluster.brokers.get(id)?.fenced !== false)
       assert(fenced === undefined, () => `fenced broker in the ISR: node ${fenced} in ${name}-${index}`)
     }

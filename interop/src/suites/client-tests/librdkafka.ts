@@ -39,7 +39,7 @@ async function build(sources: string): Promise<void> {
   mkdirSync(folder, { recursive: true })
   // The minimum age in .npmrc keeps the lock file complete on all platforms. These pinned sources are not in it.
   const script = `
-    [ -d /usr/include/rapidjson ] || apt-get install -y -qq rapidjson-dev
+    [ -d /usr/include/rapidjson -a -f /usr/include/zstd.h ] || { apt-get update -qq; apt-get install -y -qq rapidjson-dev libzstd-dev; }
     tar xzf "$(npm pack --silent --min-release-age=0 ${sources})"
     cd package/deps/librdkafka
     ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols

@@ -1,7 +1,7 @@
-/** The known name nearest to a misspelt one, undefined if none is near: at most a third of its letters differ. */
-export function nearestName(name: string, known: Iterable<string>): string | undefined {
+/** The known name nearest to a misspelt one, undefined if none is near: by default at most a third of its letters differ. */
+export function nearestName(name: string, known: Iterable<string>, maxEdits = Math.floor(name.length / 3)): string | undefined {
   let best: string | undefined
-  let bestDistance = Math.floor(name.length / 3) + 1
+  let bestDistance = maxEdits + 1
   for (const candidate of known) {
     if (Math.abs(candidate.length - name.length) >= bestDistance) continue
     const distance = editDistance(name, candidate)

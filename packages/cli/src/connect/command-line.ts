@@ -55,8 +55,10 @@ export function connect(root: Command, terminal: Terminal, exit: (code: number) 
   ] as const
   for (const [change, description] of changes) {
     verb(command, change, description)
-      .argument('<name>')
-      .action(async (name, options) => await (await operations()).change(terminal, change, name, options))
+      .argument('<name...>')
+      .action(async (names: string[], options) => {
+        for (const name of names) await (await operations()).change(terminal, change, name, options)
+      })
   }
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -8,6 +8,7 @@ import { testConnect } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 import { program } from '../program.ts'
+import { defaultsOf } from './worker-defaults.ts'
 
 test('samsa connect deploys, explains a failure, and moves offsets', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-connect-'))
@@ -36,6 +37,8 @@ test('samsa connect deploys, explains a failure, and moves offsets', async () =>
   assert.match(planned, /^\+ create in\n[^]*! invalid out\n +topics: Must configure[^]*exit 1$/)
   assert.doesNotMatch(planned, /sesame/)
   await assert.rejects(samsa('apply DIR'), /Nothing was changed/)
+  write('out.json', '{ "name": "out", "connector.class": "FileStreamSink", "topics": "lines", "errors.tolerence": "all", "own.key": "1" }')
+  assert.match(await samsa('plan DIR'), /! invalid out\n +errors.tolerence: .* Did you mean errors.tolerance\?\nexit 1$/)
   assert.equal(connect.worker.config('in'), undefined)
 
   write('out.json', '{ "name": "out", "connector.class": "FileStreamSink", "topics": "lines", "file": "DIR/missing/out" }')
@@ -63,4 +66,24 @@ test('samsa connect deploys, explains a failure, and moves offsets', async () =>
     (await kafka.records('lines', { atLeast: 3 })).map(({ value }) => value),
     ['"a"', '"b"', '"b"'],
   )
+})
+
+test('with the defaults of samsa, a sink soon finds a new topic, and a null does not become the default of its field', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-connect-'))
+  const file = join(folder.path, 'copy')
+  await using kafka = await startKafka({ topics: ['fleet.drivers'] })
+  const converters = Object.entries(defaultsOf('connect')).filter(([key]) => key.includes('converter'))
+  await using connect = await testConnect(kafka, {
+    properties: { ...Object.fromEntries(converters), 'value.converter.schemas.enable': 'true' },
+  })
+  await connect.run('copy', { 'connector.class': 'FileStreamSink', 'topics.regex': 'fleet.*', file })
+  await kafka.groups.stable('connect-copy', 1)
+
+  const fields = [
+    { field: 'plate', type: 'string' },
+    { field: 'active', type: 'boolean', optional: true, default: true },
+  ]
+  await kafka.produce('fleet.cars', { value: { schema: { type: 'struct', fields }, payload: { plate: 'X1', active: null } } })
+  await connect.until(() => readFileSync(file, 'utf8') !== '')
+  assert.equal(readFileSync(file, 'utf8'), 'Struct{plate=X1}\n')
 })

@@ -33,5 +33,8 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
 export async function checkServer(config: PostgresConfig, signal: AbortSignal): Promise<void> {
   const connection = await Connection.open(config, signal, 'replication')
   const [row] = await connection.query<{ wal_level: string }>('SHOW wal_level').finally(connection.close)
-  if (row?.wal_level !== 'logical') throw new Error(`PostgreSQL needs wal_level=logical, but has ${row?.wal_level}`)
+  if (row?.wal_level !== 'logical')
+    throw new Error(
+      `PostgreSQL needs wal_level=logical, but has ${row?.wal_level}. Run ALTER SYSTEM SET wal_level = logical, and restart it`,
+    )
 }

@@ -19,6 +19,8 @@ const CLOSE_MS = 2000
 const SMALLEST_BATCH = 500
 const LARGEST_BATCH = 4000
 const QUICK_PUT_MS = 250
+/** How often a sink with `topics.regex` looks for new topics. With Kafka's five minutes, a new pipeline seems to be stuck. */
+const NEW_TOPICS_MS = 3000
 
 /** The offsets of an assigned partition. Each is that of the next record. */
 interface Progress extends TopicPartition {
@@ -54,6 +56,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       'group.id': `connect-${connector}`,
       'client.id': `connector-consumer-${connector}-${task}`,
       'auto.offset.reset': 'earliest',
+      ...(aliasesAt(properties, 'topics').length === 0 && { 'metadata.max.age.ms': String(NEW_TOPICS_MS) }),
       ...(readsCommitted && { 'isolation.level': 'read_committed' }),
     }
     const given = services.config.clientProperties('consumer', properties, defaults)

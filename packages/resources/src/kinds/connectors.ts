@@ -1,3 +1,4 @@
+import { nearestName } from '@samsa/stdx'
 import { connectorPath, ConnectRestError } from '../connect-client.ts'
 import type { ConnectClient } from '../connect-client.ts'
 import type { Comparison, Kind, Memo } from '../kind.ts'
@@ -113,7 +114,10 @@ export async function validateConnector(client: ConnectClient, config: Config): 
   try {
     const { configs }: Validation = JSON.parse(await client.send('PUT', path, JSON.stringify(config)))
     return {
-      errors: configs.flatMap(({ value }) => (value?.errors[0] === undefined ? [] : `${value.name}: ${value.errors[0]}`)),
+      errors: [
+        ...misspeltKeys(config, configs),
+        ...configs.flatMap(({ value }) => (value?.errors[0] === undefined ? [] : `${value.name}: ${value.errors[0]}`)),
+      ],
       secrets: configs.flatMap(({ definition, value }) => (definition?.type === 'PASSWORD' && value !== null ? value.name : [])),
     }
   } catch (error) {
@@ -124,4 +128,19 @@ export async function validateConnector(client: ConnectClient, config: Config): 
     const unknown = `connector.class: The worker has no connector ${className}. samsa connect plugins lists those that it has`
     return { errors: [isUnknown ? unknown : error.message], secrets: [] }
   }
+}
+
+/**
+ * A worker ignores unknown keys, so `table.includ.list` would capture all tables. Plugins may read keys that they do not declare, so a key
+ * only counts as misspelt if it is very near to a declared one that is not set. Aliases of transforms and predicates are often that near.
+ */
+function misspeltKeys(config: Config, validated: Validation['configs']): string[] {
+  const declared = new Set(validated.flatMap(({ value }) => value?.name ?? []))
+  const unset = [...declared].filter((key) => !(key in config))
+  const aliasOf = (key: string): string | undefined => /^(?:transforms|predicates)\.[^.]+\./.exec(key)?.[0]
+  return Object.keys(config).flatMap((key) => {
+    const candidates = declared.has(key) ? [] : unset.filter((each) => aliasOf(each) === aliasOf(key))
+    const meant = nearestName(key, candidates, key.length < 12 ? 1 : 2)
+    return meant === undefined ? [] : `${key}: The connector has no such key. Did you mean ${meant}?`
+  })
 }

@@ -67,6 +67,7 @@ interface Failure {
 }
 
 const METADATA = { request: MetadataRequest, response: MetadataResponse }
+const TOPIC_AUTHORIZATION_FAILED = errors.TOPIC_AUTHORIZATION_FAILED.code
 const UNKNOWN_TOPIC_OR_PARTITION = errors.UNKNOWN_TOPIC_OR_PARTITION.code
 const LEADER_NOT_AVAILABLE = errors.LEADER_NOT_AVAILABLE.code
 const REBOOTSTRAP_REQUIRED = errors.REBOOTSTRAP_REQUIRED.code
@@ -340,6 +341,7 @@ export class Cluster {
       if (code === UNKNOWN_TOPIC_OR_PARTITION && options.autoCreate !== true) {
         throw new PermanentError(new KafkaClientError(code, `Topic '${name}' does not exist.`))
       }
+      if (code === TOPIC_AUTHORIZATION_FAILED) throw new KafkaClientError(code, `Not authorized to access topics: [${name}]`)
       if (code !== 0) throw new KafkaClientError(code)
       const topic = this.known(name)
       if (topic === undefined) throw new KafkaClientError(LEADER_NOT_AVAILABLE)

@@ -49,6 +49,7 @@ export type { Partitioner, PartitionerInput, PartitionerName } from './producer/
 export type { Metric } from './producer/producer-metrics.ts'
 export { RecordSerializationError, serializers } from './producer/serializer.ts'
 export type { Serializer, SerializerContext, SerializerName } from './producer/serializer.ts'
+export { readClientFile } from './configuration/client-file.ts'
 export { ConfigError } from './configuration/key.ts'
 export { Kafka } from './kafka.ts'
 export { closeOnSignals } from './close-on-signals.ts'

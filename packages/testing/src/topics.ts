@@ -30,7 +30,8 @@ export type OutgoingRecord =
   | Uint8Array
   | {
       readonly key?: string | Uint8Array | null
-      readonly value?: string | Uint8Array | null
+      /** A plain object or an array is written as JSON. */
+      readonly value?: string | Uint8Array | object | null
       readonly headers?: Readonly<Record<string, string | Uint8Array>>
       /** By default the partition is chosen by key as in Kafka's clients; records without a key go to the partitions in turn. */
       readonly partition?: number
@@ -306,7 +307,7 @@ export class Topics {
     const partition = fields.partition ?? (key === null ? this.#turn++ % facts.partitions : partitionForKey(key, facts.partitions))
     checkPartition(facts, partition)
     const headers = Object.entries(fields.headers ?? {}).map(([name, value]) => ({ key: name, value }))
-    return { partition, record: { timestamp: fields.timestampMs ?? this.#clock.nowMs(), key, value: bytesOf(fields.value), headers } }
+    return { partition, record: { timestamp: fields.timestampMs ?? this.#clock.nowMs(), key, value: valueOf(fields.value), headers } }
   }
 }
 
@@ -341,11 +342,17 @@ function checkPartition({ name, partitions }: TopicFacts, partition: number): vo
   throw new RangeError(`There is no partition ${partition} of ${name}: it has ${partitions} partitions, starting with 0`)
 }
 
-function bytesOf(value: string | Uint8Array | null | undefined): Uint8Array | null {
+function valueOf(value: string | object | null | undefined): Uint8Array | null {
+  const isJson =
+    typeof value === 'object' && value !== null && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')
+  return bytesOf(isJson ? JSON.stringify(value) : value)
+}
+
+function bytesOf(value: unknown): Uint8Array | null {
   if (value === undefined || value === null) return null
-  if (typeof value !== 'string' && !ArrayBuffer.isView(value))
-    throw new TypeError(`Keys, values and headers must be text or bytes, not ${JSON.stringify(value)}`)
-  return typeof value === 'string' ? Buffer.from(value) : value
+  if (typeof value === 'string') return Buffer.from(value)
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
+  throw new TypeError(`Keys, values and headers must be text or bytes, not ${JSON.stringify(value)}. A value may also be an object`)
 }
 
 export function refuse(errorCode: number, what: string, message?: string | null): void {

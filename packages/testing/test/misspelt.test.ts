@@ -85,3 +85,13 @@ test('records() with atLeast reads partitions that are added while it waits', as
   await kafka.client().producer().send({ topic: 'growing', partition: 1, value: 'b' })
   assert.equal((await records)[1]?.value, 'b')
 })
+
+test('an object is written as JSON, and a Map, which JSON would lose, is refused', async () => {
+  await using kafka = await startKafka({ topics: ['orders'] })
+  await kafka.produce('orders', [{ value: { cents: 4 } }, { value: [1] }, { value: Buffer.from('bytes') }])
+  assert.deepEqual(
+    (await kafka.records('orders')).map(({ value }) => value),
+    ['{"cents":4}', '[1]', 'bytes'],
+  )
+  await assert.rejects(kafka.produce('orders', { value: new Map() }), /text or bytes/)
+})

@@ -101,6 +101,24 @@ const localQuorum = guideSuite('local-quorum', 'docs/cluster.md: three controlle
   await writer.verify(shell, 'with two controllers')
 })
 
+const replacement = guideSuite('replacement', 'docs/cluster.md: a running and a dead broker are replaced', async (shell, writer) => {
+  const { bootstrapServers, moved } = await onFreePort()
+  const [start = ''] = section('On one machine')
+  const started = await shell.run(moved(start))
+  await shell.refuses('samsa cluster replace 7', /is not a broker of samsa-cluster, which has 1, 2, 3/)
+  await writer.during({ bootstrapServers }, async () => {
+    await shell.run(...section('Replacing a node'), 'echo damaged > samsa-cluster/broker-3/data/meta.properties')
+    process.kill(Number(/broker 3 is ready \(process (\d+)/.exec(started)?.[1]), 'SIGKILL')
+    await untilStatus(shell, /broker 3 .* down/)
+    await shell.run('samsa cluster replace 3')
+    await untilStatus(shell, /is healthy: 3 of 3[^]*broker 1 .*\nbroker 4 .*\nbroker 5 /)
+  })
+  await shell.run(`export SAMSA_BOOTSTRAP_SERVERS=${bootstrapServers}`)
+  await writer.verify(shell, 'on the new brokers')
+  await shell.run('samsa stop')
+  await shell.refuses('samsa cluster status', /is not running/)
+})
+
 /** Gives a single node records, a transaction and the offsets of a group. */
 async function fill(shell: GuideShell, bootstrapServers: string): Promise<void> {
   await shell.run(`samsa cluster status --wait -b ${bootstrapServers}`)
@@ -225,6 +243,7 @@ export const clusterGuideSuites: readonly Suite[] = [
   { ...local, smoke: true, light: true },
   localQuorum,
   localGrowth,
+  replacement,
   growth,
   machines,
   lostQuorum,

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { CommandError } from './terminal.ts'
 
 /** The next step for the user after an error of the protocol, by the error's name. */
@@ -20,9 +22,14 @@ const byName: { readonly [errorName: string]: string } = {
   CLUSTER_AUTHORIZATION_FAILED: 'samsa access explain USER OPERATION RESOURCE shows the rule that denies it.',
 }
 
-/** The next step for the user after a failure; undefined if the message already contains it. */
-export function hintFor(error: unknown): string | undefined {
+/** Where `samsa secure` writes them by default. The modules that own these names are too large to load for every command. */
+const ADMIN_FILES = ['samsa-cluster/security/admin.properties', 'samsa-security/admin.properties']
+
+/** The next step for the user after a failure of a command in `folder`; undefined if the message already contains it. */
+export function hintFor(error: unknown, folder = '.'): string | undefined {
   if (!(error instanceof Error) || error instanceof CommandError) return undefined
+  const adminFile = error.message.includes('may expect TLS') ? ADMIN_FILES.find((file) => existsSync(join(folder, file))) : undefined
+  if (adminFile !== undefined) return `The cluster in this folder needs a login. For its admin: export SAMSA_COMMAND_CONFIG=${adminFile}`
   if (error.name === 'UnreachableError' || (error.cause instanceof Error && error.cause.name === 'UnreachableError'))
     return 'Check that the cluster is running. samsa start starts a node; -b host:port or SAMSA_BOOTSTRAP_SERVERS selects another cluster. A secured cluster needs --command-config.'
   if (error.message.startsWith('No worker answers')) return 'samsa connect start runs one; CONNECT_URL names another.'

@@ -21,6 +21,22 @@ export function bootstrap(command: Command): Command {
     )
 }
 
+const PAYLOAD_FORMATS = ['bytes', 'schema', 'int32', 'int64', 'double', 'hex'] as const
+export type PayloadFormat = (typeof PAYLOAD_FORMATS)[number]
+
+/** Adds the options of `PayloadOptions`. */
+export function payloadFormats(command: Command, byDefault: string): Command {
+  return command
+    .addOption(new Option('--value-format <format>', `the encoding of values; by default ${byDefault}`).choices(PAYLOAD_FORMATS))
+    .addOption(new Option('--key-format <format>', 'the same for keys').choices(PAYLOAD_FORMATS))
+    .addOption(registryOption())
+}
+
+export function registryOption(): Option {
+  const description = 'the schema registry; by default schema.registry.url in the client file, or 127.0.0.1:8081'
+  return new Option('-r, --registry <url,…>', description).env('SCHEMA_REGISTRY_URL')
+}
+
 export function dirOption(): Option {
   return new Option('-d, --dir <folder>', 'the folder of a local cluster (default: samsa-cluster)')
 }

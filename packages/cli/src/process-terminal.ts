@@ -1,3 +1,4 @@
+import { isatty } from 'node:tty'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { inputUntil, processInterruption } from './interruption.ts'
 import type { Terminal } from './terminal.ts'
@@ -18,6 +19,7 @@ export function processTerminal(): Terminal {
       stderr.write(text)
     },
     interactive: stderr.isTTY,
+    isTty: { stdin: isatty(0), stdout: isatty(1) },
     clock: createNodeWorld().clock,
     get interrupted() {
       return interruption.signal

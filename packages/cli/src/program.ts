@@ -8,12 +8,13 @@ import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
+import { deadLetters } from './dead-letters/command-line.ts'
 import { delays } from './delays/command-line.ts'
 import { gateway } from './gateway/command-line.ts'
 import { mirror } from './mirror/command-line.ts'
 import { monitor } from './monitor/command-line.ts'
 import { sql } from './sql/command-line.ts'
-import { bootstrap, collect, integer, outputOption } from './options.ts'
+import { bootstrap, collect, integer, outputOption, payloadFormats } from './options.ts'
 import { connect } from './connect/command-line.ts'
 import { registry } from './registry/command-line.ts'
 import { schemas } from './schemas/command-line.ts'
@@ -36,6 +37,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
     .enablePositionalOptions()
     .exitOverride()
   start(root, terminal, exit)
+  stop(root, terminal)
   cluster(root, terminal, exit)
   balance(root, terminal, exit)
   secure(root, terminal)
@@ -46,6 +48,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   produce(root, terminal, exit)
   consume(root, terminal, exit)
   groups(root, terminal, exit)
+  deadLetters(root, terminal, exit)
   transactions(root, terminal, exit)
   access(root, terminal)
   asCode(root, terminal, exit)
@@ -139,6 +142,15 @@ function start(root: Command, terminal: Terminal, exit: (code: number) => void):
     })
 }
 
+function stop(root: Command, terminal: Terminal): void {
+  root
+    .command('stop')
+    .description('stop the node or the local cluster that was started in this folder; its data stays')
+    .option('-c, --config <file>', 'the server.properties of the node, if it was started with one')
+    .option('--override <key=value...>', 'log.dirs=…, if the node was started with that', collect, [])
+    .action(async (options) => await (await import('./commands/stop.ts')).stop(terminal, options))
+}
+
 function storage(root: Command, terminal: Terminal, exit: (code: number) => void): void {
   root
     .command('storage')
@@ -224,8 +236,11 @@ function produce(root: Command, terminal: Terminal, exit: (code: number) => void
     .option('--linger <ms>', 'how long a batch waits for more records', integer, 5)
     .option('-q, --quiet', 'print no progress and no summary', false)
     .addOption(outputOption())
-  bootstrap(command)
-    .addHelpText('after', '\nExample:\n  samsa produce logs < /var/log/syslog')
+  bootstrap(payloadFormats(command, 'bytes; schema takes JSON'))
+    .addHelpText(
+      'after',
+      `\nExamples:\n  samsa produce logs < /var/log/syslog\n  echo '{"id": 7}' | samsa produce orders --value-format schema`,
+    )
     .action(async (argument: string | undefined, options: ProduceFlags) => {
       const { produce: run } = await import('./commands/produce.ts')
       exit(await run(terminal, topicOf(argument, options), options))
@@ -264,7 +279,7 @@ function consume(root: Command, terminal: Terminal, exit: (code: number) => void
     .option('--read-committed', 'omit records of open and aborted transactions', false)
     .option('-q, --quiet', 'print no progress and no summary', false)
     .addOption(new Option('--output <form>', 'json: the same as --format json').choices(['table', 'json']))
-  bootstrap(command)
+  bootstrap(payloadFormats(command, 'schemas and counts are decoded, but --format value into a pipe or a file keeps the bytes'))
     .addHelpText('after', '\nExample:\n  samsa consume logs --from-beginning --until-end > copy.log')
     .action(async (argument: string | undefined, options: ConsumeFlags) => {
       const { consume: run } = await import('./commands/consume.ts')

@@ -8,6 +8,8 @@ export interface Terminal {
   err(text: string): void
   /** Whether standard error is a terminal. Only then is the line of progress updated in place. */
   readonly interactive: boolean
+  /** Which of the other streams a person types into or reads. */
+  readonly isTty?: { readonly stdin: boolean; readonly stdout: boolean }
   readonly clock: Clock
   /** Aborted by Ctrl-C and SIGTERM. They end a command at once if it does not use this signal. */
   readonly interrupted: AbortSignal

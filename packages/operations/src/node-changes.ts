@@ -56,5 +56,5 @@ export function refuseRemoval(state: ClusterState, id: number): string | undefin
   })
   if (crowded.length === 0) return undefined
   const topics = listed([...new Set(crowded.map(({ topic }) => topic))])
-  return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Add a broker first`
+  return `${counted(others.length, 'running broker')} cannot hold all replicas of ${topics}. Start another broker first; in a local cluster, samsa cluster replace ${id} does both`
 }

@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 
+const MAIN = fileURLToPath(new URL('main.ts', import.meta.url))
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qk'
 
 test('a node started with the variables of Kafka’s container image takes its cluster id and configurations', async () => {
@@ -23,10 +26,23 @@ test('a node started with the variables of Kafka’s container image takes its c
   }
 })
 
+test('samsa stop ends the node of its folder', { skip: process.platform !== 'linux' }, async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-stop-'))
+  const stop = async (): Promise<string> => (await promisify(execFile)(process.execPath, [MAIN, 'stop'], { cwd: folder.path })).stdout
+  let stopping: Promise<string> | undefined
+  await startUntilReady(folder.path, ['--port', '0'], {}, (child) => void (stopping = stop().finally(() => child.kill('SIGKILL'))))
+  assert.equal(await stopping, 'Samsa has stopped.\n')
+  assert.match(await stop(), /^No node is running on .*samsa-data\.\n$/)
+})
+
 /** Runs `samsa start` in the folder until clients are served, stops it, and returns its log. */
-async function startUntilReady(folder: string, args: readonly string[], environment: Readonly<Record<string, string>>): Promise<string> {
-  const main = fileURLToPath(new URL('main.ts', import.meta.url))
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', main, 'start', '--without', 'all', ...args], {
+async function startUntilReady(
+  folder: string,
+  args: readonly string[],
+  environment: Readonly<Record<string, string>>,
+  stop = (child: ChildProcess): void => void child.kill('SIGTERM'),
+): Promise<string> {
+  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', MAIN, 'start', '--without', 'all', ...args], {
     cwd: folder,
     env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -37,7 +53,7 @@ async function startUntilReady(folder: string, args: readonly string[], environm
     const isReady = log.includes('Ready for clients')
     log += String(chunk)
     // A second signal would end it at once.
-    if (!isReady && log.includes('Ready for clients')) child.kill('SIGTERM')
+    if (!isReady && log.includes('Ready for clients')) stop(child)
   }
   assert.deepEqual(await ended, [0, null], log)
   return log

@@ -6,9 +6,11 @@ import { Readable } from 'node:stream'
 import { after, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { startNode } from '@samsa/broker'
+import { Kafka } from '@samsa/client'
 import { STANDARD_AUTHORIZER } from '@samsa/config'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { simLogging } from '@samsa/sim'
+import { samsa } from '../../test/command-line.ts'
 import { listenersOn, readConfiguration } from '../configuration.ts'
 import { program } from '../program.ts'
 
@@ -78,4 +80,14 @@ test('a grant appears in the audit file, which only its owner can read', { timeo
   while (!readFileSync(auditFile, 'utf8').includes('created ACL ALLOW User:cid All on Topic:LITERAL:t'))
     await setTimeout(20, undefined, { signal })
   assert.equal(statSync(auditFile).mode & 0o777, 0o600)
+})
+
+test('a role for a misspelt user causes a warning', async () => {
+  const bootstrapServers = `127.0.0.1:${node.port('PLAINTEXT')}`
+  await using admin = new Kafka({ bootstrapServers }).admin()
+  ;(await admin.alterUserScramCredentials([{ user: 'billing', mechanism: 'SCRAM-SHA-256', iterations: 4096, password: 'sesame' }])).all()
+  while ((await admin.describeUserScramCredentials()).size === 0) await setTimeout(5)
+  const warningFor = async (user: string): Promise<string> => (await samsa(`access grant ${user} viewer bills -b ${bootstrapServers}`)).err
+  assert.equal(await warningFor('biling'), 'The user biling has no password. Did you mean billing?\n')
+  assert.deepEqual([await warningFor('billing'), await warningFor('CN=shop')], ['', ''])
 })

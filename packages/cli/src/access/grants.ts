@@ -2,6 +2,7 @@ import { aclText, GROUP_PREFIX, longHost, parseAddress, parseRange } from '@sams
 import { Admin } from '@samsa/client'
 import { aclsOf, bindingsOf, patternText, principalOf } from '@samsa/operations'
 import type { RoleAcl, RoleBinding } from '@samsa/operations'
+import { nearestName } from '@samsa/stdx'
 import { printRows, reporting } from '../commands/output.ts'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -28,7 +29,18 @@ export async function grant(terminal: Terminal, binding: RoleBinding, options: A
       for (const [at, acl] of acls.entries()) if (errors[at] === undefined) await report('created', 'acl', aclText(aclOf(acl)))
       for (const error of errors) if (error !== undefined) throw error
     })
+    await warnOfMisspeltUser(terminal, admin, principalOf(binding.principal).replace(/^User:/, ''))
   })
+}
+
+/** A user without a password can be right, for example with a certificate. So this only warns of a name that is near to one with a password. */
+async function warnOfMisspeltUser(terminal: Terminal, admin: Admin, name: string): Promise<void> {
+  const users = await admin.describeUserScramCredentials().then(
+    (found) => [...found.keys()],
+    () => [],
+  )
+  const meant = nearestName(name, users, name.length < 6 ? 1 : 2)
+  if (meant !== undefined && meant !== name) terminal.err(`The user ${name} has no password. Did you mean ${meant}?\n`)
 }
 
 /** `samsa access revoke`: deletes the ACLs that `grant` creates with the same arguments. */

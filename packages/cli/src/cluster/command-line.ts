@@ -92,6 +92,14 @@ function growAndRemove(parent: Command, terminal: Terminal): void {
       const { removeNode } = await import('./remove.ts')
       await removeNode(await openSession(terminal, options), id, options)
     })
+  moveCommand(parent, 'replace')
+    .description('give the replicas of a running or dead broker of a local cluster to a new one, and remove it')
+    .argument('<id>', 'the broker', integer)
+    .addHelpText('after', '\nFor other clusters, read "Replacing a node" in docs/cluster.md.')
+    .action(async (id: number, options: SessionOptions & MoveOptions) => {
+      const { replaceNode } = await import('./remove.ts')
+      await replaceNode(await openSession(terminal, options), id, options)
+    })
 }
 
 function recover(parent: Command, terminal: Terminal): void {

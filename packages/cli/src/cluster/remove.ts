@@ -3,6 +3,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { refuseRemoval } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
+import { addBrokers } from '../local-cluster/creation.ts'
 import { removeProcess, requireSupervisor } from '../local-cluster/supervisor-state.ts'
 import { CommandError } from '../terminal.ts'
 import type { ClusterSession } from './cluster-session.ts'
@@ -30,6 +31,22 @@ export async function removeNode(session: ClusterSession, id: number, options: M
   await session.until(({ brokers }) => (brokers.some((each) => each.id === id) ? `Broker ${id} is still registered.` : undefined))
   await session.cluster((cluster) => forgetBroker(cluster, id))
   await terminal.out(`Removed node ${id} from the cluster.\n`)
+}
+
+/** `samsa cluster replace`. Unlike `grow`, it does not wait for a healthy cluster: the old broker may be dead. */
+export async function replaceNode(session: ClusterSession, id: number, options: MoveOptions): Promise<void> {
+  const { local } = session
+  if (local === undefined)
+    throw new CommandError(`This is not a local cluster. Start a new node with another id, then run samsa cluster remove ${id}`)
+  requireSupervisor(local)
+  const ids = local.brokers().map((broker) => broker.id)
+  if (!ids.includes(id)) throw new CommandError(`Node ${id} is not a broker of ${local.folder}, which has ${ids.join(', ')}`)
+  if (options.dryRun === true) throw new CommandError('--dry-run plans only for brokers that are running: use it with grow and remove')
+  for (const added of await addBrokers(local, ids.length + 1)) {
+    session.say(`Added ${added.name}. If this command is interrupted, finish with ${local.command(`remove ${id}`)}.`)
+    await session.until(({ brokers }) => (isUp(brokers, added.id) ? undefined : `Broker ${added.id} is not up.`))
+  }
+  await removeNode(session, id, options)
 }
 
 function isUp(nodes: readonly { readonly id: number; readonly state: string }[] | undefined, id: number): boolean {

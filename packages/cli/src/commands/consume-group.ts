@@ -6,7 +6,7 @@ import { codeAfter } from '../interruption.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import type { ConsumeOptions } from './consume.ts'
+import type { ConsumeOptions, Line } from './consume.ts'
 
 const POLL_MS = 500
 const NEWLINE = Buffer.from('\n')
@@ -17,7 +17,7 @@ export async function consumeInGroup(
   topic: string,
   group: string,
   options: ConsumeOptions,
-  format: (record: ConsumerRecord) => Uint8Array | string,
+  format: (record: ConsumerRecord) => Line | Promise<Line>,
 ): Promise<number> {
   if (options.partition.length > 0) throw new CommandError('--partition cannot be used with --group: the group assigns the partitions')
   const kafka = new Kafka({ ...(await clientProperties(options)), logger: clientWarnings })
@@ -46,7 +46,7 @@ export async function consumeInGroup(
 async function printNext(
   terminal: Terminal,
   consumer: Consumer,
-  { format, limit }: { readonly format: (record: ConsumerRecord) => Uint8Array | string; readonly limit: number },
+  { format, limit }: { readonly format: (record: ConsumerRecord) => Line | Promise<Line>; readonly limit: number },
   progress: Progress,
 ): Promise<number> {
   const out: Uint8Array[] = []
@@ -55,7 +55,8 @@ async function printNext(
   let bytes = 0
   for (const record of await consumer.poll({ timeoutMs: POLL_MS })) {
     if (count >= limit) break
-    const line = format(record)
+    const formatted = format(record)
+    const line = formatted instanceof Promise ? await formatted : formatted
     const lineBytes = typeof line === 'string' ? Buffer.from(line) : line
     out.push(lineBytes, NEWLINE)
     bytes += lineBytes.length

@@ -1,14 +1,14 @@
 import { PartitionReader, offsetsFor } from '@samsa/client'
 import type { FetchedRecords, OffsetPosition, PartitionPosition } from '@samsa/client'
-import type { Record } from '@samsa/protocol'
 import { withCluster } from '../connection.ts'
-import type { ConnectionOptions } from '../connection.ts'
 import { codeAfter } from '../interruption.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
+import { guessedFormat, PayloadReader } from './payloads.ts'
+import type { PayloadOptions, Shown } from './payloads.ts'
 
-export interface ConsumeOptions extends ConnectionOptions {
+export interface ConsumeOptions extends PayloadOptions {
   readonly partition: readonly number[]
   readonly fromBeginning: boolean
   /** An offset, `earliest`, `latest`, or a time (ISO 8601, or milliseconds after an @). */
@@ -25,14 +25,15 @@ export interface ConsumeOptions extends ConnectionOptions {
   readonly quiet: boolean
 }
 
-type Shown = Pick<Record, 'key' | 'value' | 'offset' | 'timestamp' | 'headers'>
 type Place = Pick<FetchedRecords, 'topic' | 'partition'>
-type Formatter = (record: Shown, place: Place) => Uint8Array | string
+export type Line = Uint8Array | string
+/** Returns a promise only for a record that must be decoded. */
+type Formatter = (record: Shown, place: Place) => Line | Promise<Line>
 
 const NEWLINE = Buffer.from('\n')
 const NO_VALUE = Buffer.alloc(0)
 
-const formats: { readonly [name: string]: Formatter } = {
+const formats: { readonly [name: string]: (record: Shown, place: Place) => Line } = {
   value: (record) => record.value ?? NO_VALUE,
   'key-value': (record) => `${record.key?.toString() ?? 'null'}\t${record.value?.toString() ?? 'null'}`,
   json: (record, place) =>
@@ -49,8 +50,7 @@ const formats: { readonly [name: string]: Formatter } = {
 
 /** Prints records, one a line. Reads all partitions at the same time. Returns the exit code. */
 export async function consume(terminal: Terminal, topic: string, options: ConsumeOptions): Promise<number> {
-  const format = formats[options.format]
-  if (format === undefined) throw new CommandError(`Unknown format '${options.format}': use one of ${Object.keys(formats).join(', ')}`)
+  const format = formatterOf(terminal, topic, options)
   if (options.group !== undefined) {
     const { consumeInGroup } = await import('./consume-group.ts')
     return await consumeInGroup(terminal, topic, options.group, options, (record) => format(record, record))
@@ -63,6 +63,8 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
     const ends = options.untilEnd ? await offsetsFor(cluster, topic, partitions, 'latest', isolation) : undefined
     const consumer = new PartitionReader(cluster, { readCommitted: options.readCommitted })
     await consumer.assign(partitions.map((partition): PartitionPosition => ({ topic, partition, offset: from })))
+    if (from === 'latest' && options.from === undefined && !options.quiet)
+      terminal.err(`Only new records of ${topic} are printed. --from-beginning also prints the existing ones.\n`)
     const progress = new Progress(terminal, 'consumed')
     let left = options.maxMessages ?? Infinity
     let lastMs = world.clock.monotonicMs()
@@ -81,6 +83,30 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
   })
 }
 
+function formatterOf(terminal: Terminal, topic: string, options: ConsumeOptions): Formatter {
+  const format = formats[options.format]
+  if (format === undefined) throw new CommandError(`Unknown format '${options.format}': use one of ${Object.keys(formats).join(', ')}`)
+  const hasKeys = options.format !== 'value'
+  const { keyFormat, valueFormat } = options
+  if (!hasKeys && valueFormat === undefined && terminal.isTty?.stdout !== true) return options.quiet ? format : withAdvice(terminal, format)
+  const reader = new PayloadReader(terminal, topic, hasKeys ? options : { ...options, keyFormat: 'bytes' })
+  return (record, place) =>
+    (valueFormat ?? guessedFormat(record, 'value')) === 'bytes' && (keyFormat ?? guessedFormat(record, 'key')) === 'bytes'
+      ? format(record, place)
+      : reader.read(record).then((decoded) => format(decoded, place))
+}
+
+/** A pipe gets the bytes. If those of the first value are not text, this names the option that decodes them. */
+function withAdvice(terminal: Terminal, format: Formatter): Formatter {
+  let isFirst = true
+  return (record, place) => {
+    const guessed = isFirst ? guessedFormat(record, 'value') : 'bytes'
+    isFirst = false
+    if (guessed !== 'bytes') terminal.err(`The values are printed as bytes. --value-format ${guessed} decodes them.\n`)
+    return format(record, place)
+  }
+}
+
 async function print(
   terminal: Terminal,
   batch: FetchedRecords,
@@ -92,7 +118,8 @@ async function print(
   let bytes = 0
   for (const record of batch.records()) {
     if (count >= limit || record.offset >= end) break
-    const line = format(record, batch)
+    const formatted = format(record, batch)
+    const line = formatted instanceof Promise ? await formatted : formatted
     const lineBytes = typeof line === 'string' ? Buffer.from(line) : line
     out.push(lineBytes, NEWLINE)
     bytes += lineBytes.length

@@ -4,14 +4,17 @@ import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { compressionTypes } from '@samsa/protocol'
 import type { CompressionType } from '@samsa/protocol'
 import { withCluster } from '../connection.ts'
-import type { ConnectionOptions } from '../connection.ts'
 import { closingOf, codeAfter, unlessInterrupted } from '../interruption.ts'
 import { lines } from '../lines.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
+import { payloadWriter } from './payloads.ts'
+import type { PayloadOptions } from './payloads.ts'
 
-export interface ProduceOptions extends ConnectionOptions {
+type Writers = Readonly<Record<'key' | 'value', (text: Uint8Array) => Uint8Array>>
+
+export interface ProduceOptions extends PayloadOptions {
   /** A file instead of standard input. */
   readonly file?: string
   readonly partition?: number
@@ -27,20 +30,23 @@ export interface ProduceOptions extends ConnectionOptions {
   readonly output?: string
 }
 
-/** Each line of the input becomes a record, byte for byte. Returns the exit code. */
+/** Each line of the input becomes a record, byte for byte unless it has a format. Returns the exit code. */
 export async function produce(terminal: Terminal, topic: string, options: ProduceOptions): Promise<number> {
   const compression = compressionOf(options.compression)
   const acks = acksOf(options.acks)
   const headers = options.header.map(headerOf)
+  const write = { key: await payloadWriter(topic, 'key', options), value: await payloadWriter(topic, 'value', options) }
   const source = options.file === undefined ? terminal.stdin : createReadStream(options.file, { highWaterMark: 256 * 1024 })
   return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, { acks, compressionType: compression, batchSize: options.batchSize, lingerMs: options.linger })
     await unlessInterrupted(terminal.interrupted, producer.prepare(topic))
+    if (terminal.isTty?.stdin === true && options.file === undefined && !options.quiet)
+      terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)
     const progress = new Progress(terminal, 'produced')
     try {
       for await (const some of lines(source)) {
         for (const line of some) {
-          producer.enqueue(recordOf(line, topic, options, headers))
+          producer.enqueue(recordOf(line, topic, options, headers, write))
           progress.add(1, line.length)
           if (!producer.hasRoom) await unlessInterrupted(terminal.interrupted, producer.room())
         }
@@ -74,17 +80,23 @@ function acknowledged(producer: Producer): number {
   return producer.metrics().find(({ name }) => name === 'record-acknowledged-total')?.value ?? 0
 }
 
-function recordOf(line: Uint8Array, topic: string, options: ProduceOptions, headers: readonly OutgoingHeader[]): ProducerRecord {
+function recordOf(
+  line: Uint8Array,
+  topic: string,
+  options: ProduceOptions,
+  headers: readonly OutgoingHeader[],
+  write: Writers,
+): ProducerRecord {
   const { keySeparator, partition } = options
   const place = partition === undefined ? { topic, headers } : { topic, partition, headers }
-  if (keySeparator === undefined) return { ...place, value: line }
+  if (keySeparator === undefined) return { ...place, value: write.value(line) }
   const bytes = Buffer.from(line.buffer, line.byteOffset, line.length)
   const at = bytes.indexOf(keySeparator)
   if (at < 0)
     throw new CommandError(
       `No key separator '${keySeparator}' in line '${bytes.subarray(0, 80).toString()}': every line must be key${keySeparator}value`,
     )
-  return { ...place, key: bytes.subarray(0, at), value: bytes.subarray(at + Buffer.byteLength(keySeparator)) }
+  return { ...place, key: write.key(bytes.subarray(0, at)), value: write.value(bytes.subarray(at + Buffer.byteLength(keySeparator))) }
 }
 
 function headerOf(text: string): OutgoingHeader {

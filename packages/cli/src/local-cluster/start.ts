@@ -134,6 +134,7 @@ function clusterPage(cluster: LocalCluster, stop: string): string {
     ...(cluster.isSecured ? [['Login', `export SAMSA_COMMAND_CONFIG=${cluster.adminFile}`] as const] : []),
     ['Files', `${cluster.folder} (settings, data and log of each node)`],
     ['Metrics', `/metrics at ${metrics.join(', ')}`],
+    ['Tools', 'samsa console, samsa registry and samsa connect start run the other parts'],
     ['Status', cluster.command('status')],
     ['Stop', stop],
   ])

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
-import { collect, outputOption } from '../options.ts'
+import { collect, outputOption, registryOption } from '../options.ts'
 import type { Terminal } from '../terminal.ts'
 import type { FileOptions } from './deployment.ts'
 import type { SchemasOptions } from './registry-connection.ts'
@@ -59,11 +59,7 @@ function verb(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)
     .description(description)
-    .addOption(
-      new Option('-r, --registry <url,…>', 'the registry; by default schema.registry.url in the client file, or 127.0.0.1:8081').env(
-        'SCHEMA_REGISTRY_URL',
-      ),
-    )
+    .addOption(registryOption())
     .addOption(new Option('--command-config <file>', 'a client file with the certificates and the password').env('SAMSA_COMMAND_CONFIG'))
 }
 

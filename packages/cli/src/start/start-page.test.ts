@@ -8,7 +8,10 @@ import { startPage, terminalText } from './start-page.ts'
 test('the start page has addresses, data, metrics and how to stop', () => {
   const urls = new Map([['console', 'http://127.0.0.1:8080']] as const)
   const page = startPage({ listeners: ['127.0.0.1:9192'], directories: ['/data'], urls, metricsUrl: undefined })
-  assert.match(page, /Kafka +127.0.0.1:9192\n +Console +http:..127.0.0.1:8080\n +Metrics +not served\n +Data +.data\n +Stop +Ctrl-C\n/)
+  assert.match(
+    page,
+    /Kafka +127.0.0.1:9192\n +Console +http:..127.0.0.1:8080\n +Metrics +not served\n +Data +.data\n +Stop +Ctrl-C, or samsa stop\n/,
+  )
 })
 
 test('a terminal shows warnings, and nothing below them', () => {

@@ -18,7 +18,7 @@ export function startPage({ listeners, directories, urls, metricsUrl, hasDemo }:
     ...Array.from(urls, ([name, url]) => [SERVICES[name].label, url] as const),
     ['Metrics', metricsUrl ?? 'not served'],
     ['Data', directories.join(', ')],
-    ['Stop', 'Ctrl-C'],
+    ['Stop', 'Ctrl-C, or samsa stop'],
   ])
 }
 

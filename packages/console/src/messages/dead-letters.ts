@@ -72,7 +72,7 @@ export async function waitingLetter(call: Call, topic: string, fromTimeMs: numbe
 }
 
 /** A record that waits for its next attempt has the same headers. */
-function isDeadLetter(record: RawRecord): boolean {
+export function isDeadLetter(record: RawRecord): boolean {
   return readDeadLetter(record) !== undefined && !record.headers.some(({ key }) => key === retryHeaders.notBefore)
 }
 

@@ -54,6 +54,8 @@ export class AuditLog {
    * Stores that the work has started, runs it, and stores its outcome before it returns. A stream has its outcome at its end.
    * Both records have the same key, so a start without an outcome shows what a crash has interrupted.
    */
+  record<T extends readonly unknown[]>(actor: Actor, details: (output?: T) => unknown, work: () => Promise<T>): Promise<T>
+  record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown>
   async record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown> {
     const { clock, random } = this.#own.cluster.world
     const key = Buffer.from(random.bytes(12)).toString('base64url')

@@ -20,7 +20,7 @@ export class Site {
   readonly #own: Clients
   readonly #limits: LoginLimits
 
-  constructor(cluster: ConsoleCluster, settings: Settings, { world, log }: ConsoleOptions) {
+  constructor(cluster: ConsoleCluster, settings: Settings, { world, log }: Pick<ConsoleOptions, 'world' | 'log'>) {
     this.cluster = cluster
     this.settings = settings
     this.clock = world.clock

@@ -1,0 +1,31 @@
+import type { Command } from 'commander'
+import { bootstrap, collect, outputOption } from '../options.ts'
+import type { Terminal } from '../terminal.ts'
+
+const HELP = `
+Examples:
+  samsa dead-letters list
+  samsa dead-letters list orders-dlt --error timeout
+  samsa dead-letters redrive orders-dlt --error timeout`
+
+/** Adds `samsa dead-letters`. */
+export function deadLetters(root: Command, terminal: Terminal, exit: (code: number) => void): void {
+  const parent = root
+    .command('dead-letters')
+    .description('list the records that could not be handled, and redrive them to their topics')
+    .addHelpText('afterAll', HELP)
+  const verb = (name: string, description: string): Command =>
+    bootstrap(parent.command(name).description(description))
+      .option('--error <text>', 'only letters with this text in the name or the message of their error')
+      .option('--letter <partition:offset>', 'only this letter; can be repeated', collect, [])
+      .option('--all', 'also letters that have been redriven', false)
+      .option('--audit-topic <name>', "where redrives are recorded, if the console's audit.topic is not the default")
+      .addOption(outputOption())
+  verb('list', 'show the waiting letters of a topic with their errors; without a topic, find the topics with dead letters')
+    .argument('[topic]')
+    .action(async (topic, options) => await (await import('./commands.ts')).list(terminal, topic, options))
+  verb('redrive', 'send the waiting letters of a topic back to their original topics; the exit code is 1 if one was not sent')
+    .argument('<topic>')
+    .option('--to <topic>', 'send them to this topic instead')
+    .action(async (topic, options) => exit(await (await import('./commands.ts')).redrive(terminal, topic, options)))
+}

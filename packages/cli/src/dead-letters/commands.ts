@@ -1,0 +1,108 @@
+import { hostname } from 'node:os'
+import { clusterOptionsOf } from '@samsa/client'
+import { openRedriver } from '@samsa/console'
+import type { Letter, Redriver } from '@samsa/console'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { printRows } from '../commands/output.ts'
+import { clientProperties } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { codeAfter } from '../interruption.ts'
+import { terminalText } from '../start/start-page.ts'
+import { CommandError } from '../terminal.ts'
+import type { Terminal } from '../terminal.ts'
+import { counted } from '../words.ts'
+
+interface LetterOptions extends ConnectionOptions {
+  readonly error?: string
+  /** As `partition:offset`. */
+  readonly letter: readonly string[]
+  readonly all: boolean
+  readonly auditTopic?: string
+  readonly output: string
+}
+
+/** Sent letters are recorded in batches, so a killed command sends at most this many again. */
+const BATCH = 100
+const CELL_LENGTH = 60
+
+/** `samsa dead-letters list`. */
+export async function list(terminal: Terminal, topic: string | undefined, options: LetterOptions): Promise<void> {
+  await using redriver = await open(terminal, options)
+  if (topic === undefined) {
+    const found = await redriver.topics()
+    const rows = found.map(({ topic: name, records, last }) => [name, records, last.topic ?? null, last.errorMessage ?? null])
+    if (rows.length === 0) terminal.err('No topic ends with a dead letter.\n')
+    return await printRows(terminal, options.output, ['topic', 'records', 'from', 'last error'], rows)
+  }
+  const cell = (text: string | undefined): string | null => (options.output === 'json' || text === undefined ? (text ?? null) : cut(text))
+  const rows = await Array.fromAsync(selected(redriver, topic, options), ({ deadLetter, key, value, ...letter }) => [
+    nameOf(letter),
+    new Date(letter.timestampMs).toISOString(),
+    deadLetter.redrivenAtMs === undefined ? 'waiting' : 'redriven',
+    deadLetter.topic ?? null,
+    cell(key?.text),
+    cell(value?.text),
+    deadLetter.errorMessage?.replaceAll(/\p{Cc}+/gu, ' ') ?? null,
+  ])
+  if (rows.length === 0) terminal.err(noLetters(topic, options))
+  await printRows(terminal, options.output, ['letter', 'time', 'state', 'from', 'key', 'value', 'error'], rows)
+}
+
+/** `samsa dead-letters redrive`. Returns the exit code. */
+export async function redrive(terminal: Terminal, topic: string, options: LetterOptions & { readonly to?: string }): Promise<number> {
+  await using redriver = await open(terminal, options)
+  // Read before the first is sent: those that fail again are appended to the same topic.
+  const places = await Array.fromAsync(selected(redriver, topic, options), ({ partition, offset }) => ({ partition, offset }))
+  const sent = new Map<string, number>()
+  let failures = 0
+  for (let start = 0; start < places.length && !terminal.interrupted.aborted; start += BATCH) {
+    const batch = places.slice(start, start + BATCH)
+    const results = await redriver.redrive(topic, batch, options.to)
+    for (const [at, place] of batch.entries()) {
+      const result = results[at] ?? { error: 'There is no result' }
+      if ('error' in result) terminal.err(`Letter ${nameOf(place)} was not sent: ${result.error}\n`)
+      else sent.set(result.topic, (sent.get(result.topic) ?? 0) + 1)
+    }
+    failures += results.filter((result) => 'error' in result).length
+    if (results.every((result) => 'error' in result)) break
+  }
+  if (places.length === 0) terminal.err(noLetters(topic, options))
+  if (options.output === 'json') await printRows(terminal, 'json', ['topic', 'sent'], [...sent])
+  else for (const [target, count] of sent) await terminal.out(`Sent ${counted(count, 'letter')} to ${target}.\n`)
+  return failures > 0 ? 1 : codeAfter(terminal.interrupted)
+}
+
+async function open(terminal: Terminal, options: LetterOptions): Promise<Redriver> {
+  const invalid = options.letter.find((text) => !/^\d+:\d+$/.test(text))
+  if (invalid !== undefined) throw new CommandError(`Invalid --letter '${invalid}': expected partition:offset, as list shows it`)
+  const world = createNodeWorld()
+  return await openRedriver({
+    world,
+    log: createLogging({ sink: (line) => terminal.err(terminalText(line)) }).logger('samsa'),
+    properties: new Map(options.auditTopic === undefined ? [] : [['audit.topic', options.auditTopic]]),
+    cluster: { name: 'cluster', own: clusterOptionsOf(world, new Map(Object.entries(await clientProperties(options)))) },
+    host: hostname(),
+  })
+}
+
+async function* selected(redriver: Redriver, topic: string, { error = '', letter: names, all }: LetterOptions): AsyncGenerator<Letter> {
+  for await (const letter of redriver.letters(topic)) {
+    const { errorName = '', errorMessage = '', redrivenAtMs } = letter.deadLetter
+    const hasError = `${errorName}: ${errorMessage}`.toLowerCase().includes(error.toLowerCase())
+    if (hasError && (all || redrivenAtMs === undefined) && (names.length === 0 || names.includes(nameOf(letter)))) yield letter
+  }
+}
+
+function noLetters(topic: string, { error, letter, all }: LetterOptions): string {
+  const matching = error !== undefined || letter.length > 0 ? 'such ' : ''
+  return `${topic} has no ${matching}dead letters${all ? '' : ' that are waiting. --all includes those that have been redriven'}.\n`
+}
+
+function nameOf({ partition, offset }: Pick<Letter, 'partition' | 'offset'>): string {
+  return `${partition}:${offset}`
+}
+
+function cut(text: string): string {
+  const line = text.replaceAll(/\p{Cc}+/gu, ' ')
+  return line.length > CELL_LENGTH ? `${line.slice(0, CELL_LENGTH - 1)}…` : line
+}

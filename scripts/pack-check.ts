@@ -44,7 +44,7 @@ try {
   if (!isShort) {
     checkRunners()
     checkInstrumentation()
-    checkPage('README.md')
+    checkNewProject()
     checkPage('docs/recipes.md')
     checkPage('docs/listeners.md')
     checkPage('docs/nestjs.md')
@@ -130,6 +130,13 @@ function checkInstrumentation(): void {
   run(project, 'npm', ...INSTALL, '--legacy-peer-deps', `kafkajs@${archive}`, ...tarballs('samsa-testing'), ...OPEN_TELEMETRY)
   const output = execFileSync(process.execPath, ['spans.cjs'], { cwd: project, encoding: 'utf8', timeout: LIMIT_MS })
   if (output !== '1 spans\n') throw new Error(`OpenTelemetry's instrumentation of kafkajs sees ${output}`)
+}
+
+/** The project of the README. */
+function checkNewProject(): void {
+  const project = join(folder, 'shop')
+  run(root, 'npm', 'run', 'project', '--', project)
+  run(project, 'npm', 'test')
 }
 
 /** Does what the page says. */

@@ -23,8 +23,11 @@ const declared = join(out, 'declared')
 
 rmSync(out, { recursive: true, force: true })
 mkdirSync(declared, { recursive: true })
-declare(declared)
 const chosen = PUBLICATIONS.filter(({ folder }) => positionals.length === 0 || positionals.includes(folder))
+declare(
+  declared,
+  chosen.map(({ folder }) => folder),
+)
 const archiving: Promise<unknown>[] = []
 for (const publication of chosen) {
   const cwd = await layOut(publication)

@@ -7,12 +7,16 @@ import type { Plugin } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 
 import { root } from '../command.ts'
-import { CONNECT, isConnectPlugin } from './manifest.ts'
+import { CONNECT, isConnectPlugin, manifestOf } from './manifest.ts'
 
 const NOT_PUBLISHED = ['test', 'bench', 'sim'].map((kind) => `${root}packages/**/*.${kind}.ts`)
 
-/** Declarations of all packages, each source's own, in `out`. */
-export function declare(out: string): void {
+/** Declarations of these packages and of those that they use, each source's own, in `out`. `npm run typecheck` checks the types. */
+export function declare(out: string, folders: readonly string[]): void {
+  const used = new Set(folders)
+  for (const folder of used)
+    for (const name of Object.keys(manifestOf(folder).dependencies ?? {}))
+      if (name.startsWith('@samsa/')) used.add(name.slice('@samsa/'.length))
   const config = join(out, 'tsconfig.json')
   const options = {
     extends: `${root}tsconfig.base.json`,
@@ -20,13 +24,14 @@ export function declare(out: string): void {
       rootDir: `${root}packages`,
       outDir: out,
       emitDeclarationOnly: true,
+      noCheck: true,
       declarationMap: false,
       sourceMap: false,
       incremental: false,
       stripInternal: true,
       typeRoots: [`${root}node_modules/@types`],
     },
-    include: [`${root}packages/*/src`],
+    include: Array.from(used, (folder) => `${root}packages/${folder}/src`),
     exclude: NOT_PUBLISHED,
   }
   writeFileSync(config, JSON.stringify(options))

@@ -17,7 +17,7 @@ const PICTURES = [
 
 export const consolePictures: Suite = {
   name: 'console-pictures',
-  title: "the demo in the console; UPDATE_PICTURES=1 writes the README's pictures",
+  title: 'the demo in the console; UPDATE_PICTURES=1 writes docs/pictures',
   ownNode: true,
   async run({ target, log }) {
     if (target === 'kafka') return

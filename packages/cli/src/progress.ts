@@ -12,12 +12,15 @@ export class Progress {
   readonly #terminal: Terminal
   readonly #verb: string
   readonly #startMs: number
+  readonly #sharesScreen: boolean
   #lastMs: number
   #records = 0
   #bytes = 0
   #drawn = false
 
-  constructor(terminal: Terminal, verb: string) {
+  /** With `sharesScreen`, the records are typed or printed in the same terminal, so there is only the summary. */
+  constructor(terminal: Terminal, verb: string, sharesScreen = false) {
+    this.#sharesScreen = sharesScreen
     this.#terminal = terminal
     this.#verb = verb
     this.#startMs = terminal.clock.monotonicMs()
@@ -27,6 +30,7 @@ export class Progress {
   add(records: number, bytes: number): void {
     this.#records += records
     this.#bytes += bytes
+    if (this.#sharesScreen) return
     const nowMs = this.#terminal.clock.monotonicMs()
     if (nowMs - this.#lastMs < (this.#terminal.interactive ? REDRAW_MS : PLAIN_LINE_MS)) return
     this.#lastMs = nowMs

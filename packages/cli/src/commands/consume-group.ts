@@ -29,7 +29,7 @@ export async function consumeInGroup(
   })
   const ends = options.untilEnd ? await endsOf(consumer, topic) : undefined
   consumer.subscribe([topic])
-  const progress = new Progress(terminal, 'consumed')
+  const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
   let left = options.maxMessages ?? Infinity
   let lastMs = terminal.clock.monotonicMs()
   while (left > 0 && !terminal.interrupted.aborted && !(await finished(consumer, ends))) {

@@ -65,7 +65,7 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
     await consumer.assign(partitions.map((partition): PartitionPosition => ({ topic, partition, offset: from })))
     if (from === 'latest' && options.from === undefined && !options.quiet)
       terminal.err(`Only new records of ${topic} are printed. --from-beginning also prints the existing ones.\n`)
-    const progress = new Progress(terminal, 'consumed')
+    const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
     let left = options.maxMessages ?? Infinity
     let lastMs = world.clock.monotonicMs()
     while (left > 0 && !terminal.interrupted.aborted && !finished(consumer, topic, ends)) {

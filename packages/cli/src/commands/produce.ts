@@ -40,9 +40,10 @@ export async function produce(terminal: Terminal, topic: string, options: Produc
   return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, { acks, compressionType: compression, batchSize: options.batchSize, lingerMs: options.linger })
     await unlessInterrupted(terminal.interrupted, producer.prepare(topic))
-    if (terminal.isTty?.stdin === true && options.file === undefined && !options.quiet)
+    const isTyped = terminal.isTty?.stdin === true && options.file === undefined
+    if (isTyped && !options.quiet)
       terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)
-    const progress = new Progress(terminal, 'produced')
+    const progress = new Progress(terminal, 'produced', isTyped)
     try {
       for await (const some of lines(source)) {
         for (const line of some) {

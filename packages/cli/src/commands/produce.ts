@@ -41,8 +41,7 @@ export async function produce(terminal: Terminal, topic: string, options: Produc
     const producer = new Producer(cluster, { acks, compressionType: compression, batchSize: options.batchSize, lingerMs: options.linger })
     await unlessInterrupted(terminal.interrupted, producer.prepare(topic))
     const isTyped = terminal.isTty?.stdin === true && options.file === undefined
-    if (isTyped && !options.quiet)
-      terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)
+    if (isTyped && !options.quiet) terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)
     const progress = new Progress(terminal, 'produced', isTyped)
     try {
       for await (const some of lines(source)) {

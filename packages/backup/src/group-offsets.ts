@@ -1,5 +1,6 @@
-import { KafkaClientError, parsePartitionKey, partitionKey, toolkit } from '@samsa/client'
+import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { Admin } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
 /** Where a group is in one partition. For a share group it is the start offset: records above it may be delivered again. */
@@ -62,7 +63,7 @@ export async function commitOffsets(admin: Admin, topic: string, offsets: readon
       if (wanted.length > 0)
         (await (isShare ? admin.alterShareGroupOffsets(group, wanted) : admin.alterConsumerGroupOffsets(group, wanted))).all()
     } catch (error) {
-      errors.set(group, toolkit.asError(error))
+      errors.set(group, asError(error))
     }
   }
   return errors

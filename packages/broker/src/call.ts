@@ -2,7 +2,7 @@ import type { Access } from '@samsa/auth'
 import type { FileRange, OutgoingBytes } from '@samsa/ports'
 import { encodeResponseFrame, encodeResponseInSteps, parseVersions, ProtocolError } from '@samsa/protocol'
 import type { Input, MessageSchema } from '@samsa/protocol'
-import { assert } from '@samsa/stdx'
+import { assert, messageOf } from '@samsa/stdx'
 import { inTurns } from './in-turns.ts'
 import type { TurnParts } from './in-turns.ts'
 import { isExempt } from './quotas/exempt-requests.ts'
@@ -153,7 +153,7 @@ export class Call<Response extends MessageSchema = MessageSchema> {
   /** This is a bug in the broker. It must not stop the node, and closes only this connection. */
   #cannotEncode(error: unknown, released: (() => void) | undefined): void {
     released?.()
-    this.connection.close(`the response cannot be encoded: ${error instanceof Error ? error.message : String(error)}`)
+    this.connection.close(`the response cannot be encoded: ${messageOf(error)}`)
   }
 
   /** Ends the request without a response (Produce with acks 0). */

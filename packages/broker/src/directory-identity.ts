@@ -4,6 +4,7 @@ import type { LogDirectoryState } from '@samsa/log'
 import { readBootstrapRecords } from '@samsa/metadata'
 import { DiskError } from '@samsa/ports'
 import type { Disk, Logger } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { NodeStartError } from './node-checks.ts'
 
 /** Returns the cluster id of the directories. Throws if they do not match each other or the configuration. */
@@ -42,7 +43,7 @@ export function bootstrapRecordsOf(disk: Disk, directory: string, isNew: boolean
   try {
     return readBootstrapRecords(disk, directory)
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     if (isNew)
       throw new NodeStartError(`The records of a new cluster in ${directory} cannot be read: ${reason}. Format the directory again.`)
     log.warn('Ignoring a damaged bootstrap checkpoint: only a new cluster needs it', { directory, reason })

@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
+import { messageOf } from '@samsa/stdx'
 import { CommandError } from './terminal.ts'
 
 /** The listeners of `samsa start` without a configuration. */
@@ -50,7 +51,7 @@ export function readConfiguration(
   try {
     return loadBrokerConfig({ ...sources, propertiesText: readFileSync(file, 'utf8') })
   } catch (error) {
-    throw new CommandError(`Cannot read the configuration file ${file}: ${error instanceof Error ? error.message : String(error)}`)
+    throw new CommandError(`Cannot read the configuration file ${file}: ${messageOf(error)}`)
   }
 }
 

@@ -2,10 +2,10 @@ import { Cluster, clusterOptionsOf } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
+import { messageOf } from '@samsa/stdx'
 import { clientWarnings } from './client-warnings.ts'
 import { DEFAULT_BOOTSTRAP } from './options.ts'
 import { CommandError } from './terminal.ts'
-import { messageOf } from './words.ts'
 
 export interface ConnectionOptions {
   readonly bootstrapServer?: string | undefined

@@ -1,8 +1,8 @@
 import { chownSync, existsSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { parseProperties } from '@samsa/config'
 import type { Properties } from '@samsa/config'
+import { messageOf } from '@samsa/stdx'
 import { CommandError } from './terminal.ts'
-import { messageOf } from './words.ts'
 
 /** New values by key; undefined removes the key. */
 export type PropertyChanges = Readonly<Record<string, string | undefined>>

@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 
 /** Kafka's BootstrapResolutionException: no name in `bootstrap.servers` could be resolved within `bootstrap.resolve.timeout.ms` (KIP-909). The client cannot be used any more. */
@@ -42,7 +43,7 @@ export class BootstrapNames {
     this.#sinceMs ??= this.#clock.monotonicMs()
     if (this.#clock.monotonicMs() - this.#sinceMs < this.#timeoutMs) return
     const last = errors.at(-1)
-    this.#failure = new BootstrapResolutionError(this.#servers, this.#timeoutMs, last instanceof Error ? last.message : String(last))
+    this.#failure = new BootstrapResolutionError(this.#servers, this.#timeoutMs, messageOf(last))
     throw this.#failure
   }
 }

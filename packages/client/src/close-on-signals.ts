@@ -1,3 +1,5 @@
+import { messageOf } from '@samsa/stdx'
+
 /** Anything that must be closed before the process ends: a `Kafka`, one of its clients, a server, a connection pool. */
 export interface Closeable {
   close(): unknown
@@ -20,7 +22,7 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
       try {
         await each.close()
       } catch (error) {
-        process.emitWarning(`Closing failed: ${error instanceof Error ? error.message : String(error)}`, 'SamsaCloseWarning')
+        process.emitWarning(`Closing failed: ${messageOf(error)}`, 'SamsaCloseWarning')
       }
     }
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)

@@ -64,8 +64,3 @@ export class KafkaTimeoutError extends Error {
     this.name = 'KafkaTimeoutError'
   }
 }
-
-/** Converts anything that was thrown to an Error. */
-export function asError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown))
-}

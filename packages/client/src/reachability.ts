@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import type { BrokerAddress } from './bootstrap.ts'
-import { asError } from './kafka-client-error.ts'
 
 const FAILURES_BEFORE_WARNING = 3
 const MS_BEFORE_WARNING = 3000

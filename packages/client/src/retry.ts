@@ -1,8 +1,9 @@
 import type { World } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import { RETRY_BACKOFF, backoffMs, pause } from './backoff.ts'
 import type { Backoff } from './backoff.ts'
-import { KafkaClientError, KafkaTimeoutError, UnreachableError, asError } from './kafka-client-error.ts'
+import { KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
 
 /** Options that every operation of a client has. */
 export interface OperationOptions {

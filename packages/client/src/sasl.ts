@@ -1,5 +1,6 @@
 import { SaslConfigError, SaslSettings } from '@samsa/auth'
 import type { World } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 import { oauthBearerClient, RpcError, saslClient } from '@samsa/wire'
 import type { BearerToken, SaslClient } from '@samsa/wire'
 import { ConfigError } from './configuration/key.ts'
@@ -8,7 +9,6 @@ import { checkOptions } from './configuration/other-names.ts'
 import { camelName } from './configuration/reading.ts'
 import type { saslKeys } from './configuration/sasl-keys.ts'
 import type { TokenCallback } from './configuration/sasl-options.ts'
-import { asError } from './kafka-client-error.ts'
 
 /** The keys for which the fields of the option `sasl` stand. */
 const KEY_OF_FIELD: Readonly<Record<string, keyof typeof saslKeys>> = {

@@ -1,4 +1,5 @@
 import type { Properties } from '@samsa/connect'
+import { messageOf } from '@samsa/stdx'
 
 /** Settings of Debezium that do not exist here and must not be ignored, with the value that changes nothing. */
 const unsupported = {
@@ -23,6 +24,6 @@ export async function validateCapture(properties: Properties, checkServer: () =>
   if (Object.keys(errors).length > 0) return errors
   return await checkServer().then(
     () => ({}),
-    (error: unknown) => ({ 'database.hostname': error instanceof Error ? error.message : String(error) }),
+    (error: unknown) => ({ 'database.hostname': messageOf(error) }),
   )
 }

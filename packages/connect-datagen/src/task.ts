@@ -3,7 +3,7 @@ import { ConfigException, fieldOf } from '@samsa/connect'
 import type { Field, Properties, SourceRecord, SourceTask, SourceTaskContext, Struct } from '@samsa/connect'
 import { parseSchema } from '@samsa/schema'
 import type { AvroSchema } from '@samsa/schema'
-import { Prng } from '@samsa/stdx'
+import { messageOf, Prng } from '@samsa/stdx'
 import { generatorOf } from './generator.ts'
 import type { Generator } from './generator.ts'
 import { quickstarts } from './quickstarts.ts'
@@ -28,7 +28,7 @@ export function problemsOf(config: DatagenConfig): Properties {
     recipeOf(config)
     return {}
   } catch (error) {
-    return { [schemaKeys.find((key) => config[key]) ?? 'quickstart']: error instanceof Error ? error.message : String(error) }
+    return { [schemaKeys.find((key) => config[key]) ?? 'quickstart']: messageOf(error) }
   }
 }
 

@@ -2,6 +2,7 @@ import { toolkit } from '@samsa/client'
 import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
 import { queueOf, refusedTopicOf } from '@samsa/config'
 import type { Logger } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { DueIndex } from './due-index.ts'
 import type { IndexLimits } from './due-index.ts'
 import { dueTimeOf } from './due-time.ts'
@@ -221,7 +222,7 @@ export class PartitionDelivery {
     this.#warnAtMs ??= clock.monotonicMs() + (toolkit.isRetriable(error) || error instanceof StateConflict ? WARN_MS : 0)
     if (clock.monotonicMs() >= this.#warnAtMs) {
       this.#warnAtMs = clock.monotonicMs() + WARN_MS
-      log.warn('Delayed records cannot be delivered now', { topic, partition, reason: toolkit.asError(error).message })
+      log.warn('Delayed records cannot be delivered now', { topic, partition, reason: messageOf(error) })
     }
     await toolkit.pause(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => undefined)
   }

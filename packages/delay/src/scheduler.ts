@@ -2,6 +2,7 @@ import { Cluster, toolkit } from '@samsa/client'
 import type { ClusterOptions, TopicMetadata } from '@samsa/client'
 import { queueOf } from '@samsa/config'
 import type { Logger } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { Assignment } from './assignment.ts'
 import type { IndexLimits } from './due-index.ts'
 import { PartitionDelivery } from './partition-delivery.ts'
@@ -134,7 +135,7 @@ export class DelayScheduler implements AsyncDisposable {
     const nowMs = this.#cluster.world.clock.monotonicMs()
     if (this.#isClosed || nowMs - (this.#warnedAtMs.get(message) ?? -Infinity) < WARN_MS) return
     this.#warnedAtMs.set(message, nowMs)
-    this.#options.log.warn(message, { reason: toolkit.asError(error).message })
+    this.#options.log.warn(message, { reason: messageOf(error) })
   }
 }
 

@@ -1,4 +1,5 @@
-import { KafkaClientError, KafkaTimeoutError, toolkit } from '@samsa/client'
+import { KafkaClientError, KafkaTimeoutError } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 /** An error for the client, with the status that it has in HTTP. */
 export class Refusal extends Error {
@@ -29,7 +30,7 @@ const STATUS_OF: readonly (readonly [RegExp, number])[] = [
 
 export function refusalOf(error: unknown): Refusal {
   if (error instanceof Refusal) return error
-  const { message } = toolkit.asError(error)
+  const message = messageOf(error)
   if (error instanceof KafkaTimeoutError) return new Refusal(504, message)
   const name = error instanceof KafkaClientError ? error.errorName : ''
   return new Refusal(STATUS_OF.find(([names]) => names.test(name))?.[1] ?? 503, message)

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import type { Logger } from './logger.ts'
 import { KafkaJSNonRetriableError } from './errors.ts'
 import { clock } from './world.ts'
@@ -61,7 +62,7 @@ export class Instrumentation {
       // A listener receives the event type with which it was registered.
       await listener(event as never)
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error)
+      const message = messageOf(error)
       this.#logger.error(`Failed to execute listener: ${message}`, { eventName, stack: error instanceof Error ? error.stack : undefined })
     }
   }

@@ -1,4 +1,5 @@
 import { Kafka as NativeKafka } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 import { createAdmin } from './admin.ts'
 import type { Admin, AdminConfig } from './admin-types.ts'
 import type { ClientEnvironment } from './client-environment.ts'
@@ -138,7 +139,7 @@ async function answerOf(brokers: BrokersFunction): Promise<unknown> {
   try {
     return await brokers()
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const wrapped = new KafkaJSConnectionError(`Failed to connect: "config.brokers" threw: ${reason}`)
     wrapped.stack = `${wrapped.name}\n  Caused by: ${error instanceof Error ? error.stack : reason}`
     throw wrapped

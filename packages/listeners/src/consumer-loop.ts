@@ -1,8 +1,8 @@
 import { partitionKey, toolkit } from '@samsa/client'
 import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, ShareRecord, TopicPartition } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerParts } from './deliveries.ts'
-import { messageOf } from './environment.ts'
 import type { Happening } from './events.ts'
 import type { AnyRecord } from './listener-options.ts'
 

@@ -1,6 +1,6 @@
 import { retryHeaders, toolkit } from '@samsa/client'
 import type { Consumer, RecordContext } from '@samsa/client'
-import { messageOf } from './environment.ts'
+import { messageOf } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { explained } from './error-policy.ts'
 import type { ErrorPolicy, Failure } from './error-policy.ts'

@@ -18,7 +18,3 @@ export interface Environment {
   readonly shutdownTimeoutMs: number
   emit(event: ListenerEvent): void
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
-}

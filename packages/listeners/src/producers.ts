@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { AbortableTransactionError, KafkaClientError, toolkit } from '@samsa/client'
 import type { Admin, Kafka, Producer, ProducerConfig } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 export type AnyProducer = Producer<unknown, unknown>
 
@@ -14,7 +15,7 @@ interface Scope {
 /** A transaction has failed, but not because of its work. It may have been committed or not, and its producer has been closed. */
 export class TransactionFailedError extends Error {
   constructor(cause: unknown) {
-    super(`The transaction has failed: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
+    super(`The transaction has failed: ${messageOf(cause)}`, { cause })
     this.name = 'TransactionFailedError'
   }
 }

@@ -1,7 +1,7 @@
 // Request and reply, with the headers that Spring for Apache Kafka and NestJS both use.
 import { NotRetriableError, toolkit } from '@samsa/client'
 import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
-import { messageOf } from './environment.ts'
+import { messageOf } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
 import type { AnyRecord } from './listener-options.ts'

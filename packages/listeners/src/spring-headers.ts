@@ -1,5 +1,6 @@
 // The headers of retry topics and dead letters in Spring for Apache Kafka. Numbers are big-endian two's complement.
 import type { OutgoingHeader, toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 import type { AnyRecord } from './listener-options.ts'
 
 const ATTEMPTS = 'retry_topic-attempts'
@@ -35,7 +36,7 @@ export function springHeadersOf(record: AnyRecord, facts: toolkit.FailureFacts, 
     ...first('timestamp', int64(record.timestamp)),
     ...(record.header('kafka_dlt-original-consumer-group') ? [] : [{ key: 'kafka_dlt-original-consumer-group', value: groupId }]),
     { key: `${prefix}exception-fqcn`, value: error instanceof Error ? error.name : 'Error' },
-    { key: `${prefix}exception-message`, value: (error instanceof Error ? error.message : String(error)).slice(0, 4000) },
+    { key: `${prefix}exception-message`, value: messageOf(error).slice(0, 4000) },
     { key: ATTEMPTS, value: int32(attempt + 1) },
     { key: ORIGINAL_TIMESTAMP, value: int64(originalTimestampMs) },
     ...(notBeforeMs === undefined ? [] : [{ key: DUE, value: int64(notBeforeMs) }]),

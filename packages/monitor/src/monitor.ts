@@ -1,7 +1,7 @@
-import { Cluster, toolkit } from '@samsa/client'
+import { Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import type { Logger, Timer } from '@samsa/ports'
-import { present } from '@samsa/stdx'
+import { messageOf, present } from '@samsa/stdx'
 import { channelsOf } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
 import { Notifier } from './alerts/notifier.ts'
@@ -134,7 +134,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     const errors: unknown[] = []
     await this.#update(clock.nowMs(), (error) => errors.push(error)).catch((error: unknown) => errors.unshift(error))
     if (cluster.isClosed) return
-    const problem = errors.length > 0 ? toolkit.asError(errors[0]).message : this.#notifiers.find((each) => each.problem)?.problem
+    const problem = errors.length > 0 ? messageOf(errors[0]) : this.#notifiers.find((each) => each.problem)?.problem
     if (problem !== undefined && this.problem === undefined) this.#log?.warn('The lag monitor has a problem', { reason: problem })
     if (problem === undefined && this.problem !== undefined) this.#log?.info('The lag monitor works again')
     this.problem = problem

@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads'
 
 import type { Compute } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 
 import type { ComputeReply, ComputeRequest } from './compute-message.ts'
 
@@ -131,8 +132,4 @@ export class NodeCompute implements Compute {
     this.#next()
     task?.done(asError(error), undefined)
   }
-}
-
-function asError(cause: unknown): Error {
-  return cause instanceof Error ? cause : new Error(String(cause))
 }

@@ -1,5 +1,6 @@
 import { ObjectStoreError } from '@samsa/ports'
 import type { File, FileRange } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 
 /** Copying a piece to the page cache or a socket takes well under a millisecond. */
 const PIECE_BYTES = 512 * 1024
@@ -37,5 +38,5 @@ export function memoryFor(length: number, spare: Uint8Array | undefined): Uint8A
 export function storeError(action: string, url: string, cause: unknown): ObjectStoreError {
   // A refused connection to a name with several addresses is an AggregateError without a message.
   const reason = cause instanceof AggregateError ? cause.errors[0] : cause
-  return new ObjectStoreError(`Cannot ${action} ${url}: ${reason instanceof Error ? reason.message : String(reason)}`, { cause })
+  return new ObjectStoreError(`Cannot ${action} ${url}: ${messageOf(reason)}`, { cause })
 }

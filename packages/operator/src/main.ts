@@ -6,6 +6,7 @@ import { HttpServer } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { Exposition } from '@samsa/metrics'
 import { createLogging, createNodeWorld, onStopSignal } from '@samsa/node-runtime'
+import { messageOf } from '@samsa/stdx'
 import { Api } from './kubernetes/api.ts'
 import { LeaderElection } from './kubernetes/leader-election.ts'
 import { Operator } from './operator.ts'
@@ -62,6 +63,6 @@ function reply(path: string | undefined, isLeader: boolean, operators: readonly 
 }
 
 main().catch((error: unknown) => {
-  console.error(`samsa-operator: ${error instanceof Error ? error.message : String(error)}`)
+  console.error(`samsa-operator: ${messageOf(error)}`)
   process.exit(1)
 })

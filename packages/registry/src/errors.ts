@@ -1,3 +1,5 @@
+import { messageOf } from '@samsa/stdx'
+
 /** An error of the REST API. The first three digits of `code` are the HTTP status. */
 export class RestError extends Error {
   override readonly name = 'RestError'
@@ -68,8 +70,4 @@ export const errors = {
   forwarding: (url: string, cause: unknown) =>
     new RestError(50003, `Error while forwarding the request to the leader at ${url}: ${messageOf(cause)}`),
   unknownLeader: () => new RestError(50004, 'Leader not known.'),
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

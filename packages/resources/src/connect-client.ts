@@ -1,6 +1,7 @@
 import { exchange } from '@samsa/http'
 import { Conditions } from '@samsa/ports'
 import type { World } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 
 const TIMEOUT_MS = 100_000
 const REBALANCE_ATTEMPTS = 40
@@ -47,7 +48,7 @@ export class ConnectClient {
     const request = { method, path: pathname.replace(/\/$/, '') + path, body, headers, timeoutMs: TIMEOUT_MS }
     for (let attempt = 1; ; attempt++) {
       const reply = await exchange(world.network, world.clock, address, request).catch((error: unknown) => {
-        throw new ConnectRestError(0, `No worker answers at ${origin}: ${error instanceof Error ? error.message : String(error)}`)
+        throw new ConnectRestError(0, `No worker answers at ${origin}: ${messageOf(error)}`)
       })
       if (reply.status < 300) return reply.body
       const isRebalancing = [409, 500].includes(reply.status) && /rebalance|momentarily/.test(reply.body)

@@ -1,4 +1,5 @@
 import type { Compute, Disk } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
 
 import type { SimProcess } from './process.ts'
@@ -28,7 +29,7 @@ export class SimCompute implements Compute {
         const output = structuredClone(job.run(cloned, { disk: this.#disk, progress: tell }))
         this.#process.later(0, 'job', () => done(undefined, output))
       } catch (cause) {
-        const error = cause instanceof Error ? cause : new Error(String(cause))
+        const error = asError(cause)
         this.#process.later(0, 'job', () => done(error, undefined))
       }
     })

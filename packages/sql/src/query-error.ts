@@ -2,7 +2,3 @@
 export class QueryError extends Error {
   override readonly name = 'QueryError'
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
-}

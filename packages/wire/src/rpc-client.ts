@@ -1,7 +1,7 @@
 import { apiKeys, decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Connection, ConnectionHandler, Network, NetworkError, Timer } from '@samsa/ports'
-import { inMicrotask } from '@samsa/stdx'
+import { inMicrotask, messageOf } from '@samsa/stdx'
 import { foreignPeer } from './foreign-peer.ts'
 import { FrameReader } from './frame-reader.ts'
 import { OwnedMemory, ReusedMemory } from './response-memory.ts'
@@ -147,7 +147,7 @@ export class RpcClient {
         const answered = api.answeredIn?.(version, frame) ?? version
         response = decodeMessage(api.response, answered, frame, decodeResponseHeader(api.response, answered, frame).end)
       } catch (cause) {
-        const malformed = new RpcError('malformed', cause instanceof Error ? cause.message : String(cause))
+        const malformed = new RpcError('malformed', messageOf(cause))
         this.#end(malformed)
         done(malformed, undefined)
         return
@@ -195,7 +195,7 @@ export class RpcClient {
       const afterMs = await Promise.race([login({ host, port, request: this.request.bind(this) }), ended.promise])
       if (afterMs !== Infinity) this.#nextLogin = { login, dueMs: clock.monotonicMs() + afterMs }
     } catch (error) {
-      this.#end(new RpcError('closed', `the login failed: ${error instanceof Error ? error.message : String(error)}`))
+      this.#end(new RpcError('closed', `the login failed: ${messageOf(error)}`))
       throw error
     } finally {
       limit.cancel()

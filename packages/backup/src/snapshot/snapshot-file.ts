@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { RegisteredSchema } from '@samsa/serde'
+import { messageOf } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import type { GroupOffset } from '../group-offsets.ts'
 import type { Configs, OffsetRange } from '../topic-facts.ts'
@@ -62,7 +63,7 @@ export function parseSnapshot(text: string, source: string): Snapshot {
     check(snapshot)
     return snapshot
   } catch (error) {
-    throw new BackupError(`${source} is not a valid snapshot: ${error instanceof Error ? error.message : String(error)}`)
+    throw new BackupError(`${source} is not a valid snapshot: ${messageOf(error)}`)
   }
 }
 

@@ -4,6 +4,7 @@ import { DiskError } from '@samsa/ports'
 import type { Disk, Logger } from '@samsa/ports'
 import { batchSizeAt, RECORD_BATCH_OVERHEAD, RecordBatch } from '@samsa/protocol'
 import { QuorumStateFile, snapshotName, SnapshotStore } from '@samsa/raft'
+import { messageOf } from '@samsa/stdx'
 import { NodeStartError } from '../node-checks.ts'
 import { cutAt, findDamage } from './metadata-damage.ts'
 import { METADATA_FOLDER } from './metadata-log.ts'
@@ -116,7 +117,7 @@ function faultOf(read: () => void): string | undefined {
     return undefined
   } catch (error) {
     if (error instanceof DiskError && error.code !== 'EINVAL') throw error
-    return error instanceof Error ? error.message : String(error)
+    return messageOf(error)
   }
 }
 

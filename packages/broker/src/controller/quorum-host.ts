@@ -5,6 +5,7 @@ import { DiskError } from '@samsa/ports'
 import type { Clock, Logger, Timer, World } from '@samsa/ports'
 import { QuorumStateFile, RaftNode, SnapshotStore } from '@samsa/raft'
 import type { Endpoint, Moment, Peer, QuorumReply, QuorumRequest, QuorumResponse, RaftEffect, Voter } from '@samsa/raft'
+import { asError } from '@samsa/stdx'
 import type { NodeLink } from '../network/node-connections.ts'
 import type { QuorumFacts } from './active-controller.ts'
 import type { MetadataLog } from './metadata-log.ts'
@@ -186,7 +187,7 @@ export class QuorumHost {
     } catch (error) {
       if (!(error instanceof DiskError) && !this.#options.metadataLog.log.isOffline) throw error
       failed?.()
-      this.#fail(error instanceof Error ? error : new Error(String(error)))
+      this.#fail(asError(error))
       return
     } finally {
       this.#isRunning = false

@@ -1,4 +1,5 @@
 import type { ClosedSegment, Damage } from '@samsa/log'
+import { messageOf } from '@samsa/stdx'
 import type { RepairSource } from './repair-source.ts'
 
 export interface RangeOutcome {
@@ -29,7 +30,7 @@ export async function repairRange(
     // Above it, other replicas may have other records at the same offsets.
     if (offset >= segment.log.highWatermark) return { isComplete: false, helpers: [], reasons: ['not committed yet'], isUndecided: true }
     const source = sources[turn % sources.length] as RepairSource
-    const failed = (error: unknown): undefined => void failures.set(source.name, error instanceof Error ? error.message : String(error))
+    const failed = (error: unknown): undefined => void failures.set(source.name, messageOf(error))
     const copy = failures.has(source.name) ? undefined : await source.read(offset).catch(failed)
     if (copy !== undefined && patch.take(copy)) {
       helpers.add(source.name)

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { Resources } from '@samsa/resources'
-import { messageOf } from '../words.ts'
+import { messageOf } from '@samsa/stdx'
 import { readResourceFile } from './resource-file.ts'
 
 function read(text: string): Resources {

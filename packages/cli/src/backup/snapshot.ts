@@ -1,13 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { BackupError, formatSnapshot, schemaIdsOf, schemasOf, takeSnapshot } from '@samsa/backup'
 import type { Snapshot, SnapshotBound } from '@samsa/backup'
-import { counted, listed } from '@samsa/stdx'
+import { counted, listed, messageOf } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { registryClient } from '../schemas/registry-connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 interface SnapshotFlags extends ConnectionOptions {
   readonly out?: string

@@ -3,13 +3,12 @@ import { BalanceError, Balancer, balanceSettings, hotText, moveLines, sampleKeys
 import type { BalancePlan, BalancerOptions, BrokerLoad, HotPartition, KeySample } from '@samsa/balance'
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { formatBytes } from '@samsa/stdx'
+import { counted, formatBytes } from '@samsa/stdx'
 import { ClusterSession } from '../cluster/cluster-session.ts'
 import type { SessionOptions } from '../cluster/cluster-session.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { counted } from '../words.ts'
 
 interface Options extends SessionOptions {
   readonly override: readonly string[]

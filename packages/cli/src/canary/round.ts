@@ -1,8 +1,8 @@
 import { Admin, partitionKey, PartitionReader, Producer, toolkit } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { describeBrokers, isRefusal } from '@samsa/operations'
+import { asError, messageOf } from '@samsa/stdx'
 import { unlessInterrupted } from '../interruption.ts'
-import { messageOf } from '../words.ts'
 import { arrangeTopic } from './canary-topic.ts'
 import type { CanaryBroker } from './canary-topic.ts'
 
@@ -59,7 +59,7 @@ async function findPlaces({ cluster, admin, topic, timeoutMs }: Round, brokers: 
       reason = error
     }
     const isComplete = brokers.every(({ id, isFenced }) => isFenced || places.has(id))
-    if (isComplete || isRefusal(reason) || clock.monotonicMs() >= deadlineMs) return (id) => places.get(id) ?? toolkit.asError(reason)
+    if (isComplete || isRefusal(reason) || clock.monotonicMs() >= deadlineMs) return (id) => places.get(id) ?? asError(reason)
     await toolkit.pause(clock, PAUSE_MS)
   }
 }

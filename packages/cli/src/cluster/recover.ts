@@ -5,7 +5,7 @@ import { planRecovery, readMetadataCopy, writeQuorumSnapshot } from '@samsa/meta
 import type { MetadataCopy, RecoveryPlan } from '@samsa/metadata'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Disk } from '@samsa/ports'
-import { present } from '@samsa/stdx'
+import { counted, listed, present } from '@samsa/stdx'
 import { validConfiguration } from '../configuration.ts'
 import { configOf, LocalCluster } from '../local-cluster/local-cluster.ts'
 import type { LocalNode } from '../local-cluster/local-cluster.ts'
@@ -13,7 +13,6 @@ import { supervisorState } from '../local-cluster/supervisor-state.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { counted, listed } from '../words.ts'
 import { formatController, lockDirectories, voterOf } from './node-storage.ts'
 
 export interface RecoverOptions {

@@ -1,11 +1,10 @@
 import { diagnose, isRefusal } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
-import { critical, findingsText, formatBytes, isProblem, worstFirst } from '@samsa/stdx'
+import { counted, critical, findingsText, formatBytes, isProblem, messageOf, worstFirst } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { processFindings, supervisorState } from '../local-cluster/supervisor-state.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
-import { counted, messageOf } from '../words.ts'
 import type { ClusterSession } from './cluster-session.ts'
 
 export interface StatusOptions {

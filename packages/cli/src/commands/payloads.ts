@@ -3,14 +3,13 @@ import type { DeserializerContext } from '@samsa/client'
 import { encodeSchemaId, readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import type { SchemaDeserializer } from '@samsa/serde'
-import { parseJson, printJson } from '@samsa/stdx'
+import { messageOf, parseJson, printJson } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { DEFAULT_BOOTSTRAP } from '../options.ts'
 import type { PayloadFormat } from '../options.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 export interface PayloadOptions extends ConnectionOptions {
   readonly keyFormat?: PayloadFormat

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { parseProperties } from '@samsa/config'
 import { loadWorkerTools } from '@samsa/connect'
 import type { RawConfig } from '@samsa/connect'
+import { messageOf } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 const STATES = ['RUNNING', 'PAUSED', 'STOPPED'] as const
 

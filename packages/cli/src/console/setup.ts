@@ -1,10 +1,10 @@
 // `samsa console --setup FILE` asks for a cluster, tries each answer, and adds the cluster to the file.
 import { resolve } from 'node:path'
 import type { ServiceKey } from '@samsa/console'
+import { messageOf } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 import { SERVICES, tryBrokers, tryService } from './address-trials.ts'
 import { ClusterFile, SINGLE_CLUSTER } from './cluster-file.ts'
 

@@ -3,6 +3,7 @@ import { clusterOptionsOf } from '@samsa/client'
 import { openRedriver } from '@samsa/console'
 import type { Letter, Redriver } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { counted } from '@samsa/stdx'
 import { printRows } from '../commands/output.ts'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -10,7 +11,6 @@ import { codeAfter } from '../interruption.ts'
 import { terminalText } from '../start/start-page.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { counted } from '../words.ts'
 
 interface LetterOptions extends ConnectionOptions {
   readonly error?: string

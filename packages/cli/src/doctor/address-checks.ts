@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import type { BrokerConfig } from '@samsa/config'
-import { critical, note, warning } from '@samsa/stdx'
+import { critical, messageOf, note, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { SERVICES } from '../services/catalog.ts'
 import type { PlannedService } from '../services/service-plan.ts'
@@ -8,7 +8,6 @@ import { addressText, isLoopback, isWildcard } from '../start/listen-address.ts'
 import type { HostAndPort } from '../start/listen-address.ts'
 import { listensOn, portHolder } from '../start/port-holder.ts'
 import { isFree } from '../start/ports.ts'
-import { messageOf } from '../words.ts'
 
 /** Whether a node can listen and be found. `pid` is its process, if it runs. */
 export async function* addressFindings(

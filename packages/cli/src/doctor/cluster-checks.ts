@@ -1,12 +1,11 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { diagnose, isRefusal, readClusterState } from '@samsa/operations'
-import { critical, note } from '@samsa/stdx'
+import { critical, messageOf, note } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { hintFor } from '../hints.ts'
-import { messageOf } from '../words.ts'
 
 /** Takes the steps of a client, and stops at the first that fails: bootstrap and login, each broker, the state of the cluster. */
 export async function clusterFindings(connection: ConnectionOptions): Promise<Finding[]> {

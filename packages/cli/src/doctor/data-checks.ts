@@ -3,10 +3,9 @@ import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
 import type { BrokerConfig } from '@samsa/config'
-import { critical, formatBytes, warning } from '@samsa/stdx'
+import { critical, formatBytes, messageOf, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { readProperties } from '../properties-file.ts'
-import { messageOf } from '../words.ts'
 
 const LITTLE_SPACE_BYTES = 256 * 1024 * 1024
 

@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Lock } from '@samsa/ports'
-import { critical, note, warning } from '@samsa/stdx'
+import { counted, critical, note, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
-import { counted } from '../words.ts'
 import type { LocalCluster, LocalNode } from './local-cluster.ts'
 
 export interface SupervisorState {

@@ -1,6 +1,6 @@
+import { messageOf } from '@samsa/stdx'
 import { replaceFile } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { NodeProcess } from './node-process.ts'
 import { stateFile } from './supervisor-state.ts'

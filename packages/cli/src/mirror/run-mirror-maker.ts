@@ -1,8 +1,8 @@
 import { MirrorMaker } from '@samsa/mirror'
+import { messageOf } from '@samsa/stdx'
 import { stopInOwnTime, unlessInterrupted } from '../interruption.ts'
 import { readProperties } from '../properties-file.ts'
 import type { Terminal } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 /** Runs until SIGTERM or a failure, and returns the exit code. */
 export async function runMirrorMaker(

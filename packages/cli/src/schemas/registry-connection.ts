@@ -2,11 +2,11 @@ import { tlsSettingsOf } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { SchemaRegistryClient } from '@samsa/serde'
+import { messageOf } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { inheritedLogin, usesTls } from '../http-login.ts'
 import { SERVICES } from '../services/catalog.ts'
 import { CommandError } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 export interface SchemasOptions {
   readonly registry?: string | undefined

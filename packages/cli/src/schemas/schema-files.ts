@@ -2,8 +2,8 @@ import { globSync, readFileSync, statSync } from 'node:fs'
 import { join, parse } from 'node:path'
 import { parseSchemaFiles } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
+import { listed } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
-import { listed } from '../words.ts'
 
 export interface SchemaFile {
   readonly path: string

@@ -1,7 +1,7 @@
+import { messageOf } from '@samsa/stdx'
 import { runForHost } from '../host-command.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 import { Authority } from './authority.ts'
 import { secretsFolder } from './target.ts'
 import type { TargetOptions } from './target.ts'

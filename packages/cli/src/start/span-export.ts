@@ -5,7 +5,7 @@ import { detectResources, envDetector, resourceFromAttributes } from '@opentelem
 import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace'
 import type { AppendSpan } from '@samsa/broker'
 import type { Logger } from '@samsa/ports'
-import { messageOf } from '../words.ts'
+import { messageOf } from '@samsa/stdx'
 
 const WARNING_INTERVAL_MS = 60_000
 

@@ -1,4 +1,5 @@
 import type { LogLine } from '@samsa/node-runtime'
+import { messageOf } from '@samsa/stdx'
 import { SERVICES } from '../services/catalog.ts'
 import type { ServiceName } from '../services/catalog.ts'
 
@@ -36,6 +37,6 @@ function timeOf({ atMs }: LogLine): string {
 }
 
 function factsOf({ fields }: LogLine): string {
-  const facts = Object.entries(fields).map(([name, value]) => `${name}=${value instanceof Error ? value.message : String(value)}`)
+  const facts = Object.entries(fields).map(([name, value]) => `${name}=${messageOf(value)}`)
   return facts.length === 0 ? '' : ` (${facts.join(', ')})`
 }

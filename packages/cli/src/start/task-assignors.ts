@@ -3,8 +3,8 @@ import type { TaskAssignor } from '@samsa/broker'
 import { assignorModuleName, taskAssignorNames } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import type { Logger } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
-import { messageOf } from '../words.ts'
 
 /** Imports the modules in `group.streams.assignors`, and returns their default exports by name. */
 export async function loadTaskAssignors(config: BrokerConfig, log: Logger): Promise<ReadonlyMap<string, TaskAssignor>> {

@@ -1,6 +1,7 @@
 import { errorCodes } from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 import { backoffMs, pause } from '../backoff.ts'
-import { asError, KafkaClientError } from '../kafka-client-error.ts'
+import { KafkaClientError } from '../kafka-client-error.ts'
 import { isTransportError, timedOut } from '../retry.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { Outcomes } from './outcomes.ts'

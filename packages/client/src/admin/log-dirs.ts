@@ -1,6 +1,7 @@
 import * as protocol from '@samsa/protocol'
 import { errors } from '@samsa/protocol'
-import { KafkaClientError, asError } from '../kafka-client-error.ts'
+import { asError } from '@samsa/stdx'
+import { KafkaClientError } from '../kafka-client-error.ts'
 import { byTopic, partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'

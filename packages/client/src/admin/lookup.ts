@@ -1,6 +1,7 @@
 import { FindCoordinatorRequest, FindCoordinatorResponse, errors } from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
-import { KafkaClientError, asError } from '../kafka-client-error.ts'
+import { KafkaClientError } from '../kafka-client-error.ts'
 import { isTransportError } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { parsePartitionKey } from '../topic-partition.ts'

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import type { GroupOffsets } from '../group/group-offsets.ts'
 import { isRetriable } from '../retry.ts'
 import type { OperationOptions } from '../retry.ts'
@@ -86,7 +87,7 @@ export class Commits {
       },
       (error: unknown) => {
         const reason = unwrapped(error)
-        if (callback === undefined) this.#warn(`Commit of ${offsets.length} offsets failed: ${textOf(reason)}`)
+        if (callback === undefined) this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(reason)}`)
         else callback(reason, offsets)
       },
     )
@@ -123,7 +124,7 @@ export class Commits {
           const reason = unwrapped(error)
           // During a rebalance commits fail. Revoked partitions have already been committed.
           if (isRetriable(reason) || reason instanceof RebalanceInProgressError) this.#isDue = true
-          else this.#warn(`Auto commit failed: ${textOf(reason)}`)
+          else this.#warn(`Auto commit failed: ${messageOf(reason)}`)
         },
       )
       .finally(() => {
@@ -139,7 +140,7 @@ export class Commits {
     try {
       await this.sync(offsets, { timeoutMs })
     } catch (error) {
-      this.#warn(`Auto commit before the revocation of partitions failed: ${textOf(unwrapped(error))}`)
+      this.#warn(`Auto commit before the revocation of partitions failed: ${messageOf(unwrapped(error))}`)
     }
   }
 
@@ -186,8 +187,4 @@ export class Commits {
 /** A PermanentError only wraps the error for the caller. */
 function unwrapped(error: unknown): unknown {
   return error instanceof Error && 'reason' in error && error.reason instanceof Error ? error.reason : error
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

@@ -1,5 +1,6 @@
 import { BatchReader, CorruptBatchError, RecordBatch, RecordCursor, decompress, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { FetchResponse } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import type { DeserializerGate } from './deserializer-gate.ts'
 import { modernRecords } from './legacy-records.ts'
@@ -158,7 +159,7 @@ export class FetchedPartition {
       try {
         records = decompress(type, batch.buffer.subarray(bodyAt, batch.end), { maxBytes: MAX_BATCH_BYTES })
       } catch (error) {
-        throw this.#corrupt(batch, error instanceof Error ? error.message : String(error))
+        throw this.#corrupt(batch, messageOf(error))
       }
       open = { batch, buffer: records, at: 0, end: records.length, remaining: batch.recordCount }
     }

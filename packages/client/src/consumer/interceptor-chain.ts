@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import type { ConsumerRecords } from './consumer-records.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
@@ -35,7 +36,7 @@ export class InterceptorChain<K, V> {
     try {
       call()
     } catch (error) {
-      this.#warn(`An interceptor failed: ${error instanceof Error ? error.message : String(error)}`)
+      this.#warn(`An interceptor failed: ${messageOf(error)}`)
     }
   }
 }

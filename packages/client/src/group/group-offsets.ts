@@ -1,4 +1,5 @@
 import { OffsetCommitRequest, OffsetCommitResponse, OffsetFetchRequest, OffsetFetchResponse, ZERO_UUID, errors } from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { CommitFailedError, FencedInstanceIdError, RebalanceInProgressError } from '../consumer/consumer-errors.ts'
@@ -78,7 +79,7 @@ export class GroupOffsets {
     try {
       identity = this.#identities.identity()
     } catch (error) {
-      throw new PermanentError(error instanceof Error ? error : new Error(String(error)))
+      throw new PermanentError(asError(error))
     }
     const { generationId, memberId, groupInstanceId } = identity
     const committed = new Map(offsets.map((each) => [partitionKey(each.topic, each.partition), each]))

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import type { ProducerInterceptor } from './interceptor.ts'
 import type { ProducerRecord } from './outgoing-record.ts'
 import type { RecordMetadata } from './record-metadata.ts'
@@ -42,9 +43,6 @@ function attempt(what: string, run: () => void): void {
   try {
     run()
   } catch (error) {
-    process.emitWarning(
-      `A producer interceptor failed in ${what}: ${error instanceof Error ? error.message : String(error)}`,
-      'SamsaInterceptorWarning',
-    )
+    process.emitWarning(`A producer interceptor failed in ${what}: ${messageOf(error)}`, 'SamsaInterceptorWarning')
   }
 }

@@ -1,4 +1,5 @@
 import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { Transactions } from '../transaction/transactions.ts'
@@ -61,7 +62,7 @@ export class IdempotentState implements ProducerState {
       this.#isAsking = true
       this.#ask().then(
         () => this.#end(undefined),
-        (error: unknown) => this.#end(error instanceof Error ? error : new Error(String(error))),
+        (error: unknown) => this.#end(asError(error)),
       )
     }
     return this.#identity

@@ -1,5 +1,6 @@
 import type { Clock } from '@samsa/ports'
-import { KafkaTimeoutError, asError } from '../kafka-client-error.ts'
+import { asError } from '@samsa/stdx'
+import { KafkaTimeoutError } from '../kafka-client-error.ts'
 
 interface Waiter {
   readonly resolve: () => void

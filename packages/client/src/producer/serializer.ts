@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import type { OutgoingHeader } from './outgoing-record.ts'
 import { shown } from './record-checks.ts'
 
@@ -39,7 +40,7 @@ export class RecordSerializationError extends Error {
   readonly part: 'key' | 'value'
 
   constructor(topic: string, part: 'key' | 'value', cause: unknown) {
-    super(`Cannot serialize the ${part} of a record for topic ${topic}: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    super(`Cannot serialize the ${part} of a record for topic ${topic}: ${messageOf(cause)}`, {
       cause,
     })
     this.name = 'RecordSerializationError'

@@ -1,9 +1,10 @@
 import { errorCodes, ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse } from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { Wakeup } from '../consumer/wakeup.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
-import { asError, KafkaClientError } from '../kafka-client-error.ts'
+import { KafkaClientError } from '../kafka-client-error.ts'
 
 const HEARTBEAT = { request: ShareGroupHeartbeatRequest, response: ShareGroupHeartbeatResponse }
 const LEAVE_EPOCH = -1

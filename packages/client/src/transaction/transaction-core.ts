@@ -1,5 +1,6 @@
 import { errorByCode, errors } from '@samsa/protocol'
-import { KafkaClientError, asError } from '../kafka-client-error.ts'
+import { asError } from '@samsa/stdx'
+import { KafkaClientError } from '../kafka-client-error.ts'
 import type { ProducerIdentity } from '../producer/producer-batch.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { AbortableTransactionError, FatalTransactionError, ProducerFencedError, TransactionStateError } from './transaction-errors.ts'

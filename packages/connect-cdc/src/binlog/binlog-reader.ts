@@ -1,5 +1,6 @@
 import { ConnectError } from '@samsa/connect'
 import type { Struct } from '@samsa/connect'
+import { messageOf } from '@samsa/stdx'
 import type { CaptureContext, ChangeLog, LogEvent, Position } from '../capture/database.ts'
 import { batchBytes } from '../capture/inbox.ts'
 import type { Inbox } from '../capture/inbox.ts'
@@ -82,7 +83,7 @@ export class BinlogReader implements ChangeLog {
         if (event.type === EventType.transactionPayload) for (const inner of payloadEvents(event)) this.#translate(inner)
         else if (event.type !== EventType.heartbeat) this.#translate(event)
       } catch (cause) {
-        const reason = cause instanceof Error ? cause.message : String(cause)
+        const reason = messageOf(cause)
         throw new ConnectError(`Cannot read ${this.#origin.file} at position ${this.#origin.pos}: ${reason}`, { cause })
       }
     }

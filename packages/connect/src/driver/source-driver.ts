@@ -1,5 +1,5 @@
 import type { DeliveryCallback, Producer, ProducerRecord } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { asError, present } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import { matching } from '../config/worker-config.ts'
 import type { SourcePosition } from '../data/record.ts'
@@ -174,7 +174,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
           this.#partitionCounts.set(record.topic, record.partition + 1)
         } else if (!this.#producer.enqueue(record, callback)) await this.#producer.room()
       } catch (error) {
-        callback(error instanceof Error ? error : new Error(String(error)), undefined)
+        callback(asError(error), undefined)
       }
     }
   }

@@ -1,6 +1,6 @@
 import { invalidValue } from '@samsa/config-value'
 import type { Validator } from '@samsa/config-value'
-import { javaPattern, ownValue } from '@samsa/stdx'
+import { javaPattern, messageOf, ownValue } from '@samsa/stdx'
 import { DataError } from '../data/errors.ts'
 
 const posixClasses: Readonly<Record<string, string>> = { Digit: '0-9', Alnum: 'a-zA-Z0-9', XDigit: '0-9a-fA-F', Punct: '!-/:-@\\[-`{-~' }
@@ -53,7 +53,7 @@ export const validRegex: Validator = {
     try {
       compile(text)
     } catch (error) {
-      throw invalidValue(name, text, `Invalid regex: ${syntaxProblem(text, error instanceof Error ? error.message : String(error))}`)
+      throw invalidValue(name, text, `Invalid regex: ${syntaxProblem(text, messageOf(error))}`)
     }
   },
 }

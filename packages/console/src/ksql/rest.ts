@@ -1,10 +1,11 @@
 // The REST API of ksqlDB, version 1 over HTTP/1.1: `/ksql` for statements and `/query` for queries.
 import type { WebRequest } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { KsqlSource } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { basic } from '../server/clients.ts'
-import { messageOf, passedOn, refuse, statusOf } from '../server/failure.ts'
+import { passedOn, refuse, statusOf } from '../server/failure.ts'
 
 const MEDIA_TYPE = 'application/vnd.ksql.v1+json'
 const TIMEOUT_MS = 60_000

@@ -1,6 +1,7 @@
 // Logins at a directory: a search for the person's entry, then a simple bind with the password (RFC 4513).
 import { readFile } from 'node:fs/promises'
-import { messageOf, refuse } from '../server/failure.ts'
+import { messageOf } from '@samsa/stdx'
+import { refuse } from '../server/failure.ts'
 import type { LdapSettings, Role } from '../server/settings.ts'
 
 const TIMEOUT_MS = 10_000

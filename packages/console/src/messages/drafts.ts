@@ -1,7 +1,7 @@
-import { parseJson } from '@samsa/stdx'
+import { messageOf, parseJson } from '@samsa/stdx'
 import type { Draft } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
-import { messageOf, refuse, statusOf } from '../server/failure.ts'
+import { refuse, statusOf } from '../server/failure.ts'
 import { encode } from './formats.ts'
 import { pluginOf } from './plugins.ts'
 

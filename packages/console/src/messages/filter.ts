@@ -2,8 +2,9 @@
 import { createContext, Script } from 'node:vm'
 import { Environment } from '@marcbachmann/cel-js'
 import type { ASTNode, ParseResult } from '@marcbachmann/cel-js'
+import { messageOf } from '@samsa/stdx'
 import type { SearchEvent } from '../api/api.ts'
-import { messageOf, refuse } from '../server/failure.ts'
+import { refuse } from '../server/failure.ts'
 import type { DecodedRecord } from './record-decoder.ts'
 
 /** For a piece of a few hundred records. */

@@ -1,5 +1,6 @@
 import { pathToFileURL } from 'node:url'
-import { messageOf, refuse } from '../server/failure.ts'
+import { messageOf } from '@samsa/stdx'
+import { refuse } from '../server/failure.ts'
 
 /** What a module of `serde.NAME.module` exports as `key` or `value`. Both functions are synchronous. */
 export interface PluginCodec {

@@ -1,11 +1,12 @@
 import type { Producer } from '@samsa/client'
 import type { Logger } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { AuditEntry } from '../api/api.ts'
 import { findRanges } from '../messages/ranges.ts'
 import { HistoryScan } from '../messages/scans.ts'
 import type { Clients } from './clients.ts'
-import { messageOf, refuse, statusOf } from './failure.ts'
+import { refuse, statusOf } from './failure.ts'
 import { isStream } from './replies.ts'
 
 type Actor = Pick<AuditEntry, 'user' | 'host' | 'operation'>

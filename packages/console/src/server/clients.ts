@@ -2,7 +2,8 @@ import { Admin, Cluster, Producer } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import type { Web, WebRequest } from '@samsa/ports'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { messageOf, passedOn, refuse } from './failure.ts'
+import { messageOf } from '@samsa/stdx'
+import { passedOn, refuse } from './failure.ts'
 import type { ConsoleCluster } from './options.ts'
 
 /** How long a person waits for an error. */

@@ -33,10 +33,6 @@ export function passedOn(status: number): number {
   return status >= 400 && status < 500 ? status : 502
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
-}
-
 /** For a part of a view: null if the user may not see it, or if this cluster does not have it. */
 export function ifAvailable<T>(part: Promise<T>): Promise<T | null> {
   return part.catch((error: unknown) => (statusOf(error) < 500 ? null : Promise.reject(error)))

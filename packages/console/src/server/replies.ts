@@ -1,6 +1,7 @@
 import type { ServerReply } from '@samsa/http'
+import { messageOf } from '@samsa/stdx'
 import type { Failure } from '../api/api.ts'
-import { messageOf, statusOf } from './failure.ts'
+import { statusOf } from './failure.ts'
 
 const PRIVATE = ['Cache-Control', 'no-store', 'X-Content-Type-Options', 'nosniff']
 

@@ -1,9 +1,10 @@
 // The configuration wizard. Its input has no path and no free key, so it cannot make the console read a file.
+import { messageOf } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { ClusterDraft, SetupApi } from '../api/api.ts'
 import { fields, optional, parseInput } from '../operations/operation.ts'
 import { checkClusters } from './cluster-checks.ts'
-import { messageOf, refuse } from './failure.ts'
+import { refuse } from './failure.ts'
 import type { ClusterStore, ConsoleCluster, ConsoleOptions } from './options.ts'
 import type { Settings } from './settings.ts'
 import { Site } from './site.ts'

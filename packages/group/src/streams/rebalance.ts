@@ -1,4 +1,5 @@
 import { errors, Refusal } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import type { StreamsGroupConfig } from '../group-settings.ts'
 import { isOldEnough } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
@@ -152,7 +153,7 @@ function assign({ customAssignor }: StreamsGroupConfig, group: AssignableGroup, 
     checkAssignment(group, assignment)
     return assignment
   } catch (error) {
-    const reason = `assignor ${customAssignor.name}: ${error instanceof Error ? error.message : String(error)}`
+    const reason = `assignor ${customAssignor.name}: ${messageOf(error)}`
     return new Refusal(errors.UNKNOWN_SERVER_ERROR.code, `Failed to compute a new target assignment for epoch ${groupEpoch}: ${reason}`)
   }
 }

@@ -1,6 +1,7 @@
 import * as protocol from '@samsa/protocol'
 import { decodeMessageAt, encodeMessage, hasVersion } from '@samsa/protocol'
 import type { MessageSchema } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import type { MetadataRecord, MetadataRecordName } from './metadata-record.ts'
 
 const FRAME_VERSION = 1
@@ -79,7 +80,7 @@ function decodeBody(schema: MessageSchema, version: number, bytes: Uint8Array, a
   try {
     return decodeMessageAt(schema, version, bytes, at)
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     throw new MetadataParseError(`Failed to deserialize record with type ${schema.apiKey}: ${reason}`, { cause: error })
   }
 }

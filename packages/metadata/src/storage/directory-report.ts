@@ -1,4 +1,5 @@
 import type { Disk } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { META_PROPERTIES_NAME, propertyEntries, readDirectoryProperties } from './directory-properties.ts'
 import type { DirectoryProperties } from './directory-properties.ts'
 
@@ -56,7 +57,7 @@ function read(disk: Disk, directory: string, problems: string[]): DirectoryPrope
     if (properties === undefined) problems.push(`${directory} is not formatted.`)
     return properties
   } catch (error) {
-    problems.push(`Error loading ${directory}/${META_PROPERTIES_NAME}: ${error instanceof Error ? error.message : String(error)}`)
+    problems.push(`Error loading ${directory}/${META_PROPERTIES_NAME}: ${messageOf(error)}`)
     return undefined
   }
 }

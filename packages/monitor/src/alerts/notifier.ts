@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 import type { Channel } from './channels.ts'
 import type { Incident, Incidents } from './incidents.ts'
 import type { Silences } from './silences.ts'
@@ -50,7 +50,7 @@ export class Notifier {
       await this.#parts.state.write(name, changes)
       this.problem = undefined
     } catch (error) {
-      this.problem = `Alerts by ${name} cannot be ${step}: ${toolkit.asError(error).message}`
+      this.problem = `Alerts by ${name} cannot be ${step}: ${messageOf(error)}`
     }
     this.#isSending = false
   }

@@ -2,10 +2,10 @@ import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { CLUSTER_NAME, unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
-import { toolkit } from '@samsa/client'
 import { HttpServer, Logins, readBody } from '@samsa/http'
 import type { Authenticate, Reply } from '@samsa/http'
 import type { Connection, ConnectionHandler, LoggerLevels } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import type { Monitor } from '../monitor.ts'
 import { configRoutes } from './burrow-config.ts'
 import { burrowRoutes } from './burrow-routes.ts'
@@ -59,7 +59,7 @@ export class MonitorApi {
       const answer = await this.#serve(path, request, connection)
       return 'message' in answer ? envelope(path, answer) : answer
     } catch (error) {
-      return envelope(path, refusal(error instanceof RangeError || error instanceof URIError ? 400 : 503, toolkit.asError(error).message))
+      return envelope(path, refusal(error instanceof RangeError || error instanceof URIError ? 400 : 503, messageOf(error)))
     }
   }
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { messageOf } from '@samsa/stdx'
 import { unless } from './api.ts'
 import type { Api } from './api.ts'
 import type { CustomResource } from './objects.ts'
@@ -21,7 +22,7 @@ export class InvalidResource extends Error {
 const MAX_MESSAGE = 4000
 
 export function failure(error: unknown): Outcome {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = messageOf(error)
   return { isReady: false, reason: error instanceof InvalidResource ? 'Invalid' : 'Error', message }
 }
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import { CompressionError } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
 import { decodeLz4Block } from './lz4-block.ts'
@@ -192,7 +193,7 @@ function decodeNatively(
     decoded.copy(output, out)
     return out + decoded.length
   } catch (error) {
-    throw new CompressionError('corrupt', `Malformed LZ4 block: ${error instanceof Error ? error.message : String(error)}`)
+    throw new CompressionError('corrupt', `Malformed LZ4 block: ${messageOf(error)}`)
   } finally {
     input.writeUInt32LE(before, start - 4)
   }

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import { CompressionError } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
 import { snappyModule } from './native.ts'
@@ -93,7 +94,7 @@ function decodeBlock(bytes: Uint8Array, start: number, end: number, into: Decomp
     output.set(decoded, out)
     return out + decoded.length
   } catch (error) {
-    throw new CompressionError('corrupt', `Malformed snappy block: ${error instanceof Error ? error.message : String(error)}`)
+    throw new CompressionError('corrupt', `Malformed snappy block: ${messageOf(error)}`)
   }
 }
 

@@ -1,4 +1,5 @@
 import { constants, gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
+import { messageOf } from '@samsa/stdx'
 import { CompressionError } from './compression-error.ts'
 import type { CompressionFault } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
@@ -169,5 +170,5 @@ function tooLarge(maxBytes: number): CompressionError {
 export function fault(codec: string, error: unknown): CompressionError {
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined
   const kind: CompressionFault = code === 'ERR_BUFFER_TOO_LARGE' ? 'too-large' : code === 'Z_BUF_ERROR' ? 'truncated' : 'corrupt'
-  return new CompressionError(kind, `Malformed ${codec} data: ${error instanceof Error ? error.message : String(error)}`)
+  return new CompressionError(kind, `Malformed ${codec} data: ${messageOf(error)}`)
 }

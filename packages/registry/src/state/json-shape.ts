@@ -1,5 +1,6 @@
 // Readers for the JSON of requests and records. As in Confluent's registry, unknown members are ignored and scalars are converted.
-import { errors, messageOf } from '../errors.ts'
+import { messageOf } from '@samsa/stdx'
+import { errors } from '../errors.ts'
 
 /** Returns the checked value, or throws a RestError that names `path`. */
 export type Shape<T> = (value: unknown, path: string) => T

@@ -2,8 +2,8 @@
 // (findings/duckdb-stream-error.sh).
 import { BIGINT, BOOLEAN, DuckDBScalarFunction, VARCHAR } from '@duckdb/node-api'
 import type { DuckDBConnection } from '@duckdb/node-api'
+import { messageOf } from '@samsa/stdx'
 import type { QueryOptions, ResultColumn } from '../calls.ts'
-import { messageOf } from '../query-error.ts'
 import { quotedText } from './database.ts'
 import { host } from './host.ts'
 

@@ -1,7 +1,7 @@
 import { DuckDBTableFunction, VARCHAR } from '@duckdb/node-api'
 import type { DuckDBDataChunk, DuckDBType } from '@duckdb/node-api'
 import duckdb from '@duckdb/node-bindings'
-import { messageOf } from '../query-error.ts'
+import { messageOf } from '@samsa/stdx'
 import type { ColumnType } from '../values/column-type.ts'
 import { SCAN_FUNCTION } from './plan.ts'
 import { writeVector } from './vectors.ts'

@@ -1,6 +1,6 @@
 // The main module of a query's process.
 import { rmSync } from 'node:fs'
-import { messageOf } from '../query-error.ts'
+import { messageOf } from '@samsa/stdx'
 import { follow } from './follow.ts'
 import { host } from './host.ts'
 import { Query } from './prepared-query.ts'

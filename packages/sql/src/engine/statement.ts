@@ -1,5 +1,6 @@
 import type { DuckDBConnection } from '@duckdb/node-api'
-import { messageOf, QueryError } from '../query-error.ts'
+import { messageOf } from '@samsa/stdx'
+import { QueryError } from '../query-error.ts'
 import { serialized } from './database.ts'
 
 /** What the syntax tree of a query shows. */

@@ -1,7 +1,8 @@
 import type { Schema } from '@samsa/schema'
 import type * as serde from '@samsa/serde'
+import { messageOf } from '@samsa/stdx'
 import type { SchemaText, Serving } from '../calls.ts'
-import { messageOf, QueryError } from '../query-error.ts'
+import { QueryError } from '../query-error.ts'
 
 type Registry = serde.SchemaRegistryClient
 

@@ -1,9 +1,9 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
 import { errorCodes } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
+import { messageOf, present } from '@samsa/stdx'
 import type { Piece, PlainRecord, Range, Serving } from '../calls.ts'
-import { messageOf, QueryError } from '../query-error.ts'
+import { QueryError } from '../query-error.ts'
 
 export type Rewrite = (topic: string, partition: number, records: readonly PlainRecord[]) => Promise<readonly PlainRecord[]>
 

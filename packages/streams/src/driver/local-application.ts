@@ -1,7 +1,6 @@
-import { toolkit } from '@samsa/client'
 import type { Clock } from '@samsa/ports'
 import { inJavaOrder, javaBucketCount, topicPartitionHashCode } from '@samsa/protocol'
-import { Heap, present, Ring } from '@samsa/stdx'
+import { Heap, messageOf, present, Ring } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
@@ -197,7 +196,7 @@ function* commit(task: StreamTask): Work {
     try {
       task.flush()
     } catch (cause) {
-      throw new ProcessorStateError(`Cannot flush the record caches. ${toolkit.asError(cause).message}`, { cause })
+      throw new ProcessorStateError(`Cannot flush the record caches. ${messageOf(cause)}`, { cause })
     }
   } while (task.inFlight > 0)
 }

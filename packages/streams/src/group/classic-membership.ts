@@ -1,4 +1,3 @@
-import { toolkit } from '@samsa/client'
 import type {
   Assignor,
   Consumer,
@@ -11,6 +10,7 @@ import type {
   TopicPartition,
   TopicPartitionOffset,
 } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 
 import { MissingSourceTopicError, ShutdownRequestedError, TaskAssignmentError } from '../assignment/assignment-errors.ts'
 import { PROCESS_TAG } from '../assignment/group-assignment.ts'
@@ -155,7 +155,7 @@ export class ClassicMembership implements Membership {
     } catch (error) {
       // A leader that is closing or cut off must not end the other members.
       if (this.#clients.signal.aborted || isTransient(error)) throw error
-      this.#leaderError = toolkit.asError(error)
+      this.#leaderError = asError(error)
       let errorCode: number = GroupError.assignmentFailed
       if (error instanceof MissingSourceTopicError) errorCode = GroupError.missingSourceTopic
       if (error instanceof ShutdownRequestedError) errorCode = GroupError.shutdownRequested

@@ -1,6 +1,7 @@
 import { KafkaClientError, toolkit } from '@samsa/client'
 import type { GroupCoordinator } from '@samsa/client'
 import * as protocol from '@samsa/protocol'
+import { asError } from '@samsa/stdx'
 
 import { ShutdownRequestedError, TaskAssignmentError } from '../assignment/assignment-errors.ts'
 import { hostOf } from '../assignment/user-data.ts'
@@ -78,7 +79,7 @@ export class StreamsHeartbeats {
         failures = 0
       } catch (error) {
         if (KafkaClientError.is(error, 'FENCED_MEMBER_EPOCH') || KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID')) this.isFenced = true
-        else if (!isTransient(error) && !this.#awaitsFormerSession(error)) this.failure = toolkit.asError(error)
+        else if (!isTransient(error) && !this.#awaitsFormerSession(error)) this.failure = asError(error)
         pauseMs = toolkit.backoffMs(failures++, this.#app.world.random)
       }
       if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)

@@ -1,9 +1,9 @@
 import { channel } from 'node:diagnostics_channel'
 import { workerData } from 'node:worker_threads'
 
-import { toolkit } from '@samsa/client'
 import type { Metric } from '@samsa/client'
 import { limitYoungGeneration } from '@samsa/node-runtime'
+import { asError, messageOf } from '@samsa/stdx'
 
 import { ShutdownRequestedError } from '../assignment/assignment-errors.ts'
 import type { StreamsConfig } from '../config/streams-config.ts'
@@ -91,7 +91,7 @@ export class KafkaStreams implements AsyncDisposable {
         this.#notify(() => (event.role === 'standby' ? this.#standbyListener : this.#restoreListener)?.(event)),
       failed: async (error: Error) => await this.#threadFailed(error),
     }
-    const fatal = (error: unknown): void => (this.#isActive ? this.#fail(toolkit.asError(error)) : undefined)
+    const fatal = (error: unknown): void => (this.#isActive ? this.#fail(asError(error)) : undefined)
     this.#pool = new ThreadPool(this.#app, listener, fatal)
     this.#pool.setPaused(this.#isPaused)
     const { config } = this.#app
@@ -255,7 +255,7 @@ export class KafkaStreams implements AsyncDisposable {
       // An error from a worker has lost its class.
       if (this.#isActive && error.name !== new ShutdownRequestedError().name) response = await this.#uncaughtExceptionHandler(error)
     } catch (thrown) {
-      this.#app.logger.error('The uncaught exception handler has failed', { error: toolkit.asError(thrown).message })
+      this.#app.logger.error('The uncaught exception handler has failed', { error: messageOf(thrown) })
     }
     if (response === 'replace-thread') this.#app.logger.error('A stream thread has failed and is replaced', { error })
     else this.#fail(error)

@@ -1,5 +1,5 @@
-import { toolkit } from '@samsa/client'
 import type { Metric } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import { Rates } from '../metrics/rates.ts'
 import type { Application } from '../runtime/application.ts'
@@ -41,7 +41,7 @@ export class Monitor {
       world: { clock },
     } = this.#app
     const { signal } = this.#clients
-    const ignore = (error: unknown): void => logger.debug('Monitoring has failed', { error: toolkit.asError(error).message })
+    const ignore = (error: unknown): void => logger.debug('Monitoring has failed', { error: messageOf(error) })
     this.#warnOfRenumberedState().catch(ignore)
     void repeat(
       clock,

@@ -1,4 +1,5 @@
 import { toolkit } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 
 import { openDirectory, threadName } from '../runtime/application.ts'
 import type { Application } from '../runtime/application.ts'
@@ -102,7 +103,7 @@ export class ThreadPool {
       this.#configure()
       this.#listener.stateChanged()
     }
-    this.#slots.set(index, { thread, removed, ended: live().catch((error: unknown) => this.#fatal(toolkit.asError(error))) })
+    this.#slots.set(index, { thread, removed, ended: live().catch((error: unknown) => this.#fatal(asError(error))) })
     this.#configure()
     return thread
   }

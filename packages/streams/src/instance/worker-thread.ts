@@ -1,8 +1,8 @@
 import { pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 
-import { toolkit } from '@samsa/client'
 import type { Metric } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -51,7 +51,7 @@ export class WorkerThread implements ThreadHandle {
   async run(): Promise<void> {
     let cause: Error | undefined
     this.#worker.on('message', (message: FromWorker) => this.#receive(message))
-    this.#worker.on('error', (error) => (cause = toolkit.asError(error)))
+    this.#worker.on('error', (error) => (cause = asError(error)))
     const code = await new Promise<number>((resolve) => this.#worker.once('exit', resolve))
     for (const resolve of this.#queries ?? []) resolve([])
     this.#queries = undefined

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http'
 
-import { toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import { hostOf } from '../assignment/user-data.ts'
 import type { HostInfo, HostPartitions } from '../assignment/user-data.ts'
@@ -64,7 +64,7 @@ export class ClusterQueries {
     this.#server = import('./query-server.ts').then(async ({ listenForQueries }) => await listenForQueries(address, options, answer))
     await this.#server.catch((cause: unknown) => {
       this.#server = undefined
-      throw new StreamsError(`Cannot serve queries: ${toolkit.asError(cause).message}`, { cause })
+      throw new StreamsError(`Cannot serve queries: ${messageOf(cause)}`, { cause })
     })
   }
 

@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import type { Windowed } from '../processor/record.ts'
 import type {
   KeyValue,
@@ -68,7 +69,7 @@ function queryTask(
       executionInfo,
     }
   } catch (error) {
-    return failure(partition, 'STORE_EXCEPTION', error instanceof Error ? error.message : String(error))
+    return failure(partition, 'STORE_EXCEPTION', messageOf(error))
   }
 }
 

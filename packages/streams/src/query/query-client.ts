@@ -1,7 +1,7 @@
 import type { Agent, IncomingMessage } from 'node:http'
 import type { TlsOptions } from 'node:tls'
 
-import { toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import type { HostInfo } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -38,7 +38,7 @@ export class QueryClient {
   async send(to: HostInfo, request: QueryRequest, timeoutMs: number): Promise<Answer[]> {
     const address = `${to.host}:${to.port}`
     const { status, body } = await this.#post(to, JSON.stringify(request), timeoutMs).catch((cause: unknown) => {
-      throw new InvalidStateStoreError('not-available', `No response from ${address}: ${toolkit.asError(cause).message}`, { cause })
+      throw new InvalidStateStoreError('not-available', `No response from ${address}: ${messageOf(cause)}`, { cause })
     })
     if (status === 200 && body.startsWith('[')) return JSON.parse(body)
     const message = `${address} has responded to a query with status ${status}: ${body.slice(0, 300)}`

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 
-import { toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import type { HostInfo } from '../assignment/user-data.ts'
 import { InvalidStateStoreError } from '../state/state-errors.ts'
@@ -23,7 +23,7 @@ type Reply = readonly [status: number, body: Answer[] | { readonly error: string
 export async function listenForQueries({ host, port }: HostInfo, options: QueryServerOptions, handle: Handler): Promise<Server> {
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
     void reply(request, options, handle)
-      .catch((error: unknown): Reply => [statusOf(error), { error: toolkit.asError(error).message }])
+      .catch((error: unknown): Reply => [statusOf(error), { error: messageOf(error) }])
       .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)))
       .catch(() => response.destroy())
   }

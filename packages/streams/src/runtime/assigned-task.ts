@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 
-import { toolkit } from '@samsa/client'
 import type { TopicPartition } from '@samsa/client'
+import { asError, messageOf } from '@samsa/stdx'
 
 import { TaskAssignmentError } from '../assignment/assignment-errors.ts'
 import { StreamsError } from '../errors.ts'
@@ -52,7 +52,7 @@ export class AssignedTask {
     this.inputs = inputs
     this.restore = new TaskRestore(this.#thread, this.id, this.state, inputs, signal)
     const work = role === 'active' ? this.#activate(this.restore, signal) : this.restore.run(role).then(() => undefined)
-    void work.catch(toolkit.asError).then((outcome) => {
+    void work.catch(asError).then((outcome) => {
       if (signal.aborted) return
       this.#outcome = outcome
       this.#thread.wake()
@@ -97,7 +97,7 @@ export class AssignedTask {
       if (running === undefined) this.state.checkpoint(undefined, true)
       else running.task.close()
     } catch (error) {
-      this.#thread.app.logger.warn('A task has failed while it was closed', { task: this.id, error: toolkit.asError(error).message })
+      this.#thread.app.logger.warn('A task has failed while it was closed', { task: this.id, error: messageOf(error) })
     }
     this.state.close()
   }

@@ -1,4 +1,5 @@
-import { RebalanceInProgressError, toolkit } from '@samsa/client'
+import { RebalanceInProgressError } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import type { Summary } from '../metrics/meters.ts'
@@ -58,7 +59,7 @@ export class Committer {
     const { app, clients } = this.#thread
     const { taskTimeoutMs } = app.config
     if (clients.signal.aborted || !(isRecoverable(error) || error instanceof RebalanceInProgressError)) throw error
-    const [nowMs, { message }] = [this.#nowMs, toolkit.asError(error)]
+    const [nowMs, { message }] = [this.#nowMs, asError(error)]
     if (this.#failing === undefined || nowMs - this.#failing.lastMs > taskTimeoutMs) this.#failing = { sinceMs: nowMs, lastMs: nowMs }
     this.#failing.lastMs = nowMs
     if (nowMs - this.#failing.sinceMs > taskTimeoutMs)

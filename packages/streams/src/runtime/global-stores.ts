@@ -1,5 +1,6 @@
-import { partitionKey, toolkit } from '@samsa/client'
+import { partitionKey } from '@samsa/client'
 import type { Metric, TopicPartition } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import { MissingSourceTopicError } from '../assignment/assignment-errors.ts'
 import { StreamsError } from '../errors.ts'
@@ -71,7 +72,7 @@ export class GlobalStores {
     const reader = new ChangelogReader(this.#clients.globalConsumer())
     await Promise.all(ranges.map(async (range) => await this.#restore(reader, task, range, restored)))
     Promise.all(ranges.map(async (range) => await reader.read(this.#reading(task, range, Infinity), signal))).catch((cause: unknown) => {
-      if (!signal.aborted) failed(new StreamsError(`Cannot update the global stores: ${toolkit.asError(cause).message}`, { cause }))
+      if (!signal.aborted) failed(new StreamsError(`Cannot update the global stores: ${messageOf(cause)}`, { cause }))
     })
   }
 

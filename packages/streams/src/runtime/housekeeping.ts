@@ -1,5 +1,6 @@
 import { partitionKey, toolkit } from '@samsa/client'
 import type { Clock } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 
 import type { ThreadContext } from './thread-context.ts'
 import type { ThreadTasks } from './thread-tasks.ts'
@@ -20,7 +21,7 @@ export async function repeat(
       await toolkit.pause(clock, Math.max(intervalMs, SHORTEST_INTERVAL_MS), signal)
       await work()
     } catch (error) {
-      if (!signal.aborted) failed(toolkit.asError(error))
+      if (!signal.aborted) failed(asError(error))
     }
   }
 }

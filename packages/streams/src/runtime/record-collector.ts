@@ -1,6 +1,6 @@
-import { AbortableTransactionError, FatalTransactionError, KafkaClientError, toolkit } from '@samsa/client'
+import { AbortableTransactionError, FatalTransactionError, KafkaClientError } from '@samsa/client'
 import type { DeliveredRun, TopicWriter } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { messageOf, present } from '@samsa/stdx'
 
 import type { Headers } from '../processor/record.ts'
 import { productionFailed } from '../task/failures.ts'
@@ -83,7 +83,7 @@ export class RecordCollector implements TaskOutput {
   }
 
   #failure(cause: unknown, topic: string): TaskFailure {
-    const message = `Task ${this.task?.id} cannot send a record to topic ${topic}: ${toolkit.asError(cause).message}`
+    const message = `Task ${this.task?.id} cannot send a record to topic ${topic}: ${messageOf(cause)}`
     return isRecoverable(cause) ? new TaskCorruptedError(message, { cause }) : new TaskFailure(message, { cause })
   }
 }

@@ -1,6 +1,5 @@
-import { toolkit } from '@samsa/client'
 import type { Metric, TopicPartition } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { asError, messageOf, present } from '@samsa/stdx'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -86,7 +85,7 @@ export class StreamThread implements ThreadHandle {
       await this.#release()
     } catch (error) {
       await this.#release()
-      const response = clients.signal.aborted ? undefined : await listener.failed(toolkit.asError(error))
+      const response = clients.signal.aborted ? undefined : await listener.failed(asError(error))
       if (response === 'shutdown-application') await this.#quietly(async () => await this.#membership.requestShutdown())
     }
     await this.#quietly(async () => await this.#membership.leave(this.#stopping ?? 'default'))
@@ -149,7 +148,7 @@ export class StreamThread implements ThreadHandle {
 
   async #round(): Promise<void> {
     await this.#poll()
-    await this.#membership.attend().catch((error: unknown) => (this.#failure ??= toolkit.asError(error)))
+    await this.#membership.attend().catch((error: unknown) => (this.#failure ??= asError(error)))
     if (this.#failure !== undefined) return
     if (this.#mayProcess) {
       // Both may write records: a smaller cache evicts entries, and new processors may fill their stores.
@@ -194,7 +193,7 @@ export class StreamThread implements ThreadHandle {
       this.#meters.polled.add(partitions.reduce((sum, { count }) => sum + count, 0))
     } catch (error) {
       if (isOutOfRange(error)) await this.#resetPosition(error, 'divergentOffset' in error ? error.divergentOffset : undefined)
-      else if (error !== WOKEN) this.#failure ??= toolkit.asError(error)
+      else if (error !== WOKEN) this.#failure ??= asError(error)
     } finally {
       this.#waiting = undefined
       this.#hasWork = false
@@ -236,7 +235,7 @@ export class StreamThread implements ThreadHandle {
     const guarded = async (state: StreamThreadState, work: () => Promise<void>): Promise<void> => {
       if (this.#failure !== undefined || this.state === 'PENDING_SHUTDOWN') return
       this.#enter(state)
-      await work().catch((error: unknown) => (this.#failure ??= toolkit.asError(error)))
+      await work().catch((error: unknown) => (this.#failure ??= asError(error)))
       this.#wake()
     }
     return {
@@ -279,7 +278,7 @@ export class StreamThread implements ThreadHandle {
     try {
       await work()
     } catch (error) {
-      this.#context.app.logger.warn('A step of the shutdown has failed', { thread: this.name, error: toolkit.asError(error).message })
+      this.#context.app.logger.warn('A step of the shutdown has failed', { thread: this.name, error: messageOf(error) })
     }
   }
 

@@ -1,5 +1,5 @@
-import { toolkit } from '@samsa/client'
 import { DiskError } from '@samsa/ports'
+import { asError, messageOf } from '@samsa/stdx'
 
 import type { RecordContext } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
@@ -50,7 +50,7 @@ export function productionFailed(
 
 function handle(scope: TaskScope, thrown: unknown, failure: Failure, handler: Handler, retry?: () => TaskFailure): void {
   if (thrown instanceof TaskFailure) throw thrown
-  const error = toolkit.asError(thrown)
+  const error = asError(thrown)
   // The record is not at fault if the disk fails, so it must not be dropped.
   for (const cause of [error, error.cause]) {
     if (cause instanceof CorruptStateError) throw new TaskCorruptedError(cause.message, { cause })
@@ -80,7 +80,7 @@ function ask(handler: () => HandlerResponse<string>, problem: string): { result:
     if (!RESULTS.includes(response.result)) throw new TypeError("it must return 'continue' or 'fail', and not a promise")
     return response
   } catch (cause) {
-    throw new TaskFailure(`${problem}: ${toolkit.asError(cause).message}`, { cause })
+    throw new TaskFailure(`${problem}: ${messageOf(cause)}`, { cause })
   }
 }
 
@@ -93,7 +93,7 @@ function sendDeadLetter(scope: TaskScope, letter: DeadLetterRecord, problem: str
       scope.output.send(topic, partition, key, value, timestamp < 0 ? scope.nowMs : timestamp, headers)
     } catch (cause) {
       if (cause instanceof TaskFailure) throw cause
-      throw new TaskFailure(`${problem}. Its dead letter cannot be sent to ${topic}: ${toolkit.asError(cause).message}`, { cause })
+      throw new TaskFailure(`${problem}. Its dead letter cannot be sent to ${topic}: ${messageOf(cause)}`, { cause })
     }
   }
   const pending = scope.output.prepare?.(topic)

@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Sensors } from '../metrics/sensors.ts'
@@ -72,7 +72,7 @@ export class ProcessorStep implements Step, OperatorContext {
     try {
       this.#processor = this.#node.create(this)
     } catch (cause) {
-      throw new StreamsError(`Task ${this.taskId} cannot create the processor ${this.name}: ${toolkit.asError(cause).message}`, { cause })
+      throw new StreamsError(`Task ${this.taskId} cannot create the processor ${this.name}: ${messageOf(cause)}`, { cause })
     }
   }
 
@@ -82,7 +82,7 @@ export class ProcessorStep implements Step, OperatorContext {
     try {
       processor?.close?.()
     } catch (cause) {
-      throw new StreamsError(`Task ${this.taskId} cannot close the processor ${this.name}: ${toolkit.asError(cause).message}`, { cause })
+      throw new StreamsError(`Task ${this.taskId} cannot close the processor ${this.name}: ${messageOf(cause)}`, { cause })
     }
   }
 

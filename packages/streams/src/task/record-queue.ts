@@ -1,6 +1,5 @@
-import { toolkit } from '@samsa/client'
 import type { RecordSlice } from '@samsa/client'
-import { Ring } from '@samsa/stdx'
+import { messageOf, Ring } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Traffic } from '../metrics/meters.ts'
@@ -169,7 +168,7 @@ export class RecordQueue {
       return Math.floor(this.#extractor({ key, value, timestamp, headers, topic, partition, offset }, this.partitionTimeMs))
     } catch (cause) {
       if (cause instanceof StreamsError) throw cause
-      const { message } = toolkit.asError(cause)
+      const message = messageOf(cause)
       throw new StreamsError(`The timestamp extractor has failed at offset ${offset} of ${topic}-${partition}: ${message}`, { cause })
     }
   }

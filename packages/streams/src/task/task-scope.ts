@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 
-import { toolkit } from '@samsa/client'
 import type { Clock, Logger } from '@samsa/ports'
+import { asError, messageOf } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
@@ -110,7 +110,7 @@ export class TaskScope implements StoreHost {
       this.output.send(topic, this.partition, key, value, timestamp, headers)
     } catch (cause) {
       // No handler may skip this record, even if a processor catches the error: the store would differ from its changelog.
-      const message = `Task ${this.id} cannot write to the changelog ${topic}: ${toolkit.asError(cause).message}`
+      const message = `Task ${this.id} cannot write to the changelog ${topic}: ${messageOf(cause)}`
       throw this.fail(cause instanceof TaskFailure ? cause : new TaskFailure(message, { cause }))
     }
   }
@@ -143,7 +143,7 @@ export class TaskScope implements StoreHost {
   }
 
   fail(error: unknown): Error {
-    this.failure ??= toolkit.asError(error)
+    this.failure ??= asError(error)
     this.#settled?.resolve()
     this.wake()
     return this.failure

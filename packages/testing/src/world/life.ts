@@ -2,6 +2,7 @@ import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { nodeWeb, systemKerberos } from '@samsa/node-runtime'
 import type { Clock, Compute, Disk, Network, Random, World } from '@samsa/ports'
+import { asError } from '@samsa/stdx'
 import { LifeClock } from './life-clock.ts'
 import { LifeDisk } from './life-disk.ts'
 import type { WriteFault } from './life-disk.ts'
@@ -79,7 +80,7 @@ export class Life {
             const output = run(cloned, { disk: this.#disk, progress: (fraction) => progress?.(fraction) })
             this.#clock.after(0, () => done(undefined, output))
           } catch (cause) {
-            const error = cause instanceof Error ? cause : new Error(String(cause))
+            const error = asError(cause)
             this.#clock.after(0, () => done(error, undefined))
           }
         }

@@ -1,5 +1,6 @@
 import type { KafkaClientError } from '@samsa/client'
 import type { ErrorName } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { JavaError, executionException } from '../java/java-error.ts'
 import { protocol } from '../lazy-protocol.ts'
 
@@ -60,7 +61,7 @@ export function asJavaError(error: unknown, call?: string): JavaError {
   if (isClientError(error)) return kafkaError(error.code, unsupportedApi(error) ?? error.message)
   if (error instanceof Error && (error.name === 'KafkaTimeoutError' || error.name === 'UnreachableError'))
     return kafkaError('REQUEST_TIMED_OUT', call === undefined ? error.message : `Timed out waiting for a node assignment. Call: ${call}`)
-  return new JavaError('org.apache.kafka.common.KafkaException', error instanceof Error ? error.message : String(error))
+  return new JavaError('org.apache.kafka.common.KafkaException', messageOf(error))
 }
 
 /** Awaits an operation of a client. Throws its error as the Java exception; `call` as in `asJavaError`. */

@@ -1,5 +1,6 @@
 import { decodeMessage, groupRecordTypes, parseVersions, shareStateRecordTypes, transactionRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import { messageJson } from '../text/message-json.ts'
 import type { FormatterFactory } from './formatter.ts'
@@ -24,7 +25,7 @@ function coordinatorFormatter(types: RecordTypes, allowed: (type: number) => boo
       const valueJson = messageJson(schemas.value, version, decodeMessage(schemas.value, version, value, 2))
       return `{"key":{"type":${type},"data":${keyJson}},"value":{"version":${version},"data":${valueJson}}}`
     } catch (error) {
-      throw unreadable(record.offset, error instanceof Error ? error.message : String(error))
+      throw unreadable(record.offset, messageOf(error))
     }
   }
 }

@@ -9,6 +9,7 @@ import {
   transactionRecordTypes,
 } from '@samsa/protocol'
 import type { CoordinatorRecordType, MessageSchema, Record } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { base64, messageJson } from '../text/message-json.ts'
@@ -59,7 +60,7 @@ function coordinatorParser(types: RecordTypes): MessageParser {
         value: value === null ? '<DELETE>' : coordinatorValue(schemas.value, value),
       }
     } catch (error) {
-      return { key: `Error at offset ${offset}, skipping. ${error instanceof Error ? error.message : String(error)}`, value: undefined }
+      return { key: `Error at offset ${offset}, skipping. ${messageOf(error)}`, value: undefined }
     }
   }
 }
@@ -91,7 +92,7 @@ function valueParser(complaint: string, text: (value: Buffer) => string): Messag
       if (record.value === null) throw new Error('null')
       return { key: undefined, value: text(record.value) }
     } catch (error) {
-      return { key: undefined, value: `${complaint} ${record.offset}, skipping. ${error instanceof Error ? error.message : String(error)}` }
+      return { key: undefined, value: `${complaint} ${record.offset}, skipping. ${messageOf(error)}` }
     }
   }
 }

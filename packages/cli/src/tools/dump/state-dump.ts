@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { ProducerSnapshot, crc32c, decodeMessage, decrementSequence } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { fileError } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
 
@@ -37,7 +38,7 @@ export function dumpProducerSnapshot(io: ToolIo, path: string): void {
   try {
     snapshot = decodeMessage(ProducerSnapshot, version, bytes, 2)
   } catch (error) {
-    io.err(`Snapshot failed schema validation: ${error instanceof Error ? error.message : String(error)} in ${basename(path)}\n`)
+    io.err(`Snapshot failed schema validation: ${messageOf(error)} in ${basename(path)}\n`)
     return
   }
   const computed = crc32c(bytes, 6, bytes.length)

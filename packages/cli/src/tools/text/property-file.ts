@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { messageOf } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 
 const require = createRequire(import.meta.url)
@@ -23,7 +24,7 @@ export function fileError(path: string, error: unknown): JavaError {
   if (code === 'ENOENT') return new JavaError('java.nio.file.NoSuchFileException', path)
   if (code === 'EACCES') return new JavaError('java.nio.file.AccessDeniedException', path)
   if (code === 'EISDIR') return new JavaError('java.io.IOException', 'Is a directory')
-  return new JavaError('java.io.IOException', error instanceof Error ? error.message : String(error))
+  return new JavaError('java.io.IOException', messageOf(error))
 }
 
 /** Reads a text file. Throws Java's exception if it does not exist. */

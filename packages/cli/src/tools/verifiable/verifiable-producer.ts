@@ -1,4 +1,5 @@
 import type { Producer } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 import { producerOf } from '../cluster/clients.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { closingOf, roomUnlessInterrupted, unlessInterrupted } from '../../interruption.ts'
@@ -77,8 +78,6 @@ async function run(io: ToolIo, producer: Producer, given: Arguments): Promise<vo
     ['avg_throughput', doubleText(1000 * (acked / (io.clock.nowMs() - startMs)))],
   ])
 }
-
-const asError = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)))
 
 function printFailure(
   io: ToolIo,

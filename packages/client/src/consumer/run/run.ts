@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { messageOf } from '@samsa/stdx'
 import { backoffMs, pause, unlessAborted } from '../../backoff.ts'
 import { checkOptions } from '../../configuration/other-names.ts'
 import { partitionKey } from '../../topic-partition.ts'
@@ -119,8 +120,7 @@ class Runner<K, V> implements RunningRecords {
     }
     if (this.#failure === undefined) return
     const { error } = this.#failure
-    if (this.#options.onError === undefined)
-      this.#engine.warn(`consumer.run() has ended with an error: ${error instanceof Error ? error.message : String(error)}`)
+    if (this.#options.onError === undefined) this.#engine.warn(`consumer.run() has ended with an error: ${messageOf(error)}`)
     throw error
   }
 

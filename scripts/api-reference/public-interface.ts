@@ -93,6 +93,11 @@ function codeOf(project: Project, node: Node, symbol: CompilerSymbol, exported: 
   if (is.isFunctionDeclaration(node))
     return symbol.declarations.map((each) => withoutBody(project, each.resolve(project) ?? node)).join('\n')
   if (is.isVariableDeclaration(node)) return `const ${node.name.getText()}: ${typeText(project, symbol, node)}`
+  if (is.isSourceFile(node))
+    return `namespace { ${project.checker
+      .getExportsOfModule(symbol)
+      .map(({ name }) => name)
+      .join(', ')} }`
   return node.getText().replace(/^export /, '')
 }
 

@@ -1,6 +1,7 @@
 // Two clusters, and topics that are backed up from one and restored into the other.
 import { Cluster } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
 import type { ObjectStore } from '@samsa/ports'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
@@ -110,7 +111,7 @@ export async function ownConfigs(kafka: TestKafka, name: string): Promise<unknow
 
 /** A time that lies strictly between what was written before and what is written next. */
 export async function moment(): Promise<number> {
-  const pause = (): Promise<void> => new Promise((resolve) => world.clock.after(3, resolve))
+  const pause = (): Promise<void> => sleep(world.clock, 3)
   await pause()
   const timeMs = world.clock.nowMs()
   await pause()

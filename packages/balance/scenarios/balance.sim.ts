@@ -1,7 +1,7 @@
 // Two continuous balancers fill a new broker, and in half of the runs empty a cordoned one, while a producer writes and all of them fail.
 import { deepEqual } from 'node:assert/strict'
 import { Admin, PartitionReader, Producer } from '@samsa/client'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Scenario, SimNode } from '@samsa/sim'
 import { assert, present, Prng } from '@samsa/stdx'
 import { SimulatedCluster } from './simulated-cluster.ts'
@@ -95,7 +95,7 @@ function startWriter(cluster: SimulatedCluster, weights: readonly number[]): { v
     }
     for (const [partition, weight] of weights.entries()) for (let at = 0; at < 3 * weight; at++) send(partition, 7000)
     for (;;) {
-      await new Conditions(world.clock).sleep(2000)
+      await sleep(world.clock, 2000)
       for (const [partition, weight] of weights.entries()) send(partition, 100 * weight)
     }
   })

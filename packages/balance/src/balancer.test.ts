@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Admin, Producer } from '@samsa/client'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import { SimulatedCluster } from '../scenarios/simulated-cluster.ts'
 import { nextBatch } from './batches.ts'
 import { balanceSettings, sampleKeys } from './index.ts'
@@ -18,7 +18,7 @@ async function skewedCluster(): Promise<SimulatedCluster> {
     const send = (partition: number, key: string): Promise<unknown> =>
       producer.send({ topic: 't', partition, key, value: new Uint8Array(5000) })
     await Promise.all(Array.from({ length: 120 }, (_, at) => send(at % 3, `\u001B${at}`)))
-    for (;;) await Promise.all([send(0, 'whale'), new Conditions(world.clock).sleep(500)])
+    for (;;) await Promise.all([send(0, 'whale'), sleep(world.clock, 500)])
   })
   await cluster.simulation.run(2000)
   return cluster

@@ -1,6 +1,7 @@
 import { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import { DEFAULT_LOG_CONFIG, openLogStore } from '@samsa/log'
 import type { LogConfig, LogStore, PartitionLog } from '@samsa/log'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { BatchBuilder, buildEndTxnMarker, Refusal } from '@samsa/protocol'
 import { simLogging, Simulation } from '@samsa/sim'
@@ -34,7 +35,7 @@ class Writer {
   /** Writes until the log is offline. */
   async run(world: World, log: PartitionLog, history: KeyedHistory): Promise<void> {
     while (!log.isOffline) {
-      await sleep(world, this.#prng.float() * 60)
+      await sleep(world.clock, this.#prng.float() * 60)
       if (log.isOffline) return
       const isOpen = this.#isTransactional && history.openTransactions.has(this.#id)
       if (isOpen && this.#prng.chance(0.4)) this.#end(world, log, history)
@@ -281,10 +282,6 @@ class Story {
 
 function encoded(text: string): Uint8Array {
   return new TextEncoder().encode(text)
-}
-
-function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
 }
 
 function flushed(log: PartitionLog, offset: number): Promise<boolean> {

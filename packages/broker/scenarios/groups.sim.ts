@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { CreatePartitionsRequest, CreatePartitionsResponse, MetadataRequest, MetadataResponse } from '@samsa/protocol'
 import type { Scenario, SimNode } from '@samsa/sim'
@@ -11,7 +12,7 @@ import { checkRestart, coordinatorSettings, endBroker, endOf, slowDisk } from '.
 import { ClassicMember } from './groups/classic-member.ts'
 import { ConsumerMember } from './groups/consumer-member.ts'
 import { GroupWatch } from './groups/group-watch.ts'
-import { committedOffset, NOT_NOW, sleep, untilCoordinated } from './groups/session.ts'
+import { committedOffset, NOT_NOW, untilCoordinated } from './groups/session.ts'
 import type { Place } from './groups/session.ts'
 
 const TOPIC = 'work'
@@ -131,13 +132,13 @@ class Story {
           const records = batchOf([`w${this.#written++}`], world.clock.nowMs())
           const { errorCode } = await produce(rpc, TOPIC, prng.below(this.#partitionCount), records)
           assert(errorCode === 0 || NOT_NOW.has(errorCode), () => `writing: error ${errorCode}`)
-          await sleep(world, prng.float() * 200)
+          await sleep(world.clock, prng.float() * 200)
         }
       } catch (error) {
         if (!(error instanceof RpcError)) throw error
       }
       rpc.close()
-      await sleep(world, 100)
+      await sleep(world.clock, 100)
     }
   }
 
@@ -210,7 +211,7 @@ class Story {
         place.world.clock.monotonicMs() < deadlineMs,
         () => `${groupId} came to rest at ${committed} of ${end} in partition ${partition}`,
       )
-      await sleep(place.world, 500)
+      await sleep(place.world.clock, 500)
     }
   }
 
@@ -235,7 +236,7 @@ class Story {
       const rpc = connect()
       while (found === undefined) {
         found = await coordinatorSnapshot(rpc)
-        if (found === undefined) await sleep(world, 20)
+        if (found === undefined) await sleep(world.clock, 20)
       }
       rpc.close()
     })

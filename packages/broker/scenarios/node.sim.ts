@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { FetchRequest, FetchResponse, InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
 import type { Scenario } from '@samsa/sim'
@@ -38,7 +39,7 @@ class Producer {
         if (!(error instanceof RpcError)) throw error
       }
       rpc.close()
-      await sleep(world, 50)
+      await sleep(world.clock, 50)
     }
   }
 
@@ -47,7 +48,7 @@ class Producer {
       const init = { request: InitProducerIdRequest, response: InitProducerIdResponse }
       const answer = await rpc.request(init, 5, { transactionalId: null, transactionTimeoutMs: 1000 })
       if (answer.errorCode === 0) this.#producer = answer
-      else await sleep(world, 100)
+      else await sleep(world.clock, 100)
       return
     }
     if (this.#batch.length === 0) {
@@ -62,7 +63,7 @@ class Producer {
       this.#sequence += this.#batch.length
       this.#batch = []
     } else assert(RETRIABLE.has(errorCode), () => `partition ${this.#partition}: error ${errorCode} at sequence ${this.#sequence}`)
-    await sleep(world, errorCode === 0 ? this.#prng.float() * 10 : 100)
+    await sleep(world.clock, errorCode === 0 ? this.#prng.float() * 10 : 100)
   }
 }
 
@@ -176,10 +177,6 @@ class Story {
     await simulation.run(this.#prng.between(0, 500))
     broker.start()
   }
-}
-
-function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
 }
 
 export const scenario: Scenario = {

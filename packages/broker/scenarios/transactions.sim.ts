@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { UpdateFeaturesRequest, UpdateFeaturesResponse } from '@samsa/protocol'
 import type { Scenario, SimNode } from '@samsa/sim'
@@ -8,7 +9,7 @@ import type { SimCluster } from '../test/sim-cluster.ts'
 import { coordinatorSnapshot } from './coordinator-snapshot.ts'
 import { checkRestart, coordinatorSettings, endBroker, endOf, slowDisk } from './coordinator-story.ts'
 import { GroupWatch } from './groups/group-watch.ts'
-import { sleep, untilCoordinated } from './groups/session.ts'
+import { untilCoordinated } from './groups/session.ts'
 import { Caller } from './transactions/caller.ts'
 import { CommittedReader } from './transactions/committed-reader.ts'
 import { copyTransactions } from './transactions/copier.ts'
@@ -150,7 +151,7 @@ class Story {
     const caller = new Caller(world, () => this.#cluster.connectFrom(world))
     while (!this.#isCalm) {
       for (const reader of this.#readers) await reader.read(caller, prng.between(100, 3000))
-      await sleep(world, prng.float() * 100)
+      await sleep(world.clock, prng.float() * 100)
     }
     caller.close()
   }
@@ -199,7 +200,7 @@ class Story {
           world.clock.monotonicMs() < deadlineMs,
           () => `no rest: open are ${open.join(', ')}, not copied ${left.join(', ')}, writing are ${writing}`,
         )
-        await sleep(world, 200)
+        await sleep(world.clock, 200)
       }
       rpc.close()
       const caller = new Caller(world, connect)
@@ -261,7 +262,7 @@ class Story {
         const moving = found?.filter((line) => line.startsWith('transaction') && !/"(Empty|CompleteCommit|CompleteAbort)"/.test(line))
         if (moving?.length === 0) break
         assert(world.clock.monotonicMs() < deadlineMs, () => `transactions do not end: ${moving?.join('\n')}`)
-        await sleep(world, 50)
+        await sleep(world.clock, 50)
       }
       rpc.close()
     })

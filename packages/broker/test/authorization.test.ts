@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
 import { permissionsReference } from '../src/authorization/reference.ts'
@@ -93,7 +94,7 @@ test('a regular expression matches only topics that the member may describe, and
     await started()
   ).client(async ({ clock }, connect) => {
     const rpc = connect()
-    const pause = (): Promise<void> => new Promise((resolve) => clock.after(2000, resolve))
+    const pause = (): Promise<void> => sleep(clock, 2000)
     await createAcls(rpc, acl('DENY', 'All', 'Topic', '__consumer_offsets'), acl('DENY', 'All', 'Cluster', 'kafka-cluster'))
     await rpc.request(findCoordinator, 4, { coordinatorKeys: ['g'] })
     await pause()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { batchOf, createTopic, produce, simCluster } from './sim-cluster.ts'
 
 test('partitions keep their leaders when the wall clock jumps by hours', async () => {
@@ -13,7 +14,7 @@ test('partitions keep their leaders when the wall clock jumps by hours', async (
       for (let count = 0; count < 60; count++) {
         const { errorCode } = await produce(rpc, 't', 0, batchOf(['x'], clock.nowMs()))
         assert.equal(errorCode, 0, `${count * 0.2} s after a jump of ${hours} hours`)
-        await new Promise<void>((resolve) => void clock.after(200, resolve))
+        await sleep(clock, 200)
       }
     }
   })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
@@ -69,7 +70,7 @@ async function createUnderFaults(
       // A request whose connection broke is sent again, and may then find its own topic.
       if (code === 0 || code === errorCodes.TOPIC_ALREADY_EXISTS) acknowledged.push(name)
       rpc.close()
-      await new Promise<void>((resolve) => void clock.after(20, resolve))
+      await sleep(clock, 20)
     }
   })
   return acknowledged

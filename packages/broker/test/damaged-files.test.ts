@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { readBatches } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
 import { batchOf, createTopic, produce, simCluster } from './sim-cluster.ts'
@@ -16,7 +17,7 @@ async function stopped(config: Readonly<Record<string, string>> = {}): Promise<{
     await createTopic(rpc, 'orders', 2)
     assert.equal((await produce(rpc, 'orders', 0, batchOf(['a'], world.clock.nowMs()))).errorCode, 0)
     // The metadata log then has batches that were durable long before the last one.
-    await new Promise<void>((resolve) => world.clock.after(4000, resolve))
+    await sleep(world.clock, 4000)
     rpc.close()
   })
   let isStopped = false

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
 
@@ -65,7 +66,7 @@ test('if one of two directories fails, its replicas return KAFKA_STORAGE_ERROR, 
     const first = [await send(0), await send(1)]
     assert.deepEqual(first.toSorted(), [0, KAFKA_STORAGE_ERROR])
     // The controller needs time to notice it.
-    await new Promise<void>((resolve) => world.clock.after(5000, resolve))
+    await sleep(world.clock, 5000)
     assert.deepEqual([await send(0), await send(1)], first)
     rpc.close()
   })

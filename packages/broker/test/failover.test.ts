@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { CreateTopicsRequest, CreateTopicsResponse, MetadataRequest, MetadataResponse } from '@samsa/protocol'
 import { batchOf, produce } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
@@ -28,7 +29,7 @@ async function assertNextLeaderCommitsSoon(cluster: SimNodes): Promise<void> {
     const beganMs = clock.monotonicMs()
     const rpc = connect(5)
     while ((await produce(rpc, 'events', 0, batchOf(['a'], clock.nowMs()))).errorCode !== 0) {
-      await new Promise<void>((resolve) => void clock.after(10, resolve))
+      await sleep(clock, 10)
     }
     return clock.monotonicMs() - beganMs
   })
@@ -60,12 +61,12 @@ test('Metadata after the death of a leader waits for its successor, but not for 
         cluster.simulation.after(decisionMs, () => controller.resume())
       }
       cluster.machine(nodeId).kill()
-      await new Promise<void>((resolve) => void clock.after(20, resolve))
+      await sleep(clock, 20)
       const { topics } = await rpc.request({ request: MetadataRequest, response: MetadataResponse }, 12, { topics: null }, 600)
       return topics[0]?.partitions[0]?.leaderId
     }
     assert.equal(await leaderAfterKilling(4, 100), 5)
-    await new Promise<void>((resolve) => void clock.after(1000, resolve))
+    await sleep(clock, 1000)
     assert.equal(await leaderAfterKilling(5, 5000), 5)
   })
 })

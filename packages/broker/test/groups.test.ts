@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
@@ -46,17 +47,13 @@ const SETTINGS = {
   'log.flush.interval.messages': '1',
 }
 
-function sleep(world: World, ms: number): Promise<void> {
-  return new Promise((resolve) => world.clock.after(ms, resolve))
-}
-
 /** Waits until the coordinator has loaded the group, as clients do. */
 async function findGroup(world: World, rpc: RpcClient, groupId: string): Promise<void> {
   for (let attempt = 0; attempt < 100; attempt++) {
     const found = await rpc.request(findCoordinator, 4, { keyType: 0, coordinatorKeys: [groupId] })
     const described = await rpc.request(describeGroups, 5, { groups: [groupId] })
     if (found.coordinators[0]?.errorCode === 0 && described.groups[0]?.errorCode === 0) return
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
   assert.fail('no coordinator')
 }
@@ -136,7 +133,7 @@ test('a group and its offsets survive kill -9 of the broker', async () => {
       [[1, 42, 'note']],
     )
     // Without heartbeats the sessions expire, and the group is empty.
-    await sleep(world, 25_000)
+    await sleep(world.clock, 25_000)
     const listed = await rpc.request(listGroups, 5, { statesFilter: ['empty'], typesFilter: ['Classic'] })
     assert.deepEqual(listed.groups, [{ groupId: 'g', protocolType: 'consumer', groupState: 'Empty', groupType: 'classic' }])
     assert.equal((await rpc.request(deleteGroups, 2, { groupsNames: ['g', 'g'] })).results[0]?.errorCode, 0)
@@ -188,7 +185,7 @@ test('offsets are committed and fetched with every version', async () => {
     }
     // The offsets of a deleted topic are deleted.
     await rpc.request({ request: DeleteTopicsRequest, response: DeleteTopicsResponse }, 6, { topics: [{ name: 't' }], timeoutMs: 1000 })
-    await sleep(world, 500)
+    await sleep(world.clock, 500)
     const gone = await rpc.request(offsetFetch, 8, { groups: [{ groupId: 'g', topics: null }] })
     assert.deepEqual(gone.groups[0]?.topics, [])
     rpc.close()

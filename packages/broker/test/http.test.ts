@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { createTopic, simCluster } from './sim-cluster.ts'
 
@@ -25,7 +26,7 @@ async function exchange(
   )
   for (const request of requests) {
     connection.write([Buffer.from(request)])
-    await new Promise<void>((resolve) => void world.clock.after(1000, resolve))
+    await sleep(world.clock, 1000)
   }
   world.clock.after(limitMs, over.resolve)
   await over.promise

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { CreateTopicsRequest, CreateTopicsResponse } from '@samsa/protocol'
 import type { BrokerParts } from '../src/broker-parts.ts'
 import { batchOf, produce } from './sim-cluster.ts'
@@ -18,7 +19,7 @@ test('fetches of a follower skip idle partitions, and a write to one is committe
     const assignments = Array.from({ length: PARTITIONS }, (_, partitionIndex) => ({ partitionIndex, brokerIds: [1, 2] }))
     const topics = [{ name: 'wide', numPartitions: -1, replicationFactor: -1, assignments }]
     await rpc.request({ request: CreateTopicsRequest, response: CreateTopicsResponse }, 7, { topics, timeoutMs: 10_000 })
-    await new Promise<void>((resolve) => void clock.after(3000, resolve))
+    await sleep(clock, 3000)
     const before = partitionReads()
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const beganMs = clock.monotonicMs()

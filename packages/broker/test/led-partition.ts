@@ -79,5 +79,3 @@ export async function onLedPartition(
   machine.start()
   assert.ok(await simulation.until(() => isDone, 60_000), 'the test did not end')
 }
-
-export const sleep = (world: World, ms: number): Promise<void> => new Promise((resolve) => world.clock.after(ms, resolve))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
@@ -41,7 +42,7 @@ test('a replica is moved to another directory while it is written, and stays the
     for (let i = 50; i < 60; i++) assert.equal((await produce(rpc, 'moving', 0, batchOf([`v${i}`], world.clock.nowMs()))).errorCode, 0)
     for (let tries = 0; (await placesOf(rpc, 'moving')).join() !== target; tries++) {
       assert.ok(tries < 100, 'the replica does not arrive')
-      await new Promise<void>((resolve) => world.clock.after(20, resolve))
+      await sleep(world.clock, 20)
     }
     rpc.close()
   })
@@ -123,7 +124,7 @@ test('cordoned directories get no new replicas, and a broker without other direc
       const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value }]
       const { responses } = await rpc.request(alter, 1, { resources: [{ resourceType: 4, resourceName: '1', configs }] })
       assert.equal(responses[0]?.errorCode, 0)
-      await new Promise<void>((resolve) => world.clock.after(200, resolve))
+      await sleep(world.clock, 200)
     }
     const shown = async (): Promise<string[]> => {
       const describe = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse }

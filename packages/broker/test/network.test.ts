@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import {
   apiKeys,
@@ -47,7 +48,7 @@ function dial(world: World, port: number): Talk {
     received: () => received,
     isClosed: () => isClosed,
     send: (bytes) => connection.write([Buffer.from(bytes)]),
-    wait: (delayMs) => new Promise((resolve) => world.clock.after(delayMs, resolve)),
+    wait: (delayMs) => sleep(world.clock, delayMs),
     close: () => connection.destroy(),
   }
 }

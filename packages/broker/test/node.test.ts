@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   FetchRequest,
   FetchResponse,
@@ -62,7 +63,7 @@ test('a fetch at the end of the log waits for an append or its timeout', async (
     const [reader, writer] = [connect(), connect()]
     await createTopic(writer, 'tail', 1)
     const waiting = fetch(reader, { topics: at('tail', 0), maxWaitMs: 5000 })
-    await new Promise<void>((resolve) => world.clock.after(100, resolve))
+    await sleep(world.clock, 100)
     const before = world.clock.monotonicMs()
     await produce(writer, 'tail', 0, batchOf(['x'], world.clock.nowMs()))
     assert.deepEqual(valuesOf((await waiting).responses[0]?.partitions[0]?.records ?? null), ['0:x'])
@@ -172,7 +173,7 @@ test('a missing topic in a metadata request is created', async () => {
         rpc.close()
         return
       }
-      await new Promise<void>((resolve) => world.clock.after(20, resolve))
+      await sleep(world.clock, 20)
     }
     assert.fail('the topic was not created')
   })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { batchOf, createTopic, produce, simCluster } from './sim-cluster.ts'
@@ -30,7 +31,7 @@ test('topics, groups, users, transactional ids, configurations and loggers can h
     const metadata = () =>
       ask(protocol.MetadataRequest, protocol.MetadataResponse, 9, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true })
     await metadata()
-    await new Promise<void>((resolve) => world.clock.after(1000, resolve))
+    await sleep(world.clock, 1000)
     assert.deepEqual(
       (await metadata()).topics.map(({ name, errorCode }) => `${name} ${errorCode}`).sort(),
       names.map((name) => `${name} 0`).sort(),
@@ -97,7 +98,7 @@ test('topics, groups, users, transactional ids, configurations and loggers can h
     }
 
     // The first requests create the topics of the coordinators.
-    await new Promise<void>((resolve) => world.clock.after(20_000, resolve))
+    await sleep(world.clock, 20_000)
     for (const name of NAMES) {
       const committed = await ask(protocol.OffsetCommitRequest, protocol.OffsetCommitResponse, 8, {
         groupId: name,
@@ -112,7 +113,7 @@ test('topics, groups, users, transactional ids, configurations and loggers can h
       assert.equal(group.groups[0]?.topics[0]?.name, name)
       await ask(protocol.FindCoordinatorRequest, protocol.FindCoordinatorResponse, 4, { keyType: 1, coordinatorKeys: [name] })
     }
-    await new Promise<void>((resolve) => world.clock.after(20_000, resolve))
+    await sleep(world.clock, 20_000)
     for (const name of NAMES) {
       const producer = await ask(protocol.InitProducerIdRequest, protocol.InitProducerIdResponse, 4, {
         transactionalId: name,

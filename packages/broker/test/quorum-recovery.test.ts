@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { planRecovery, readMetadataCopy, writeQuorumSnapshot } from '@samsa/metadata'
+import { sleep } from '@samsa/ports'
 import { CreateTopicsRequest, CreateTopicsResponse, FetchRequest, FetchResponse } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
 import { present } from '@samsa/stdx'
@@ -34,7 +35,7 @@ for (const order of [
         { ...topic, name: 'gone', assignments: [{ partitionIndex: 0, brokerIds: [2, 3] }] },
       ]
       await connect(2).request({ request: CreateTopicsRequest, response: CreateTopicsResponse }, 7, { topics, timeoutMs: 10_000 })
-      await new Promise<void>((resolve) => void world.clock.after(1000, resolve))
+      await sleep(world.clock, 1000)
       for (const partition of [0, 1]) await produce(connect(2), 'kept', partition, batchOf(['a'], world.clock.nowMs()))
     })
     for (const id of nodes.ids) nodes.machine(id).kill()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
@@ -51,7 +52,7 @@ test('three brokers form a cluster under one controller, and each of them knows 
       await create(rpc, `three-${at}`, 3, 3)
     }
     // The last topic may be on its way to the other brokers.
-    await new Promise<void>((resolve) => void world.clock.after(1000, resolve))
+    await sleep(world.clock, 1000)
     const seen: { places: string[]; brokers: unknown }[] = []
     for (const rpc of all) {
       const { topics, clusterId } = await rpc.request(metadataApi, 12, { topics: null })

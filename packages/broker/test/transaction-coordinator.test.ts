@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
@@ -49,10 +50,6 @@ interface Producer {
   readonly producerEpoch: number
 }
 
-function sleep(world: World, ms: number): Promise<void> {
-  return new Promise((resolve) => world.clock.after(ms, resolve))
-}
-
 /** Initialises the producer. Retries, like a client, until the coordinator is loaded and the previous transaction has ended. */
 async function init(world: World, rpc: RpcClient, transactionalId: string, transactionTimeoutMs = 60_000): Promise<Producer> {
   for (let attempt = 0; attempt < 200; attempt++) {
@@ -63,7 +60,7 @@ async function init(world: World, rpc: RpcClient, transactionalId: string, trans
     const { errorCode, producerId, producerEpoch } = await rpc.request(initProducerId, 5, { transactionalId, transactionTimeoutMs })
     if (errorCode === 0) return { transactionalId, producerId, producerEpoch }
     assert.ok(RETRIABLE.has(errorCode) || errorCode === errors.CONCURRENT_TRANSACTIONS.code, `error ${errorCode}`)
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
   assert.fail('no producer id')
 }
@@ -113,7 +110,7 @@ async function stateOf(world: World, rpc: RpcClient, transactionalId: string): P
     const [state] = response.transactionStates
     if (state?.errorCode === 0)
       return `${state.transactionState} ${state.producerEpoch} ${state.topics.map(({ topic }) => topic).join()}`.trimEnd()
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
   return 'unknown'
 }
@@ -121,7 +118,7 @@ async function stateOf(world: World, rpc: RpcClient, transactionalId: string): P
 async function eventually(world: World, check: () => Promise<boolean>): Promise<void> {
   for (let attempt = 0; attempt < 400; attempt++) {
     if (await check()) return
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
   assert.fail('it does not come to be')
 }

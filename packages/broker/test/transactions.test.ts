@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   buildBatch,
   DescribeProducersRequest,
@@ -44,10 +45,6 @@ const VERIFYING_PRODUCE_VERSION = 11
 interface Producer {
   readonly producerId: number
   readonly producerEpoch: number
-}
-
-function sleep(world: World, ms: number): Promise<void> {
-  return new Promise((resolve) => world.clock.after(ms, resolve))
 }
 
 async function produce(
@@ -204,7 +201,7 @@ async function whenCoordinated(world: World, rpc: RpcClient): Promise<void> {
       coordinatorKeys: [GROUP],
     })
     if (found.coordinators[0]?.errorCode === 0 && (await offsetOf(rpc, false)).endsWith('error 0')) return
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
   assert.fail('no coordinator')
 }
@@ -266,7 +263,7 @@ async function patiently<Answer extends { readonly errorCode: number }>(world: W
   for (let attempt = 0; ; attempt++) {
     const answer = await ask()
     if (!passing.has(answer.errorCode) || attempt === 200) return answer
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
 }
 
@@ -298,7 +295,7 @@ test('a batch is copied while it waits until the coordinator has added its parti
         rpc.request({ request: EndTxnRequest, response: EndTxnResponse }, SECOND.end, { transactionalId: 'tx-0', ...producer, committed }),
       )
     }
-    for (let attempt = 0; attempt < 100 && (await latest(rpc, 1)) < 6; attempt++) await sleep(world, 20)
+    for (let attempt = 0; attempt < 100 && (await latest(rpc, 1)) < 6; attempt++) await sleep(world.clock, 20)
     // The marker is in another segment, because the first record is much older.
     const seen: string[] = []
     for (const offset of [0, 2]) seen.push(...valuesOf((await fetchFrom(rpc, offset, 1))?.records ?? null))

@@ -81,7 +81,3 @@ export class ClientCluster {
     if (!(await this.simulation.until(isDone, 600_000))) throw new Error('the client did not come to an end')
   }
 }
-
-export function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
-}

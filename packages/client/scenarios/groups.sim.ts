@@ -1,9 +1,10 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { Scenario } from '@samsa/sim'
 import { Prng, assert } from '@samsa/stdx'
 import { Kafka, partitionKey } from '../src/index.ts'
 import type { AssignorName, Consumer, TopicPartition } from '../src/index.ts'
-import { ClientCluster, sleep } from './client-cluster.ts'
+import { ClientCluster } from './client-cluster.ts'
 
 const TOPICS = ['letters', 'words']
 const PARTITIONS = 3
@@ -72,7 +73,7 @@ class Story {
           ({ offset }) => ends.set(partitionKey(topic, partition), Math.max(offset + 1, ends.get(partitionKey(topic, partition)) ?? 0)),
           () => undefined,
         )
-        await sleep(world, this.#prng.below(100))
+        await sleep(world.clock, this.#prng.below(100))
       }
       await producer.close()
     })
@@ -135,7 +136,7 @@ class Story {
   async #member(index: number, world: World): Promise<void> {
     for (;;) {
       if (!this.#wants(index)) {
-        await sleep(world, 500)
+        await sleep(world.clock, 500)
         continue
       }
       const kafka = new Kafka({
@@ -166,7 +167,7 @@ class Story {
       }
       await consumer.close({ timeoutMs: 2000 }).catch(() => undefined)
       this.#forget(index)
-      await sleep(world, 100)
+      await sleep(world.clock, 100)
     }
   }
 
@@ -177,7 +178,7 @@ class Story {
       assigned: async (partitions) => {
         for (const key of keys(partitions)) held.add(key)
         this.#hold(index, consumer.groupMetadata().generationId, held)
-        if (this.#prng.chance(0.2)) await sleep(world, this.#prng.below(2000))
+        if (this.#prng.chance(0.2)) await sleep(world.clock, this.#prng.below(2000))
       },
       revoked: (partitions) => keys(partitions).forEach((key) => held.delete(key)),
       lost: (partitions) => keys(partitions).forEach((key) => held.delete(key)),
@@ -193,7 +194,7 @@ class Story {
       const records = await consumer.poll({ timeoutMs: 500 })
       this.#waits[index] = `${index}: ${consumer.status().waitsFor.join(', ')} ${consumer.assignment().length} partitions`
       for (const record of records) this.#handle(record)
-      if (this.#prng.chance(0.1)) await sleep(world, this.#prng.below(3000))
+      if (this.#prng.chance(0.1)) await sleep(world.clock, this.#prng.below(3000))
       if (this.#prng.chance(0.1)) await consumer.commitSync().catch(() => undefined)
     }
   }
@@ -204,7 +205,7 @@ class Story {
       world.clock.after(3000, () => stop.abort(new Error('time to look around')))
       try {
         for await (const record of consumer.records({ signal: stop.signal })) {
-          if (this.#prng.chance(0.05)) await sleep(world, this.#prng.below(3000))
+          if (this.#prng.chance(0.05)) await sleep(world.clock, this.#prng.below(3000))
           this.#handle(record)
           if (!this.#wants(index) || this.#prng.chance(0.05)) break
         }
@@ -221,7 +222,7 @@ class Story {
       orderedBy: this.#prng.chance(0.5) ? 'key' : 'partition',
       retries: 5,
       eachRecord: async (record) => {
-        if (this.#prng.chance(0.3)) await sleep(world, this.#prng.below(100))
+        if (this.#prng.chance(0.3)) await sleep(world.clock, this.#prng.below(100))
         if (this.#prng.chance(0.02)) throw new Error('meant')
         this.#handle(record)
       },
@@ -232,7 +233,7 @@ class Story {
     })
     ended.catch(() => undefined)
     while (this.#wants(index) && !isEnded) {
-      await sleep(world, 500)
+      await sleep(world.clock, 500)
       this.#waits[index] = `${index}: ${consumer.status().waitsFor.join(', ')} ${consumer.assignment().length} partitions, run`
     }
     await run.stop()

@@ -1,8 +1,9 @@
+import { sleep } from '@samsa/ports'
 import type { Scenario } from '@samsa/sim'
 import { Prng, assert } from '@samsa/stdx'
 import { KafkaTimeoutError } from '../src/index.ts'
 import type { Kafka, Producer } from '../src/index.ts'
-import { ClientCluster, sleep } from './client-cluster.ts'
+import { ClientCluster } from './client-cluster.ts'
 
 const TOPIC = 'words'
 const PARTITIONS = 3
@@ -60,7 +61,7 @@ class Story {
           const values = Array.from({ length: this.#prng.between(2, 12) }, (_each, index) => `${value()}-${index}`)
           this.#sendBatch(producer, sent[partition] ?? [], partition, values)
         }
-        if (this.#prng.chance(0.3)) await sleep(world, this.#prng.below(20))
+        if (this.#prng.chance(0.3)) await sleep(world.clock, this.#prng.below(20))
       }
       await producer.close()
     })
@@ -75,7 +76,7 @@ class Story {
         try {
           await producer.transaction(async (transaction) => {
             for (const value of values) void transaction.send({ topic: 'ledger', partition: this.#prng.below(2), value })
-            if (this.#prng.chance(0.5)) await sleep(world, this.#prng.below(50))
+            if (this.#prng.chance(0.5)) await sleep(world.clock, this.#prng.below(50))
             if (fails) throw new Error('meant')
           })
           committed.push(...values)
@@ -90,7 +91,7 @@ class Story {
           } else aborted.push(...values)
         }
         this.#print?.(`transaction ${made}: ${fails ? 'aborted' : isUnclear ? 'joined' : 'committed'}`)
-        await sleep(world, this.#prng.below(50))
+        await sleep(world.clock, this.#prng.below(50))
       }
       await producer.close()
     })

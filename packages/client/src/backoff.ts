@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@samsa/ports'
+import type { Random } from '@samsa/ports'
 
 /** Kafka's ExponentialBackoff: a delay that doubles with every failure up to `largestMs`, with 20 % jitter (KIP-580). */
 export interface Backoff {
@@ -14,30 +14,4 @@ const JITTER = 0.2
 export function backoffMs(failures: number, random: Random, backoff: Backoff = RETRY_BACKOFF): number {
   const exact = Math.min(Math.max(backoff.largestMs, backoff.firstMs), backoff.firstMs * 2 ** Math.min(failures, 16))
   return Math.round(exact * (1 - JITTER + (2 * JITTER * random.below(1001)) / 1000))
-}
-
-/** Resolves after `delayMs`; rejects with the signal's reason as soon as it is aborted. */
-export function pause(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted === true) return reject(signal.reason)
-    const aborted = (): void => {
-      timer.cancel()
-      reject(signal?.reason)
-    }
-    const timer = clock.after(delayMs, () => {
-      signal?.removeEventListener('abort', aborted)
-      resolve()
-    })
-    signal?.addEventListener('abort', aborted, { once: true })
-  })
-}
-
-/** Settles like `promise`; rejects with the signal's reason as soon as it is aborted. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const aborted = (): void => reject(signal.reason)
-    if (signal.aborted) aborted()
-    else signal.addEventListener('abort', aborted, { once: true })
-    void promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', aborted))
-  })
 }

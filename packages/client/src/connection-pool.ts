@@ -1,6 +1,7 @@
+import { sleep } from '@samsa/ports'
 import type { Timer, World } from '@samsa/ports'
 import type { SaslClient } from '@samsa/wire'
-import { backoffMs, pause } from './backoff.ts'
+import { backoffMs } from './backoff.ts'
 import type { Backoff } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BrokerConnection } from './broker-connection.ts'
@@ -114,7 +115,7 @@ export class ConnectionPool {
     const { world } = this.#options
     const failed = this.#failures.get(key)
     const waitMs = (failed?.notBeforeMs ?? 0) - world.clock.monotonicMs()
-    if (waitMs > 0) await pause(world.clock, waitMs)
+    if (waitMs > 0) await sleep(world.clock, waitMs)
     if (this.#closed) throw new Error('The client is closed')
     const { connectTimeoutMs, connectTimeoutMaxMs } = this.#options
     const options = {

@@ -1,7 +1,8 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
-import { RETRY_BACKOFF, backoffMs, pause } from './backoff.ts'
+import { RETRY_BACKOFF, backoffMs } from './backoff.ts'
 import type { Backoff } from './backoff.ts'
 import { KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
 
@@ -59,7 +60,7 @@ export async function retrying<T>(world: World, what: string, options: RetryOpti
       last = error
       const waitMs = backoffMs(failures, random, options.backoff ?? RETRY_BACKOFF)
       if (clock.monotonicMs() + waitMs > deadlineMs) throw timedOut(what, options.timeoutMs, error)
-      await pause(clock, waitMs, options.signal)
+      await sleep(clock, waitMs, options.signal)
     }
   }
 }

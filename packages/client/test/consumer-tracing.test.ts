@@ -3,7 +3,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SpanKind, TraceFlags, propagation, trace } from '@opentelemetry/api'
 import type { Context, Span, SpanContext, SpanOptions, TextMapPropagator, Tracer } from '@opentelemetry/api'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { sleep } from '@samsa/ports'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { loadTracing } from '../src/index.ts'
 
 interface Recorded {
@@ -76,11 +77,11 @@ test('with a registered SDK every handled record has a span, whose parent is the
     const run = consumer.run({
       retries: 1,
       eachRecord: async ({ offset }, { attempt }) => {
-        await sleep(world, 10)
+        await sleep(world.clock, 10)
         if (offset === 1 && attempt === 0) throw new Error('at first')
       },
     })
-    while (spans.length < 3 || spans.some(({ isEnded }) => !isEnded)) await sleep(world, 100)
+    while (spans.length < 3 || spans.some(({ isEnded }) => !isEnded)) await sleep(world.clock, 100)
     await run.stop()
     await Promise.all([consumer.close(), producer.close(), admin.close()])
   })

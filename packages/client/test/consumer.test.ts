@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { inspect } from 'node:util'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { sleep } from '@samsa/ports'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { ConsumerStateError, NoOffsetForPartitionError, OffsetOutOfRangeError, RecordDeserializationError } from '../src/index.ts'
 import type { Kafka } from '../src/index.ts'
 
@@ -140,7 +141,7 @@ test('a signal and close() end a wait, and the error of a deserializer contains 
     const waiting = (async () => {
       for await (const record of consumer) assert.fail(`${record.offset}`)
     })()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     await consumer.close()
     await waiting
   })

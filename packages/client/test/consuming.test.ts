@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { sleep } from '@samsa/ports'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import type { Assignor, Consumer, ConsumerConfig, Kafka, RebalanceListener } from '../src/index.ts'
 
 const SETTINGS: ConsumerConfig = {
@@ -36,7 +37,7 @@ async function committedBy(kafka: Kafka, topic: string): Promise<number | undefi
 async function story(seed: number, tell: (kafka: Kafka, sleepFor: (ms: number) => Promise<void>) => Promise<void>): Promise<void> {
   const cluster = new ClientCluster(seed)
   await cluster.ready()
-  await cluster.client(async (make, world) => await tell(make(), async (ms) => await sleep(world, ms)))
+  await cluster.client(async (make, world) => await tell(make(), async (ms) => await sleep(world.clock, ms)))
 }
 
 async function pollUntil(consumer: Consumer, isSo: () => boolean): Promise<void> {

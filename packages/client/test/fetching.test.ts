@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { errors } from '@samsa/protocol'
 import { LogTruncationError } from '../src/index.ts'
 import type { Consumer, Kafka } from '../src/index.ts'
@@ -81,7 +82,7 @@ test('the consumer does not prefetch more than the limit', async () => {
     consumer.assign([{ ...place, offset: 0 }])
     await consumer.poll()
     const before = brokers.fetches.length
-    await new Promise<void>((resolve) => void world.clock.after(30_000, resolve))
+    await sleep(world.clock, 30_000)
     assert.ok(brokers.fetches.length - before <= 3, `${brokers.fetches.length - before} fetches`)
     assert.ok((consumer.status().partitions[0]?.bufferedBytes ?? Infinity) <= 3 * bytes)
     const held = brokers.fetches.length

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { FencedInstanceIdError, SubscriptionPattern, partitionKey } from '../src/index.ts'
 import type { Consumer, ConsumerConfig, Kafka, RebalanceListener, TopicPartition } from '../src/index.ts'
 
@@ -186,7 +187,7 @@ test('a consumer that does not poll in time leaves with a warning, loses its par
       const consumer = kafka.consumer(config({ groupId: groupProtocol, groupProtocol, maxPollIntervalMs: 12_000 }))
       consumer.subscribe(['t'], heard(told))
       await pollUntil([consumer], () => consumer.assignment().length === 4, world)
-      await sleep(world, 14_000)
+      await sleep(world.clock, 14_000)
       assert.ok(lines.some((line) => /more than max.poll.interval.ms \(12000 ms\)/.test(line)))
       lines.length = 0
       await pollUntil([consumer], () => told.filter((each) => each === 'assigned t-0 t-1 t-2 t-3').length === 2, world)
@@ -206,7 +207,7 @@ test('rebalance listeners may wait, seek and throw', async () => {
     const consumer = kafka.consumer(config({ valueDeserializer: 'string' } as ConsumerConfig))
     consumer.subscribe(['t'], {
       assigned: async (partitions) => {
-        await sleep(world, 500)
+        await sleep(world.clock, 500)
         for (const each of partitions) {
           assert.equal(await consumer.position(each), 0)
           consumer.seek(each, 1)
@@ -252,7 +253,7 @@ test('a slow consumer that iterates over records remains in the group', async ()
     let count = 0
     for await (const record of consumer) {
       assert.ok(record.offset >= 0)
-      await sleep(world, 2000)
+      await sleep(world.clock, 2000)
       if (++count === 40) break
     }
     assert.deepEqual(told, ['assigned t-0 t-1 t-2 t-3'])

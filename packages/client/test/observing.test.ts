@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { channel } from 'node:diagnostics_channel'
 import { test } from 'node:test'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { sleep } from '@samsa/ports'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import type { ClientProcessMessage, ClientReceiveMessage, ConsumerInterceptor } from '../src/index.ts'
 
 test('interceptors are called for records and commits, and diagnostics channels publish received and handled records', async () => {
@@ -55,7 +56,7 @@ test('interceptors are called for records and commits, and diagnostics channels 
     })
     await producer.send({ topic: 't', value: '3' })
     await producer.send({ topic: 't', value: '4' })
-    while (processed.length < 3) await sleep(world, 100)
+    while (processed.length < 3) await sleep(world.clock, 100)
     await run.stop()
     await Promise.all([consumer.close(), producer.close(), admin.close()])
     assert.deepEqual(
@@ -85,7 +86,7 @@ test('status() returns what a consumer without records waits for', async () => {
     assert.deepEqual(consumer.status().waitsFor[0], 'topics that do not exist: nowhere')
     assert.ok(lines.some((line) => /No records for \d+ s: waiting for topics that do not exist: nowhere/.test(line)))
     cluster.broker.kill()
-    await sleep(world, 12_000)
+    await sleep(world.clock, 12_000)
     for (let polls = 0; polls < 5; polls++) await consumer.poll({ timeoutMs: 3000 })
     assert.match(consumer.status().waitsFor.join('; '), /the coordinator of group g for \d+ s/)
     cluster.broker.start()

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import type { Kafka } from '../src/index.ts'
 
 const EXPORTING = { 'telemetry.export.enable': 'true' }
@@ -30,7 +31,7 @@ test('clients push the metrics that the broker subscribes to, follow a new subsc
     const [producer, silent] = [kafka.producer({ clientId: 'p' }), kafka.producer({ clientId: 's', enableMetricsPush: false })]
     for (let round = 1; round <= 2; round++) {
       for (const each of [producer, silent]) await each.send({ topic: 't', value: 'v' })
-      await sleep(world, 2000)
+      await sleep(world.clock, 2000)
       assert.deepEqual(await pushed(world), [`kafka_client_producer_record_send_total "p" ${round}`])
     }
     const id = await producer.clientInstanceId()
@@ -39,7 +40,7 @@ test('clients push the metrics that the broker subscribes to, follow a new subsc
     const consumer = kafka.consumer({ clientId: 'c', autoOffsetReset: 'earliest' })
     consumer.assign([{ topic: 't', partition: 0 }])
     await consumer.poll()
-    await sleep(world, 4000)
+    await sleep(world.clock, 4000)
     await producer.send({ topic: 't', value: 'v' })
     assert.equal(await producer.clientInstanceId(), id)
     await producer.close()

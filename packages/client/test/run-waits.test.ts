@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import type { Consumer, ConsumerConfig } from '../src/index.ts'
 
 /** Runs `work` with a consumer of two partitions, each with `count` records. */
@@ -36,7 +37,7 @@ test('a handler in wait holds up neither other partitions nor the membership, an
         if (partition === 0 && offset === 1) await wait(3_600_000)
       },
     })
-    await sleep(world, 30_000)
+    await sleep(world.clock, 30_000)
     assert.deepEqual([calls, consumer.status().isMember], [5, true])
     const beforeMs = world.clock.nowMs()
     await run.stop()
@@ -49,10 +50,10 @@ test('deferred records count as open, and hold the commit back', async () => {
   await withConsumer(20, {}, async (consumer, world, committed) => {
     const ends: (() => void)[] = []
     const run = consumer.run({ maxOpenRecords: 4, eachRecord: ({ partition }, { defer }) => partition === 0 && ends.push(defer()) })
-    await sleep(world, 10_000)
+    await sleep(world.clock, 10_000)
     assert.ok(ends.length >= 4 && ends.length < 8, `${ends.length}`)
     for (const end of ends.slice(1)) end()
-    await sleep(world, 10_000)
+    await sleep(world.clock, 10_000)
     assert.ok(ends.length >= 7)
     await run.stop()
     assert.deepEqual(await committed(), [0, 20])
@@ -62,7 +63,7 @@ test('deferred records count as open, and hold the commit back', async () => {
 test('maxOpenRecords counts the records of batches', async () => {
   await withConsumer(40, { maxPollRecords: 5 }, async (consumer, world) => {
     const run = consumer.run({ maxOpenRecords: 10, eachBatch: async (_batch, { wait }) => await wait(60_000) })
-    await sleep(world, 10_000)
+    await sleep(world.clock, 10_000)
     assert.equal(consumer.currentPosition({ topic: 't', partition: 0 }), 10)
     await run.stop()
   })

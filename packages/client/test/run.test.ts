@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { sleep } from '@samsa/ports'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { retryHeaders } from '../src/index.ts'
 import type { ConsumerConfig, Kafka } from '../src/index.ts'
 
@@ -40,14 +41,14 @@ for (const orderedBy of ['partition', 'key'] as const) {
         orderedBy,
         eachRecord: async (record) => {
           most = Math.max(most, ++atWork)
-          await sleep(world, 10 + ((record.offset * 7) % 40))
+          await sleep(world.clock, 10 + ((record.offset * 7) % 40))
           const lane = orderedBy === 'key' ? `${record.partition}/${record.keyBytes?.toString() ?? ''}` : `${record.partition}`
           seen.set(lane, [...(seen.get(lane) ?? []), record.offset])
           atWork--
           count++
         },
       })
-      while (count < 60) await sleep(world, 50)
+      while (count < 60) await sleep(world.clock, 50)
       await run.stop()
       for (const offsets of seen.values())
         assert.deepEqual(
@@ -142,7 +143,7 @@ test('the records of a batch are committed together, and a revocation waits for 
     const done = new Set<string>()
     let repeated = 0
     const handler = async (name: string, values: readonly string[]): Promise<void> => {
-      await sleep(world, 300)
+      await sleep(world.clock, 300)
       for (const value of values) {
         if (done.has(value)) repeated++
         done.add(value)
@@ -163,9 +164,9 @@ test('the records of a batch are committed together, and a revocation waits for 
       return { run, close: async () => await consumer.close() }
     }
     const first = start('a')
-    await sleep(world, 400)
+    await sleep(world.clock, 400)
     const second = start('b')
-    while (done.size < 40) await sleep(world, 100)
+    while (done.size < 40) await sleep(world.clock, 100)
     await Promise.all([first.run.stop(), second.run.stop()])
     assert.equal(repeated, 0)
     await Promise.all([first.close(), second.close()])
@@ -186,7 +187,7 @@ for (const by of ['stop', 'close'] as const) {
         eachRecord: async ({ offset }) => {
           seen.push(`begins ${offset}`)
           if (offset === 3) await (by === 'stop' ? run.stop() : consumer.close())
-          await sleep(world, 500)
+          await sleep(world.clock, 500)
           seen.push(`ends ${offset}`)
         },
       })
@@ -216,11 +217,11 @@ test('close() waits for the running handlers and commits their records', async (
     const run = consumer.run({
       eachRecord: async () => {
         begun++
-        await sleep(world, 2000)
+        await sleep(world.clock, 2000)
         ended++
       },
     })
-    while (begun < 2) await sleep(world, 100)
+    while (begun < 2) await sleep(world.clock, 100)
     await consumer.close()
     await run.finished
     assert.deepEqual([begun, ended], [2, 2])
@@ -240,11 +241,11 @@ test('a second run is rejected, and the first one still only commits handled rec
     consumer.subscribe(['t'])
     let ended = 0
     const eachRecord = async (): Promise<void> => {
-      await sleep(world, 1000)
+      await sleep(world.clock, 1000)
       ended++
     }
     const run = consumer.run({ eachRecord })
-    while (ended < 2) await sleep(world, 100)
+    while (ended < 2) await sleep(world.clock, 100)
     await assert.rejects(consumer.run({ eachRecord }).finished, /one poll or iteration at a time/)
     await consumer.commitSync()
     assert.equal((await consumer.committed(places(1))).get('t-0')?.offset, 2)

@@ -4,9 +4,9 @@ import { unsecuredToken } from '@samsa/auth'
 import { startNode } from '@samsa/broker'
 import { BrokerConfig } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
-import { pause } from '../src/backoff.ts'
 import { Kafka } from '../src/index.ts'
 import type { KafkaConfig } from '../src/index.ts'
 
@@ -102,7 +102,7 @@ story('a deleted SCRAM user loses its connections when their sessions end', asyn
   consumer.subscribe(['t'])
   assert.equal((await consumer.poll({ timeoutMs: 5000 })).count, 1)
   await admin.alterUserScramCredentials([{ ...bob, delete: true }])
-  await pause(world.clock, 10_000)
+  await sleep(world.clock, 10_000)
   await assert.rejects(producer.send({ topic: 't', value: 'v' }), REFUSED)
   await assert.rejects(consumer.poll({ timeoutMs: 5000 }), REFUSED)
 })
@@ -122,7 +122,7 @@ story('a producer refreshes its token and keeps its connection, with requests in
       sent.map(({ offset }) => offset - 3 * round),
       [1, 2, 3],
     )
-    await pause(world.clock, 250)
+    await sleep(world.clock, 250)
   }
   assert.equal(calls, 5)
   assert.equal(metric('successful_reauthentication_total'), 3)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { NotRetriableError } from '../src/index.ts'
 import type { Admin, Kafka, ShareConsumer, ShareConsumerConfig, ShareRecord } from '../src/index.ts'
 
@@ -34,7 +35,7 @@ function queueTest(name: string, groupConfigs: Record<string, string>, story: (s
         async restart() {
           cluster.broker.kill()
           cluster.broker.start()
-          await sleep(world, 15_000)
+          await sleep(world.clock, 15_000)
         },
         send: async (...values) => await Promise.all(values.map(async (value) => await producer.send({ topic: 'jobs', value }))),
         join: (config) => kafka.shareConsumer({ groupId: 'g', fetchMaxWaitMs: 2000, ...config }).subscribe('jobs'),
@@ -75,7 +76,7 @@ queueTest(
       },
       onError: () => errors++,
     })
-    await sleep(world, 5000)
+    await sleep(world.clock, 5000)
     const reader = kafka.consumer({ autoOffsetReset: 'earliest' })
     reader.assign([{ topic: 'dlq.jobs', partition: 0 }])
     const letters = Array.from(await reader.poll({ timeoutMs: 5000 }), (each) =>
@@ -108,10 +109,10 @@ queueTest('slow handlers keep their locks and share one batch; closing waits for
   const consumers = [join(), join()]
   const eachRecord = async (record: ShareRecord): Promise<void> => {
     started.push(record)
-    await sleep(world, 70_000)
+    await sleep(world.clock, 70_000)
   }
   for (const consumer of consumers) void consumer.run({ concurrency: 2, eachRecord })
-  await sleep(world, 60_000)
+  await sleep(world.clock, 60_000)
   await Promise.all(consumers.map(async (consumer) => await consumer.close()))
   assert.deepEqual([shown(started), await lag()], ['a1 b1 c1 d1', 0])
 })
@@ -191,7 +192,7 @@ queueTest(
   {},
   async ({ admin, world, send, join }) => {
     let isLoaded = false
-    const prepare = (): Promise<unknown> | undefined => (isLoaded ? undefined : sleep(world, 500).then(() => (isLoaded = true)))
+    const prepare = (): Promise<unknown> | undefined => (isLoaded ? undefined : sleep(world.clock, 500).then(() => (isLoaded = true)))
     const consumer = join({ valueDeserializer: Object.assign((bytes: Buffer | null) => (isLoaded ? bytes : null), { prepare }) })
     await send('a')
     assert.equal(await next(consumer), 'a1')

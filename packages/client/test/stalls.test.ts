@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { simLogging } from '@samsa/sim'
-import { ClientCluster, sleep } from '../scenarios/client-cluster.ts'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import type { Consumer } from '../src/index.ts'
 import { ScriptedBrokers, recordsAt } from './scripted-brokers.ts'
 
@@ -40,7 +41,7 @@ test('status() reports a missing leader, a missing response and a lost connectio
 
       brokers.leaderId = -1
       brokers.leaderEpoch = 1
-      await sleep(world, 6000)
+      await sleep(world.clock, 6000)
       await poll(consumer, 14)
       assert.match(consumer.status().waitsFor.join(), /^t-0: the election of a leader for 1\d s$/)
       assert.ok(said(lines, /t-0: the election of a leader for 1\d s/))
@@ -78,7 +79,7 @@ test('status() reports a pause, a missing poll and a missing coordinator, with t
     assert.ok(said(lines, /t-0: resume\(\) for 1\d s/))
     consumer.resume([{ topic: 't', partition: 0 }])
 
-    await sleep(world, 15_000)
+    await sleep(world.clock, 15_000)
     assert.match(consumer.status().waitsFor.join(), /^a poll, to join group g again because the caller did not poll in time/)
     assert.ok((consumer.status().sinceLastPollMs ?? 0) > 12_000)
     assert.ok(lines.some((line) => /more than max.poll.interval.ms \(12000 ms\)/.test(line)))

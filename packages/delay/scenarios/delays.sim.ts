@@ -2,7 +2,8 @@
 // With even seeds both schedulers take all partitions, so that only the state topic keeps them from delivering a record twice.
 // Every fifth seed has three brokers, and the others have one.
 import assert from 'node:assert/strict'
-import { Admin, Cluster, Producer, toolkit } from '@samsa/client'
+import { Admin, Cluster, Producer } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { Record } from '@samsa/protocol'
 import type { Scenario, SimNode } from '@samsa/sim'
@@ -35,7 +36,7 @@ export const scenario: Scenario = {
       print,
     )
     await simulated.run(async (world) => {
-      await toolkit.pause(world.clock, 5000)
+      await sleep(world.clock, 5000)
       const cluster = new Cluster({ world, bootstrapServers: BOOTSTRAP })
       await createTopic(cluster)
       for (const scheduler of simulated.schedulers) scheduler.start()
@@ -45,7 +46,7 @@ export const scenario: Scenario = {
       for (let round = 0; round < FAULTS; round++) await fault(simulated, world)
       load.abort()
       await Promise.all(writers)
-      await toolkit.pause(world.clock, 25_000)
+      await sleep(world.clock, 25_000)
       await check(cluster, sent)
     })
   },
@@ -68,7 +69,7 @@ async function write(world: World, sent: Map<string, Sent>, signal: AbortSignal,
     if (transactionalId !== undefined) await producer.initTransactions()
     return producer
   }
-  for (let producer: Producer | undefined; !signal.aborted; await toolkit.pause(clock, random.below(3000))) {
+  for (let producer: Producer | undefined; !signal.aborted; await sleep(clock, random.below(3000))) {
     const round: Sent[] = []
     const send = async (using: Producer): Promise<void> => {
       const delayMs = random.below(40) === 0 ? FAR_MS : (DELAYS_MS[random.below(DELAYS_MS.length)] ?? 0)
@@ -95,7 +96,7 @@ async function write(world: World, sent: Map<string, Sent>, signal: AbortSignal,
 async function fault(simulated: SimulatedCluster, { clock, random }: World): Promise<void> {
   const { simulation, brokers } = simulated
   const { network } = simulation
-  await toolkit.pause(clock, random.below(3000))
+  await sleep(clock, random.below(3000))
   const scheduler = await simulated.afterRequests(1 + random.below(40))
   const node = random.below(2) === 0 ? scheduler : (brokers[random.below(brokers.length)] as SimNode)
   const others = simulation.nodes.map(({ name }) => name).filter((name) => name !== node.name)
@@ -111,7 +112,7 @@ async function fault(simulated: SimulatedCluster, { clock, random }: World): Pro
   const chosen = faults[random.below(faults.length)]
   chosen?.begin()
   // After a long fault the scheduler searches the topic for its last batch.
-  await toolkit.pause(clock, random.below(random.below(10) === 0 ? 40_000 : 8000))
+  await sleep(clock, random.below(random.below(10) === 0 ? 40_000 : 8000))
   chosen?.end()
 }
 

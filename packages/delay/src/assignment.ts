@@ -1,5 +1,6 @@
-import { Cluster, Consumer, toolkit } from '@samsa/client'
+import { Cluster, Consumer } from '@samsa/client'
 import type { ClusterOptions, TopicPartition } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 
 const GROUP = '_samsa-delays'
@@ -55,7 +56,7 @@ export class Assignment {
 
   async #run(changed: () => void, failed: (error: unknown) => void): Promise<void> {
     const { signal } = this.#stop
-    const pause = (): Promise<void> => toolkit.pause(this.#cluster.world.clock, POLL_MS, signal).catch(() => undefined)
+    const pause = (): Promise<void> => sleep(this.#cluster.world.clock, POLL_MS, signal).catch(() => undefined)
     const assigned = (partitions: readonly TopicPartition[]): void => {
       this.#consumer.pause(partitions)
       changed()

@@ -1,6 +1,7 @@
 import { toolkit } from '@samsa/client'
 import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
 import { queueOf, refusedTopicOf } from '@samsa/config'
+import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { DueIndex } from './due-index.ts'
@@ -142,7 +143,7 @@ export class PartitionDelivery {
     const waitMs = index.chunkToLoad(nowMs) === undefined ? Math.min(longestMs, Math.max(0, index.nextDueMs - this.#nowMs)) : 0
     const fetched = await this.#queue.fetch(index.endOffset, waitMs > SHORT_WAIT_MS ? waitMs : 0)
     if (fetched !== undefined) index.append(recordsOf(fetched, index.endOffset), fetched.nextOffset, fetched.sizeBytes, this.#nowMs)
-    else if (waitMs > 0 && waitMs <= SHORT_WAIT_MS) await toolkit.pause(this.#parts.cluster.world.clock, waitMs)
+    else if (waitMs > 0 && waitMs <= SHORT_WAIT_MS) await sleep(this.#parts.cluster.world.clock, waitMs)
     this.#trim(outbox.stored.startOffset)
     this.#warnAtMs = undefined
   }
@@ -224,6 +225,6 @@ export class PartitionDelivery {
       this.#warnAtMs = clock.monotonicMs() + WARN_MS
       log.warn('Delayed records cannot be delivered now', { topic, partition, reason: messageOf(error) })
     }
-    await toolkit.pause(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => undefined)
+    await sleep(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => undefined)
   }
 }

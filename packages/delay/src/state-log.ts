@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { buildBatch } from '@samsa/protocol'
+import { Sequence } from '@samsa/stdx'
 import type { Mark } from './marks.ts'
 import { RemoteLog, sequenceAfter } from './remote-log.ts'
 import { STATE_TOPIC } from './topics.ts'
@@ -46,7 +47,7 @@ export class StateLog {
   readonly #log: RemoteLog
   readonly #values = new Map<string, string>()
   #position = 0
-  #reading: Promise<unknown> = Promise.resolve()
+  readonly #reads = new Sequence()
   #readAtMs = -Infinity
 
   constructor(cluster: Cluster) {
@@ -77,7 +78,7 @@ export class StateLog {
     }
     if (this.#values.get(key) === value) return
     // Without a newer version, the topic has lost records that were read before.
-    if (this.#known(key).version < state.version) await this.#inTurn(() => this.#forget())
+    if (this.#known(key).version < state.version) await this.#reads.run(() => this.#forget())
     throw new StateConflict()
   }
 
@@ -88,7 +89,7 @@ export class StateLog {
 
   #readUpTo(endOffset: number): Promise<void> {
     const askedAtMs = this.#cluster.world.clock.nowMs()
-    return this.#inTurn(async () => {
+    return this.#reads.run(async () => {
       try {
         if (this.#position === 0) this.#position = await this.#log.offsetAt('earliest')
         for await (const fetched of this.#log.range(this.#position, endOffset)) {
@@ -110,12 +111,6 @@ export class StateLog {
     this.#values.clear()
     this.#position = 0
     this.#readAtMs = -Infinity
-  }
-
-  #inTurn(work: () => Promise<void> | void): Promise<void> {
-    const done = this.#reading.then(work)
-    this.#reading = done.catch(() => undefined)
-    return done
   }
 }
 

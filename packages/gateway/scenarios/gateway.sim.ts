@@ -6,6 +6,7 @@ import { startNode } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
 import { Kafka, toolkit } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { Scenario, SimNode } from '@samsa/sim'
@@ -93,7 +94,7 @@ function startMachines(simulation: Simulation, brokerCount: number, print?: (lin
 
 async function play(simulation: Simulation, victims: readonly SimNode[], world: World): Promise<void> {
   const { clock } = world
-  await toolkit.pause(clock, 5000)
+  await sleep(clock, 5000)
   const kafka = new Kafka({ world, ...ADMIN })
   const admin = kafka.admin()
   await admin.createTopics([{ name: 'news', partitions: 2 }])
@@ -105,12 +106,12 @@ async function play(simulation: Simulation, victims: readonly SimNode[], world: 
   await admin.createPartitions({ news: { total: 3 } })
   await admin.deleteAcls([GUEST_READS])
   // The brokers apply the change, and the fetches that wait there end.
-  await toolkit.pause(clock, 8000)
+  await sleep(clock, 8000)
   story.era = 'denied'
-  await toolkit.pause(clock, 3000)
+  await sleep(clock, 3000)
   story.isWriting = false
   await Promise.all(writers)
-  await toolkit.pause(clock, 20_000)
+  await sleep(clock, 20_000)
   story.isReading = false
   const [bySse, bySocket, ofPartition, ofGuest = []] = await Promise.all(readers)
   const stored = await storedRecords(kafka)
@@ -145,7 +146,7 @@ async function read(story: Story, user: string, protocol: 'sse' | 'ws', partitio
     return type !== 'error' && (!story.isWriting || random.below(40) > 0)
   }
   const visit = async (): Promise<void> => {
-    for (; story.isReading; await toolkit.pause(clock, 1000)) {
+    for (; story.isReading; await sleep(clock, 1000)) {
       const path = `/topics/news${partition === undefined ? '' : `/partitions/${partition}`}/events?from=earliest`
       const subscribe = { type: 'subscribe', topic: 'news', from: 'earliest', after }
       const each = visitOf(story, user, receive)
@@ -153,13 +154,13 @@ async function read(story: Story, user: string, protocol: 'sse' | 'ws', partitio
     }
   }
   void visit()
-  while (story.isReading) await toolkit.pause(clock, 1000)
+  while (story.isReading) await sleep(clock, 1000)
   return received.toSorted((a, b) => a.partition - b.partition)
 }
 
 async function writeBySocket(story: Story): Promise<void> {
   const { random, clock } = story.world
-  for (let round = 0; story.isWriting; round++, await toolkit.pause(clock, random.below(2000))) {
+  for (let round = 0; story.isWriting; round++, await sleep(clock, random.below(2000))) {
     const values = Array.from({ length: 1 + random.below(8) }, (_, id) => `socket ${story.era} ${round}.${id}`)
     const messages = values.map((value, id) => ({ type: 'produce', id, topic: 'news', key: value, value }))
     let open = values.length
@@ -177,14 +178,14 @@ async function writeInTransactions(story: Story, kafka: Kafka): Promise<void> {
     try {
       await using producer = kafka.producer({ transactionalId: 'writer', transactionTimeoutMs: 8000 })
       await producer.initTransactions()
-      for (; story.isWriting; await toolkit.pause(clock, random.below(3000))) {
+      for (; story.isWriting; await sleep(clock, random.below(3000))) {
         const isAborted = random.below(2) === 0
         producer.beginTransaction()
         await producer.send({ topic: 'news', key: String(++round), value: `${isAborted ? 'aborted' : story.era} ${round}` })
         await (isAborted ? producer.abortTransaction() : producer.commitTransaction())
       }
     } catch {
-      await toolkit.pause(clock, 1000)
+      await sleep(clock, 1000)
     }
   }
 }
@@ -199,9 +200,9 @@ async function fault({ network, nodes }: Simulation, victims: readonly SimNode[]
     { begin: () => [1, 2, 3, 4].forEach(() => network.resetOne()), end: () => {} },
   ]
   const chosen = faults[random.below(faults.length)]
-  await toolkit.pause(clock, 2000 + random.below(3000))
+  await sleep(clock, 2000 + random.below(3000))
   chosen?.begin()
-  await toolkit.pause(clock, random.below(12_000))
+  await sleep(clock, random.below(12_000))
   chosen?.end()
 }
 

@@ -1,6 +1,7 @@
 import { Kafka, toolkit } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import type { TopicMap } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
@@ -141,7 +142,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       const reasons = late.filter(({ state }) => state !== 'stopped').map((each) => `${each.id}: ${each.error ?? each.waitsFor.join(', ')}`)
       if (reasons.length === 0) return
       if (clock.monotonicMs() > untilMs) throw new Error(`Listeners are not ready after ${timeoutMs} ms. ${reasons.join('; ')}`)
-      await toolkit.pause(clock, READY_CHECK_MS)
+      await sleep(clock, READY_CHECK_MS)
     }
   }
 

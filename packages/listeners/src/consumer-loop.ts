@@ -1,5 +1,6 @@
 import { partitionKey, toolkit } from '@samsa/client'
 import type { Consumer, ConsumerRun, ConsumerStatus, Metric, RunOptions, ShareConsumer, ShareRecord, TopicPartition } from '@samsa/client'
+import { sleep, unlessAborted } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerParts } from './deliveries.ts'
@@ -93,7 +94,7 @@ export class ConsumerLoop {
         logger.error(`Listener ${this.#parts.settings.id} restarts its consumer in ${delayMs} ms: ${messageOf(error)}`)
         this.#emit({ type: 'restarting', error })
         await this.#closeConsumer()
-        await toolkit.pause(clock, delayMs, signal).catch(() => undefined)
+        await sleep(clock, delayMs, signal).catch(() => undefined)
         if (signal.aborted) return
         failure.untilMs = clock.monotonicMs() + STABLE_MS
         this.#create()
@@ -228,7 +229,7 @@ export class ConsumerLoop {
     const { signal } = this.#closing
     const keep = async (work: Promise<unknown>): Promise<void> => void (await record.keepLockedDuring(work))
     const wait = (until: number | Promise<unknown>): Promise<void> =>
-      keep(typeof until === 'number' ? toolkit.pause(clock, until, signal) : toolkit.unlessAborted(until, signal))
+      keep(typeof until === 'number' ? sleep(clock, until, signal) : unlessAborted(until, signal))
     try {
       for (let count = 0; ; count++) {
         try {

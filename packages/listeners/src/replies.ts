@@ -1,6 +1,7 @@
 // Request and reply, with the headers that Spring for Apache Kafka and NestJS both use.
-import { NotRetriableError, toolkit } from '@samsa/client'
+import { NotRetriableError } from '@samsa/client'
 import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
+import { sleep, unlessAborted } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
@@ -112,8 +113,8 @@ export class ReplyInbox {
     }
     try {
       request().catch(reject)
-      const closable = toolkit.unlessAborted(promise, this.#closing.signal)
-      await (options.signal === undefined ? closable : toolkit.unlessAborted(closable, options.signal))
+      const closable = unlessAborted(promise, this.#closing.signal)
+      await (options.signal === undefined ? closable : unlessAborted(closable, options.signal))
     } finally {
       timer.cancel()
       this.#waiting.delete(id)
@@ -154,7 +155,7 @@ export class ReplyInbox {
       } catch (error) {
         if (signal.aborted) return
         logger.error(`Replies cannot be read from ${this.#topic}: ${messageOf(error)}`)
-        await toolkit.pause(clock, RETRY_MS, signal).catch(() => undefined)
+        await sleep(clock, RETRY_MS, signal).catch(() => undefined)
       }
     }
   }

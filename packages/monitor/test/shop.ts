@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { startNode } from '@samsa/broker'
-import { Kafka, toolkit } from '@samsa/client'
+import { Kafka } from '@samsa/client'
 import type { Admin, Producer } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
 import { exchange } from '@samsa/http'
+import { sleep } from '@samsa/ports'
 import type { WebRequest, World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
@@ -94,6 +95,6 @@ export class Shop {
   }
 
   pause(ms: number): Promise<void> {
-    return toolkit.pause(this.world.clock, ms)
+    return sleep(this.world.clock, ms)
   }
 }

@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/ports'
+import { DiskError, sleep } from '@samsa/ports'
 import type { ByteRange, Completion, FileRange, ListedObject, ObjectStore, World } from '@samsa/ports'
 
 import { checkKey, piecesOf, readRange, storeError } from './content.ts'
@@ -106,7 +106,7 @@ export class FolderStore implements ObjectStore {
   }
 
   #nextTurn(): Promise<void> {
-    return new Promise((resolve) => this.#world.clock.after(0, resolve))
+    return sleep(this.#world.clock, 0)
   }
 }
 

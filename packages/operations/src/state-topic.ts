@@ -1,7 +1,7 @@
 import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { Conditions } from '@samsa/ports'
-import { present } from '@samsa/stdx'
+import { sleep } from '@samsa/ports'
+import { present, Sequence } from '@samsa/stdx'
 
 export interface StateEntry {
   /** Parsed JSON. */
@@ -26,7 +26,7 @@ export class StateTopic {
   readonly #entries = new Map<string, StateEntry>()
   readonly #reader: PartitionReader
   #latestTimeMs = 0
-  #reading: Promise<unknown> = Promise.resolve()
+  readonly #reads = new Sequence()
   #producer: Producer | undefined
 
   /** `configs` are added to those of a new topic. */
@@ -97,13 +97,11 @@ export class StateTopic {
 
   #reach(endOffset: number): Promise<void> {
     const position = (): number | undefined => this.#reader.position(this.name, 0)
-    const reached = this.#reading.then(async () => {
+    return this.#reads.run(async () => {
       if (position() === undefined) await this.#reader.assign([{ topic: this.name, partition: 0, offset: 'earliest' }])
       const isThere = (): boolean => present(position(), 'the partition is assigned') >= endOffset
       await this.#until(async () => isThere() || (await this.#poll().then(isThere)), 0)
     })
-    this.#reading = reached.catch(() => undefined)
-    return reached
   }
 
   async #poll(): Promise<void> {
@@ -123,7 +121,7 @@ export class StateTopic {
     const endMs = clock.monotonicMs() + TIMEOUT_MS
     while (!(await holds())) {
       if (clock.monotonicMs() > endMs) throw new Error(`The topic ${this.name} could not be read within ${TIMEOUT_MS / 1000} s`)
-      if (pauseMs > 0) await new Conditions(clock).sleep(pauseMs)
+      if (pauseMs > 0) await sleep(clock, pauseMs)
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { Exposition } from '@samsa/metrics'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Context } from './context.ts'
 import { connectors } from './entities/connector.ts'
 import { reconcileEntity } from './entities/entity.ts'
@@ -105,7 +105,7 @@ export class Operator {
       } catch (error) {
         log.warn('A watch has failed', { kind, namespace: api.namespace, reason: String(error) })
       }
-      await new Conditions(world.clock).sleep(REWATCH_MS)
+      await sleep(world.clock, REWATCH_MS)
     }
   }
 }

@@ -1,5 +1,6 @@
 import { startNode } from '@samsa/broker'
 import { BrokerConfig } from '@samsa/config'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
@@ -96,7 +97,7 @@ export class SimulatedClient {
   }
 
   sleep(durationMs: number): Promise<void> {
-    return new Promise((resolve) => this.world.clock.after(durationMs, resolve))
+    return sleep(this.world.clock, durationMs)
   }
 }
 

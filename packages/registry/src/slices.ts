@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { SHARE_MS } from '@samsa/wire'
 
@@ -10,7 +11,7 @@ export async function inSlices<T>(clock: Clock, items: Iterable<T>, visit: (item
   for (const item of items) {
     visit(item)
     if (++count % ITEMS_PER_CLOCK_READ !== 0 || clock.monotonicMs() < endMs) continue
-    await new Promise<void>((resolve) => clock.after(0, resolve))
+    await sleep(clock, 0)
     endMs = clock.monotonicMs() + SHARE_MS
   }
 }

@@ -1,6 +1,6 @@
 import { Lease } from '@samsa/operations'
 import type { LeaseOptions } from '@samsa/operations'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import { mapInGroups } from './concurrency.ts'
 import { marksTopicOf } from './marks.ts'
 import { draftPlan } from './plan.ts'
@@ -43,7 +43,7 @@ export async function applyResources(target: Target, resources: Resources, optio
     const endMs = clock.monotonicMs() + SETTLE_MS
     // The login of this run may be among the changes, so an error here is no failure of it.
     const isVisible = () => draft().then((next) => next.plan.changes.length === 0, Boolean)
-    while (plan.changes.length > 0 && !(await isVisible()) && clock.monotonicMs() < endMs) await new Conditions(clock).sleep(PAUSE_MS)
+    while (plan.changes.length > 0 && !(await isVisible()) && clock.monotonicMs() < endMs) await sleep(clock, PAUSE_MS)
     return plan
   } finally {
     await lease?.release()

@@ -1,5 +1,5 @@
 import { exchange } from '@samsa/http'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 
@@ -72,6 +72,6 @@ export class ConnectClient {
   }
 
   async pause(): Promise<void> {
-    await new Conditions(this.#options.world.clock).sleep(PAUSE_MS)
+    await sleep(this.#options.world.clock, PAUSE_MS)
   }
 }

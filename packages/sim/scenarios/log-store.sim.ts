@@ -1,5 +1,6 @@
 import { DEFAULT_LOG_CONFIG, openLogStore } from '@samsa/log'
 import type { LogConfig, LogStore, PartitionLog } from '@samsa/log'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { BatchBuilder } from '@samsa/protocol'
 import { simLogging, Simulation } from '@samsa/sim'
@@ -34,7 +35,7 @@ class Producer {
   /** Writes until the log is offline. */
   async run(world: World, log: PartitionLog, known: Acknowledged): Promise<void> {
     while (!log.isOffline) {
-      await sleep(world, this.#prng.float() * 20)
+      await sleep(world.clock, this.#prng.float() * 20)
       if (this.#batch.length === 0) this.#next()
       known.sending(this.#batch)
       const outcome = log.append(this.#bytes(world.clock.nowMs()), { origin: 'client', leaderEpoch: 0, nowMs: world.clock.nowMs() })
@@ -185,10 +186,6 @@ class Story {
     // After a clean shutdown a loss of power must not lose anything.
     if (this.#prng.chance(0.5)) this.#node.losePower()
   }
-}
-
-function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
 }
 
 function flushed(log: PartitionLog, offset: number): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { ObjectStoreError } from '@samsa/ports'
+import { ObjectStoreError, sleep } from '@samsa/ports'
 import type { FileRange, ObjectStore, World } from '@samsa/ports'
 
 /** A bucket that all nodes of a simulation share. A call takes effect some time after it is made, and some time before it returns. */
@@ -13,7 +13,7 @@ export class SimBucket {
 
   /** The store for one process. Calls of a process that has ended have no further effect. */
   open({ clock, random }: World): ObjectStore {
-    const travel = (): Promise<void> => new Promise((resolve) => clock.after(random.below(this.latencyMs + 1), resolve))
+    const travel = (): Promise<void> => sleep(clock, random.below(this.latencyMs + 1))
     const call = async <Result>(key: string, effect: () => Result): Promise<Result> => {
       await travel()
       if (this.state === 'down') throw new ObjectStoreError(`Cannot reach sim:/${key}`)

@@ -1,16 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
+import { sleep } from '@samsa/ports'
 import type { Connection, NetworkError, World } from '@samsa/ports'
 
 import { Simulation } from './simulation.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const text = (value: Uint8Array): string => new TextDecoder().decode(value)
-
-function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
-}
 
 /** Sends all bytes back. */
 function echoServer(world: World, port = 9092): void {
@@ -63,7 +60,7 @@ describe('time', () => {
         clock.after(10, () => order.push('second'))
         const cancelled = clock.after(10, () => order.push('cancelled'))
         cancelled.cancel()
-        await sleep({ clock } as World, 3_600_000)
+        await sleep(clock, 3_600_000)
         order.push(`an hour: ${clock.monotonicMs() - start}`)
       })
       .start()
@@ -236,9 +233,9 @@ describe('determinism', () => {
     const ping = async (world: World, own: string): Promise<void> => {
       echoServer(world)
       for (let round = 0; ; round += 1) {
-        await sleep(world, 50 + world.random.below(100))
+        await sleep(world.clock, 50 + world.random.below(100))
         const heard = dial(world, `node-${world.random.below(3)}`, `${own} ${round}`)
-        await sleep(world, 20)
+        await sleep(world.clock, 20)
         heard.connection.end()
         const file = world.disk.open('/log', { create: true })
         file.write([bytes(heard.text)], file.size())
@@ -322,7 +319,7 @@ test('the clocks and timers of a node drift together', async () => {
   let times: number[] = []
   const node = simulation.node('fast', async (world) => {
     const startMs = world.clock.nowMs()
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     times = [simulation.nowMs, world.clock.monotonicMs(), world.clock.nowMs() - startMs]
   })
   node.clockRate = 1.25

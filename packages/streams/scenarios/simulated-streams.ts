@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 
 import { startNode } from '@samsa/broker'
-import { Kafka, toolkit } from '@samsa/client'
+import { Kafka } from '@samsa/client'
 import type { Admin, Producer } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { Simulation, simLogging } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
@@ -118,7 +119,7 @@ export class SimulatedStreams {
   }
 
   async sleep(delayMs: number): Promise<void> {
-    await toolkit.pause(this.world.clock, delayMs)
+    await sleep(this.world.clock, delayMs)
   }
 
   /** Waits until `check` returns true. Any other result is shown if it never does. */

@@ -2,7 +2,7 @@
 // A quarter of the seeds run without transactions, and must only lose no record.
 import assert from 'node:assert/strict'
 
-import { toolkit } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Scenario, SimNode } from '@samsa/sim'
 
 import type { KafkaStreams, StreamsConfig } from '../src/index.ts'
@@ -38,7 +38,7 @@ async function story(cluster: SimulatedStreams): Promise<void> {
   const instances = new Map<SimNode, KafkaStreams>()
   const machines = ['a', 'b', 'c'].map((clientId) =>
     cluster.simulation.node(clientId, async (world, machine) => {
-      const lookUp = async (value: string): Promise<string> => await toolkit.pause(world.clock, world.random.below(200)).then(() => value)
+      const lookUp = async (value: string): Promise<string> => await sleep(world.clock, world.random.below(200)).then(() => value)
       const mainConsumer = isStatic ? { groupInstanceId: clientId } : {}
       const streams = cluster.instance(shopTopology('app', lookUp), { ...config, clientId, world, mainConsumer })
       instances.set(machine, streams)

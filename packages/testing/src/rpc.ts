@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { Clock, Network } from '@samsa/ports'
 import { parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
@@ -79,7 +80,7 @@ export async function poll<T>(
     const found = await look()
     if (found !== undefined) return found
     if (clock.monotonicMs() > deadlineMs) throw new Error(await problem())
-    await new Promise<void>((resolve) => void clock.after(pauseMs, resolve))
+    await sleep(clock, pauseMs)
   }
 }
 

@@ -1,5 +1,6 @@
-import { KafkaClientError, partitionKey, toolkit } from '@samsa/client'
+import { KafkaClientError, partitionKey } from '@samsa/client'
 import type { Admin, Cluster, TopicPartition } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { crc32c, MetadataRequest, MetadataResponse } from '@samsa/protocol'
 import { BackupError } from '../backup-error.ts'
 import { fetchCommitted } from '../partition-requests.ts'
@@ -89,7 +90,7 @@ async function knownToAll(cluster: Cluster, name: string): Promise<void> {
       const { topics } = await (await cluster.node(nodeId)).call({ request: MetadataRequest, response: MetadataResponse }, request)
       return topics[0]?.errorCode !== 0
     }
-    while (clock.monotonicMs() < deadlineMs && (await isBehind().catch(() => false))) await toolkit.pause(clock, 20)
+    while (clock.monotonicMs() < deadlineMs && (await isBehind().catch(() => false))) await sleep(clock, 20)
   }
 }
 

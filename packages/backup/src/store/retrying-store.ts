@@ -1,5 +1,4 @@
-import { toolkit } from '@samsa/client'
-import { ObjectStoreError } from '@samsa/ports'
+import { ObjectStoreError, sleep } from '@samsa/ports'
 import type { Clock, ObjectStore } from '@samsa/ports'
 
 const PAUSES_MS = [100, 500, 2000, 5000]
@@ -12,7 +11,7 @@ export function retrying(store: ObjectStore, clock: Clock): ObjectStore {
         return await call()
       } catch (error) {
         if (!(error instanceof ObjectStoreError)) throw error
-        await toolkit.pause(clock, pauseMs)
+        await sleep(clock, pauseMs)
       }
     }
     return await call()

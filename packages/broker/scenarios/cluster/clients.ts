@@ -1,10 +1,10 @@
 import { Kafka } from '@samsa/client'
 import type { Admin, ConsumerRecord } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { simLogging } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { assert, AssertionFailure } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
-import { sleep } from '../groups/session.ts'
 import type { FaultSchedule } from './fault-schedule.ts'
 import type { Topic } from './topics.ts'
 import type { WatchedCluster } from './watched-cluster.ts'
@@ -82,7 +82,7 @@ export class Clients {
       })
       const pause = (maxMs = 600): Promise<void> => {
         const untilFaultMs = this.#schedule.nextAtMs - simulation.nowMs - prng.between(1, 15)
-        return sleep(world, Math.min(prng.between(1, maxMs), untilFaultMs > 0 ? untilFaultMs : Infinity))
+        return sleep(world.clock, Math.min(prng.between(1, maxMs), untilFaultMs > 0 ? untilFaultMs : Infinity))
       }
       const tolerate = (error: unknown): undefined => {
         if (error instanceof AssertionFailure || error instanceof TypeError || error instanceof RangeError) simulation.fail(error)

@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import {
   ConsumerProtocolAssignment,
@@ -18,7 +19,7 @@ import { assert } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import type { RpcClient } from '@samsa/wire'
-import { commitOffset, committedOffset, ERROR, NOT_NOW, processRecords, sleep } from './session.ts'
+import { commitOffset, committedOffset, ERROR, NOT_NOW, processRecords } from './session.ts'
 import type { Committer, Place } from './session.ts'
 import type { GroupWatch } from './group-watch.ts'
 
@@ -81,7 +82,7 @@ export class ClassicMember {
     this.#isFenced = false
     while (!this.#options.isOver()) {
       if (this.#options.isPaused()) {
-        await sleep(world, 50)
+        await sleep(world.clock, 50)
         continue
       }
       const rpc = connect()
@@ -92,7 +93,7 @@ export class ClassicMember {
         if (!(error instanceof RpcError)) throw error
       }
       rpc.close()
-      await sleep(world, 50)
+      await sleep(world.clock, 50)
     }
   }
 
@@ -104,7 +105,7 @@ export class ClassicMember {
   async #membership(world: World, rpc: RpcClient): Promise<void> {
     const joined = await this.#join(world, rpc)
     if (joined === undefined) {
-      await sleep(world, 100)
+      await sleep(world.clock, 100)
       return
     }
     const askedMs = world.clock.monotonicMs()
@@ -223,7 +224,7 @@ export class ClassicMember {
     const dirty = new Set<number>()
     for (let beatMs = world.clock.monotonicMs(); !isOver();) {
       if (this.#options.isPaused()) {
-        await sleep(world, 50)
+        await sleep(world.clock, 50)
         continue
       }
       // There are more partitions, so the group must rebalance.
@@ -231,7 +232,7 @@ export class ClassicMember {
       const whim = isCalm() ? 1 : prng.float()
       if (whim < 0.02) {
         // The process stalls, and may continue after its session has expired.
-        await sleep(world, prng.between(100, this.#sessionTimeoutMs * 2))
+        await sleep(world.clock, prng.between(100, this.#sessionTimeoutMs * 2))
       } else if (whim < 0.04) {
         await this.#leave(place.rpc)
         return
@@ -247,7 +248,7 @@ export class ClassicMember {
             NOT_NOW.has(errorCode) || errorCode === ERROR.UNSTABLE_OFFSET_COMMIT,
             () => `${committer.name}: offset fetch error ${errorCode}`,
           )
-          await sleep(world, 50)
+          await sleep(world.clock, 50)
           continue
         }
         const next = await processRecords(place, committer.groupId, partition, position)
@@ -264,7 +265,7 @@ export class ClassicMember {
         if (!(await this.#heartbeat(world, place.rpc, committer.epoch))) return
         beatMs = world.clock.monotonicMs()
       }
-      await sleep(world, 20 + prng.float() * 100)
+      await sleep(world.clock, 20 + prng.float() * 100)
     }
   }
 

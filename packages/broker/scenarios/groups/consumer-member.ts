@@ -1,10 +1,11 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import type { RpcClient } from '@samsa/wire'
 import type { MemberOptions } from './classic-member.ts'
-import { commitOffset, committedOffset, ERROR, NOT_NOW, processRecords, sleep } from './session.ts'
+import { commitOffset, committedOffset, ERROR, NOT_NOW, processRecords } from './session.ts'
 import type { Committer, Place } from './session.ts'
 
 export interface ConsumerMemberOptions extends MemberOptions {
@@ -63,7 +64,7 @@ export class ConsumerMember {
         if (!(error instanceof RpcError)) throw error
       }
       rpc.close()
-      await sleep(world, this.#isFenced ? 500 : 50)
+      await sleep(world.clock, this.#isFenced ? 500 : 50)
     }
   }
 
@@ -74,12 +75,12 @@ export class ConsumerMember {
   async #round(world: World, rpc: RpcClient): Promise<void> {
     const { prng, isCalm, topic, watch } = this.#options
     if (this.#options.isPaused()) {
-      await sleep(world, 50)
+      await sleep(world.clock, 50)
       return
     }
     const askedMs = world.clock.monotonicMs()
     if (!(await this.#heartbeat(rpc))) {
-      await sleep(world, 100)
+      await sleep(world.clock, 100)
       return
     }
     const place: Place = { world, rpc, topic, watch }
@@ -89,13 +90,13 @@ export class ConsumerMember {
       world.clock.monotonicMs() < endMs && this.#epoch > 0 && !this.#options.isPaused();
     ) {
       const whim = isCalm() ? 1 : prng.float()
-      if (whim < 0.01) await sleep(world, prng.between(100, SESSION_TIMEOUT_MS * 2))
+      if (whim < 0.01) await sleep(world.clock, prng.between(100, SESSION_TIMEOUT_MS * 2))
       else if (whim < 0.02) {
         await this.#leave(rpc)
         return
       }
       for (const partition of this.#owned.keys()) await this.#work(place, partition)
-      await sleep(world, 20 + prng.float() * 80)
+      await sleep(world.clock, 20 + prng.float() * 80)
     }
   }
 

@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import {
   FetchRequest,
@@ -141,10 +142,6 @@ export async function untilCoordinated(world: World, rpc: RpcClient, keyType: nu
       coordinatorKeys: keys,
     })
     if (found.coordinators.every(({ errorCode }) => errorCode === 0)) return
-    await sleep(world, 50)
+    await sleep(world.clock, 50)
   }
-}
-
-export function sleep(world: World, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void world.clock.after(delayMs, resolve))
 }

@@ -1,8 +1,8 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { RpcError } from '@samsa/wire'
 import type { RpcApi, RpcClient } from '@samsa/wire'
-import { sleep } from '../groups/session.ts'
 
 /** Sends requests, and reconnects after a failure. A failed request returns undefined, because it may have been executed or not. */
 export class Caller {
@@ -27,7 +27,7 @@ export class Caller {
       if (!(error instanceof RpcError)) throw error
       this.#rpc.close()
       this.#rpc = undefined
-      await sleep(this.world, 50)
+      await sleep(this.world.clock, 50)
       return undefined
     }
   }

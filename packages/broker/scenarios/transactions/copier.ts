@@ -1,8 +1,9 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { FetchRequest, FetchResponse, OffsetFetchRequest, OffsetFetchResponse, readBatches } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import type { RpcClient } from '@samsa/wire'
-import { NOT_NOW, sleep } from '../groups/session.ts'
+import { NOT_NOW } from '../groups/session.ts'
 import { Caller } from './caller.ts'
 import { TransactionalProducer } from './transactional-producer.ts'
 import type { WriterOptions } from './writer.ts'
@@ -34,7 +35,7 @@ export async function copyTransactions(options: CopierOptions, world: World, con
     while (goesOn && position >= 0 && !isOver()) {
       const records = await fetchValues(caller, source, partition, position)
       if (records.length === 0) {
-        await sleep(world, 30)
+        await sleep(world.clock, 30)
         continue
       }
       producer.begin()
@@ -42,17 +43,17 @@ export async function copyTransactions(options: CopierOptions, world: World, con
         partition,
         records.map((offset) => `${groupId}-${offset}/${options.nextAttempt()}`),
       )
-      if (goesOn && !isCalm() && prng.chance(0.03)) await sleep(world, prng.between(0, timeoutMs * 2))
+      if (goesOn && !isCalm() && prng.chance(0.03)) await sleep(world.clock, prng.between(0, timeoutMs * 2))
       const next = (records.at(-1) ?? 0) + 1
       if (goesOn) goesOn = await producer.sendOffset(groups, groupId, source, partition, next)
       if (goesOn && !isCalm() && prng.chance(0.03)) break
       const commits = isCalm() || prng.chance(0.8)
       if (goesOn) goesOn = await producer.end(commits, groups)
       if (commits) position = next
-      await sleep(world, prng.float() * 30)
+      await sleep(world.clock, prng.float() * 30)
     }
     producer.abandon(groups)
-    await sleep(world, prng.float() * 100)
+    await sleep(world.clock, prng.float() * 100)
   }
   caller.close()
 }
@@ -73,7 +74,7 @@ async function committed({ groupId, source, partition, groups, isOver, watch }: 
     }
     const errorCode = group === undefined ? 14 : group.errorCode === 0 ? (answer?.errorCode ?? -1) : group.errorCode
     assert(NOT_NOW.has(errorCode) || errorCode === UNSTABLE_OFFSET_COMMIT, () => `${groupId}: offset fetch error ${errorCode}`)
-    await sleep(caller.world, 30)
+    await sleep(caller.world.clock, 30)
   }
   return -1
 }

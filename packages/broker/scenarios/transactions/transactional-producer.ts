@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
@@ -16,7 +17,7 @@ import {
 import { assert, present } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
 import type { Commit, GroupWatch } from '../groups/group-watch.ts'
-import { NOT_NOW, sleep } from '../groups/session.ts'
+import { NOT_NOW } from '../groups/session.ts'
 import type { Caller } from './caller.ts'
 import type { Session, TransactionWatch, Written } from './transaction-watch.ts'
 
@@ -258,7 +259,7 @@ export class TransactionalProducer {
       const response = await ask(caller)
       const errorCode = response === undefined ? CONCURRENT_TRANSACTIONS : codeOf(response)
       if (response !== undefined && errorCode !== CONCURRENT_TRANSACTIONS && !NOT_NOW.has(errorCode)) return response
-      await sleep(caller.world, 40)
+      await sleep(caller.world.clock, 40)
     }
     return undefined
   }

@@ -1,8 +1,8 @@
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { Prng } from '@samsa/stdx'
 import type { RpcClient } from '@samsa/wire'
 import type { GroupWatch } from '../groups/group-watch.ts'
-import { sleep } from '../groups/session.ts'
 import { Caller } from './caller.ts'
 import { TransactionalProducer } from './transactional-producer.ts'
 import type { TransactionWatch } from './transaction-watch.ts'
@@ -41,13 +41,13 @@ export async function writeTransactions(options: WriterOptions, world: World, co
       producer.begin()
       for (let sends = prng.between(0, 4); goesOn && sends > 0; sends--) {
         goesOn = await producer.send(prng.below(partitionCount), Array.from({ length: prng.between(1, 3) }, options.nextValue))
-        if (prng.chance(0.03)) await sleep(world, prng.between(0, timeoutMs * 2))
+        if (prng.chance(0.03)) await sleep(world.clock, prng.between(0, timeoutMs * 2))
       }
       if (goesOn && prng.chance(0.05)) break
       if (goesOn) goesOn = await producer.end(prng.chance(0.7), groups)
-      await sleep(world, prng.float() * 40)
+      await sleep(world.clock, prng.float() * 40)
     }
-    await sleep(world, prng.float() * 300)
+    await sleep(world.clock, prng.float() * 300)
   }
   caller.close()
 }

@@ -2,6 +2,7 @@ import { principalText, ruleText } from '@samsa/auth'
 import type { Decision, Operation, ResourceType } from '@samsa/auth'
 import type { AuditCategory, AuditConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
+import { sleep } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { apiByKey } from '@samsa/protocol'
 import type { Session } from '@samsa/wire'
@@ -86,7 +87,7 @@ export class AuditLog implements DecisionListener {
   /** Resolves when the waiting events are written, and after two seconds at the latest. */
   async flush(): Promise<void> {
     for (let waitedMs = 0; waitedMs < FLUSH_LIMIT_MS && this.#queues.some((queue) => queue.isWriting); waitedMs += FLUSH_CHECK_MS) {
-      await new Promise<void>((resolve) => this.#queueOptions.clock.after(FLUSH_CHECK_MS, resolve))
+      await sleep(this.#queueOptions.clock, FLUSH_CHECK_MS)
     }
   }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MetricRegistry } from '@samsa/metrics'
+import { sleep } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import { auditFile } from './audit-file.ts'
 import { AuditQueue } from './audit-queue.ts'
@@ -10,7 +11,7 @@ test('while the file fails, denials are dropped and counted but changes wait; th
   let files: string[][] | undefined
   const machine = simulation.node('node', async (world) => {
     const { disk, clock } = world
-    const pause = (): Promise<void> => new Promise((resolve) => clock.after(10_000, resolve))
+    const pause = (): Promise<void> => sleep(clock, 10_000)
     const options = { clock, log: simLogging().logger('audit'), registry: new MetricRegistry(), gap: (count: number) => `dropped ${count}` }
     disk.makeDirectory('/logs')
     const queue = new AuditQueue('file', auditFile(world, '/logs/audit', 3_000_000), options)

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { ProtocolError } from '@samsa/protocol'
 import { simLogging } from '@samsa/sim'
 import type { BatchProducer, CoordinatorEffect } from '@samsa/coordinator'
-import { onLedPartition, openLog, sleep } from '../../test/led-partition.ts'
+import { onLedPartition, openLog } from '../../test/led-partition.ts'
 import type { LedPartition } from '../../test/led-partition.ts'
 import { code } from '../error-codes.ts'
 import { HostedPartitions } from '../partitions/hosted-partitions.ts'
@@ -100,7 +101,7 @@ test('a shard stays loaded in the next leader epoch, and is loaded again after a
       elect(leaderEpoch)
       shards.metadataApplied(undefined)
       states.push(shards.get(0)?.state)
-      await sleep(world, 100)
+      await sleep(world.clock, 100)
     }
     assert.deepEqual(states, ['loading', 'active', 'loading'])
   })
@@ -110,14 +111,14 @@ test('loading continues after a temporary disk fault', async () => {
   await onPartition(1_000_000, async ({ world, fail, host }) => {
     const [first, next] = [host(), host()]
     first.hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     first.hosted.ask((shard) => shard.put(['a'], () => {}))
     fail('read', 'ENOMEM')
     next.hosted.load()
-    await sleep(world, 300)
+    await sleep(world.clock, 300)
     assert.equal(next.hosted.state, 'loading')
     fail(undefined)
-    await sleep(world, 300)
+    await sleep(world.clock, 300)
     assert.deepEqual([next.hosted.state, next.ledger.texts], ['active', ['a']])
   })
 })
@@ -130,7 +131,7 @@ test('another shard loads the records, with committed transactions and without a
       hosted.ask((shard) => shard.put(['early'], () => {})),
       code.COORDINATOR_LOAD_IN_PROGRESS,
     )
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const errors: number[] = []
     const done = (errorCode: number): void => void errors.push(errorCode)
     const of = (producerId: number): BatchProducer => ({ producerId, producerEpoch: 0 })
@@ -157,7 +158,7 @@ test('another shard loads the records, with committed transactions and without a
     assert.equal(errors.at(-1), code.TRANSACTION_COORDINATOR_FENCED)
     const next = host()
     next.hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     assert.deepEqual(next.ledger.texts, ledger.texts)
     next.hosted.endTransaction({ producerId: 3, producerEpoch: 0, coordinatorEpoch: 5, commit: true, transactionVersion: 0 }, done)
     assert.deepEqual(next.ledger.texts, ['a', 'b', 'from 1', 'from 3'])
@@ -168,19 +169,19 @@ test('requests that wait for a flush get an error when the shard is unloaded', a
   await onPartition(1, async ({ world, host }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const told: string[] = []
     const tell = (answer: string): void => void told.push(answer)
     hosted.ask((shard) => shard.put(['a'], (error) => tell(`a ${error}`)))
     hosted.ask((shard) => shard.read(tell))
     assert.equal(told.length, 0, 'there is no response before the flush')
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, ['a 0', 'a'])
     hosted.ask((shard) => shard.put(['b'], (error) => tell(`b ${error}`)))
     hosted.ask((shard) => shard.read(tell))
     hosted.unload()
     assert.deepEqual(told.slice(2), [`b ${code.NOT_COORDINATOR}`, `error ${code.NOT_COORDINATOR}`])
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.equal(told.length, 4, 'and told once')
     assert.equal(
       hosted.ask((shard) => shard.put(['c'], () => {})),
@@ -197,7 +198,7 @@ test('a response is sent when its own records are committed, even if others are 
   await onPartition(1, async ({ world, log, host }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const told: string[] = []
     const put = (text: string): void =>
       void hosted.ask((shard) => shard.put([text], () => told.push(`${text} of ${log.highWatermark}, safe ${log.recoveryPoint}`)))
@@ -206,7 +207,7 @@ test('a response is sent when its own records are committed, even if others are 
     const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, commit: true, transactionVersion: 0 }
     hosted.endTransaction(marker, () => told.push(`marker of ${log.highWatermark}`))
     hosted.ask((shard) => shard.read((answer) => told.push(`${answer} of ${log.highWatermark}`)))
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, ['a of 1, safe 1', 'b of 3, safe 3', 'marker of 3', 'a b of 3'])
   })
 })
@@ -215,7 +216,7 @@ test('after an unload, failed records cause no further writes', async () => {
   await onPartition(1, async ({ world, host, log }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const told: string[] = []
     hosted.ask((shard) => [
       {
@@ -239,15 +240,15 @@ test('after a failed flush no response depends on the lost records', async () =>
   await onPartition(1, async ({ world, host, fail }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const told: string[] = []
     const tell = (answer: string): void => void told.push(answer)
     hosted.ask((shard) => shard.put(['a'], (error) => tell(`a ${error}`)))
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     fail('sync')
     hosted.ask((shard) => shard.put(['b'], (error) => tell(`b ${error}`)))
     hosted.ask((shard) => shard.read(tell))
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, ['a 0', `b ${code.NOT_COORDINATOR}`, `error ${code.NOT_COORDINATOR}`])
     assert.equal(
       hosted.ask((shard) => shard.read(tell)),
@@ -262,11 +263,11 @@ test('a response is not delayed if the log rolls during the flush', async () => 
   await onPartition(1, async ({ world, log, host }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const told: number[] = []
     hosted.ask((shard) => shard.put(['a'], (error) => told.push(error)))
     log.roll(world.clock.nowMs())
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, [0])
     assert.equal(log.highWatermark, 1)
   })
@@ -276,7 +277,7 @@ test('a shard is loaded although its log is moved to another directory meanwhile
   await onPartition(1_000_000, async ({ world, log, host, partition }) => {
     const { hosted } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const texts = Array.from({ length: 5 }, (_, index) => `${index}`.repeat(100_000))
     for (const text of texts) hosted.ask((shard) => shard.put([text], () => {}))
     const moved = openLog(world, '/moved-0', 1_000_000)
@@ -286,11 +287,11 @@ test('a shard is loaded although its log is moved to another directory meanwhile
     moved.updateHighWatermark(log.highWatermark)
     const next = host()
     next.hosted.load()
-    await sleep(world, 0)
+    await sleep(world.clock, 0)
     assert.ok(next.ledger.texts.length < texts.length, 'it is being loaded')
     partition.log = moved
     log.close()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     assert.equal(next.hosted.state, 'active')
     assert.deepEqual(next.ledger.texts, texts)
   })
@@ -300,7 +301,7 @@ test('a text that is too long for a record is refused', async () => {
   await onPartition(1_000_000, async ({ world, host }) => {
     const { hosted, ledger } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const errors: number[] = []
     const put = (...texts: string[]): void => void hosted.ask((shard) => shard.put(texts, (error) => errors.push(error)))
     put('a', 'b'.repeat(LONGEST + 1))
@@ -314,7 +315,7 @@ test('a shard of an older leader epoch writes nothing', async () => {
   await onPartition(1_000_000, async ({ world, log, host, elect, partition }) => {
     const { hosted, ledger } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const errors: number[] = []
     const put = (text: string): void => void hosted.ask((shard) => shard.put([text], (error) => errors.push(error)))
     put('a')
@@ -343,15 +344,15 @@ test('a shard gets its timers, unless it has been unloaded', async () => {
   await onPartition(1_000_000, async ({ world, host }) => {
     const { hosted, ledger } = host()
     hosted.load()
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     const wake = (key: string, afterMs: number | undefined): void => void hosted.ask(() => [{ do: 'wake', key, afterMs }])
     wake('a', 10)
     wake('b', 10)
     wake('b', undefined)
     wake('c', 500)
-    await sleep(world, 100)
+    await sleep(world.clock, 100)
     hosted.unload()
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(ledger.texts, ['woken by a'])
   })
 })

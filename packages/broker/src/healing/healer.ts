@@ -1,4 +1,5 @@
 import type { ClosedSegment, Damage, PartitionLog, ScanResult } from '@samsa/log'
+import { sleep } from '@samsa/ports'
 import type { Clock, Logger, Timer } from '@samsa/ports'
 import type { HealingCounts } from './healing-counts.ts'
 import { repairRange } from './range-repair.ts'
@@ -146,7 +147,7 @@ export class Healer {
         this.#giveUp(segment, state, damage, outcome)
       }
       // Without a source nothing above has left this turn.
-      await new Promise<void>((done) => clock.after(0, done))
+      await sleep(clock, 0)
     }
     if (!(await new Promise<boolean>((done) => segment.commit(done))) || !hasProgress) return
     for (const facts of repaired) logger.info('Repaired damaged records', { ...facts })

@@ -1,6 +1,6 @@
 import { ANONYMOUS, ServerConnection } from '@samsa/wire'
 import type { SecurityProtocol, ServerEnvironment, Session } from '@samsa/wire'
-import { TLS_FAILED } from '@samsa/ports'
+import { sleep, TLS_FAILED } from '@samsa/ports'
 import type { Clock, Connection, ConnectionHandler, Listener, Logger, Timer } from '@samsa/ports'
 import type { NodeTls } from '../tls/node-tls.ts'
 import type { ConnectionLimits } from './connection-limits.ts'
@@ -124,7 +124,7 @@ export class SocketServer {
   }
 
   #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.after(delayMs, resolve))
+    return sleep(this.#options.clock, delayMs)
   }
 
   #accept(connection: Connection, specification: ListenerSpecification): ConnectionHandler {

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { DEFAULT_LOG_CONFIG, openLogStore } from '@samsa/log'
 import type { LogDirectoryState, LogStore, PartitionLog } from '@samsa/log'
 import { MetricRegistry } from '@samsa/metrics'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { BatchBuilder } from '@samsa/protocol'
 import { simLogging, Simulation } from '@samsa/sim'
@@ -17,8 +18,6 @@ import { Partition } from './partition.ts'
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const RECORDS = 20
 const RECORD_BYTES = 700_000
-
-const sleep = (world: World, ms: number): Promise<void> => new Promise((resolve) => world.clock.after(ms, resolve))
 
 interface Scene {
   readonly world: World
@@ -68,11 +67,11 @@ test('a move continues at the new log start if records are deleted before they a
   const found = await inScene(RECORDS, async ({ world, store, partition, log, moves, to }) => {
     log.updateHighWatermark(RECORDS)
     assert.equal(moves.start(partition, log, to), 0)
-    await sleep(world, 0)
+    await sleep(world.clock, 0)
     const copied = store.futureLog('words', 0)?.logEndOffset ?? RECORDS
     assert.ok(copied < RECORDS - 1, 'the move is under way')
     log.deleteRecordsBefore(RECORDS - 1)
-    await sleep(world, 10_000)
+    await sleep(world.clock, 10_000)
     return [partition.log?.directory, partition.log?.logStartOffset, partition.log?.logEndOffset]
   })
   assert.deepEqual(found, ['/b', RECORDS - 1, RECORDS])
@@ -82,7 +81,7 @@ test('a move completes with uncommitted records, which stay uncommitted', async 
   const found = await inScene(3, async ({ world, partition, log, moves, to }) => {
     log.updateHighWatermark(2)
     assert.equal(moves.start(partition, log, to), 0)
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     return [partition.log?.directory, partition.log?.highWatermark, partition.log?.logEndOffset]
   })
   assert.deepEqual(found, ['/b', 2, 3])
@@ -91,14 +90,14 @@ test('a move completes with uncommitted records, which stay uncommitted', async 
 test('a move drops records that the replica has truncated, and copies a batch in which the log starts', async () => {
   const found = await inScene(5, async ({ world, store, partition, log, moves, to }) => {
     assert.equal(moves.start(partition, log, to), 0)
-    await sleep(world, 0)
+    await sleep(world.clock, 0)
     assert.equal(store.futureLog('words', 0)?.logEndOffset, 1)
     log.truncateTo(0)
     partition.registration = { ...partition.registration, leaderEpoch: 1 }
     log.append(batchOf(['a', 'b', 'c'], 0), { origin: 'client', leaderEpoch: 1, nowMs: 0 })
     log.updateHighWatermark(3)
     log.deleteRecordsBefore(1)
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     return [partition.log?.directory, partition.log?.logStartOffset, partition.log?.sizeInBytes === log.sizeInBytes]
   })
   assert.deepEqual(found, ['/b', 1, true])

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AppendOptions, AppendOutcome } from '@samsa/log'
+import { sleep } from '@samsa/ports'
 import { BatchBuilder } from '@samsa/protocol'
-import { onLedPartition, sleep } from '../../test/led-partition.ts'
+import { onLedPartition } from '../../test/led-partition.ts'
 import type { LedPartition } from '../../test/led-partition.ts'
 import { code } from '../error-codes.ts'
 import type { Partition } from './partition.ts'
@@ -46,7 +47,7 @@ test('a producer gets its response when its own batch is flushed, not before and
     write(scene, told, 'b')
     write(scene, told, 'c')
     assert.deepEqual([told.length, log.highWatermark], [0, 0])
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, ['a: 0 at 1', 'b: 0 at 3', 'c: 0 at 3'])
   })
 })
@@ -59,7 +60,7 @@ test('a change of the leader epoch or the replicas commits no records that are n
     elect(4)
     partition.leader.lead(log, true)
     assert.deepEqual([told.length, log.highWatermark, partition.epochStartOffset], [0, 0, 1])
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, ['a: 0 at 1'])
   })
 })
@@ -70,12 +71,12 @@ test('waiting producers get an error when the flush fails, and a repeated batch 
     const told: string[] = []
     fail('sync', 'ENOMEM')
     write(scene, told, 'a', 0)
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told, [`a: ${code.KAFKA_STORAGE_ERROR} at 0`])
     fail(undefined)
     write(scene, told, 'a', 0)
     assert.equal(told.length, 1, 'it waits for the flush again')
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.deepEqual(told.slice(1), ['a: 0 at 1'])
   })
 })
@@ -88,7 +89,7 @@ test('waiting producers get NOT_LEADER_OR_FOLLOWER when the node no longer leads
     partition.isLeader = false
     partition.leader.resign()
     assert.deepEqual(told, [`a: ${code.NOT_LEADER_OR_FOLLOWER} at 0`])
-    await sleep(world, 1000)
+    await sleep(world.clock, 1000)
     assert.equal(told.length, 1, 'there is one response')
     assert.equal(scene.log.highWatermark, 0, 'the flush does not commit the batch')
     assert.equal(produce(partition, batch('b')).errorCode, code.NOT_LEADER_OR_FOLLOWER)

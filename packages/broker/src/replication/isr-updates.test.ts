@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MetricRegistry } from '@samsa/metrics'
+import { sleep } from '@samsa/ports'
 import type { AlterPartitionRequest, AlterPartitionResponse, Input } from '@samsa/protocol'
 import { buildBatch } from '@samsa/protocol'
 import { simLogging } from '@samsa/sim'
-import { onLedPartition, sleep } from '../../test/led-partition.ts'
+import { onLedPartition } from '../../test/led-partition.ts'
 import type { LedPartition } from '../../test/led-partition.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
@@ -128,11 +129,11 @@ test('a follower that falls behind leaves the ISR, and comes back when it has ca
     write(scene, answers, 'a', -1)
     for (let round = 0; round < 4; round++) {
       scene.fetch(2, 1)
-      await sleep(scene.world, MAX_LAG_MS / 2)
+      await sleep(scene.world.clock, MAX_LAG_MS / 2)
     }
     assert.deepEqual([scene.asked, scene.partition.isr, answers], [['1,2'], [1, 2], ['a: 0 at 1']])
     scene.fetch(3, 1)
-    await sleep(scene.world, 10)
+    await sleep(scene.world.clock, 10)
     assert.deepEqual(
       [scene.asked, scene.partition.isr],
       [
@@ -147,9 +148,9 @@ test('a controller that does not answer is asked again', async () => {
   await onReplicatedPartition([1], async (scene) => {
     scene.answer = () => undefined
     scene.fetch(2, 0)
-    await sleep(scene.world, 20)
+    await sleep(scene.world.clock, 20)
     scene.answer = agree
-    await sleep(scene.world, 100)
+    await sleep(scene.world.clock, 100)
     assert.deepEqual(
       [scene.asked, scene.partition.isr],
       [

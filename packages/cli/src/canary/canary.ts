@@ -1,7 +1,7 @@
-import { toolkit } from '@samsa/client'
 import { HttpServer } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -68,7 +68,7 @@ async function checkContinuously({ interrupted, clock }: Terminal, options: Cana
     const wasUp = metrics.isUp
     metrics.record(results)
     if (metrics.isUp && !wasUp) log.info('All brokers have passed the check')
-    await toolkit.pause(clock, options.interval * 1000, interrupted).catch(() => undefined)
+    await sleep(clock, options.interval * 1000, interrupted).catch(() => undefined)
   }
   server.close()
   await world.close()

@@ -1,6 +1,7 @@
-import { Admin, partitionKey, PartitionReader, Producer, toolkit } from '@samsa/client'
+import { Admin, partitionKey, PartitionReader, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { describeBrokers, isRefusal } from '@samsa/operations'
+import { sleep } from '@samsa/ports'
 import { asError, messageOf } from '@samsa/stdx'
 import { unlessInterrupted } from '../interruption.ts'
 import { arrangeTopic } from './canary-topic.ts'
@@ -60,7 +61,7 @@ async function findPlaces({ cluster, admin, topic, timeoutMs }: Round, brokers: 
     }
     const isComplete = brokers.every(({ id, isFenced }) => isFenced || places.has(id))
     if (isComplete || isRefusal(reason) || clock.monotonicMs() >= deadlineMs) return (id) => places.get(id) ?? asError(reason)
-    await toolkit.pause(clock, PAUSE_MS)
+    await sleep(clock, PAUSE_MS)
   }
 }
 

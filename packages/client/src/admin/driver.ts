@@ -1,6 +1,7 @@
+import { sleep } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
-import { backoffMs, pause } from '../backoff.ts'
+import { backoffMs } from '../backoff.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { isTransportError, timedOut } from '../retry.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -98,7 +99,7 @@ export async function drive<K, T>(
       for (const key of [...open.keys()]) answers.failed(key, error)
       break
     }
-    await pause(clock, waitMs, options.signal)
+    await sleep(clock, waitMs, options.signal)
   }
   return new Outcomes<T, K>(order.flatMap((key) => (outcomes.has(key) ? [[key, outcomes.get(key) as T | Error] as const] : [])))
 }

@@ -1,6 +1,6 @@
+import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { errors } from '@samsa/protocol'
-import { pause } from '../backoff.ts'
 import { checkOptions } from '../configuration/other-names.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -222,7 +222,7 @@ async function whileThrottled<T>(
       outcomes.set(key, outcome<T | undefined>(answer, answer.errorCode === 0 ? answer.result() : undefined) as T | Error)
     }
     if (options.retryOnQuotaViolation === false || clock.monotonicMs() + throttleTimeMs >= deadlineMs) break
-    if (refused.size > 0) await pause(clock, throttleTimeMs, options.signal)
+    if (refused.size > 0) await sleep(clock, throttleTimeMs, options.signal)
     open = refused
   }
   return outcomes

@@ -1,4 +1,4 @@
-import { pause } from '../backoff.ts'
+import { sleep } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import { GroupMembership } from '../group/group-membership.ts'
@@ -180,7 +180,7 @@ export class ConsumerEngine {
 
   async #atMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {
     const given = new AbortController()
-    const over = pause(this.cluster.world.clock, timeoutMs, given.signal).catch(() => undefined)
+    const over = sleep(this.cluster.world.clock, timeoutMs, given.signal).catch(() => undefined)
     await Promise.race([work, over])
     given.abort()
   }
@@ -192,7 +192,7 @@ export class ConsumerEngine {
 
   /** Lets timers and sockets run. */
   async turn(): Promise<void> {
-    await pause(this.cluster.world.clock, 0)
+    await sleep(this.cluster.world.clock, 0)
     this.#turnAtMs = this.nowMs
   }
 

@@ -1,6 +1,6 @@
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import type { RecordCursor } from '@samsa/protocol'
-import { pause } from '../backoff.ts'
 import { headersOf } from './consumer-record.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { Deserializer } from './deserializer.ts'
@@ -56,7 +56,7 @@ export class DeserializerGate {
     } catch (error) {
       if (preparation.failure === undefined) this.#warn(`Partition ${state.key} waits for its deserializer: ${String(error)}`)
       preparation.failure = error
-      await pause(this.#clock, RETRY_MS)
+      await sleep(this.#clock, RETRY_MS)
       preparation.isPending = false
     }
     this.#wakeup.ring()

@@ -1,5 +1,6 @@
+import { sleep } from '@samsa/ports'
 import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
-import { backoffMs, pause } from '../backoff.ts'
+import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
@@ -102,7 +103,7 @@ export class PartitionReader {
       if (error instanceof KafkaClientError && !error.retriable) throw error
       if (!(error instanceof KafkaClientError) && !isTransport(error)) throw error
       for (const each of this.#assigned) this.#cluster.forget(each.topic)
-      await pause(this.#cluster.world.clock, backoffMs(this.#failures++, this.#cluster.world.random))
+      await sleep(this.#cluster.world.clock, backoffMs(this.#failures++, this.#cluster.world.random))
       return []
     }
   }

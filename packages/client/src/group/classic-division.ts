@@ -1,7 +1,8 @@
+import { sleep } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { isRetriable } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { backoffMs, pause } from '../backoff.ts'
+import { backoffMs } from '../backoff.ts'
 import type { AssignablePartition, Assignor } from './assignor.ts'
 import type { JoinedMember, MemberAssignment } from './classic-effect.ts'
 import { decodeAssignment, decodeSubscription, encodeAssignment } from './consumer-protocol.ts'
@@ -92,7 +93,7 @@ export class ClassicDivision {
         return
       } catch (error) {
         if (!isRetriable(error)) throw error
-        await pause(clock, backoffMs(failures, random, this.#cluster.retryBackoff))
+        await sleep(clock, backoffMs(failures, random, this.#cluster.retryBackoff))
       }
     }
   }

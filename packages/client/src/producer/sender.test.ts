@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
 import { ScriptedBrokers } from '../../test/scripted-brokers.ts'
-import { pause } from '../backoff.ts'
 import { KafkaTimeoutError } from '../kafka-client-error.ts'
 
 const { CORRUPT_MESSAGE, OUT_OF_ORDER_SEQUENCE_NUMBER, REQUEST_TIMED_OUT } = errorCodes
@@ -49,9 +49,9 @@ test('metadata of a partition without a leader is refreshed until the delivery t
       await producer.prepare('t')
       brokers.leaderId = -1
       // The metadata becomes stale and is requested again, and then there is no leader.
-      await pause(world.clock, 200)
+      await sleep(world.clock, 200)
       await producer.partitionsFor('t')
-      await pause(world.clock, 100)
+      await sleep(world.clock, 100)
       outcome = await producer.send({ topic: 't', value: 'x' }).catch((error: unknown) => error)
       await producer.close()
     },

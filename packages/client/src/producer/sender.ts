@@ -1,7 +1,8 @@
+import { sleep } from '@samsa/ports'
 import { errorByCode, errors } from '@samsa/protocol'
 import { asError, inMicrotask } from '@samsa/stdx'
 import type { Timer } from '@samsa/ports'
-import { backoffMs, pause } from '../backoff.ts'
+import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
 import { isRetriable } from '../retry.ts'
@@ -383,12 +384,12 @@ export class Sender {
         if (partitions.every(({ leaderId }) => leaderId >= 0)) return
         // Partitions that have a leader do not wait for the others.
         this.wake()
-        await pause(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
+        await sleep(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
       })
       .catch(async (error: unknown) => {
         // The brokers cannot be reached at the moment. The batches wait until `delivery.timeout.ms` has passed.
         if (error instanceof KafkaTimeoutError || isRetriable(error)) {
-          await pause(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
+          await sleep(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
           return
         }
         for (const queue of this.#busy) {

@@ -1,5 +1,5 @@
+import { sleep } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
-import { pause } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { newMemberId } from '../group/consumer-member.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
@@ -167,7 +167,7 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
       // Heartbeats and fetches report the same errors.
       await cluster.refresh(this.member.topics, { autoCreate: this.values.allowAutoCreateTopics }).catch(() => {})
       if (this.#route()) break
-      await pause(cluster.world.clock, 2 * cluster.retryBackoff.firstMs)
+      await sleep(cluster.world.clock, 2 * cluster.retryBackoff.firstMs)
     }
     this.#isRefreshing = false
   }
@@ -186,7 +186,7 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
           await loading
         } catch (error) {
           this.#warnIfLasting(asError(error))
-          await pause(this.cluster.world.clock, PREPARE_RETRY_MS)
+          await sleep(this.cluster.world.clock, PREPARE_RETRY_MS)
         }
       }
     }

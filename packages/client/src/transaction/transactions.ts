@@ -1,8 +1,9 @@
+import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { errors, ZERO_UUID } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 import { findCoordinators } from '../admin/lookup.ts'
-import { backoffMs, pause } from '../backoff.ts'
+import { backoffMs } from '../backoff.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
@@ -160,7 +161,7 @@ export class Transactions {
       this.#work.wake()
       if (verdict === 'lookup') this.#coordinators.delete(this.#coordinatorKey(request))
       if (verdict === 'done') this.#failures = 0
-      else await pause(clock, verdict === 'soon' ? SOON_MS : backoffMs(this.#failures++, random, this.#cluster.retryBackoff))
+      else await sleep(clock, verdict === 'soon' ? SOON_MS : backoffMs(this.#failures++, random, this.#cluster.retryBackoff))
     }
   }
 

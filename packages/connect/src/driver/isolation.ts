@@ -8,7 +8,7 @@ import type { LinkToDriver, LinkToTask } from '../task/calls.ts'
 import { errorOf } from '../task/failure.ts'
 import { Link, transfersOf } from '../task/link.ts'
 import { TaskHost } from '../task/task-host.ts'
-import { sleep } from '../task/waiting.ts'
+import { sleepUntilAbort } from '../task/waiting.ts'
 
 const ENTRY = new URL(import.meta.resolve('../task/connect-task.ts'))
 const NODE_FLAGS = ['--disable-warning=ExperimentalWarning']
@@ -81,7 +81,7 @@ function inProcess(limits: Supervision, { clock }: World, ended: (reason: string
   }
   const watch = async (): Promise<void> => {
     while (!killed.signal.aborted && (await residentMb(child.pid, link).catch(() => 0)) < memoryMb)
-      await sleep(clock, MEMORY_CHECK_MS, killed.signal)
+      await sleepUntilAbort(clock, MEMORY_CHECK_MS, killed.signal)
     if (!killed.signal.aborted) ended(`The task has used up its memory of ${memoryMb} MiB (task.memory.max.mb)`)
     kill()
   }

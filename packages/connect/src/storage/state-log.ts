@@ -2,7 +2,7 @@ import { fsync } from 'node:fs'
 import { open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { Sequence } from '../task/waiting.ts'
+import { Sequence } from '@samsa/stdx'
 import { isObject, jsonText, parseJson } from './json.ts'
 import type { JsonObject } from './json.ts'
 

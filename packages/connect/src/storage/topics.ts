@@ -1,6 +1,6 @@
 import { configResourceKey, KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import type { Properties } from '../api/settings.ts'
 import { ConnectError } from '../data/errors.ts'
@@ -46,7 +46,7 @@ export async function checkCompacted(admin: Admin, clock: Clock, name: string): 
     }
     if (count !== undefined && !isUnknown(configs)) return count
     // A broker may not know a new topic yet.
-    await new Conditions(clock).sleep(NEW_TOPIC_PAUSE_MS)
+    await sleep(clock, NEW_TOPIC_PAUSE_MS)
   }
   throw new ConnectError(`The topic ${name} does not exist`)
 }

@@ -12,7 +12,7 @@ import type { LinkToDriver, PluginReference, Sample, TaskCalls, TaskSpec } from 
 import { failureOf } from './failure.ts'
 import type { Runner, RunnerParts } from './runner.ts'
 import { LOG_LEVELS, loggerOver } from './task-logger.ts'
-import { sleep } from './waiting.ts'
+import { sleepUntilAbort } from './waiting.ts'
 
 /** The half of a task that runs its plugins. */
 export class TaskHost implements TaskCalls {
@@ -103,7 +103,7 @@ export class TaskHost implements TaskCalls {
       signal,
       world: this.#world,
       log: loggerOver(connectorName, enabled, (...line) => this.#link.notify('log', ...line)),
-      sleep: (ms) => sleep(this.#world.clock, ms, signal),
+      sleep: (ms) => sleepUntilAbort(this.#world.clock, ms, signal),
       raiseError: this.fail,
       gauge: (name, read, labels) =>
         void this.#gauges.set(JSON.stringify([name, labels]), () => samplesOf('plugins', { [name]: read() }, labels)),

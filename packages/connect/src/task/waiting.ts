@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/ports'
 
 /** Waits for `ms`, or until `signal` aborts. */
-export async function sleep(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
+export async function sleepUntilAbort(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<unknown>()
   // After an abort it still takes a turn, so that a loop that ignores the signal cannot block its thread.
   const timer = clock.after(signal.aborted ? 0 : ms, () => resolve(undefined))
@@ -19,20 +19,5 @@ export async function within<T>(clock: Clock, ms: number, work: Promise<T>, mess
     return await Promise.race([work, late.promise])
   } finally {
     timer.cancel()
-  }
-}
-
-/** Runs asynchronous steps one after another. */
-export class Sequence {
-  #last: Promise<unknown> = Promise.resolve()
-
-  run<T>(step: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(step)
-    this.#last = result.catch(() => undefined)
-    return result
-  }
-
-  async idle(): Promise<void> {
-    await this.#last
   }
 }

@@ -1,3 +1,4 @@
+import { Sequence } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Peers } from '../rest/peers.ts'
@@ -6,7 +7,7 @@ import { configEntries } from '../storage/config-state.ts'
 import type { StoredConnector } from '../storage/config-state.ts'
 import type { Entry } from '../storage/state-log.ts'
 import { messageOf } from '../task/failure.ts'
-import { Sequence, sleep } from '../task/waiting.ts'
+import { sleepUntilAbort } from '../task/waiting.ts'
 import type { Services } from './services.ts'
 
 const REBALANCE_WAIT_MS = 60_000
@@ -158,7 +159,7 @@ export class Leader {
         return await asLeader().catch(forward)
       } catch (error) {
         if (attempt === ATTEMPTS) throw error
-        await sleep(this.#services.world.clock, FIRST_RETRY_MS * 2 ** (attempt - 1), signal)
+        await sleepUntilAbort(this.#services.world.clock, FIRST_RETRY_MS * 2 ** (attempt - 1), signal)
       }
     }
   }

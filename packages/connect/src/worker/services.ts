@@ -11,7 +11,7 @@ import { PluginCatalog } from '../plugins/catalog.ts'
 import type { Installed } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
 import { Stores } from '../storage/stores.ts'
-import { sleep, within } from '../task/waiting.ts'
+import { sleepUntilAbort, within } from '../task/waiting.ts'
 import { inPluginScope } from './plugin-scope.ts'
 import { WorkerLogs } from './worker-logs.ts'
 
@@ -76,7 +76,7 @@ export class Services {
       signal,
       log,
       kafkaProperties: config.connection,
-      sleep: (ms) => sleep(world.clock, ms, signal),
+      sleep: (ms) => sleepUntilAbort(world.clock, ms, signal),
     }
   }
 

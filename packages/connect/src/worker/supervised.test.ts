@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import { parseSettings } from '../api/settings.ts'
 import { supervisionSettings } from '../config/connector-settings.ts'
@@ -26,7 +27,7 @@ async function story(lifetimes: number[], properties = {}): Promise<string> {
           if (seconds !== undefined) clock.after(seconds * 1000, () => failed(new Error('later')))
         },
         refresh() {},
-        stop: () => new Promise((resolve) => clock.after(500, resolve)),
+        stop: () => sleep(clock, 500),
       }),
     })
     await unit.update({ revision: '1', target: 'STARTED' })

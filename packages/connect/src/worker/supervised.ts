@@ -1,10 +1,10 @@
 import type { Clock, Logger, Timer } from '@samsa/ports'
+import { Sequence } from '@samsa/stdx'
 import type { Supervision } from '../config/worker-config.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import type { State } from '../storage/status-state.ts'
 import type { Sample } from '../task/calls.ts'
 import { messageOf, traceOf } from '../task/failure.ts'
-import { Sequence } from '../task/waiting.ts'
 
 /** After an automatic restart the state stays FAILED until records move, or for this long, so that it does not flap. */
 const PROBATION_MS = 10_000

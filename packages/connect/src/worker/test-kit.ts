@@ -1,6 +1,6 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import type { LogLine } from '@samsa/node-runtime'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Awaitable } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceOffset } from '../api/source.ts'
@@ -101,7 +101,7 @@ export class TestConnect implements AsyncDisposable {
     for (const endMs = this.#clock.monotonicMs() + WAIT_MS; this.#clock.monotonicMs() < endMs;) {
       const result = await check()
       if (result !== false && result !== undefined) return result
-      await new Conditions(this.#clock).sleep(CHECK_MS)
+      await sleep(this.#clock, CHECK_MS)
     }
     const lines = this.logs.slice(-10).map(({ logger, message, fields }) => `${logger}: ${message} ${jsonText(fields)}`)
     throw new Error([`Not true after ${WAIT_MS} ms: ${String(check)}`, ...lines].join('\n'))

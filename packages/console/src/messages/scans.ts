@@ -1,5 +1,6 @@
-import { PartitionReader, toolkit } from '@samsa/client'
+import { PartitionReader } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { Heap } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
 import { PartitionWindow } from './partition-window.ts'
@@ -66,7 +67,7 @@ export class HistoryScan implements Scan {
     const filling = this.#empty.splice(-PARALLEL_FETCHES)
     await Promise.all(filling.map((window) => window.fill()))
     for (const window of filling) this.#queue(window)
-    await toolkit.pause(this.#cluster.world.clock, 0)
+    await sleep(this.#cluster.world.clock, 0)
     const piece: RawRecord[] = []
     for (let bytes = 0; bytes < PIECE_BYTES && this.#empty.length === 0;) {
       const window = this.#filled.pop()
@@ -112,7 +113,7 @@ export class LiveScan implements Scan {
   }
 
   async next(): Promise<RawRecord[]> {
-    await toolkit.pause(this.#cluster.world.clock, 0)
+    await sleep(this.#cluster.world.clock, 0)
     return (await (this.#pieces ??= this.#read()).next()).value
   }
 

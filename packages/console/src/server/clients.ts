@@ -1,5 +1,6 @@
 import { Admin, Cluster, Producer } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Web, WebRequest } from '@samsa/ports'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
@@ -81,7 +82,7 @@ export class Clients {
   }
 
   pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.cluster.world.clock.after(delayMs, resolve))
+    return sleep(this.cluster.world.clock, delayMs)
   }
 
   close(): Promise<void> {

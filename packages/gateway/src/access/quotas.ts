@@ -1,5 +1,6 @@
-import { Admin, toolkit } from '@samsa/client'
+import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { CLIENT_ID } from './clients.ts'
 
@@ -52,7 +53,7 @@ export class Quotas {
     const startMs = Math.max(this.#paidAtMs.get(key) ?? -Infinity, nowMs - BURST_MS)
     this.#paidAtMs.set(key, startMs + costMs)
     if (startMs <= nowMs) return undefined
-    return toolkit.pause(clock, startMs - nowMs, signal).catch((reason: unknown) => {
+    return sleep(clock, startMs - nowMs, signal).catch((reason: unknown) => {
       this.#paidAtMs.set(key, (this.#paidAtMs.get(key) ?? -Infinity) - costMs)
       throw reason
     })

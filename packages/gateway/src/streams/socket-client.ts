@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { Timer } from '@samsa/ports'
-import { isPlainObject } from '@samsa/stdx'
+import { isPlainObject, Sequence } from '@samsa/stdx'
 import type { WebSocket } from 'ws'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
@@ -33,7 +33,7 @@ export class SocketClient {
   readonly #stream: Duplex
   readonly #subscriptions = new Map<Id, Subscription>()
   /** Records reach the producer in the order of their messages. */
-  #producing: Promise<unknown> = Promise.resolve()
+  readonly #sends = new Sequence()
   #unansweredBytes = 0
   #aliveAtMs: number
   #heartbeat: Timer | undefined
@@ -127,8 +127,7 @@ export class SocketClient {
   async #produce(id: Id, fields: Fields): Promise<void> {
     const record = Object.fromEntries(RECORD_NAMES.map((name) => [name, fields[name]]))
     const request = { topic: topicIn(fields['topic']), formats: formatsIn(fields), records: [record] }
-    const sent = this.#producing.then(() => produce(this.#context, this.#grant, request, this.#stream))
-    this.#producing = sent.catch(() => undefined)
+    const sent = this.#sends.run(() => produce(this.#context, this.#grant, request, this.#stream))
     const outcome = await (await sent)[0]
     if (outcome instanceof Refusal) throw outcome
     await this.#reply('produced', id, { ...outcome })

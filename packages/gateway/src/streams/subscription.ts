@@ -1,5 +1,6 @@
-import { KafkaClientError, offsetsFor, toolkit } from '@samsa/client'
+import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, OffsetPosition, TopicMetadata } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { usesSchemas } from '../records/formats.ts'
@@ -149,7 +150,7 @@ export class Subscription {
         return await this.#cluster.topic(this.#request.topic)
       } catch (error) {
         if (refusalOf(error).status < 500) throw error
-        await toolkit.pause(this.#context.clock, RETRY_MS, this.#stop.signal)
+        await sleep(this.#context.clock, RETRY_MS, this.#stop.signal)
       }
     }
   }

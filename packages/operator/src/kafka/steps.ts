@@ -4,7 +4,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { obstacleToRestart, readClusterState } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import { counted } from '@samsa/stdx'
 import type { Context } from '../context.ts'
 import type { Outcome } from '../kubernetes/status.ts'
@@ -73,7 +73,7 @@ export async function evict({ api }: Context, { id, pod }: Node): Promise<Outcom
 
 async function restart(scene: Scene, node: Node): Promise<Outcome> {
   await scene.admin.electLeaders('PREFERRED', null)
-  await new Conditions(scene.world.clock).sleep(CATCH_UP_MS)
+  await sleep(scene.world.clock, CATCH_UP_MS)
   const obstacle = obstacleToRestart(scene.state, await readClusterState(scene.admin))
   return obstacle === undefined ? await evict(scene, node) : busy('RollingUpdate', obstacle)
 }

@@ -1,5 +1,5 @@
 // One replica of the operator works, and the others wait for its Lease. The times are those of Kubernetes' own controllers.
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Clock, Logger } from '@samsa/ports'
 import { unless } from './api.ts'
 import type { Api } from './api.ts'
@@ -37,7 +37,7 @@ export class LeaderElection {
   async acquire(onLost: () => void): Promise<void> {
     const { clock } = this.#parts
     let beganMs = clock.monotonicMs()
-    for (; !(await this.#claim()); beganMs = clock.monotonicMs()) await new Conditions(clock).sleep(RETRY_MS)
+    for (; !(await this.#claim()); beganMs = clock.monotonicMs()) await sleep(clock, RETRY_MS)
     void this.#renew(beganMs, onLost)
   }
 
@@ -55,7 +55,7 @@ export class LeaderElection {
     const expiry = (sinceMs: number) => clock.after(Math.max(0, sinceMs + RENEW_DEADLINE_MS - clock.monotonicMs()), onLost)
     let timer = expiry(acquiredMs)
     while (!this.#isReleased) {
-      await new Conditions(clock).sleep(RETRY_MS)
+      await sleep(clock, RETRY_MS)
       const beganMs = clock.monotonicMs()
       if (!(await this.#claim())) continue
       timer.cancel()

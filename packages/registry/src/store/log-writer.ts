@@ -1,5 +1,6 @@
 import { KafkaClientError, KafkaTimeoutError, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { Sequence } from '@samsa/stdx'
 import { errors, RestError } from '../errors.ts'
 import { TIMEOUT_MS } from '../options.ts'
 import type { RegistrySettings } from '../options.ts'
@@ -24,7 +25,7 @@ export class LogWriter {
   readonly #election: Election
   readonly #settings: RegistrySettings
   #committedAtMs = 0
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #writes = new Sequence()
   /** `term` is set when the producer has fenced the others and the catalog has all their records. */
   #current: { readonly producer: Producer; readonly term?: number } | undefined
 
@@ -44,15 +45,13 @@ export class LogWriter {
   write(decide: () => Change): Promise<unknown> {
     const { clock } = this.#cluster.world
     const deadlineMs = clock.monotonicMs() + TIMEOUT_MS
-    const written = this.#queue.then(async () => {
+    return this.#writes.run(async () => {
       if (clock.monotonicMs() > deadlineMs) throw errors.timeout('earlier writes took too long')
       const producer = await this.#guarded(this.#producer())
       const { records, result } = decide()
       if (records.length > 0) await this.#guarded(this.#commit(producer, records.map(encodeRecord)))
       return result
     })
-    this.#queue = written.catch(() => undefined)
-    return written
   }
 
   /** Ends the topic with a record outside a transaction, because Karapace does not become ready on a topic that ends with a marker. */

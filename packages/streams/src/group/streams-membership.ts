@@ -11,6 +11,7 @@ import type {
   TopicPartition,
   TopicPartitionOffset,
 } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 
 import { layOut } from '../assignment/task-layout.ts'
 import type { PlannedTask } from '../assignment/task-layout.ts'
@@ -68,7 +69,7 @@ export class StreamsMembership implements Membership {
 
   async poll(options: PollOptions): Promise<readonly PartitionRecords[]> {
     if (this.consumer.assignment().length > 0) return (await this.consumer.poll(options)).partitions
-    await toolkit.pause(this.#app.world.clock, options.timeoutMs ?? 0, options.signal)
+    await sleep(this.#app.world.clock, options.timeoutMs ?? 0, options.signal)
     return []
   }
 

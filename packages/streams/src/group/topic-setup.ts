@@ -1,5 +1,6 @@
-import { KafkaClientError, KafkaTimeoutError, toolkit } from '@samsa/client'
+import { KafkaClientError, KafkaTimeoutError } from '@samsa/client'
 import type { Admin, PartitionMetadata } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 
 import { internalTopics } from '../assignment/internal-topics.ts'
 import { inputTopics } from '../assignment/task-layout.ts'
@@ -64,7 +65,7 @@ export async function ensureInternalTopics(
     for (const [name, error] of (await admin.createTopics(missing)).errors()) {
       if (!KafkaClientError.is(error, 'TOPIC_ALREADY_EXISTS')) throw failure(`Cannot create the internal topic ${name}`, error)
     }
-    if (attempt > 0) await toolkit.pause(world.clock, RETRY_MS)
+    if (attempt > 0) await sleep(world.clock, RETRY_MS)
   }
 }
 

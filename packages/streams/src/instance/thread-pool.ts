@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 
 import { openDirectory, threadName } from '../runtime/application.ts'
@@ -97,7 +97,7 @@ export class ThreadPool {
     const live = async (): Promise<void> => {
       await thread.run()
       ownDirectory?.close()
-      if (isReplaced) await toolkit.pause(this.#app.world.clock, REPLACEMENT_DELAY_MS, removed.signal).catch(() => undefined)
+      if (isReplaced) await sleep(this.#app.world.clock, REPLACEMENT_DELAY_MS, removed.signal).catch(() => undefined)
       this.#slots.delete(index)
       if (isReplaced && !removed.signal.aborted) this.#launch(index)
       this.#configure()

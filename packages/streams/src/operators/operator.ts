@@ -1,3 +1,4 @@
+import { isThenable } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import type { OperatorContext, Processor } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
@@ -13,10 +14,6 @@ export function derived<V>(from: StreamRecord, key: unknown, value: V, timestamp
   return { key, value, timestamp, headers: from.headers }
 }
 
-export function isPromise(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
-}
-
 export function checkFunction(callback: unknown, role: string): void {
   if (typeof callback !== 'function') throw new TypeError(`The ${role} must be a function, but has the type ${typeof callback}`)
 }
@@ -26,7 +23,7 @@ export function synchronous(callback: Callback, role: string): Callback {
   checkFunction(callback, role)
   return (first, second, third, fourth) => {
     const result = callback(first, second, third, fourth) ?? null
-    if (!isPromise(result)) return result
+    if (!isThenable(result)) return result
     result.then(undefined, () => {})
     throw new StreamsError(`The ${role} returned a promise. Only the steps of a stream, such as mapValues, can be asynchronous.`)
   }

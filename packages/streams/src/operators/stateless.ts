@@ -1,7 +1,8 @@
+import { isThenable } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import type { ProcessorContext, ProcessorSupplier } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
-import { asPair, checkFunction, derived, isPromise } from './operator.ts'
+import { asPair, checkFunction, derived } from './operator.ts'
 import type { Callback, Operator } from './operator.ts'
 
 type Emit = (context: ProcessorContext, record: StreamRecord, result: unknown) => void
@@ -13,7 +14,7 @@ function calling(first: 'key' | 'value', emit: Emit): (callback: Callback) => Op
     return (context) => ({
       process(record) {
         const result = first === 'key' ? callback(record.key, record.value) : callback(record.value, record.key)
-        return isPromise(result) ? emitLater(emit, context, record, result) : emit(context, record, result)
+        return isThenable(result) ? emitLater(emit, context, record, result) : emit(context, record, result)
       },
     })
   }

@@ -1,5 +1,6 @@
 import type { Server } from 'node:http'
 
+import { sleep } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 
 import { hostOf } from '../assignment/user-data.ts'
@@ -164,7 +165,7 @@ export class ClusterQueries {
       } catch (error) {
         if (!(error instanceof InvalidStateStoreError && clock.monotonicMs() + backoffMs < deadlineMs)) throw error
       }
-      await new Promise<void>((resolve) => clock.after(backoffMs, resolve))
+      await sleep(clock, backoffMs)
     }
   }
 }

@@ -1,4 +1,5 @@
-import { partitionKey, toolkit } from '@samsa/client'
+import { partitionKey } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 
@@ -18,7 +19,7 @@ export async function repeat(
 ): Promise<void> {
   while (!signal.aborted) {
     try {
-      await toolkit.pause(clock, Math.max(intervalMs, SHORTEST_INTERVAL_MS), signal)
+      await sleep(clock, Math.max(intervalMs, SHORTEST_INTERVAL_MS), signal)
       await work()
     } catch (error) {
       if (!signal.aborted) failed(asError(error))

@@ -1,5 +1,6 @@
-import { OffsetOutOfRangeError, partitionKey, toolkit } from '@samsa/client'
+import { OffsetOutOfRangeError, partitionKey } from '@samsa/client'
 import type { RecordSlice, TopicPartition } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 
 import type { TaskState } from '../state/task-state.ts'
 import { parseTaskId } from '../task/task-id.ts'
@@ -81,7 +82,7 @@ export class TaskRestore {
       await readTo(role === 'standby' && !isSourceChangelog ? Infinity : endOffset)
       if (role === 'active') return report({ type: 'end' })
       for (;;) {
-        await toolkit.pause(app.world.clock, LIMIT_INTERVAL_MS, this.#signal)
+        await sleep(app.world.clock, LIMIT_INTERVAL_MS, this.#signal)
         await readTo((await this.#range(changelog, place)).endOffset)
       }
     } catch (error) {

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events'
 
 import { Cluster, ConfigError, Kafka, KafkaTimeoutError, toolkit } from '@samsa/client'
 import type { Admin, CommittedOffset, Consumer, ConsumerConfig, OffsetSpec, Producer, TopicPartition } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 
 import type { OffsetReset } from '../topology/plan.ts'
@@ -143,7 +144,7 @@ export class ThreadClients {
       } catch (error) {
         if (signal.aborted || !isTransient(error) || world.clock.monotonicMs() >= untilMs) throw error
         if (error instanceof KafkaTimeoutError) logger.warn('Retrying after a timeout', { thread: this.name, action, error: error.message })
-        await toolkit.pause(world.clock, toolkit.backoffMs(failures, world.random), signal)
+        await sleep(world.clock, toolkit.backoffMs(failures, world.random), signal)
       }
     }
   }

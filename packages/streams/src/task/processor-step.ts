@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/stdx'
+import { isThenable, messageOf } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Sensors } from '../metrics/sensors.ts'
@@ -216,8 +216,4 @@ export class ProcessorStep implements Step, OperatorContext {
     }
     if (childName !== undefined) throw new StreamsError(`The processor ${this.name} has no child ${childName}`)
   }
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }

@@ -1,5 +1,6 @@
+import { sleep } from '@samsa/ports'
 import type { Clock, Timer } from '@samsa/ports'
-import { Heap } from '@samsa/stdx'
+import { Heap, Sequence } from '@samsa/stdx'
 
 interface Waiting {
   readonly dueMs: number
@@ -23,7 +24,7 @@ export class AdvanceableClock implements Clock {
   #order = 0
   #soon = 0
   #armed: { readonly dueMs: number; readonly timer: Timer } | undefined
-  #advancing: Promise<void> = Promise.resolve()
+  readonly #advances = new Sequence()
   readonly #isBusy: () => boolean
 
   /** `isBusy` returns whether there is work other than timers: disk operations or jobs. */
@@ -56,15 +57,13 @@ export class AdvanceableClock implements Clock {
 
   /** Moves the time forward by `durationMs`. Resolves when all resulting work is done. Further calls wait for the first. */
   advance(durationMs: number): Promise<void> {
-    const done = this.#advancing.then(() => this.#advance(durationMs))
-    this.#advancing = done.catch(() => undefined)
-    return done
+    return this.#advances.run(() => this.#advance(durationMs))
   }
 
   /** Waits until there are no timers without a delay, no disk operations and no jobs. */
   async settle(): Promise<void> {
     for (let quiet = 0; quiet < 2;) {
-      await new Promise<void>((resolve) => void this.#base.after(0, resolve))
+      await sleep(this.#base, 0)
       quiet = this.#soon > 0 || this.#isBusy() ? 0 : quiet + 1
     }
   }

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { messageOf } from '@samsa/stdx'
-import { backoffMs, pause, unlessAborted } from '../../backoff.ts'
+import { sleep, unlessAborted } from '@samsa/ports'
+import { isThenable, messageOf } from '@samsa/stdx'
+import { backoffMs } from '../../backoff.ts'
 import { checkOptions } from '../../configuration/other-names.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
@@ -284,7 +285,7 @@ class Runner<K, V> implements RunningRecords {
     this.#atWork--
     this.#dispatch()
     try {
-      await (typeof until === 'number' ? pause(clock, until, leaving.signal) : unlessAborted(until, leaving.signal))
+      await (typeof until === 'number' ? sleep(clock, until, leaving.signal) : unlessAborted(until, leaving.signal))
     } finally {
       await new Promise<void>((resolve) => {
         this.#resuming.push(resolve)
@@ -447,10 +448,6 @@ class Runner<K, V> implements RunningRecords {
 /** Whether this is the error with which a `wait` has ended. */
 function hasLeft({ leaving }: Pick<WorkSource<unknown, unknown>, 'leaving'>, error: unknown): boolean {
   return leaving.signal.aborted && error === leaving.signal.reason
-}
-
-export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }
 
 /** Records with the same key have the same lane. Records without a key are distributed over all lanes. */

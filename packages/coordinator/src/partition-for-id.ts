@@ -1,4 +1,4 @@
-import { javaHashCode } from '@samsa/protocol'
+import { javaHashCode } from '@samsa/stdx'
 
 /** The partition of the coordinator's topic that stores a group or a transactional id. */
 export function partitionForId(id: string, partitionCount: number): number {

@@ -1,4 +1,4 @@
-import { javaHashCode } from '@samsa/protocol'
+import { javaHashCode } from '@samsa/stdx'
 
 /** Knuth's multiplier for Fibonacci hashing, by halves. */
 const MULTIPLIER_HIGH = 0x9e3779b9

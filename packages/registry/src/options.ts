@@ -1,6 +1,7 @@
 import type { ClusterOptions } from '@samsa/client'
 import type * as http from '@samsa/http'
 import type { Logger, Network } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import type { Permissions } from './rest/call.ts'
 import type { CompatibilityLevel } from './state/settings.ts'
 
@@ -44,7 +45,7 @@ export interface NodeAddress {
 }
 
 export function urlOf({ scheme, host, port }: NodeAddress): string {
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
+  return `${scheme}://${addressText({ host, port })}`
 }
 
 export type Caller = http.Caller<Permissions>

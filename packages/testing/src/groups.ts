@@ -9,6 +9,7 @@ import {
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '@samsa/protocol'
+import { comparePartitions } from '@samsa/stdx'
 import { checkOptions, nameHint } from './names.ts'
 import type { Rpc } from './rpc.ts'
 import { refuse } from './topics.ts'
@@ -106,7 +107,7 @@ export class Groups {
         found.push({ topic, partition: partitionIndex, offset: committedOffset, metadata, lag })
       }
     }
-    return found.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    return found.sort(comparePartitions)
   }
 
   /** The number of records that the group has not committed yet: in all partitions of `topic`, or without a topic in the partitions for which it has committed offsets. */

@@ -1,6 +1,7 @@
 import type { LogStore } from '@samsa/log'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Clock } from '@samsa/ports'
+import { sum } from '@samsa/stdx'
 import type { LogCleaner } from './log-cleaner.ts'
 
 /** Kafka's metrics of the log cleaner, from the last run of each cleaner thread. */
@@ -14,7 +15,6 @@ export function addCleanerGauges(registry: MetricRegistry, cleaner: LogCleaner, 
       directory === undefined ? {} : { logDirectory: directory },
     )
   const most = (values: readonly number[]): number => Math.max(0, ...values)
-  const sum = (values: readonly number[]): number => values.reduce((left, right) => left + right, 0)
   ofCleaner('max-buffer-utilization-percent', () => 100 * most(cleaner.lastRounds.map(({ stats }) => stats.bufferUtilization)))
   ofCleaner('cleaner-recopy-percent', () => {
     const rounds = cleaner.lastRounds

@@ -2,6 +2,7 @@ import type { LogStore } from '@samsa/log'
 import type { MetricRegistry } from '@samsa/metrics'
 import { DiskError } from '@samsa/ports'
 import type { Disk, Logger } from '@samsa/ports'
+import { sum } from '@samsa/stdx'
 
 /**
  * Reports the folders of partitions that were deleted or reassigned while this broker was stopped: in the log, and as metrics by log
@@ -33,8 +34,4 @@ function straySizes(disk: Disk, directory: string): number[] {
     if (error instanceof DiskError) return []
     throw error
   }
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0)
 }

@@ -1,4 +1,4 @@
-import { ownValue } from '@samsa/stdx'
+import { comparePartitions, ownValue } from '@samsa/stdx'
 import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
@@ -69,7 +69,7 @@ async function describe(terminal: Terminal, admin: Admin, names: readonly string
       group.members.flatMap((member) => member.assignment.map((each) => [partitionKey(each.topic, each.partition), member.memberId])),
     )
     const committed = (await admin.listConsumerGroupOffsets({ [group.groupId]: null })).one(group.groupId)
-    const places = [...new Set([...owners.keys(), ...committed.keys()])].map(parsePartitionKey).sort(byPlace)
+    const places = [...new Set([...owners.keys(), ...committed.keys()])].map(parsePartitionKey).sort(comparePartitions)
     const ends = await admin.listOffsets(places.map((each) => ({ ...each, offset: 'latest' as const })))
     if (options.output === 'table')
       await terminal.out(
@@ -95,7 +95,7 @@ async function reset(terminal: Terminal, admin: Admin, names: readonly string[],
       [...committed].map(([key, offset]) => [key, offset === null || offset instanceof Error ? undefined : offset.offset]),
     )
     const places = options.topic.length === 0 ? [...current.keys()].map(parsePartitionKey) : await placesOf(admin, options.topic)
-    const offsets = await targets(admin, places.sort(byPlace), options.to, current)
+    const offsets = await targets(admin, places.sort(comparePartitions), options.to, current)
     if (options.execute) (await admin.alterConsumerGroupOffsets(groupId, offsets)).all()
     rows.push(
       ...offsets.map((each) => [
@@ -169,10 +169,6 @@ function timeOf(text: string): number | undefined {
   if (Number.isNaN(timeMs))
     throw new CommandError(`Invalid --to '${text}': use earliest, latest, an offset, a time such as 2026-01-31T12:00:00Z, +n or -n`)
   return timeMs
-}
-
-function byPlace(a: TopicPartition, b: TopicPartition): number {
-  return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition
 }
 
 function required(names: readonly string[]): readonly string[] {

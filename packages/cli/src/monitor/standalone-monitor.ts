@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import { Monitor, MonitorApi } from '@samsa/monitor'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { unlessInterrupted } from '../interruption.ts'
 import { RegistryFile } from '../registry/registry-file.ts'
 import type { StandaloneOptions } from '../registry/standalone-registry.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
-import { addressText } from '../start/listen-address.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
-import { addressText } from '../start/listen-address.ts'
+import { addressText } from '@samsa/stdx'
 import { table } from '../table.ts'
 import { ADMIN, LAST_STEP, MECHANISM, stepsDone } from './secure-settings.ts'
 

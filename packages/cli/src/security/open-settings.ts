@@ -1,9 +1,8 @@
 import { httpSecurityListener } from '@samsa/broker'
 import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
-import { critical, warning } from '@samsa/stdx'
+import { addressText, critical, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
-import { addressText } from '../start/listen-address.ts'
 import { isLoopback } from '../start/listen-address.ts'
 import { stepsDone } from './secure-settings.ts'
 

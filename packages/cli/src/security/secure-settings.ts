@@ -1,8 +1,8 @@
 // The changes of a server.properties that secure a node. They use only Kafka's keys, so Apache Kafka runs with the result too.
 import { authorizerConfig, STANDARD_AUTHORIZER } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
+import { addressText } from '@samsa/stdx'
 import type { PropertyChanges } from '../properties-file.ts'
-import { addressText } from '../start/listen-address.ts'
 import { NODE_SUBJECT } from './authority.ts'
 import type { Stores } from './authority.ts'
 

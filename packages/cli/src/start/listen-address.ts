@@ -17,7 +17,3 @@ export { isLoopback } from '@samsa/stdx'
 export function isWildcard(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)
 }
-
-export function addressText({ host, port }: HostAndPort): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`
-}

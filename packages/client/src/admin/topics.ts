@@ -1,6 +1,7 @@
 import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { errors } from '@samsa/protocol'
+import { compareText } from '@samsa/stdx'
 import { checkOptions } from '../configuration/other-names.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -191,9 +192,7 @@ export async function listTopics(
 ): Promise<TopicListing[]> {
   const response = await context.attempt('listTopics', options, async () => await context.cluster.refresh(null))
   const listed = response.topics.flatMap(({ name, topicId, isInternal }) => (name === null ? [] : [{ name, topicId, isInternal }]))
-  return listed
-    .filter((topic) => options.includeInternal === true || !topic.isInternal)
-    .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
+  return listed.filter((topic) => options.includeInternal === true || !topic.isInternal).sort((a, b) => compareText(a.name, b.name))
 }
 
 interface Round<T> {

@@ -1,3 +1,4 @@
+import { comparePartitions } from '@samsa/stdx'
 import type { TopicPartition } from '../topic-partition.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { ConsumerStateError } from './consumer-errors.ts'
@@ -101,8 +102,6 @@ export class SubscriptionState {
 
   /** Sorted by topic and number. */
   partitions(): TopicPartition[] {
-    return [...this.#assigned.values()]
-      .map(({ topic, partition }) => ({ topic, partition }))
-      .sort((a, b) => (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition))
+    return [...this.#assigned.values()].map(({ topic, partition }) => ({ topic, partition })).sort(comparePartitions)
   }
 }

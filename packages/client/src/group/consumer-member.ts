@@ -1,4 +1,5 @@
 import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, errors } from '@samsa/protocol'
+import { comparePartitions } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { CommitFailedError } from '../consumer/consumer-errors.ts'
 import type { ConsumerGroupMetadata } from '../consumer/offset-and-metadata.ts'
@@ -9,7 +10,6 @@ import type { TopicPartition } from '../topic-partition.ts'
 import { failureOf } from './classic-member.ts'
 import { ConsumerMembership, NOT_SUPPORTED } from './consumer-membership.ts'
 import type { ConsumerEffect, ConsumerHeartbeat, ConsumerMembershipSettings, TopicIdAssignment } from './consumer-membership.ts'
-import { byTopicThenNumber } from './consumer-protocol.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { GroupMember, GroupMembershipOperation, PartitionHost } from './group-member.ts'
 import type { CommitIdentity } from './group-offsets.ts'
@@ -251,7 +251,7 @@ export class ConsumerMember implements GroupMember {
     if (!isComplete) this.#cluster.world.clock.after(this.#cluster.retryBackoff.firstMs, () => this.#host.ring())
     const all: TopicPartition[] = named
       .flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
-      .sort(byTopicThenNumber)
+      .sort(comparePartitions)
     const owned = this.#host.owned()
     const before = new Set(owned.map((each) => partitionKey(each.topic, each.partition)))
     const after = new Set(all.map((each) => partitionKey(each.topic, each.partition)))

@@ -1,5 +1,6 @@
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription, decodeMessage, encodeMessage, parseVersions } from '@samsa/protocol'
 import type { Input, MessageSchema } from '@samsa/protocol'
+import { comparePartitions } from '@samsa/stdx'
 import { byTopic } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { MemberSubscription } from './assignor.ts'
@@ -12,7 +13,7 @@ export function encodeSubscription(subscription: Omit<MemberSubscription, 'group
   return encode(ConsumerProtocolSubscription, {
     topics: [...subscription.topics].sort(),
     userData: subscription.userData,
-    ownedPartitions: grouped([...subscription.ownedPartitions].sort(byTopicThenNumber)),
+    ownedPartitions: grouped([...subscription.ownedPartitions].sort(comparePartitions)),
     generationId: subscription.generationId,
     rackId: subscription.rackId ?? null,
   })
@@ -45,10 +46,6 @@ export function decodeAssignment(bytes: Uint8Array): TopicPartition[] {
 export function assignmentUserData(bytes: Uint8Array): Uint8Array | null {
   if (bytes.length === 0) return null
   return decodeMessage(ConsumerProtocolAssignment, versionOf(bytes, ConsumerProtocolAssignment), bytes, 2).userData
-}
-
-export function byTopicThenNumber(a: TopicPartition, b: TopicPartition): number {
-  return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition
 }
 
 function grouped(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {

@@ -1,4 +1,4 @@
-import { inJavaOrder, javaBucketCount } from '@samsa/protocol'
+import { inJavaOrder, javaBucketCount } from '@samsa/stdx'
 
 /**
  * Sorts keys like a java.util.HashMap into which they were inserted one by one. Kafka's assignors iterate over such maps, and a

@@ -1,4 +1,4 @@
-import { topicPartitionHashCode } from '@samsa/protocol'
+import { topicPartitionHashCode } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { inHashMapOrder } from './java-order.ts'

@@ -1,7 +1,7 @@
+import { comparePartitions } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AssignablePartition, Assignor, GroupAssignment, MemberSubscription } from './assignor.ts'
-import { byTopicThenNumber } from './consumer-protocol.ts'
 import { sortedMembers } from './member-order.ts'
 import { racksMatter } from './rack-awareness.ts'
 
@@ -26,7 +26,7 @@ export const rangeAssignor: Assignor = {
     const byRack = shares.some((share) => share.usesRacks)
     if (byRack) assignByRack(shares, assignment)
     for (const share of shares) assignRanges(share, () => true, assignment)
-    if (byRack) for (const partitions of assignment.values()) partitions.sort(byTopicThenNumber)
+    if (byRack) for (const partitions of assignment.values()) partitions.sort(comparePartitions)
     return assignment satisfies GroupAssignment
   },
 }

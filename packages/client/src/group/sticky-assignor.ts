@@ -1,4 +1,4 @@
-import { javaHashCode } from '@samsa/protocol'
+import { javaHashCode } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AssignableTopics, Assignor, MemberSubscription } from './assignor.ts'

@@ -1,6 +1,6 @@
+import { comparePartitions } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { byTopicThenNumber } from './consumer-protocol.ts'
 import type { StickyInput, StickyResult } from './sticky-input.ts'
 
 /**
@@ -53,7 +53,7 @@ class ConstrainedStickyAssignment {
           this.#givenUp.set(partitionKey(each.topic, each.partition), memberId)
           return false
         })
-        .sort((a, b) => a.partition - b.partition || byTopicThenNumber(a, b))
+        .sort((a, b) => a.partition - b.partition || comparePartitions(a, b))
         .filter((each) => !this.#input.contested.has(partitionKey(each.topic, each.partition)))
       if (owned.length < this.#minQuota) {
         this.#keep(memberId, owned)

@@ -1,6 +1,6 @@
+import { compareText } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { compare } from './member-order.ts'
 import { PartitionMoves } from './partition-moves.ts'
 import type { StickyInput } from './sticky-input.ts'
 
@@ -37,7 +37,7 @@ export class GeneralStickyAssignment {
       if (!this.#current.has(memberId)) this.#current.set(memberId, [])
     }
     for (const [memberId, partitions] of this.#current) for (const each of partitions) this.#owners.set(keyOf(each), memberId)
-    const topics = [...this.#candidates.keys()].sort((a, b) => this.#candidateCount(a) - this.#candidateCount(b) || compare(a, b))
+    const topics = [...this.#candidates.keys()].sort((a, b) => this.#candidateCount(a) - this.#candidateCount(b) || compareText(a, b))
     this.#all = topics.flatMap((topic) => (input.topics.get(topic) ?? []).map(({ partition }) => ({ topic, partition })))
     this.#total = this.#all.length
   }
@@ -61,7 +61,7 @@ export class GeneralStickyAssignment {
   }
 
   #sortByLoad(): void {
-    this.#byLoad.sort((a, b) => this.#load(a) - this.#load(b) || compare(a, b))
+    this.#byLoad.sort((a, b) => this.#load(a) - this.#load(b) || compareText(a, b))
   }
 
   /** The owners in earlier generations. Partitions return to them if this improves the balance. */

@@ -1,4 +1,4 @@
-import { javaHashCode } from '@samsa/protocol'
+import { javaHashCode } from '@samsa/stdx'
 import { byTopic } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { inHashMapOrder } from './java-order.ts'

@@ -1,6 +1,6 @@
 // Validates the converters, transforms and predicates that a connector's configuration names.
 import { ConfigException, invalidValue } from '@samsa/config-value'
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
+import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
 import { setting } from '../api/settings.ts'
 import type { Properties, Setting } from '../api/settings.ts'
 import type { Installed, PluginCatalog } from '../plugins/catalog.ts'

@@ -1,6 +1,5 @@
 import type { Reply } from '@samsa/http'
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
-import { ownValue } from '@samsa/stdx'
+import { inJavaOrder, javaBucketCount, javaHashCode, ownValue } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import { workId } from '../group/work.ts'
 import type { WorkId } from '../group/work.ts'

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { sslConfigOf, worldWithTls } from '@samsa/client'
 import { ConfigException, invalidValue } from '@samsa/config-value'
 import type { Network } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import { matching } from '../config/worker-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
@@ -32,8 +33,7 @@ export function parseListener(key: string, text: string, mayBeOpen: boolean): En
 }
 
 function urlOf({ scheme, host, port }: Endpoint): string {
-  const name = WILDCARDS.includes(host) ? hostname() : host
-  return `${scheme}://${name.includes(':') ? `[${name}]` : name}:${port}`
+  return `${scheme}://${addressText({ host: WILDCARDS.includes(host) ? hostname() : host, port })}`
 }
 
 /** The URL at which other workers reach this one. */

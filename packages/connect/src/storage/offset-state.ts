@@ -1,4 +1,4 @@
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
+import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
 import { jsonText, parseJson } from './json.ts'

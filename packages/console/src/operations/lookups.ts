@@ -2,6 +2,7 @@
 import type { AclOperation, OffsetSpec, TopicPartition } from '@samsa/client'
 import { ANSWER_MS, partitionName } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
+import { sum } from '@samsa/stdx'
 import { refuse, resultOf } from '../server/failure.ts'
 import type { Call } from './operation.ts'
 
@@ -76,10 +77,6 @@ export async function requireOnCluster(call: Call, operation: AclOperation): Pro
 /** Brokers learn of a change shortly after the controller has confirmed it. Waits a moment, so that the next view shows it. */
 export async function untilVisible({ clients }: Call, isVisible: () => Promise<boolean>): Promise<void> {
   for (let pauseMs = 10; pauseMs < 2000 && !(await isVisible().catch(() => true)); pauseMs *= 2) await clients.pause(pauseMs)
-}
-
-export function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, each) => total + each, 0)
 }
 
 /** Null if no figure is known. */

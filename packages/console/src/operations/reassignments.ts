@@ -2,10 +2,11 @@ import { KafkaClientError } from '@samsa/client'
 import type { ConfigAlteration } from '@samsa/client'
 import { ANSWER_MS, LEADER_RATE, partitionName, replicationThrottles, unthrottledBroker, unthrottledTopic } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
+import { chunksOf, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Input, Move } from '../api/api.ts'
 import { refuse, resultOf } from '../server/failure.ts'
-import { replicaSizes, sum, visibleTopics } from './lookups.ts'
+import { replicaSizes, visibleTopics } from './lookups.ts'
 import type { ReplicaSizes } from './lookups.ts'
 import { fields, int32, int64, name, nothing, optional, replicaCount } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
@@ -34,7 +35,7 @@ export const reassignmentOperations: Operations<Names> = {
         const { topics, brokers } = replicationThrottles({ moving: await call.admin.listPartitionReassignments(), targets, present }, rate)
         await alter(call, [...topics, ...brokers])
       }
-      for (const part of inParts(targets)) (await call.admin.alterPartitionReassignments(part)).all()
+      for (const part of chunksOf(targets, CHANGES_PER_REQUEST)) (await call.admin.alterPartitionReassignments(part)).all()
     },
   },
   reassignments: {
@@ -54,7 +55,7 @@ export const reassignmentOperations: Operations<Names> = {
     kind: 'change',
     input: fields({ partitions: v.array(v.object(place)) }),
     async run({ admin }, { partitions }) {
-      for (const part of inParts(partitions))
+      for (const part of chunksOf(partitions, CHANGES_PER_REQUEST))
         (await admin.alterPartitionReassignments(part.map((each) => ({ ...each, replicas: null })))).all()
     },
   },
@@ -126,9 +127,5 @@ async function throttleOf({ admin }: Call): Promise<number | null> {
 }
 
 async function alter({ admin }: Call, alterations: readonly ConfigAlteration[]): Promise<void> {
-  for (const part of inParts(alterations)) (await admin.incrementalAlterConfigs(part)).all()
-}
-
-function* inParts<T>(items: readonly T[]): Generator<T[]> {
-  for (let at = 0; at < items.length; at += CHANGES_PER_REQUEST) yield items.slice(at, at + CHANGES_PER_REQUEST)
+  for (const part of chunksOf(alterations, CHANGES_PER_REQUEST)) (await admin.incrementalAlterConfigs(part)).all()
 }

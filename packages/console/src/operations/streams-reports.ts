@@ -1,9 +1,9 @@
 // Each instance of `@samsa/streams` publishes its nodes, their rates and its tasks, under both group protocols (docs/streams-running.md).
+import { sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Subtopology } from '../api/api.ts'
 import { findRanges } from '../messages/ranges.ts'
 import { HistoryScan } from '../messages/scans.ts'
-import { sum } from './lookups.ts'
 import type { Call } from './operation.ts'
 
 const TOPIC = '_streams-reports'

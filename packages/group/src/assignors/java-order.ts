@@ -1,7 +1,6 @@
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
-
 // Kafka's assignors iterate over Java's hash tables, and that order decides which member loses or gets a partition. These functions reproduce
 // the order, so the assignments are the same.
+import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
 
 const LEAST_CAPACITY = 16
 

@@ -1,3 +1,4 @@
+import { compareText } from '@samsa/stdx'
 import type { Assignor, AssignorInput } from './assignor.ts'
 
 interface Topic {
@@ -59,14 +60,9 @@ function nextRange(topic: Topic): Set<number> {
 function sortedMemberIds({ members }: AssignorInput): string[] {
   return Array.from(members, ([memberId, { instanceId }]) => ({ memberId, instanceId }))
     .sort((a, b) => {
-      if (a.instanceId !== null && b.instanceId !== null) return compare(a.instanceId, b.instanceId)
+      if (a.instanceId !== null && b.instanceId !== null) return compareText(a.instanceId, b.instanceId)
       if (a.instanceId !== null) return -1
-      return b.instanceId === null ? compare(a.memberId, b.memberId) : 1
+      return b.instanceId === null ? compareText(a.memberId, b.memberId) : 1
     })
     .map(({ memberId }) => memberId)
-}
-
-/** By UTF-16 units, as Java compares. */
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

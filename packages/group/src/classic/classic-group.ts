@@ -1,6 +1,6 @@
-import { ConsumerProtocolSubscription, decodeMessage, errors, inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
+import { ConsumerProtocolSubscription, decodeMessage, errors } from '@samsa/protocol'
 import type { GroupMetadataValue, Input, JoinGroupResponse } from '@samsa/protocol'
-import { assert, present } from '@samsa/stdx'
+import { assert, inJavaOrder, javaBucketCount, javaHashCode, present } from '@samsa/stdx'
 import type { Answer } from '@samsa/coordinator'
 import type { Decision } from '../effect.ts'
 import type { CommitIdentity } from '../group.ts'

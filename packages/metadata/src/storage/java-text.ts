@@ -1,5 +1,4 @@
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/protocol'
-import { isBytes } from '@samsa/stdx'
+import { inJavaOrder, isBytes, javaBucketCount, javaHashCode } from '@samsa/stdx'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 
 /** The text of Kafka's `BootstrapMetadata.toString`. */

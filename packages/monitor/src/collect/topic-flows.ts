@@ -1,9 +1,9 @@
 import type { Cluster } from '@samsa/client'
 import { DESCRIBE_TOPIC_CLIENTS } from '@samsa/protocol'
 import type { DescribeTopicClientsResponse } from '@samsa/protocol'
+import { chunksOf } from '@samsa/stdx'
 import type { WatchedGroup } from '../lag/watched-group.ts'
 import type { TopicClient, TopicFlow } from '../reports.ts'
-import { chunksOf } from './chunks.ts'
 import type { TopicWatch } from './topic-watch.ts'
 
 type Seen = DescribeTopicClientsResponse['clients'][number]

@@ -1,8 +1,8 @@
 import type { Cluster } from '@samsa/client'
 import { ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
 import type { MetadataResponse } from '@samsa/protocol'
+import { chunksOf } from '@samsa/stdx'
 import { WatchedPartition } from '../lag/watched-partition.ts'
-import { chunksOf } from './chunks.ts'
 
 const LIST_OFFSETS = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 const LATEST = -1

@@ -1,3 +1,4 @@
+import { comparePartitions } from '@samsa/stdx'
 import type { GroupLag, GroupSummary, PartitionLag } from '../reports.ts'
 import type { Settings } from '../settings.ts'
 import { Position, ratesOf } from './position.ts'
@@ -78,7 +79,7 @@ export class WatchedGroup {
 
   report(): GroupLag {
     const partitions = Array.from(this.positions, ([source, position]) => position.report(this.owners.get(source) ?? null))
-    partitions.sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    partitions.sort(comparePartitions)
     return { ...this.summary(), partitions }
   }
 }

@@ -1,6 +1,6 @@
 import { partitionKey } from '@samsa/client'
 import type { TopicPartition } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { comparePartitions, present } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import type { TaskId } from '../task/task-id.ts'
@@ -8,7 +8,7 @@ import { TaskAssignmentError } from './assignment-errors.ts'
 import { taskAssignors } from './built-in-assignors.ts'
 import type { ClientInfo, TaskInfo, TaskPlacement } from './task-assignor.ts'
 import type { PlannedTask } from './task-layout.ts'
-import { GroupError, RUNNING_OFFSET_SUM, byTopicAndPartition, hostOf } from './user-data.ts'
+import { GroupError, RUNNING_OFFSET_SUM, hostOf } from './user-data.ts'
 import type { AssignmentData, HostPartitions, SubscriptionData } from './user-data.ts'
 
 /** The client tag that the stream threads of one process have in common. */
@@ -72,7 +72,7 @@ export function assignGroup(
       // The previous owner must commit first. It then joins again, and the task is assigned in that rebalance (KIP-429).
       const withheld = share.active.filter((task) => members.some((other) => other !== share.member && owns(other, task)))
       const granted = share.active.filter((task) => !withheld.includes(task))
-      const partitions = granted.flatMap(({ id, inputs }) => inputs.map((input) => ({ ...input, id }))).sort(byTopicAndPartition)
+      const partitions = granted.flatMap(({ id, inputs }) => inputs.map((input) => ({ ...input, id }))).sort(comparePartitions)
       const copies = [...share.standby, ...withheld.filter((task) => task.isStateful && share.member.offsetSums.has(task.id))]
       const standby = new Map(copies.map(({ id, inputs }) => [id, inputs]))
       const nextRebalanceMs = probers.includes(share) ? nowMs + config.probingRebalanceIntervalMs : Infinity

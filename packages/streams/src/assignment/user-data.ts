@@ -48,10 +48,6 @@ export interface AssignmentData {
   readonly nextRebalanceMs: number
 }
 
-export function byTopicAndPartition(a: TopicPartition, b: TopicPartition): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
-}
-
 /** Parses `application.server`; undefined if it is empty. */
 export function hostOf(endpoint: string): HostInfo | undefined {
   const [, host, port] = /^(?:\w+:\/\/)?\[?(.+?)\]?:(\d+)$/.exec(endpoint) ?? []

@@ -1,6 +1,5 @@
 import type { Clock } from '@samsa/ports'
-import { inJavaOrder, javaBucketCount, topicPartitionHashCode } from '@samsa/protocol'
-import { Heap, messageOf, present, Ring } from '@samsa/stdx'
+import { Heap, inJavaOrder, javaBucketCount, messageOf, present, Ring, topicPartitionHashCode } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'

@@ -10,13 +10,13 @@ import type {
   TopicPartition,
   TopicPartitionOffset,
 } from '@samsa/client'
-import { asError } from '@samsa/stdx'
+import { asError, comparePartitions } from '@samsa/stdx'
 
 import { MissingSourceTopicError, ShutdownRequestedError, TaskAssignmentError } from '../assignment/assignment-errors.ts'
 import { PROCESS_TAG } from '../assignment/group-assignment.ts'
 import type { MemberAssignment } from '../assignment/group-assignment.ts'
 import { inputTopics, layOut } from '../assignment/task-layout.ts'
-import { GroupError, byTopicAndPartition, decodeAssignment, encodeAssignment, encodeSubscription } from '../assignment/user-data.ts'
+import { GroupError, decodeAssignment, encodeAssignment, encodeSubscription } from '../assignment/user-data.ts'
 import type { HostPartitions } from '../assignment/user-data.ts'
 import type { Application } from '../runtime/application.ts'
 import { isTransient } from '../runtime/thread-clients.ts'
@@ -69,7 +69,7 @@ export class ClassicMembership implements Membership {
       assign: async (_topics, members) => await this.#lead(members),
       assignmentData: (memberId) => encodeAssignment(this.#decided.get(memberId) ?? NOTHING),
       onAssignment: (partitions, data) => {
-        this.#received = { ...decodeAssignment(data), partitions: partitions.toSorted(byTopicAndPartition) }
+        this.#received = { ...decodeAssignment(data), partitions: partitions.toSorted(comparePartitions) }
         this.#nextRebalanceMs = this.#received.nextRebalanceMs
         this.isRebalancing = false
       },

@@ -1,7 +1,7 @@
 import { Balancer, balanceSettings, moveLines } from '@samsa/balance'
 import type { Move } from '@samsa/balance'
 import { Cluster } from '@samsa/client'
-import { addressText } from '../../start/listen-address.ts'
+import { addressText } from '@samsa/stdx'
 import type { Service, ServiceContext } from './service.ts'
 
 /** It has the identity of the node, so it never reads or logs the keys of records. */

@@ -1,7 +1,7 @@
 import { loadWorkerTools, startWorker } from '@samsa/connect'
 import type { Properties } from '@samsa/connect'
+import { addressText } from '@samsa/stdx'
 import { defaultsOf } from '../../connect/worker-defaults.ts'
-import { addressText } from '../../start/listen-address.ts'
 import { CONNECT_GROUP } from '../catalog.ts'
 import type { NodeFacts } from '../node-facts.ts'
 import { endpointOf } from './service.ts'

@@ -1,7 +1,6 @@
-import { messageOf } from '@samsa/stdx'
+import { addressText, messageOf } from '@samsa/stdx'
 import { runConnectors } from '../../demo/connectors.ts'
 import { runShop } from '../../demo/shop.ts'
-import { addressText } from '../../start/listen-address.ts'
 import type { Service, ServiceContext } from './service.ts'
 
 export async function start({ facts: { forClients, addresses }, log }: ServiceContext): Promise<Service> {

@@ -2,8 +2,7 @@ import { tlsSettingsOf } from '@samsa/auth'
 import { worldWithTls } from '@samsa/client'
 import type { ConsoleCluster } from '@samsa/console'
 import type { World } from '@samsa/ports'
-import { present } from '@samsa/stdx'
-import { addressText } from '../../start/listen-address.ts'
+import { addressText, present } from '@samsa/stdx'
 import type { NodeFacts } from '../node-facts.ts'
 
 /** The connections of visitors trust what the node trusts. With SASL the login decides who they are, not the certificate. */

@@ -1,7 +1,8 @@
 import type { LogDirDescription } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
-import { hashOrder, inMapOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { JavaError } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import { plainTool, TERSE } from '../plain-tool.ts'
@@ -51,7 +52,7 @@ export const logDirs = plainTool(async (io, args) => {
 })
 
 function directories(dirs: readonly LogDirDescription[], topics: ReadonlySet<string>): string {
-  const texts = hashOrder(dirs, (dir) => stringHash(dir.path), dirs.length).map((dir) => {
+  const texts = hashOrder(dirs, (dir) => javaHashCode(dir.path), dirs.length).map((dir) => {
     const replicas = inMapOrder(dir.replicas.filter((each) => topics.size === 0 || topics.has(each.topic))).map((each) =>
       object({
         partition: JSON.stringify(partitionKey(each.topic, each.partition)),
@@ -71,7 +72,7 @@ function directories(dirs: readonly LogDirDescription[], topics: ReadonlySet<str
 
 /** A JSON object with its keys in the order of a Java map. */
 function object(fields: Readonly<Record<string, string>>): string {
-  return `{${hashOrder(Object.entries(fields), ([key]) => stringHash(key))
+  return `{${hashOrder(Object.entries(fields), ([key]) => javaHashCode(key))
     .map(([key, value]) => `"${key}":${value}`)
     .join(',')}}`
 }

@@ -1,5 +1,6 @@
 import type { QuotaEntityType } from '@samsa/client'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder } from '../java/hash-order.ts'
 import type { Access } from './cluster-access.ts'
 import { java } from './kafka-error.ts'
 
@@ -24,7 +25,7 @@ export async function describeQuotas({ admin }: Access, filters: readonly Entity
   const found = await java(admin.describeClientQuotas({ components, strict: true }), 'describeClientQuotas')
   const described = found.map(({ entity, quotas }) => ({
     entity: new Map(Object.entries(entity)),
-    values: hashOrder(quotas, ([key]) => stringHash(key), quotas.size),
+    values: hashOrder(quotas, ([key]) => javaHashCode(key), quotas.size),
   }))
   return hashOrder(described, (quota) => entityHash(quota.entity), found.length)
 }
@@ -47,6 +48,6 @@ export async function alterQuotas(
 
 function entityHash(entity: ReadonlyMap<string, string | null>): number {
   let sum = 0
-  for (const [key, value] of entity) sum = (sum + (stringHash(key) ^ (value === null ? 0 : stringHash(value)))) | 0
+  for (const [key, value] of entity) sum = (sum + (javaHashCode(key) ^ (value === null ? 0 : javaHashCode(value)))) | 0
   return (31 + sum) | 0
 }

@@ -1,5 +1,6 @@
 import type { Node, TopicDescription, TopicListing, TopicSelection } from '@samsa/client'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder } from '../java/hash-order.ts'
 import type { Access } from './cluster-access.ts'
 import { java } from './kafka-error.ts'
 
@@ -24,5 +25,5 @@ export async function describeTopics(
     admin.describeTopics(selection, { partitionSizeLimitPerResponse }).then((outcomes) => outcomes.all()),
     call,
   )
-  return hashOrder(found.values(), (topic) => stringHash(topic.name), found.size)
+  return hashOrder(found.values(), (topic) => javaHashCode(topic.name), found.size)
 }

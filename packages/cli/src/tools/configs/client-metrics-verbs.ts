@@ -1,7 +1,8 @@
 import type { AlterConfigOp } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import type { Access } from '../cluster/cluster-access.ts'
 import { alterConfigs, describeConfigs, listConfigResources } from '../cluster/configs.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { randomUuid } from '../java/uuid.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -15,7 +16,7 @@ async function alter(io: ToolIo, access: Access, options: JoptOptions): Promise<
   if (options.has('interval')) wanted.push(['interval.ms', options.text('interval')])
   if (options.has('metrics')) wanted.push(['metrics', options.values('metrics').join(',')])
   if (options.has('match')) wanted.push(['match', options.values('match').join(',')])
-  const changes = hashOrder(wanted, ([key]) => stringHash(key)).map(([key, value]): AlterConfigOp => ({
+  const changes = hashOrder(wanted, ([key]) => javaHashCode(key)).map(([key, value]): AlterConfigOp => ({
     name: key,
     operation: value === '' ? 'DELETE' : 'SET',
     value,

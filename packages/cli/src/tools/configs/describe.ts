@@ -1,7 +1,7 @@
-import { ownValue } from '@samsa/stdx'
+import { compareText, javaHashCode, ownValue } from '@samsa/stdx'
 import type { ConfigResourceType, ConfigSource, QuotaEntityType } from '@samsa/client'
 import { doubleText } from '../java/number-text.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { describeConfigs, listConfigResources } from '../cluster/configs.ts'
@@ -80,7 +80,7 @@ async function describeResources(io: ToolIo, access: Access, wanted: Wanted): Pr
     const source = all ? undefined : kind.source(entity)
     const configs = (await awaited(describeConfigs(access, kind.resource, entity, true)))
       .filter((config) => source === undefined || config.source === source)
-      .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
+      .sort((a, b) => compareText(a.name, b.name))
     for (const config of configs) {
       const synonyms = config.synonyms.map((each) => `${each.source}:${each.name}=${each.value}`).join(', ')
       io.out(`  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms}}\n`)
@@ -110,7 +110,7 @@ async function everyEntity(access: Access, type: string): Promise<string[]> {
     case 'topics':
       return hashOrder(
         (await awaited(listTopics(access))).map((topic) => topic.name),
-        stringHash,
+        javaHashCode,
       )
     case 'brokers':
     case 'broker-loggers':

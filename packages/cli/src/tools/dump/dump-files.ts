@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder } from '../java/hash-order.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { dumpOffsetIndex, dumpTimeIndex } from './index-dump.ts'
@@ -73,7 +74,7 @@ function dumpFile(io: ToolIo, path: string, options: JoptOptions, faults: IndexF
 
 function printFaults(io: ToolIo, faults: IndexFaults, gaps: OffsetGaps): void {
   const each = <T>(map: ReadonlyMap<string, T>, heading: string, lines: (found: T) => string[]): void => {
-    for (const [file, found] of hashOrder(map, ([name]) => stringHash(name))) io.err(`${heading}${file}\n${lines(found).join('')}`)
+    for (const [file, found] of hashOrder(map, ([name]) => javaHashCode(name))) io.err(`${heading}${file}\n${lines(found).join('')}`)
   }
   each(faults.mismatches, 'Mismatches in :', (found) =>
     [...found].sort(([a], [b]) => b - a).map(([index, log]) => `  Index offset: ${index}, log offset: ${log}\n`),

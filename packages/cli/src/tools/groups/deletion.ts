@@ -1,6 +1,7 @@
 import type { Outcomes, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, java, KafkaError } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
 import { partitionKey } from '../text/partition-name.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -13,7 +14,7 @@ export async function deleteGroups(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
   const groupIds = options.has('all-groups') ? await consumerGroupIds(tool) : options.values('group')
   const outcomes = await java(admin.deleteConsumerGroups([...new Set(groupIds)], { timeoutMs }))
-  const ordered = hashOrder(outcomes, ([group]) => stringHash(group))
+  const ordered = hashOrder(outcomes, ([group]) => javaHashCode(group))
   const failed = ordered.filter(([, outcome]) => outcome instanceof Error)
   const names = ordered.filter(([, outcome]) => !(outcome instanceof Error)).map(([group]) => `'${group}'`)
   if (failed.length === 0) {

@@ -1,6 +1,7 @@
 import type { ConsumerGroupDescription } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { javaFuture } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { isWorthPrinting } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
@@ -27,7 +28,7 @@ async function describedGroups(tool: GroupTool, groupIds: readonly string[]): Pr
   if (groupIds.length === 0) return []
   const outcomes = await javaFuture(tool.admin.describeConsumerGroups([...new Set(groupIds)], { timeoutMs: tool.timeoutMs }))
   const groups: ConsumerGroupDescription[] = []
-  for (const groupId of hashOrder(outcomes.keys(), stringHash))
+  for (const groupId of hashOrder(outcomes.keys(), javaHashCode))
     groups.push(await javaFuture(Promise.resolve().then(() => outcomes.one(groupId))))
   return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
 }

@@ -1,6 +1,7 @@
 import type { GroupListing } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { java } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument, JavaError } from '../java/java-error.ts'
 import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
@@ -19,7 +20,7 @@ export const groupCommand = loggedTool(
     if (errors[0] !== undefined) throw errors[0]
     print(
       io,
-      hashOrder(groups, (group) => stringHash(group.groupId)).filter((group) => isWanted(group, options)),
+      hashOrder(groups, (group) => javaHashCode(group.groupId)).filter((group) => isWanted(group, options)),
     )
   },
 )

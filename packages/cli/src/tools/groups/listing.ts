@@ -1,6 +1,7 @@
 import type { GroupListing, GroupState, GroupType } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument } from '../java/java-error.ts'
 import type { GroupTool } from './group-tool.ts'
 
@@ -46,7 +47,7 @@ async function consumerGroups(
     }),
   )
   if (listed.errors[0] !== undefined) throw asJavaError(listed.errors[0])
-  return hashOrder(listed.groups, (group) => stringHash(group.groupId))
+  return hashOrder(listed.groups, (group) => javaHashCode(group.groupId))
 }
 
 function parse<T extends string>(text: string | undefined, valid: readonly T[], complaint: (text: string) => string): readonly T[] {

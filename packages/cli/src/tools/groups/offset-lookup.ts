@@ -1,6 +1,7 @@
 import type { Admin, GroupOffsets, OffsetSpec, TopicDescription, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, javaFuture, runtimeException } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import { partitionKey } from '../text/partition-name.ts'
 
@@ -38,7 +39,7 @@ export async function describedTopics({ admin, timeoutMs }: OffsetQuestion, topi
   const names = [...new Set(topics)]
   if (names.length === 0) return []
   const described = await admin.describeTopics(names, { timeoutMs }).then((outcomes) => outcomes.all())
-  return hashOrder(described.values(), (topic) => stringHash(topic.name), names.length)
+  return hashOrder(described.values(), (topic) => javaHashCode(topic.name), names.length)
 }
 
 /** The partitions that have no leader. */

@@ -1,4 +1,5 @@
 import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
+import { comparePartitions } from '@samsa/stdx'
 import type { ToolIo } from '../tool-io.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
 import { isWorthPrinting } from './group-tool.ts'
@@ -32,7 +33,7 @@ export async function offsetRows(tool: GroupTool, group: ConsumerGroupDescriptio
       partitions.filter((each) => !leaderless.has(keyOf(each))),
       'latest',
     )
-    const ordered = partitions.toSorted((a, b) => (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition))
+    const ordered = partitions.toSorted(comparePartitions)
     for (const each of ordered) {
       const outcome = committed.get(keyOf(each))
       const offset = outcome === undefined || outcome === null || outcome instanceof Error ? undefined : outcome

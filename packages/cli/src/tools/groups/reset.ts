@@ -1,7 +1,8 @@
 import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
 import { durationMs } from '../java/date-time.ts'
-import { hashOrder, inMapOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
 import { readTextFile } from '../text/property-file.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
@@ -19,7 +20,7 @@ export async function resetOffsets(tool: GroupTool): Promise<void> {
   const groupIds = [...new Set(options.has('all-groups') ? await consumerGroupIds(tool) : options.values('group'))]
   const outcomes = groupIds.length === 0 ? [] : await java(admin.describeConsumerGroups(groupIds, { timeoutMs }))
   const results = new Map<string, readonly NewPosition[]>()
-  for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => stringHash(id))) {
+  for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => javaHashCode(id))) {
     const state = stateOf(outcome)
     if (state === 'Empty' || state === 'Dead') results.set(groupId, await resetGroup(tool, groupId))
     else {
@@ -27,7 +28,7 @@ export async function resetOffsets(tool: GroupTool): Promise<void> {
       results.set(groupId, [])
     }
   }
-  const ordered = hashOrder(results, ([id]) => stringHash(id))
+  const ordered = hashOrder(results, ([id]) => javaHashCode(id))
   if (options.has('export')) exportCsv(tool, ordered)
   else printPositions(tool.io, ordered)
 }

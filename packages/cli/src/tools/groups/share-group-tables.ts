@@ -1,4 +1,5 @@
 import type { ShareGroupDescription } from '@samsa/client'
+import { comparePartitions } from '@samsa/stdx'
 import { parsePartitionKey } from '../text/partition-name.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { printError } from './group-tool.ts'
@@ -20,9 +21,7 @@ function isWorthPrinting(io: ToolIo, { groupId, state }: ShareGroupDescription, 
 }
 
 export function printShareOffsets(io: ToolIo, groupId: string, offsets: ReadonlyMap<string, OffsetInfo | null>, verbose: boolean): void {
-  const rows = Array.from(offsets, ([key, info]) => ({ ...parsePartitionKey(key), info })).sort((a, b) =>
-    a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition,
-  )
+  const rows = Array.from(offsets, ([key, info]) => ({ ...parsePartitionKey(key), info })).sort(comparePartitions)
   if (rows.length === 0) {
     io.out(`\nShare group '${groupId}' has no offset information.\n`)
     return

@@ -1,6 +1,7 @@
 import type { GroupState, ShareGroupDescription } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, java, javaFuture, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
-import { hashOrder, inMapOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
 import { ToolExit } from '../tool-failure.ts'
@@ -59,7 +60,7 @@ async function described({ admin, timeoutMs }: GroupTool, groupIds: readonly str
   if (groupIds.length === 0) return []
   const outcomes = await javaFuture(admin.describeShareGroups([...new Set(groupIds)], { timeoutMs }))
   const groups: ShareGroupDescription[] = []
-  for (const groupId of hashOrder(outcomes.keys(), stringHash))
+  for (const groupId of hashOrder(outcomes.keys(), javaHashCode))
     groups.push(await javaFuture(Promise.resolve().then(() => outcomes.one(groupId))))
   return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
 }
@@ -74,7 +75,7 @@ async function deleteGroups(tool: GroupTool): Promise<void> {
     if (outcome instanceof Error) failed.set(groupId, asJavaError(outcome))
     else deleted.push(groupId)
   }
-  const names = hashOrder(deleted, stringHash)
+  const names = hashOrder(deleted, javaHashCode)
     .map((groupId) => `'${groupId}'`)
     .join(', ')
   if (failed.size === 0) {
@@ -82,7 +83,7 @@ async function deleteGroups(tool: GroupTool): Promise<void> {
     return
   }
   printError(io, 'Deletion of some share groups failed:')
-  for (const [groupId, error] of hashOrder(failed, ([id]) => stringHash(id)))
+  for (const [groupId, error] of hashOrder(failed, ([id]) => javaHashCode(id)))
     io.out(`* Group '${groupId}' could not be deleted due to: ${error.toString()}\n`)
   if (deleted.length > 0) io.out(`\nThese share groups were deleted successfully: ${names}\n`)
 }

@@ -1,6 +1,7 @@
 import type { GroupListing, GroupState, GroupType } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, runtimeException } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
 import type { GroupTool } from './group-tool.ts'
 
@@ -28,7 +29,7 @@ export async function groupsOfType(
     const wanted = states === undefined || states.length === 0 ? {} : { states }
     const { groups, errors } = await admin.listGroups({ timeoutMs, types: [type], ...wanted })
     if (errors[0] !== undefined) throw errors[0]
-    return hashOrder(groups, ({ groupId }) => stringHash(groupId))
+    return hashOrder(groups, ({ groupId }) => javaHashCode(groupId))
   } catch (error) {
     const failure = executionException(asJavaError(error))
     throw states === undefined ? runtimeException(failure) : failure

@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { hashOrder, inMapOrder, stringHash } from './hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder, inMapOrder } from './hash-order.ts'
 
 test('hashes of texts are those of Java', () => {
-  assert.equal(stringHash(''), 0)
-  assert.equal(stringHash('abc'), 96354)
-  assert.equal(stringHash('polygenelubricants'), -2147483648)
+  assert.equal(javaHashCode(''), 0)
+  assert.equal(javaHashCode('abc'), 96354)
+  assert.equal(javaHashCode('polygenelubricants'), -2147483648)
 })
 
 test('a map returns its items in bucket order, and grows', () => {
-  assert.deepEqual(hashOrder(['banana', 'apple', 'cherry'], stringHash), ['banana', 'apple', 'cherry'])
+  assert.deepEqual(hashOrder(['banana', 'apple', 'cherry'], javaHashCode), ['banana', 'apple', 'cherry'])
   assert.deepEqual(
     hashOrder([17, 1, 16], (n) => n),
     [16, 17, 1],

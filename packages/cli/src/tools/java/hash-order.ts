@@ -1,7 +1,4 @@
-import { protocol } from '../lazy-protocol.ts'
-
-/** `String.hashCode`. */
-export const stringHash = (text: string): number => protocol().javaHashCode(text)
+import { inJavaOrder, javaBucketCount, topicPartitionHashCode } from '@samsa/stdx'
 
 /**
  * The order in which a Java HashMap iterates over these items. Java's tools print in this order. `capacity` is the map's initial capacity, by
@@ -9,11 +6,10 @@ export const stringHash = (text: string): number => protocol().javaHashCode(text
  */
 export function hashOrder<T>(items: Iterable<T>, hash: (item: T) => number, capacity = 16): T[] {
   const list = [...items]
-  const { inJavaOrder, javaBucketCount } = protocol()
   return inJavaOrder(list, hash, javaBucketCount(list.length, capacity))
 }
 
 /** Partitions in the order of a Java map or set. */
 export function inMapOrder<T extends { readonly topic: string; readonly partition: number }>(partitions: Iterable<T>): T[] {
-  return hashOrder(partitions, ({ topic, partition }) => protocol().topicPartitionHashCode(topic, partition))
+  return hashOrder(partitions, ({ topic, partition }) => topicPartitionHashCode(topic, partition))
 }

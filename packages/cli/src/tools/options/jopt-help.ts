@@ -1,3 +1,4 @@
+import { compareText } from '@samsa/stdx'
 import type { JoptSpec } from './jopt-option.ts'
 import { linePieces } from './line-break.ts'
 
@@ -13,7 +14,7 @@ interface Row {
 
 /** The table of options as jopt-simple prints it. */
 export function joptHelp(specs: readonly JoptSpec[]): string {
-  const sorted = specs.toSorted((a, b) => compare(displayNames(a)[0] ?? '', displayNames(b)[0] ?? ''))
+  const sorted = specs.toSorted((a, b) => compareText(displayNames(a)[0] ?? '', displayNames(b)[0] ?? ''))
   const anyRequired = sorted.some((spec) => spec.required === true)
   const rows: Row[] = [
     { option: anyRequired ? 'Option (* = required)' : 'Option', description: 'Description' },
@@ -28,7 +29,7 @@ export function joptHelp(specs: readonly JoptSpec[]): string {
 
 /** Short names first, then long ones, each in order. */
 export function displayNames(spec: JoptSpec): readonly string[] {
-  const ordered = (names: readonly string[]): string[] => names.toSorted(compare)
+  const ordered = (names: readonly string[]): string[] => names.toSorted(compareText)
   return [...ordered(spec.names.filter((name) => name.length === 1)), ...ordered(spec.names.filter((name) => name.length > 1))]
 }
 
@@ -74,5 +75,3 @@ function wrapped(text: string, width: number): string[] {
   }
   return lines
 }
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)

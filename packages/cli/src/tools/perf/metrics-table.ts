@@ -1,4 +1,5 @@
 import type { Metric } from '@samsa/client'
+import { compareText } from '@samsa/stdx'
 import { doubleText, fixed } from '../java/number-text.ts'
 
 /** A client's metrics as Kafka's tools print them: sorted, names padded, values with three digits. */
@@ -8,7 +9,7 @@ export function metricsTable(metrics: readonly Metric[]): string {
     return [`${group}:${name}:{${tagText.join(', ')}}`, value]
   })
   if (rows.length === 0) return ''
-  rows.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+  rows.sort(([a], [b]) => compareText(a, b))
   const width = Math.max(...rows.map(([name]) => name.length))
   const lines = rows.map(([name, value]) => {
     const text = Number.isFinite(value) ? fixed(value, 3) : doubleText(value)

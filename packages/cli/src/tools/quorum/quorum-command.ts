@@ -1,5 +1,6 @@
 import type { Admin, QuorumInfo, QuorumReplica } from '@samsa/client'
 import { existsSync } from 'node:fs'
+import { addressText } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
@@ -55,7 +56,7 @@ async function run(io: ToolIo, access: Access, given: Arguments, properties: Rea
       const controller = controllerOf(properties)
       const isDry = given.flag('dry_run')
       if (!isDry) await javaFuture(admin.addRaftVoter(controller))
-      const endpoints = controller.endpoints.map(({ name, host, port }) => `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`)
+      const endpoints = controller.endpoints.map((each) => `${each.name}://${addressText(each)}`)
       io.out(
         `${isDry ? 'DRY RUN of adding' : 'Added'} controller ${controller.voterId} with directory id ${controller.voterDirectoryId} and endpoints: ${endpoints.join(', ')}\n`,
       )
@@ -161,9 +162,7 @@ async function describeStatus(io: ToolIo, admin: Admin): Promise<void> {
 function replicasText(quorum: QuorumInfo, replicas: readonly QuorumReplica[]): string {
   const texts = replicas.map(({ replicaId, replicaDirectoryId }) => {
     const directory = replicaDirectoryId === protocol().ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
-    const endpoints = (quorum.nodes.get(replicaId) ?? []).map(
-      ({ name, host, port }) => `"${name}://${host.includes(':') ? `[${host}]` : host}:${port}"`,
-    )
+    const endpoints = (quorum.nodes.get(replicaId) ?? []).map((each) => `"${each.name}://${addressText(each)}"`)
     return `{"id": ${replicaId}${directory}${endpoints.length === 0 ? '' : `, "endpoints": [${endpoints.join(', ')}]`}}`
   })
   return `[${texts.join(', ')}]`

@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { replicaKey } from '@samsa/client'
 import type { Admin, NewReassignment, TopicPartition } from '@samsa/client'
+import { comparePartitions } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { JavaError, executionException } from '../java/java-error.ts'
 import { TERSE } from '../plain-tool.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
-import { byPartition, byReplica, failed, nameOf, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
+import { byReplica, failed, nameOf, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
 import type { ReplicaMove } from './plan.ts'
 import { logDirsOf, placesOfPartitions } from './replicas.ts'
 import { clearThrottles, throttleMoves, throttleReplication } from './throttles.ts'
@@ -59,7 +60,7 @@ export async function execute(io: ToolIo, admin: Admin, options: ExecuteOptions)
   if (options.logDirThrottle >= 0) await throttleMoves(io, admin, moves, options.logDirThrottle)
   const errors = await change(admin, targets, options.allowReplicationFactorChange)
   if (errors.length > 0) throw terse(`Error reassigning partition(s):\n${errors.join('\n')}`)
-  const names = targets.toSorted(byPartition).map(nameOf)
+  const names = targets.toSorted(comparePartitions).map(nameOf)
   io.out(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}\n`)
   if (moves.length > 0) await move(io, admin, moves, options.timeoutMs)
 }
@@ -69,7 +70,7 @@ export async function cancel(io: ToolIo, admin: Admin, options: CancelOptions): 
   const { partitions: targets, moves } = parsePlan(options.json)
   const moving = (await javaFuture(admin.listPartitionReassignments(targets)))
     .filter((each) => each.addingReplicas.length > 0 || each.removingReplicas.length > 0)
-    .toSorted(byPartition)
+    .toSorted(comparePartitions)
   if (moving.length > 0) {
     const errors = await change(
       admin,
@@ -102,7 +103,9 @@ async function change(admin: Admin, changes: readonly NewReassignment[], allowRe
     errors = new Map(changes.map((each) => [nameOf(each), error]))
   }
   const place = ([name]: readonly [string, Error]): TopicPartition => parsePartitionKey(name)
-  return [...errors].toSorted((a, b) => byPartition(place(a), place(b))).map(([name, error]) => `${name}: ${asJavaError(error).message}`)
+  return [...errors]
+    .toSorted((a, b) => comparePartitions(place(a), place(b)))
+    .map(([name, error]) => `${name}: ${asJavaError(error).message}`)
 }
 
 /** Retries, since a broker accepts a log directory only for a replica that it already has. */

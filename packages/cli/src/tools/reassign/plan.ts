@@ -1,4 +1,5 @@
 import type { PartitionReplica, TopicPartition } from '@samsa/client'
+import { comparePartitions } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 import { partitionKey } from '../text/partition-name.ts'
@@ -22,13 +23,8 @@ export interface Plan {
 export const failed = (message: string): JavaError => new JavaError('org.apache.kafka.tools.AdminCommandFailedException', message)
 export const operation = (message: string): JavaError => new JavaError('org.apache.kafka.tools.AdminOperationException', message)
 
-export function byPartition(a: TopicPartition, b: TopicPartition): number {
-  if (a.topic !== b.topic) return a.topic < b.topic ? -1 : 1
-  return a.partition - b.partition
-}
-
 export function byReplica(a: PartitionReplica, b: PartitionReplica): number {
-  return a.brokerId - b.brokerId || byPartition(a, b)
+  return a.brokerId - b.brokerId || comparePartitions(a, b)
 }
 
 export const nameOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
@@ -96,7 +92,7 @@ export function parseTopics(text: string): string[] {
 export function planText(partitions: readonly PartitionTarget[], dirs: ReadonlyMap<string, string>): string {
   return JSON.stringify({
     version: 1,
-    partitions: partitions.toSorted(byPartition).map(({ topic, partition, replicas }) => ({
+    partitions: partitions.toSorted(comparePartitions).map(({ topic, partition, replicas }) => ({
       topic,
       partition,
       replicas,

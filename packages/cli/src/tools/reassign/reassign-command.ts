@@ -1,5 +1,6 @@
 import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { comparePartitions } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { stackTrace } from '../java/java-error.ts'
@@ -10,7 +11,7 @@ import { readTextFile } from '../text/property-file.ts'
 import { ToolExit } from '../tool-failure.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { reassignOptions } from './options.ts'
-import { byPartition, nameOf } from './plan.ts'
+import { nameOf } from './plan.ts'
 
 const ACTIONS = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 type Action = (typeof ACTIONS)[number]
@@ -111,7 +112,7 @@ async function act(io: ToolIo, action: Action, options: JoptOptions): Promise<vo
 }
 
 async function list(io: ToolIo, admin: Admin): Promise<void> {
-  const moving = (await javaFuture(admin.listPartitionReassignments())).toSorted(byPartition)
+  const moving = (await javaFuture(admin.listPartitionReassignments())).toSorted(comparePartitions)
   if (moving.length === 0) return io.out('No partition reassignments found.\n')
   const some = (what: string, ids: readonly number[]): string => (ids.length === 0 ? '' : ` ${what}: ${ids.join(',')}.`)
   const lines = moving.map((each) => {

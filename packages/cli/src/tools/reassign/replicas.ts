@@ -1,7 +1,8 @@
 import { replicaKey } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import { JavaError, executionException } from '../java/java-error.ts'
 import { nameOf, replicaName } from './plan.ts'
 import type { PartitionTarget } from './plan.ts'
@@ -13,7 +14,7 @@ const unknownTopic = (message: string): JavaError =>
 
 /** Where the partitions of these topics are. */
 export async function placesOfTopics(admin: Admin, topics: readonly string[]): Promise<PartitionTarget[]> {
-  const outcomes = await javaFuture(admin.describeTopics(hashOrder(new Set(topics), stringHash)))
+  const outcomes = await javaFuture(admin.describeTopics(hashOrder(new Set(topics), javaHashCode)))
   return [...outcomes].flatMap(([name, outcome]) => {
     if (isUnknownTopic(outcome)) throw executionException(unknownTopic(`Topic ${name} not found.`))
     if (outcome instanceof Error) throw executionException(asJavaError(outcome))

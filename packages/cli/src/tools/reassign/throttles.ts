@@ -1,8 +1,9 @@
 import type { Admin, ConfigAlteration } from '@samsa/client'
 import { directoryThrottle, replicationThrottles, unthrottledBroker, unthrottledTopic } from '@samsa/operations'
 import type { Reassigning } from '@samsa/operations'
+import { javaHashCode } from '@samsa/stdx'
 import { javaFuture } from '../cluster/kafka-error.ts'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder } from '../java/hash-order.ts'
 import type { ToolIo } from '../tool-io.ts'
 import type { PartitionTarget, ReplicaMove } from './plan.ts'
 
@@ -30,7 +31,7 @@ export async function clearThrottles(io: Pick<ToolIo, 'out'>, admin: Admin, targ
   const brokers = hashOrder(ids, (id) => id)
   io.out(`Clearing broker-level throttles on broker${brokers.length === 1 ? '' : 's'} ${brokers.join(',')}\n`)
   await alter(admin, brokers.map(unthrottledBroker))
-  const topics = hashOrder(new Set(targets.map((each) => each.topic)), stringHash)
+  const topics = hashOrder(new Set(targets.map((each) => each.topic)), javaHashCode)
   io.out(`Clearing topic-level throttles on topic${topics.length === 1 ? '' : 's'} ${topics.join(',')}\n`)
   await alter(admin, topics.map(unthrottledTopic))
 }

@@ -1,9 +1,10 @@
 import { replicaKey } from '@samsa/client'
 import type { Admin } from '@samsa/client'
+import { comparePartitions } from '@samsa/stdx'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { executionException } from '../java/java-error.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { byPartition, byReplica, nameOf, parsePlan, replicaName } from './plan.ts'
+import { byReplica, nameOf, parsePlan, replicaName } from './plan.ts'
 import type { PartitionTarget, ReplicaMove } from './plan.ts'
 import { isUnknownTopic } from './replicas.ts'
 import { clearThrottles } from './throttles.ts'
@@ -33,7 +34,7 @@ async function printPartitions(io: ToolIo, admin: Admin, targets: readonly Parti
     targets.filter((target) => !movingNames.has(nameOf(target))),
   )
   const byName = new Map(targets.map((target) => [nameOf(target), target]))
-  const lines = [...byName.values()].toSorted(byPartition).map((target) => {
+  const lines = [...byName.values()].toSorted(comparePartitions).map((target) => {
     const name = nameOf(target)
     const replicas = present.get(name)
     if (replicas === undefined) return `Reassignment of partition ${name} is still in progress.`

@@ -1,6 +1,7 @@
 import { longHost } from '@samsa/auth'
 import type { AclBinding, AclBindingFilter, AclOperation, AclPatternType, AclResourceType } from '@samsa/client'
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder } from '../java/hash-order.ts'
 import type { JoptChecks, JoptOptions } from '../options/jopt.ts'
 import { JavaError } from '../java/java-error.ts'
 import { parsePrincipal, principalText } from './principal.ts'
@@ -167,9 +168,10 @@ function entriesOf(options: JoptOptions, operations: readonly (AclOperation | 'U
 export function principalsOf(options: JoptOptions, option: string): string[] {
   if (!options.has(option)) return []
   const principals = options.values(option).map((text) => parsePrincipal(text.trim()))
-  return hashOrder(distinct(principals, principalText), ({ type, name }) => (Math.imul(31, stringHash(type)) + stringHash(name)) | 0).map(
-    principalText,
-  )
+  return hashOrder(
+    distinct(principals, principalText),
+    ({ type, name }) => (Math.imul(31, javaHashCode(type)) + javaHashCode(name)) | 0,
+  ).map(principalText)
 }
 
 /** Kafka's names are in pascal case, read without regard to case: `DescribeConfigs`. */

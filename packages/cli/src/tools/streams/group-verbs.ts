@@ -1,4 +1,5 @@
 import type { GroupState, StreamsGroupDescription, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, isClientError, java, javaFuture, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { deletedOffsets, printDeletedOffsets } from '../groups/deletion.ts'
 import { printError } from '../groups/group-tool.ts'
@@ -7,7 +8,7 @@ import type { NewPosition } from '../groups/new-positions.ts'
 import { requireUsable } from '../groups/new-positions.ts'
 import { committedOffsets, keyOf, partitionsOfTopics } from '../groups/offset-lookup.ts'
 import { exportCsv, newPositions } from '../groups/reset.ts'
-import { hashOrder, inMapOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
 import { deletable, groupsOfType, listOfType } from '../groups/typed-listing.ts'
@@ -78,18 +79,18 @@ async function deleteGroups(tool: GroupTool): Promise<void> {
     if (outcome instanceof Error) failed.set(groupId, asJavaError(outcome))
     else deleted.push(groupId)
   }
-  const names = hashOrder(deleted, stringHash).join("', '")
+  const names = hashOrder(deleted, javaHashCode).join("', '")
   const topicFailures = await deleteTopicsOfGroups(tool, deleted, withTopics)
   if (failed.size === 0) io.out(`Deletion of requested streams groups ('${names}') was successful.\n`)
   else {
     printError(io, 'Deletion of some streams groups failed:')
-    for (const [groupId, error] of hashOrder(failed, ([id]) => stringHash(id)))
+    for (const [groupId, error] of hashOrder(failed, ([id]) => javaHashCode(id)))
       io.out(`* Group '${groupId}' could not be deleted due to: ${error.toString()}\n`)
     if (deleted.length > 0) io.out(`\nThese streams groups were deleted successfully: '${names}'.\n`)
   }
   if (withTopics.size === 0 || deleted.length === 0) return
   if (topicFailures.size === 0) {
-    const successful = hashOrder(deleted, stringHash).filter((groupId) => withTopics.has(groupId))
+    const successful = hashOrder(deleted, javaHashCode).filter((groupId) => withTopics.has(groupId))
     io.out(`Deletion of associated internal topics of the streams groups ('${successful.join("', '")}') was successful.\n`)
     return
   }
@@ -120,7 +121,7 @@ async function resetOffsets(tool: GroupTool): Promise<void> {
   const ids = [...new Set(await groupIds(tool))]
   const outcomes = ids.length === 0 ? [] : await java(admin.describeStreamsGroups(ids, { timeoutMs }))
   const results = new Map<string, readonly NewPosition[]>()
-  for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => stringHash(id))) {
+  for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => javaHashCode(id))) {
     if (outcome instanceof Error && !isClientError(outcome, 'GROUP_ID_NOT_FOUND'))
       throw runtimeException(executionException(asJavaError(outcome)))
     const state = outcome instanceof Error ? 'Dead' : outcome.state
@@ -132,7 +133,7 @@ async function resetOffsets(tool: GroupTool): Promise<void> {
     results.set(groupId, await resetGroup(tool, groupId))
     if (options.has('execute') && !(outcome instanceof Error)) await deleteInternalTopics(tool, groupId)
   }
-  const ordered = hashOrder(results, ([id]) => stringHash(id))
+  const ordered = hashOrder(results, ([id]) => javaHashCode(id))
   if (options.has('export')) {
     exportCsv(tool, ordered)
     return

@@ -1,7 +1,8 @@
 import type { Admin, MemberDescription, OffsetSpec, TopicPartition } from '@samsa/client'
+import { javaHashCode } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { dateTimeMs, durationMs } from '../java/date-time.ts'
-import { hashOrder, inMapOrder, stringHash } from '../java/hash-order.ts'
+import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { JavaError, executionException, illegalArgument, stackTrace } from '../java/java-error.ts'
 import { committedOffsets, keyOf, offsetsOf } from '../groups/offset-lookup.ts'
 import type { OffsetQuestion } from '../groups/offset-lookup.ts'
@@ -38,7 +39,7 @@ export async function resetApplication(io: ToolIo, admin: Admin, options: JoptOp
   await removeMembers(reset)
   const topics = hashOrder(
     (await javaFuture(admin.listTopics())).map((topic) => topic.name),
-    stringHash,
+    javaHashCode,
   )
   if (reset.isDry) io.out('----Dry run displays the actions which will be performed when running Streams Reset Tool----\n')
   const code = await resetOffsets(reset, topics)

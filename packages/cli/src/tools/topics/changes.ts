@@ -1,4 +1,5 @@
-import { hashOrder, stringHash } from '../java/hash-order.ts'
+import { javaHashCode } from '@samsa/stdx'
+import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument, JavaError } from '../java/java-error.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
@@ -41,7 +42,7 @@ export async function create(io: ToolIo, access: Access, options: JoptOptions): 
         ...(partitions === undefined ? {} : { partitions }),
         ...(replicationFactor === undefined ? {} : { replicationFactor }),
         ...(assignment.length === 0 ? {} : { assignments: new Map(assignment.entries()) }),
-        configs: Object.fromEntries(hashOrder(configs, ([key]) => stringHash(key))),
+        configs: Object.fromEntries(hashOrder(configs, ([key]) => javaHashCode(key))),
       },
     ],
     ONCE,
@@ -58,7 +59,7 @@ export async function alter(_io: ToolIo, access: Access, options: JoptOptions): 
   if (topics.length === 0) return
   const sizes =
     assignment.length > 0 ? new Map((await describeTopics(access, topics)).map((each) => [each.name, each.partitions.length])) : undefined
-  const changes = hashOrder(topics, stringHash).map((name) => {
+  const changes = hashOrder(topics, javaHashCode).map((name) => {
     const assignments = sizes === undefined ? {} : { assignments: assignment.slice(sizes.get(name) ?? 0) }
     return [name, { total: partitions, ...assignments }] as const
   })

@@ -1,5 +1,4 @@
-import { inJavaOrder, javaBucketCount } from '@samsa/protocol'
-import { Heap } from '@samsa/stdx'
+import { Heap, inJavaOrder, javaBucketCount } from '@samsa/stdx'
 
 import type { RecordContext } from '../../processor/processor.ts'
 import { NO_HEADERS } from '../../processor/record.ts'

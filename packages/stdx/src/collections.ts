@@ -1,0 +1,33 @@
+/** Appends all items. `list.push(...items)` passes each as an argument, and a call with more than a hundred thousand or so fails. */
+export function pushAll<Item>(list: Item[], items: Iterable<Item>): void {
+  for (const item of items) list.push(item)
+}
+
+/** Looks up an untrusted name. Returns undefined for inherited names such as `constructor`. */
+export function ownValue<T>(table: { readonly [name: string]: T }, name: string): T | undefined {
+  return Object.hasOwn(table, name) ? table[name] : undefined
+}
+
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0)
+}
+
+/** Consecutive slices of at most `size` items. */
+export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> {
+  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
+}
+
+/** Orders by UTF-16 code units, as Java's `String.compareTo` does. Unlike `localeCompare`, it is the same on every machine. */
+export function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0
+}
+
+interface TopicPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** Orders by topic, then by number. */
+export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
+  return compareText(a.topic, b.topic) || a.partition - b.partition
+}

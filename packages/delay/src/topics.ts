@@ -1,5 +1,5 @@
 // The switch of a topic, and the topics that its delayed delivery needs.
-import { Admin, KafkaClientError, offsetsFor } from '@samsa/client'
+import { Admin, KafkaClientError, offsetsFor, toolkit } from '@samsa/client'
 import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
 import { DELAYED_DELIVERY_PREFIX, delayedTopicsIn, queueOf, refusedTopicOf } from '@samsa/config'
 
@@ -99,8 +99,7 @@ async function createIfMissing(cluster: Cluster, name: string, shape: () => Shap
   } catch (error) {
     if (!KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error
   }
-  const outcome = (await new Admin(cluster).createTopics([{ name, ...(await shape()) }])).get(name)
-  if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) throw outcome
+  await toolkit.createMissingTopic(new Admin(cluster), { name, ...(await shape()) })
   return await cluster.retrying(`the new topic ${name}`, () => cluster.topic(name))
 }
 

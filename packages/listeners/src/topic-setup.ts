@@ -1,4 +1,4 @@
-import { KafkaClientError } from '@samsa/client'
+import { KafkaClientError, toolkit } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 
 export interface DeclaredTopic {
@@ -53,9 +53,11 @@ export class TopicSetup {
   }
 
   async #create(topic: DeclaredTopic): Promise<void> {
-    const outcome = (await this.#admin.createTopics([topic])).get(topic.name)
-    if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS'))
-      throw new Error(`Topic ${topic.name} cannot be created: ${outcome.message}`, { cause: outcome })
+    await toolkit.createMissingTopic(
+      this.#admin,
+      topic,
+      (cause) => new Error(`Topic ${topic.name} cannot be created: ${cause.message}`, { cause }),
+    )
   }
 
   async #partitionCount(name: string): Promise<number | undefined> {

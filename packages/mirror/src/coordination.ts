@@ -1,5 +1,5 @@
 // What the three connectors have in common.
-import { KafkaClientError } from '@samsa/client'
+import { toolkit } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { ConnectError } from '@samsa/connect'
 import type { ConnectorContext, PluginContext, Properties, RunningConnector, SourceOffset } from '@samsa/connect'
@@ -85,11 +85,12 @@ export class Assignment {
 /** Creates a compacted topic with one partition, unless it exists. */
 export async function createInternalTopic(admin: Admin, name: string, replicationFactor: number): Promise<void> {
   if ((await partitionCounts(admin, [name])).has(name)) return
-  const outcome = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }])).get(
-    name,
+  const topic = { name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }
+  await toolkit.createMissingTopic(
+    admin,
+    topic,
+    (cause) => new ConnectError(`Creating the topic ${name} failed: ${cause.message}`, { cause }),
   )
-  if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS'))
-    throw new ConnectError(`Creating the topic ${name} failed: ${outcome.message}`, { cause: outcome })
 }
 
 /** Checks a user's change of offsets (KIP-875). `keys` are those of a source partition. */

@@ -1,4 +1,4 @@
-import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer } from '@samsa/client'
+import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer, toolkit } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import { present, Sequence } from '@samsa/stdx'
@@ -53,8 +53,7 @@ export class StateTopic {
     const { name } = this
     if (!(await this.#exists())) {
       const replicationFactor = Math.min(3, (await admin.describeCluster()).nodes.length)
-      const created = (await admin.createTopics([{ name, partitions: 1, replicationFactor, configs: this.#configs }])).get(name)
-      if (created instanceof Error && !KafkaClientError.is(created, 'TOPIC_ALREADY_EXISTS')) throw created
+      await toolkit.createMissingTopic(admin, { name, partitions: 1, replicationFactor, configs: this.#configs })
       return await this.#until(() => this.#exists())
     }
     const [configs] = (await admin.describeConfigs([{ type: 'TOPIC', name }])).values()

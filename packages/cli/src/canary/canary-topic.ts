@@ -1,5 +1,5 @@
 // The canary's topic has a partition for each broker, which that broker leads.
-import { KafkaClientError } from '@samsa/client'
+import { KafkaClientError, toolkit } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { isRefusal } from '@samsa/operations'
 
@@ -32,8 +32,7 @@ export async function arrangeTopic(
   const described = (await admin.describeTopics([topic])).get(topic)
   if (described === undefined || KafkaClientError.is(described, 'UNKNOWN_TOPIC_OR_PARTITION')) {
     const assignments = new Map(running.map((id, partition) => [partition, replicasFor(id, running)]))
-    const created = (await admin.createTopics([{ name: topic, assignments, configs: CONFIGS }])).get(topic)
-    if (created instanceof Error && !KafkaClientError.is(created, 'TOPIC_ALREADY_EXISTS')) throw created
+    await toolkit.createMissingTopic(admin, { name: topic, assignments, configs: CONFIGS })
     return { partitions: [], idle: [] }
   }
   if (described instanceof Error) throw described

@@ -1,4 +1,4 @@
-import { configResourceKey, KafkaClientError } from '@samsa/client'
+import { configResourceKey, KafkaClientError, toolkit } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
@@ -25,9 +25,7 @@ export async function partitionCount(admin: Admin, name: string): Promise<number
 /** Looks for the topic first, so that an existing one needs no permission to create it. */
 export async function createIfMissing(admin: Admin, topic: TopicSpec): Promise<void> {
   if ((await partitionCount(admin, topic.name)) !== undefined) return
-  const cause = (await admin.createTopics([topic])).errors().get(topic.name)
-  if (cause === undefined || (cause instanceof KafkaClientError && cause.errorName === 'TOPIC_ALREADY_EXISTS')) return
-  throw new ConnectError(`Cannot create the topic ${topic.name}: ${cause.message}`)
+  await toolkit.createMissingTopic(admin, topic, ({ message }) => new ConnectError(`Cannot create the topic ${topic.name}: ${message}`))
 }
 
 /** Returns the number of partitions. Throws if retention could delete records of the topic. */

@@ -1,4 +1,4 @@
-import { Admin, KafkaClientError, Producer } from '@samsa/client'
+import { Admin, Producer, toolkit } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { TopicTail } from '../collect/topic-tail.ts'
 import type { TopicWatch } from '../collect/topic-watch.ts'
@@ -71,7 +71,6 @@ export class StateTopic {
   async #create(): Promise<void> {
     const replicationFactor = Math.min(3, this.#cluster.brokers.size) || -1
     const topic = { name: this.#name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }
-    const outcome = (await new Admin(this.#cluster).createTopics([topic])).get(this.#name)
-    if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) throw outcome
+    await toolkit.createMissingTopic(new Admin(this.#cluster), topic)
   }
 }

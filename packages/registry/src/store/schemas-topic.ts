@@ -1,4 +1,4 @@
-import { Admin, configResourceKey, KafkaClientError } from '@samsa/client'
+import { Admin, configResourceKey, KafkaClientError, toolkit } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { errorCodes } from '@samsa/protocol'
 import type { RegistrySettings } from '../options.ts'
@@ -14,8 +14,7 @@ export async function prepareTopic(cluster: Cluster, { topic: name, replicationF
       replicationFactor: Math.min(replicationFactor, cluster.brokers.size),
       configs: { 'cleanup.policy': 'compact' },
     }
-    const outcome = (await admin.createTopics([topic])).get(name)
-    if (outcome instanceof Error && !KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) throw outcome
+    await toolkit.createMissingTopic(admin, topic)
   }
   // A broker may not know a new topic yet.
   const [partitions, policy] = await cluster.retrying(`configuration of topic ${name}`, async () => {

@@ -1,4 +1,4 @@
-import { KafkaClientError, partitionKey } from '@samsa/client'
+import { partitionKey, toolkit } from '@samsa/client'
 import type { Kafka, Metric, Producer } from '@samsa/client'
 
 import { existingTopics } from '../group/topic-setup.ts'
@@ -85,8 +85,7 @@ export class Reporter {
     const { admin, signal } = this.#clients
     if ((await existingTopics(admin, [REPORTS_TOPIC])).size === 0) {
       const topic = { name: REPORTS_TOPIC, partitions: 1, replicationFactor: this.#app.config.replicationFactor, configs: TOPIC_CONFIG }
-      const [error] = (await admin.createTopics([topic])).errors().values()
-      if (error !== undefined && !KafkaClientError.is(error, 'TOPIC_ALREADY_EXISTS')) throw error
+      await toolkit.createMissingTopic(admin, topic)
     }
     signal.throwIfAborted()
     return this.#clients.producer(false)

@@ -1,8 +1,9 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 /** Where the cluster is: every command takes it. */
 const connection: ParserSpec['arguments'] = [
-  { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+  helpArgument,
   {
     flags: ['--bootstrap-server', '-b'],
     dest: 'bootstrap_server',
@@ -27,7 +28,7 @@ export const clusterToolParser: ParserSpec = {
   prog: 'kafka-cluster',
   description: 'The Kafka cluster tool.',
   defaultHelp: true,
-  arguments: [{ flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' }],
+  arguments: [helpArgument],
   commands: {
     dest: 'command',
     parsers: [

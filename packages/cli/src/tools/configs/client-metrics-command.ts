@@ -1,5 +1,5 @@
-import { JavaError, illegalArgument } from '../java/java-error.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { illegalArgument } from '../java/java-error.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { loggedTool } from '../plain-tool.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -18,7 +18,7 @@ export const clientMetricsCommand = loggedTool(
 )
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, clientMetricsOptions, args)
   const checks = new JoptChecks(io, clientMetricsOptions, options)
   checks.helpOrVersion('This tool helps to manipulate and describe client metrics configurations.')
   if (ACTIONS.filter((action) => options.has(action)).length !== 1)
@@ -38,13 +38,4 @@ function checked(io: ToolIo, args: readonly string[]): JoptOptions {
   if (options.has('delete') && !options.has('name'))
     throw illegalArgument('A client metrics resource name must be specified with --delete.')
   return options
-}
-
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(clientMetricsOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, clientMetricsOptions, error.message)
-    throw error
-  }
 }

@@ -1,5 +1,6 @@
 import { withAccess } from '../cluster/access.ts'
 import { isClientError, java } from '../cluster/kafka-error.ts'
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from '../options/argparse-spec.ts'
 import { ArgumentError, parseArgumentsOrExit } from '../options/argparse.ts'
 import { plainTool } from '../plain-tool.ts'
@@ -10,7 +11,6 @@ import type { ToolIo } from '../tool-io.ts'
 type Worker = ReadonlyMap<string, string>
 
 const NAME = 'connect-internal-topics'
-const help: ArgumentSpec = { flags: ['-h', '--help'], dest: 'help', action: 'help', help: 'show this help message and exit' }
 const workerConfig: ArgumentSpec = {
   flags: ['--worker-config'],
   dest: 'worker_config',
@@ -19,11 +19,11 @@ const workerConfig: ArgumentSpec = {
 const parser: ParserSpec = {
   prog: NAME,
   description: 'Manage internal topics required by Kafka Connect clusters (config, status, and offset topics).',
-  arguments: [help],
+  arguments: [helpArgument],
   commands: {
     title: 'subcommands',
     description: 'Create internal topics required for Kafka Connect operation using the provided worker configuration.',
-    parsers: [{ prog: NAME, command: 'create', arguments: [help, workerConfig] }],
+    parsers: [{ prog: NAME, command: 'create', arguments: [helpArgument, workerConfig] }],
   },
 }
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from '../options/argparse-spec.ts'
 import { ArgumentError, parseArgumentsOrExit } from '../options/argparse.ts'
 import { readPropertyFile } from '../text/property-file.ts'
@@ -7,9 +8,8 @@ import type { Tool, ToolIo } from '../tool-io.ts'
 const NAME = 'connect-plugin-path'
 const COLUMNS = ['pluginName', 'firstAlias', 'secondAlias', 'pluginVersion', 'pluginType', 'isLoadable', 'hasManifest', 'pluginLocation']
 
-const help: ArgumentSpec = { flags: ['-h', '--help'], dest: 'help', action: 'help', help: 'show this help message and exit' }
 const places: readonly ArgumentSpec[] = [
-  help,
+  helpArgument,
   { flags: ['--plugin-location'], dest: 'plugin_location', action: 'append', help: 'A package or a file with plugins' },
   { flags: ['--plugin-path'], dest: 'plugin_path', action: 'append', help: 'Folders with such locations, separated by commas' },
   { flags: ['--worker-config'], dest: 'worker_config', action: 'append', help: 'A file with the plugin.path of a worker' },
@@ -23,7 +23,7 @@ const withoutEffect = ['--dry-run', '--keep-not-found'].map((flag): ArgumentSpec
 const parser: ParserSpec = {
   prog: NAME,
   description: 'Manage plugins on the Connect plugin.path',
-  arguments: [help],
+  arguments: [helpArgument],
   commands: {
     parsers: [
       { prog: NAME, command: 'list', help: 'Load the plugins and list them', arguments: places },

@@ -5,7 +5,7 @@ import { logLine } from '../java/log-line.ts'
 import { illegalArgument, JavaError, stackTrace } from '../java/java-error.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { validateBootstrapServer } from '../options/bootstrap-check.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { keyValues } from '../options/key-values.ts'
 import { readPropertyFile } from '../text/property-file.ts'
@@ -105,7 +105,7 @@ function logFailure(io: ToolIo, record: ProducerRecord, error: JavaError): void 
 }
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, consoleProducerOptions, args)
   const checks = new JoptChecks(io, consoleProducerOptions, options)
   checks.helpOrVersion('This tool helps to read data from standard input and publish it to Kafka.')
   checks.required('topic')
@@ -130,15 +130,6 @@ function checked(io: ToolIo, args: readonly string[]): JoptOptions {
     throw error
   }
   return options
-}
-
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(consoleProducerOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, consoleProducerOptions, error.message)
-    throw error
-  }
 }
 
 function readerProperties(options: JoptOptions): Map<string, string> {

@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const featuresParser: ParserSpec = {
@@ -5,7 +6,7 @@ export const featuresParser: ParserSpec = {
   description: 'This tool manages feature flags in Kafka.',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     {
       flags: ['--bootstrap-server'],
       dest: 'bootstrap_server',
@@ -29,7 +30,7 @@ export const featuresParser: ParserSpec = {
         command: 'describe',
         help: 'Describes the current active feature flags.',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--node-id'],
             dest: 'node_id',
@@ -43,7 +44,7 @@ export const featuresParser: ParserSpec = {
         command: 'upgrade',
         help: 'Upgrade one or more feature flags.',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--metadata'],
             dest: 'metadata',
@@ -74,7 +75,7 @@ export const featuresParser: ParserSpec = {
         command: 'downgrade',
         help: 'Downgrade one or more feature flags.',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--metadata'],
             dest: 'metadata',
@@ -112,7 +113,7 @@ export const featuresParser: ParserSpec = {
         command: 'disable',
         help: 'Disable one or more feature flags. This is the same as downgrading the version to zero.',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           { flags: ['--feature'], dest: 'feature', help: 'A feature flag to disable.', action: 'append' },
           {
             flags: ['--unsafe'],
@@ -135,7 +136,7 @@ export const featuresParser: ParserSpec = {
         command: 'version-mapping',
         help: 'Look up the corresponding features for a given metadata version. Using the command with no --release-version  argument will return the mapping for the latest stable metadata version',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--release-version'],
             dest: 'release_version',
@@ -148,7 +149,7 @@ export const featuresParser: ParserSpec = {
         command: 'feature-dependencies',
         help: 'Look up dependencies for a given feature version. If the feature is not known or the version not yet defined, an error is thrown. Multiple features can be specified.',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--feature'],
             dest: 'feature',

@@ -1,4 +1,4 @@
-import type { ConsumerGroupDescription } from '@samsa/client'
+import type { ConsumerGroupDescription, Outcomes } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
 import { javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
@@ -24,10 +24,18 @@ export async function describeGroups(tool: GroupTool): Promise<void> {
 }
 
 /** By name. Throws the first error in the order of Java's map. */
-async function describedGroups(tool: GroupTool, groupIds: readonly string[]): Promise<ConsumerGroupDescription[]> {
+function describedGroups({ admin, timeoutMs }: GroupTool, groupIds: readonly string[]): Promise<ConsumerGroupDescription[]> {
+  return describeInOrder(groupIds, (ids) => admin.describeConsumerGroups(ids, { timeoutMs }))
+}
+
+/** The descriptions of groups of any type, by id. Throws the error that Java's tool meets first. */
+export async function describeInOrder<Group extends { readonly groupId: string }>(
+  groupIds: readonly string[],
+  describe: (ids: string[]) => Promise<Outcomes<Group>>,
+): Promise<Group[]> {
   if (groupIds.length === 0) return []
-  const outcomes = await javaFuture(tool.admin.describeConsumerGroups([...new Set(groupIds)], { timeoutMs: tool.timeoutMs }))
-  const groups: ConsumerGroupDescription[] = []
+  const outcomes = await javaFuture(describe([...new Set(groupIds)]))
+  const groups: Group[] = []
   for (const groupId of hashOrder(outcomes.keys(), javaHashCode))
     groups.push(await javaFuture(Promise.resolve().then(() => outcomes.one(groupId))))
   return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))

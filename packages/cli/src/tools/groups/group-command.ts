@@ -2,8 +2,8 @@ import type { GroupListing } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
 import { java } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
-import { illegalArgument, JavaError } from '../java/java-error.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { illegalArgument } from '../java/java-error.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { loggedTool } from '../plain-tool.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -26,7 +26,7 @@ export const groupCommand = loggedTool(
 )
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, groupOptions, args)
   const checks = new JoptChecks(io, groupOptions, options)
   checks.helpOrVersion('This tool helps to list groups of all types.')
   if (!options.has('list')) checks.usage('Command must include exactly one action: --list.')
@@ -35,15 +35,6 @@ function checked(io: ToolIo, args: readonly string[]): JoptOptions {
   checks.invalid('share', ['consumer', 'group-type', 'protocol', 'streams'])
   checks.invalid('streams', ['consumer', 'group-type', 'protocol', 'share'])
   return options
-}
-
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(groupOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, groupOptions, error.message)
-    throw error
-  }
 }
 
 const typeOf = (options: JoptOptions): string | undefined =>

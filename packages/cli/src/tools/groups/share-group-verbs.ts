@@ -5,6 +5,7 @@ import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
 import { parsePartitionKey } from '../text/partition-name.ts'
 import { ToolExit } from '../tool-failure.ts'
+import { describeInOrder } from './describe.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
 import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './new-positions.ts'
@@ -56,13 +57,8 @@ async function describe(tool: GroupTool): Promise<void> {
 }
 
 /** By name. */
-async function described({ admin, timeoutMs }: GroupTool, groupIds: readonly string[]): Promise<ShareGroupDescription[]> {
-  if (groupIds.length === 0) return []
-  const outcomes = await javaFuture(admin.describeShareGroups([...new Set(groupIds)], { timeoutMs }))
-  const groups: ShareGroupDescription[] = []
-  for (const groupId of hashOrder(outcomes.keys(), javaHashCode))
-    groups.push(await javaFuture(Promise.resolve().then(() => outcomes.one(groupId))))
-  return groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
+function described({ admin, timeoutMs }: GroupTool, groupIds: readonly string[]): Promise<ShareGroupDescription[]> {
+  return describeInOrder(groupIds, (ids) => admin.describeShareGroups(ids, { timeoutMs }))
 }
 
 async function deleteGroups(tool: GroupTool): Promise<void> {

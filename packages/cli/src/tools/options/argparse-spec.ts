@@ -47,6 +47,9 @@ export interface ParserSpec {
   }
 }
 
+/** argparse4j adds it to every parser and every command. */
+export const helpArgument: ArgumentSpec = { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' }
+
 export const isPositional = (argument: ArgumentSpec): boolean => argument.flags === undefined
 
 /** The name in messages. */

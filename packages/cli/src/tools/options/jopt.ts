@@ -236,21 +236,34 @@ export class JoptChecks {
 
   required(...names: readonly string[]): void {
     for (const name of names) {
-      if (!this.options.has(name)) this.usage(`Missing required argument "${specText(this.options.spec(name))}"`)
+      if (!this.options.has(name)) this.usage(`Missing required argument "${this.text(name)}"`)
     }
   }
 
   invalid(used: string, names: Iterable<string>): void {
     if (!this.options.has(used)) return
     for (const name of names) {
-      if (this.options.has(name))
-        this.usage(`Option "${specText(this.options.spec(used))}" can't be used with option "${specText(this.options.spec(name))}"`)
+      if (this.options.has(name)) this.usage(`Option "${this.text(used)}" can't be used with option "${this.text(name)}"`)
     }
+  }
+
+  /** An option as messages show it. */
+  text(name: string): string {
+    return specText(this.options.spec(name))
+  }
+
+  /** No two of these options may be given. */
+  exclusive(names: readonly string[]): void {
+    for (const name of names)
+      this.invalid(
+        name,
+        names.filter((other) => other !== name),
+      )
   }
 
   exactlyOne(...names: readonly string[]): void {
     if (names.filter((name) => this.options.has(name)).length === 1) return
-    const texts = names.map((name) => specText(this.options.spec(name)))
+    const texts = names.map((name) => this.text(name))
     this.usage(`Exactly one of the following arguments is required: ${texts.join(', ')}`)
   }
 }

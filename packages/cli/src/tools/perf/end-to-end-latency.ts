@@ -4,7 +4,7 @@ import { consumerOf, producerOf } from '../cluster/clients.ts'
 import { javaFuture, runtimeException, asJavaError } from '../cluster/kafka-error.ts'
 import { JavaError } from '../java/java-error.ts'
 import { doubleText, fixed } from '../java/number-text.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { plainTool, TERSE } from '../plain-tool.ts'
 import { readPropertyFile } from '../text/property-file.ts'
@@ -148,7 +148,7 @@ function named(io: ToolIo, args: readonly string[]): readonly string[] {
 }
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  const options = parsed(io, args)
+  const options = parseOrShowUsage(io, latencyOptions, args)
   const checks = new JoptChecks(io, latencyOptions, options)
   checks.helpOrVersion('This tool measures end-to-end latency in Kafka by sending messages and timing their reception.')
   checks.required('bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size')
@@ -164,13 +164,4 @@ function checked(io: ToolIo, args: readonly string[]): JoptOptions {
   least('record-header-size', -1, 'non-negative integer or -1 for null header value')
   least('num-headers', 0, 'non-negative integer')
   return options
-}
-
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(latencyOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, latencyOptions, error.message)
-    throw error
-  }
 }

@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const producerPerformanceParser: ParserSpec = {
@@ -6,7 +7,7 @@ export const producerPerformanceParser: ParserSpec = {
     'This tool is used to verify the producer performance. To enable transactions, you can specify a transactional id or set a transaction duration using --transaction-duration-ms. There are three ways to specify the transactional id: set transactional.id=<id> via --command-property, set transactional.id=<id> in the config file via --command-config, or use --transactional-id <id>.',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     {
       flags: ['--bootstrap-server'],
       dest: 'bootstrapServer',

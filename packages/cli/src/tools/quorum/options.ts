@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const quorumParser: ParserSpec = {
@@ -5,7 +6,7 @@ export const quorumParser: ParserSpec = {
   description: 'This tool describes kraft metadata quorum status.',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     {
       flags: ['--bootstrap-server'],
       dest: 'bootstrap_server',
@@ -33,7 +34,7 @@ export const quorumParser: ParserSpec = {
         command: 'describe',
         help: 'Describe the metadata quorum info',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--status'],
             dest: 'status',
@@ -66,7 +67,7 @@ export const quorumParser: ParserSpec = {
         command: 'add-controller',
         help: 'Add a controller to the KRaft controller cluster',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--dry-run'],
             dest: 'dry_run',
@@ -81,7 +82,7 @@ export const quorumParser: ParserSpec = {
         command: 'remove-controller',
         help: 'Remove a controller from the KRaft controller cluster',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--controller-id', '-i'],
             dest: 'controller_id',

@@ -1,8 +1,8 @@
 import type { Admin, AclBinding } from '@samsa/client'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
-import { JavaError, executionException, stackTrace } from '../java/java-error.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { executionException, stackTrace } from '../java/java-error.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { plainTool } from '../plain-tool.ts'
 import { textLines } from '../text/text-lines.ts'
@@ -14,7 +14,7 @@ import type { Resource, Rules } from './acl-rules.ts'
 /** `kafka-acls`. */
 export const acls = plainTool(
   async (io, args) => {
-    const options = parsed(io, args)
+    const options = parseOrShowUsage(io, aclOptions, args)
     const checks = new JoptChecks(io, aclOptions, options)
     validate(options, checks)
     const where = options.has('bootstrap-server')
@@ -35,15 +35,6 @@ export const acls = plainTool(
   },
   (io, error) => io.out(`Error while executing ACL command: ${error.message}\n${stackTrace(error)}\n`),
 )
-
-function parsed(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    return parseJopt(aclOptions, args)
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, aclOptions, error.message)
-    throw error
-  }
-}
 
 function validate(options: JoptOptions, checks: JoptChecks): void {
   checks.helpOrVersion('This tool helps to manage acls on kafka.')

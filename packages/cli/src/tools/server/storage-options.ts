@@ -1,6 +1,6 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from '../options/argparse-spec.ts'
 
-const help: ArgumentSpec = { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' }
 const config: ArgumentSpec = { flags: ['--config', '-c'], dest: 'config', required: true, help: 'The Kafka configuration file to use.' }
 const RELEASES = 'The minimum is 3.3-IV3; the default is 4.4-IV2'
 
@@ -8,7 +8,7 @@ const command = (name: string, summary: string, taken: readonly ArgumentSpec[]):
   prog: 'kafka-storage',
   command: name,
   help: summary,
-  arguments: [help, ...taken],
+  arguments: [helpArgument, ...taken],
   groups: [{ mutex: true }],
 })
 
@@ -17,7 +17,7 @@ export const storageParser: ParserSpec = {
   prog: 'kafka-storage',
   description: 'The Kafka storage tool.',
   defaultHelp: true,
-  arguments: [help],
+  arguments: [helpArgument],
   commands: {
     dest: 'command',
     parsers: [

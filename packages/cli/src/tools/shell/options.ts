@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from '../options/argparse-spec.ts'
 
 export const metadataShellParser: ParserSpec = {
@@ -5,7 +6,7 @@ export const metadataShellParser: ParserSpec = {
   description: 'The Apache Kafka metadata shell',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     { flags: ['--snapshot', '-s'], dest: 'snapshot', help: 'The metadata snapshot file to read.', required: true },
     { name: 'command', dest: 'command', count: '*', help: 'The command to run.' },
   ],
@@ -79,7 +80,7 @@ export function lineParser(isInteractive: boolean): ParserSpec {
           prog: '',
           command: name,
           help: description,
-          arguments: [{ flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' }, ...taken],
+          arguments: [helpArgument, ...taken],
         })),
     },
   }

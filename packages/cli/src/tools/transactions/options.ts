@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const transactionsParser: ParserSpec = {
@@ -5,7 +6,7 @@ export const transactionsParser: ParserSpec = {
   description:
     'This tool is used to analyze the transactional state of producers in the cluster. It can be used to detect and recover from hanging transactions.',
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     { flags: ['-v', '--version'], dest: 'version', help: 'show the version of this Kafka distribution and exit', action: 'version' },
     {
       flags: ['--command-config'],
@@ -31,7 +32,7 @@ export const transactionsParser: ParserSpec = {
         command: 'list',
         help: 'list transactions',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--duration-filter'],
             dest: 'duration_filter',
@@ -50,17 +51,14 @@ export const transactionsParser: ParserSpec = {
         command: 'describe',
         help: 'describe the state of an active transactional-id',
         description: 'Describe the state of an active transactional-id.',
-        arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
-          { flags: ['--transactional-id'], dest: 'transactional_id', help: 'transactional id', required: true },
-        ],
+        arguments: [helpArgument, { flags: ['--transactional-id'], dest: 'transactional_id', help: 'transactional id', required: true }],
       },
       {
         prog: 'kafka-transactions.sh',
         command: 'describe-producers',
         help: 'describe the states of active producers for a topic partition',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           {
             flags: ['--broker-id'],
             dest: 'broker_id',
@@ -76,7 +74,7 @@ export const transactionsParser: ParserSpec = {
         command: 'abort',
         help: 'abort a hanging transaction (requires administrative privileges)',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           { flags: ['--topic'], dest: 'topic', help: 'topic name', required: true },
           { flags: ['--partition'], dest: 'partition', help: 'partition number', required: true, type: 'Integer' },
           { flags: ['--start-offset'], dest: 'start_offset', help: 'start offset of the transaction to abort', type: 'Long', group: 0 },
@@ -97,7 +95,7 @@ export const transactionsParser: ParserSpec = {
         command: 'find-hanging',
         help: 'find hanging transactions',
         arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+          helpArgument,
           { flags: ['--broker-id'], dest: 'broker_id', help: 'broker id to search for hanging transactions', type: 'Integer' },
           {
             flags: ['--max-transaction-timeout'],
@@ -115,10 +113,7 @@ export const transactionsParser: ParserSpec = {
         command: 'forceTerminateTransaction',
         help: 'Force abort an ongoing transaction on transactionalId (requires administrative privileges)',
         description: 'Force abort an ongoing transaction on transactionalId',
-        arguments: [
-          { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
-          { flags: ['--transactionalId'], dest: 'transactionalId', help: 'transactional id', required: true },
-        ],
+        arguments: [helpArgument, { flags: ['--transactionalId'], dest: 'transactionalId', help: 'transactional id', required: true }],
       },
     ],
   },

@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const verifiableConsumerParser: ParserSpec = {
@@ -6,7 +7,7 @@ export const verifiableConsumerParser: ParserSpec = {
     'This tool consumes messages from a specific topic and emits consumer events (e.g. group rebalances, received messages, and offsets committed) as JSON objects to STDOUT.',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     {
       flags: ['--bootstrap-server'],
       dest: 'bootstrapServer',

@@ -1,3 +1,4 @@
+import { helpArgument } from '../options/argparse-spec.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
 
 export const verifiableProducerParser: ParserSpec = {
@@ -6,7 +7,7 @@ export const verifiableProducerParser: ParserSpec = {
     'This tool produces increasing integers to the specified topic and prints JSON metadata to stdout on each "send" request, making externally visible which messages have been acked and which have not.',
   defaultHelp: true,
   arguments: [
-    { flags: ['-h', '--help'], dest: 'help', help: 'show this help message and exit', action: 'help' },
+    helpArgument,
     { flags: ['--topic'], dest: 'topic', help: 'Produce messages to this topic.', required: true, metavar: 'TOPIC' },
     {
       flags: ['--bootstrap-server'],

@@ -6,7 +6,7 @@ import { ambientFindings } from './tidy/ambient.ts'
 import { cycleFindings } from './tidy/cycles.ts'
 import { deadFindings } from './tidy/dead.ts'
 import { dialectFindings } from './tidy/dialect.ts'
-import { layerFindings } from './tidy/layers.ts'
+import { dependencyFindings, layerFindings } from './tidy/layers.ts'
 import { ownerFindings } from './tidy/owners.ts'
 import { sizeFindings } from './tidy/sizes.ts'
 import { loadSources } from './tidy/sources.ts'
@@ -28,6 +28,7 @@ function sizesBeyondExemptions(): Finding[] {
 
 const findings = [
   ...layerFindings(sources),
+  ...dependencyFindings(sources),
   ...ambientFindings(sources),
   ...cycleFindings(sources),
   ...deadFindings(sources),

@@ -33,13 +33,12 @@ const rows: readonly (readonly string[])[] = [
 /** … and from these siblings. */
 const siblings: Readonly<Record<string, readonly string[]>> = {
   config: ['protocol'],
-  raft: ['log'],
-  metadata: ['log', 'raft', 'auth'],
+  metadata: ['raft', 'auth'],
   replication: ['log'],
   tier: ['log'],
-  group: ['metadata', 'coordinator'],
-  txn: ['metadata', 'coordinator'],
-  share: ['metadata', 'coordinator', 'group'],
+  group: ['coordinator'],
+  txn: ['coordinator'],
+  share: ['coordinator'],
   http: ['wire'],
   registry: ['serde'],
   streams: ['serde'],
@@ -69,6 +68,17 @@ const allowedOfNode: Readonly<Record<string, readonly string[]>> = { protocol: [
 
 export function layerFindings(sources: ReadonlyMap<string, Source>): Finding[] {
   return [...sources.values()].flatMap((source) => [...arrows(source), ...pureness(source)])
+}
+
+/** Finds dependencies on our packages that only tests import, or nothing. */
+export function dependencyFindings(sources: ReadonlyMap<string, Source>): Finding[] {
+  return [...Map.groupBy(sources.values(), (source) => source.package)].flatMap(([name, own]) =>
+    [...(name === undefined ? [] : dependencies(name))]
+      .filter(
+        (dependency) => dependency.startsWith('@samsa/') && !own.some(({ text, isTest }) => !isTest && text.includes(`'${dependency}'`)),
+      )
+      .map((dependency) => ({ path: `packages/${name}/package.json`, line: 1, what: `no source imports ${dependency}` })),
+  )
 }
 
 function rowOf(name: string): number {

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 
 import { ambientFindings } from './ambient.ts'
 import { cycleFindings } from './cycles.ts'
-import { layerFindings } from './layers.ts'
+import { dependencyFindings, layerFindings } from './layers.ts'
 import { ownerFindings } from './owners.ts'
 import { sizeFindings } from './sizes.ts'
 import { parseSource } from './sources.ts'
@@ -54,6 +54,14 @@ test('packages import only lower layers, and cores import nothing from Node', ()
     'reaches into packages/broker/src/x.ts; import the package',
     'a core awaits nothing',
   ])
+})
+
+test('a dependency that only a test imports is unused', () => {
+  const files = {
+    'packages/auth/src/a.ts': "import { x } from '@samsa/ports'\n",
+    'packages/auth/src/a.test.ts': "import { x } from '@samsa/stdx'\n",
+  }
+  assert.deepEqual(said(dependencyFindings(sources(files))), ['no source imports @samsa/stdx'])
 })
 
 test('direct uses of time and random numbers are found in code, not in text', () => {

@@ -85,7 +85,7 @@ export function parseSource(path: string, text: string): Source {
       if (name !== undefined && name !== '') exports.set(name.replace(/^type\s+/, ''), lineOf(match.index))
     }
   }
-  const isTest = /\.(test|sim|bench)\.ts$/.test(path) || /\/(test|testing|testdata|scenarios)\//.test(path)
+  const isTest = /\.(test|sim|bench)\.ts$/.test(path) || /(?<!^packages)\/(test|testing|testdata|scenarios)\//.test(path)
   return { path, package: /^packages\/([^/]+)\//.exec(path)?.[1], text, lines: text.split('\n'), isTest, imports, exports }
 }
 

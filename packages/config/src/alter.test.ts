@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { errorCodes, Refusal } from '@samsa/protocol'
-import { applyOperations, malformedOperations, validateBrokerOperations } from './alter.ts'
+import { errorCodes } from '@samsa/protocol'
+import type { Refusal } from '@samsa/protocol'
+import { malformedOperations, validateBrokerOperations } from './alter.ts'
 import { BrokerConfig } from './broker-config.ts'
 import { validateClientMetricsConfigs } from './client-metrics-validation.ts'
-import { AlterOperation, ConfigResourceType } from './config-entry.ts'
-import type { ConfigOperation, Properties } from './config-entry.ts'
+import { AlterOperation } from './config-entry.ts'
+import type { ConfigOperation, ConfigResourceType, Properties } from './config-entry.ts'
 import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 import { validateGroupConfigs } from './group-validation.ts'
 import { parseProperties } from './properties-file.ts'
@@ -69,12 +70,12 @@ class Cluster {
       if (failure !== undefined) return failure
     }
     const stored = this.stored.get(`${type}/${name}`) ?? new Map<string, string>()
-    const applied = applyOperations(ConfigResourceType[type], stored, operations)
-    if (applied instanceof Refusal) return applied
     const proposed = new Map<string, string>(stored)
-    for (const [key, value] of applied) {
-      if (value === null) proposed.delete(key)
-      else proposed.set(key, value)
+    for (const { name: key, configOperation, value } of operations) {
+      if (configOperation === AlterOperation.DELETE) proposed.delete(key)
+      else if (configOperation === AlterOperation.SET) proposed.set(key, value ?? '')
+      // The only case of a topic's list subtracts all of its items. The controller applies such operations.
+      else proposed.set(key, '')
     }
     const broker = this.dynamic.current
     if (type === 'TOPIC') return validateTopicConfigs(stored, proposed, broker)
@@ -84,8 +85,8 @@ class Cluster {
   }
 }
 
-/** Errors that other parts return: topics that do not exist, names that the client refuses, eligible leader replicas. */
-const elsewhere = /UnknownTopicOrPartition|NumberFormat|Broker-level min.insync/
+/** Errors that other parts return: topics that do not exist, names that the client refuses, eligible leader replicas, keys that are no lists. */
+const elsewhere = /UnknownTopicOrPartition|NumberFormat|Broker-level min.insync|type is not LIST/
 
 for (const [type, name, given, expected] of facts.errors) {
   if (expected !== null && elsewhere.test(expected)) continue

@@ -1,11 +1,8 @@
 import { Refusal } from '@samsa/protocol'
-import { AlterOperation, ConfigResourceType } from './config-entry.ts'
-import type { ConfigOperation, Properties } from './config-entry.ts'
-import { brokerDefinition, definitionOf } from './definitions.ts'
+import { AlterOperation } from './config-entry.ts'
+import type { ConfigOperation } from './config-entry.ts'
+import { brokerDefinition } from './definitions.ts'
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
-
-/** New values by key; null removes a key. */
-export type ConfigChanges = ReadonlyMap<string, string | null>
 
 const operationNames = ['SET', 'DELETE', 'APPEND', 'SUBTRACT']
 
@@ -22,32 +19,6 @@ export function malformedOperations(operations: readonly ConfigOperation[]): Ref
     return new Refusal('INVALID_REQUEST', `Null value not supported for : ${nulls.map((operation) => operation.name).join(', ')}`)
   }
   return undefined
-}
-
-/**
- * The controller's part of IncrementalAlterConfigs (KIP-339): applies the operations to the stored values of a resource, and returns the
- * changes. APPEND and SUBTRACT work only with lists, and start with the default if there is no stored value. Unchanged values are left out,
- * except for brokers, which also reload unchanged values.
- */
-export function applyOperations(resourceType: number, stored: Properties, operations: readonly ConfigOperation[]): ConfigChanges | Refusal {
-  const changes = new Map<string, string | null>()
-  for (const { name, configOperation, value } of operations) {
-    const before = stored.get(name) ?? null
-    let after: string | null
-    if (configOperation === AlterOperation.SET) after = value
-    else if (configOperation === AlterOperation.DELETE) after = null
-    else {
-      const key = definitionOf(resourceType)?.keys.get(name)
-      if (key?.type !== 'LIST') {
-        const operation = operationNames[configOperation] ?? String(configOperation)
-        return new Refusal('INVALID_CONFIG', `Can't ${operation} to key ${name} because its type is not LIST.`)
-      }
-      const parts = (before ?? key.defaultText ?? '').split(',').filter((part) => part !== '')
-      after = changedList(parts, splitJava(value ?? ''), configOperation === AlterOperation.APPEND).join(',')
-    }
-    if (after !== before || resourceType === ConfigResourceType.BROKER) changes.set(name, after)
-  }
-  return changes
 }
 
 function changedList(parts: readonly string[], given: readonly string[], append: boolean): readonly string[] {

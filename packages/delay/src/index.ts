@@ -1,5 +1,4 @@
 export { queueOf } from '@samsa/config'
-export { DELAY_HEADERS } from './due-time.ts'
 export { listWaiting } from './listing.ts'
 export type { WaitingInPartition, WaitingRecord } from './listing.ts'
 export { samplesOf } from './metrics.ts'

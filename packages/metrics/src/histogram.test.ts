@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { DecayClock, Histogram } from './histogram.ts'
 
-test('count, sum, mean, extremes and deviation are exact', () => {
+test('count, sum, mean and extremes are exact', () => {
   const histogram = new Histogram(new DecayClock(0))
   for (const value of [2, 4, 4, 4, 5, 5, 7, 9]) histogram.update(value)
   assert.equal(histogram.count, 8)
@@ -11,13 +11,12 @@ test('count, sum, mean, extremes and deviation are exact', () => {
   assert.equal(histogram.mean, 5)
   assert.equal(histogram.min, 2)
   assert.equal(histogram.max, 9)
-  assert.ok(Math.abs(histogram.standardDeviation - Math.sqrt(32 / 7)) < 1e-12)
 })
 
 test('an empty histogram shows zeros', () => {
   const histogram = new Histogram(new DecayClock(0))
   assert.deepEqual(histogram.percentiles([0.5, 0.999]), [0, 0])
-  assert.deepEqual([histogram.min, histogram.max, histogram.mean, histogram.standardDeviation], [0, 0, 0, 0])
+  assert.deepEqual([histogram.min, histogram.max, histogram.mean], [0, 0, 0])
 })
 
 test('percentiles differ from the exact ones by at most 1/64', () => {

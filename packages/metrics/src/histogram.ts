@@ -43,15 +43,13 @@ export class DecayClock {
   }
 }
 
-/** A distribution: count, mean and deviation over all time, percentiles over the last minutes. Values are not negative. */
+/** A distribution: count, mean and extremes over all time, percentiles over the last minutes. Values are not negative. */
 export class Histogram {
   count = 0
   #sum = 0
   #min = Number.POSITIVE_INFINITY
   #max = Number.NEGATIVE_INFINITY
-  /** Welford's running mean and sum of squared distances from it. */
   #mean = 0
-  #squares = 0
   readonly #clock: DecayClock
   #epoch: number
   /** The buckets up to the largest value so far. Most values are small, and there are many histograms. */
@@ -67,9 +65,7 @@ export class Histogram {
     this.#sum += value
     if (value < this.#min) this.#min = value
     if (value > this.#max) this.#max = value
-    const distance = value - this.#mean
-    this.#mean += distance / count
-    this.#squares += distance * (value - this.#mean)
+    this.#mean += (value - this.#mean) / count
     const index = bucketOf(value)
     if (index >= this.#buckets.length) this.#grow(index)
     const buckets = this.#current()
@@ -91,10 +87,6 @@ export class Histogram {
 
   get max(): number {
     return this.count === 0 ? 0 : this.#max
-  }
-
-  get standardDeviation(): number {
-    return this.count < 2 ? 0 : Math.sqrt(this.#squares / (this.count - 1))
   }
 
   /** The percentiles of the recent values for ascending fractions from 0 to 1. */

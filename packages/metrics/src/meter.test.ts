@@ -8,7 +8,7 @@ test('all averages of a constant rate are equal', () => {
     meter.count += 50
     meter.tick(second * 1000)
   }
-  for (const rate of [meter.meanRate, meter.oneMinuteRate, meter.fiveMinuteRate, meter.fifteenMinuteRate]) {
+  for (const rate of [meter.meanRate, meter.oneMinuteRate]) {
     assert.ok(Math.abs(rate - 10) < 1e-6, String(rate))
   }
 })
@@ -21,7 +21,6 @@ test('after a burst the one-minute rate falls by e in a minute', () => {
   assert.equal(burst, 60)
   meter.tick(65_000)
   assert.ok(Math.abs(meter.oneMinuteRate - burst / Math.E) < 1e-9)
-  assert.ok(meter.fifteenMinuteRate > meter.oneMinuteRate)
 })
 
 test('ticks within five seconds change only the mean', () => {

@@ -2,15 +2,7 @@ export { apiByKey, apiKeys, apis } from './apis.ts'
 export type { Api, ApiKey, ApiName } from './apis.ts'
 export { decodeInSteps, decodeMessage, decodeMessageAt, encodeMessage, releaseChunks } from './codec/codec.ts'
 export type { Decoded } from './codec/codec.ts'
-export {
-  decodeRequestHeader,
-  decodeResponseHeader,
-  encodeRequestFrame,
-  encodeResponseFrame,
-  encodeResponseInSteps,
-  requestHeaderVersion,
-  responseHeaderVersion,
-} from './codec/frame.ts'
+export { decodeRequestHeader, decodeResponseHeader, encodeRequestFrame, encodeResponseFrame, encodeResponseInSteps } from './codec/frame.ts'
 export type { RequestHead, ResponseHead } from './codec/frame.ts'
 export { readInt16, readInt32, readInt64, readUint32, writeInt16, writeInt32, writeInt64 } from './codec/big-endian.ts'
 export { ProtocolError } from './codec/protocol-error.ts'
@@ -19,7 +11,7 @@ export { Refusal } from './errors/refusal.ts'
 export type { ErrorCode, ErrorName } from './errors/errors.ts'
 export type { KafkaError } from './errors/kafka-error.ts'
 export type { EntityType, FieldSchema, FieldSchemas, Input, ListenerKind, Message, MessageSchema, StructSchema } from './schema/message.ts'
-export { INT64_MAX, INT64_MIN, ZERO_UUID } from './schema/plan.ts'
+export { INT64_MAX, ZERO_UUID } from './schema/plan.ts'
 export { unknownTaggedFields } from './schema/unknown-tagged-fields.ts'
 export type { RawTaggedField } from './schema/unknown-tagged-fields.ts'
 export { hasVersion, inVersions, parseVersions, versionsOf } from './schema/versions.ts'
@@ -145,7 +137,7 @@ export * from './data/streams-subscription.ts'
 export { MAX_TAGGED_FIELDS } from './codec/limits.ts'
 export { CompressionError } from './compression/compression-error.ts'
 export type { CompressionFault } from './compression/compression-error.ts'
-export { compressionIdOf, compressionLevels, compressionTypeOf, compressionTypes } from './compression/compression-type.ts'
+export { compressionTypeOf, compressionTypes } from './compression/compression-type.ts'
 export type { CompressionType } from './compression/compression-type.ts'
 export { compress, decompress } from './compression/codec.ts'
 export type { DecompressOptions } from './compression/codec.ts'
@@ -162,7 +154,6 @@ export {
   MAGIC_AT,
   MIN_LENGTH,
   LOG_OVERHEAD,
-  NO_PARTITION_LEADER_EPOCH,
   NO_PRODUCER_EPOCH,
   NO_PRODUCER_ID,
   NO_SEQUENCE,
@@ -171,17 +162,9 @@ export {
 } from './records/batch-layout.ts'
 export type { TimestampType } from './records/batch-layout.ts'
 export { BatchReader, batchSizeAt, readBatches } from './records/batch-reader.ts'
-export {
-  buildControlBatch,
-  buildEndTxnMarker,
-  controlRecordTypeOf,
-  controlRecordTypes,
-  decodeControlRecord,
-  encodeControlRecordKey,
-  encodeControlRecordValue,
-} from './records/control-record.ts'
+export { buildControlBatch, buildEndTxnMarker, controlRecordTypeOf, decodeControlRecord } from './records/control-record.ts'
 export type { ControlRecord, ControlRecordInput, ControlRecordType, EndTxnMarkerOptions } from './records/control-record.ts'
-export { validateBriefly, validateProducedBatch, validateProduceRequestRecords } from './records/produce-validation.ts'
+export { validateBriefly, validateProducedBatch } from './records/produce-validation.ts'
 export type {
   InvalidProduce,
   ProduceOrigin,
@@ -193,7 +176,7 @@ export type {
 } from './records/produce-outcome.ts'
 export { CorruptBatchError } from './records/corrupt-batch-error.ts'
 export { sizeOfVarint, writeVarint } from './records/varint.ts'
-export { DEFAULT_MAX_DECOMPRESSED_BYTES, RecordBatch } from './records/record-batch.ts'
+export { RecordBatch } from './records/record-batch.ts'
 export type { ReadRecordsOptions } from './records/record-batch.ts'
 export { RecordCursor } from './records/record-cursor.ts'
 export type { RecordFacts } from './records/record-facts.ts'
@@ -203,7 +186,7 @@ export { Record } from './records/record.ts'
 export type { RecordHeader } from './records/record.ts'
 export { encodeSchemaId, readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes, startsWithSchemaId } from './records/schema-id.ts'
 export type { SchemaId } from './records/schema-id.ts'
-export { decrementSequence, incrementSequence } from './records/sequence.ts'
+export { decrementSequence } from './records/sequence.ts'
 export { readLegacyMessages } from './records/legacy-message.ts'
 export type { LegacyMessage } from './records/legacy-message.ts'
 export * from './extensions/topic-clients.ts'

@@ -3,7 +3,7 @@ import type { ControlRecord, ControlRecordInput } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 
 /** The largest size of a batch in the metadata log. */
-export const MAX_BATCH_SIZE_BYTES = 8 * 1024 * 1024
+const MAX_BATCH_SIZE_BYTES = 8 * 1024 * 1024
 
 /** A batch of the metadata log or of a snapshot. */
 export type LogBatch = DataBatch | ControlBatch

@@ -16,7 +16,7 @@ export function snapshotName({ offset, epoch }: OffsetAndEpoch): string {
 }
 
 /** The id in the file name of a snapshot; undefined for other files. */
-export function parseSnapshotName(name: string): OffsetAndEpoch | undefined {
+function parseSnapshotName(name: string): OffsetAndEpoch | undefined {
   const match = /^(\d{20})-(\d{10})\.checkpoint$/.exec(name)
   return match === null ? undefined : { offset: Number(match[1]), epoch: Number(match[2]) }
 }

@@ -57,10 +57,6 @@ export class PartitionReplicas {
     return this.#partitionEpoch
   }
 
-  get isChanging(): boolean {
-    return this.#change !== undefined
-  }
-
   follower(brokerId: number): RemoteReplica | undefined {
     return this.#followers.find((each) => each.brokerId === brokerId)
   }

@@ -8,7 +8,6 @@ export class FetchMeters {
   throttleMs = 0
   bytes = 0
   records = 0
-  lastFetchAtMs = -1
   readonly bytesByTopic = new Map<string, number>()
 
   answered(latencyMs: number, throttleMs: number): void {

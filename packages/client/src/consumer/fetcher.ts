@@ -171,12 +171,6 @@ export class Fetcher {
     for (const memory of this.#taken) if (!inUse.has(memory) && this.#taken.delete(memory)) recycleResponse(memory)
   }
 
-  /** Whether there are records or errors for the caller. */
-  get hasReady(): boolean {
-    for (const fetched of this.#ready) if (fetched.version === fetched.state.version && fetched.state.isReadable) return true
-    return this.#failures.length > 0
-  }
-
   /** The nodes that have not responded to a fetch yet. */
   busyNodes(): number[] {
     return [...this.#nodes].filter(([, node]) => node.isBusy).map(([nodeId]) => nodeId)

@@ -13,7 +13,6 @@ export class ProducerMeters {
   queueTimeMs = 0
   queueTimeMaxMs = 0
   batchBytesMax = 0
-  recordBytesMax = 0
   retries = 0
   errors = 0
   acknowledged = 0

@@ -39,7 +39,7 @@ const schemas: Record<MetadataRecordName, MessageSchema> = {
 const byApiKey = new Map(Object.values(schemas).map((schema) => [schema.apiKey, schema]))
 
 /** The bytes of a metadata record are not valid. The message is Kafka's. */
-export class MetadataParseError extends Error {
+class MetadataParseError extends Error {
   override readonly name = 'MetadataParseError'
 }
 

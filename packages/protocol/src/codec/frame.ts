@@ -23,7 +23,7 @@ export interface ResponseHead {
 }
 
 /** The version of the header in front of a request: 2 where the request is flexible, also for versions that do not exist (yet). */
-export function requestHeaderVersion(schema: MessageSchema, version: number): 1 | 2 {
+function requestHeaderVersion(schema: MessageSchema, version: number): 1 | 2 {
   return inVersions(schema.flexibleVersions, version) ? 2 : 1
 }
 

@@ -8,7 +8,6 @@ import {
   FetchRequest,
   FetchResponse,
   INT64_MAX,
-  INT64_MIN,
   JoinGroupRequest,
   ListOffsetsResponse,
   MetadataRequest,
@@ -21,6 +20,7 @@ import {
   unknownTaggedFields,
 } from '../index.ts'
 import type { Input, Message, MessageSchema } from '../index.ts'
+import { INT64_MIN } from '../schema/plan.ts'
 
 function bytesOf<S extends MessageSchema>(schema: S, version: number, input: Input<S>): Buffer {
   return Buffer.concat(encodeMessage(schema, version, input))

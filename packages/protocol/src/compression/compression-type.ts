@@ -11,10 +11,3 @@ export function compressionTypeOf(id: number): CompressionType | undefined {
 export function compressionIdOf(type: CompressionType): number {
   return compressionTypes.indexOf(type)
 }
-
-/** Bounds and default of `compression.{gzip,lz4,zstd}.level` (KIP-390). -1 is gzip's own default. */
-export const compressionLevels = {
-  gzip: { min: 1, max: 9, default: -1 },
-  lz4: { min: 1, max: 17, default: 9 },
-  zstd: { min: -131072, max: 22, default: 3 },
-} as const

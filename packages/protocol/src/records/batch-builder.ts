@@ -105,12 +105,6 @@ export class BatchBuilder {
     return this.#maxTimestamp
   }
 
-  /** The size after compression, if it shrinks records to `ratio` (1 = not at all) as the last batches did; 5 % are added as Kafka does. */
-  estimatedSizeInBytes(ratio: number): number {
-    const isCompressed = (this.#options.compression ?? 'none') !== 'none'
-    return isCompressed ? Math.ceil(RECORD_BATCH_OVERHEAD + (this.#at - RECORD_BATCH_OVERHEAD) * ratio * 1.05) : this.#at
-  }
-
   /** Bytes that this record would add, before compression. */
   sizeOf(timestampMs: number, key: Uint8Array | null, value: Uint8Array | null, headers: readonly HeaderInput[] = NO_HEADERS): number {
     const base = this.#count === 0 ? (this.#options.deleteHorizonMs ?? timestampMs) : this.#baseTimestamp

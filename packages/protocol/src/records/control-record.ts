@@ -12,7 +12,7 @@ import { BatchBuilder } from './batch-builder.ts'
 import type { BatchOptions } from './batch-builder.ts'
 
 /** The type in a control record's key. */
-export const controlRecordTypes = {
+const controlRecordTypes = {
   ABORT: 0,
   COMMIT: 1,
   LEADER_CHANGE: 2,

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
-import { BatchBuilder, BatchReader, decodeControlRecord, encodeControlRecordKey, encodeControlRecordValue, RecordBatch } from '../index.ts'
+import { BatchBuilder, BatchReader, decodeControlRecord, RecordBatch } from '../index.ts'
 import type { ControlRecordInput } from '../index.ts'
+import { encodeControlRecordKey, encodeControlRecordValue } from './control-record.ts'
 
 type GoldenRecord = readonly [number, number, number, string | null, string | null, readonly (readonly [string, string | null])[]]
 

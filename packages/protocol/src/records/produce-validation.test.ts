@@ -1,16 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import {
-  buildBatch,
-  compressionTypes,
-  DecompressionBuffer,
-  errors,
-  INT64_MAX,
-  RecordBatch,
-  validateProducedBatch,
-  validateProduceRequestRecords,
-} from '../index.ts'
+import { buildBatch, compressionTypes, DecompressionBuffer, errors, INT64_MAX, RecordBatch, validateProducedBatch } from '../index.ts'
 import type { BatchOptions, ProduceValidationOptions } from '../index.ts'
 
 const NOW = 1_700_000_000_000
@@ -176,33 +167,9 @@ describe('the log validator', () => {
 
   test('random bytes', () => {
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 0, max: 13 }), (random, version) => {
+      fc.property(fc.uint8Array({ maxLength: 200 }), (random) => {
         assert.notEqual(validateProducedBatch(random, defaults).errorCode, 0)
-        assert.ok(validateProduceRequestRecords(random, version) === undefined || random.length >= 0)
       }),
     )
   })
-})
-
-describe('the check of a produce request', () => {
-  const legacy = Buffer.from(batch())
-  legacy[16] = 1
-  const cases: readonly [string, Buffer | null, number, number | undefined][] = [
-    ['one batch', batch(), 9, undefined],
-    ['null', null, 9, errors.INVALID_RECORD.code],
-    ['nothing', Buffer.alloc(0), 9, errors.INVALID_RECORD.code],
-    ['half a batch', batch().subarray(0, 70), 9, errors.INVALID_RECORD.code],
-    ['two', Buffer.concat([batch(), batch()]), 9, errors.INVALID_RECORD.code],
-    ['one and a half', Buffer.concat([batch(), batch().subarray(0, 70)]), 9, undefined],
-    ['one and noise', Buffer.concat([batch(), Buffer.alloc(30)]), 9, errors.CORRUPT_MESSAGE.code],
-    ['magic 1', legacy, 3, errors.INVALID_RECORD.code],
-    ['magic 3', Buffer.concat([batch().subarray(0, 16), Buffer.of(3), batch().subarray(17)]), 9, errors.CORRUPT_MESSAGE.code],
-    ['zstd in version 6', batch({ compression: 'zstd' }), 6, errors.UNSUPPORTED_COMPRESSION_TYPE.code],
-    ['zstd in version 7', batch({ compression: 'zstd' }), 7, undefined],
-  ]
-  for (const [name, bytes, version, code] of cases) {
-    test(name, () => {
-      assert.equal(validateProduceRequestRecords(bytes, version)?.errorCode, code)
-    })
-  }
 })

@@ -10,33 +10,6 @@ import { asBuffer, DEFAULT_MAX_DECOMPRESSED_BYTES, RecordBatch } from './record-
 import { recordsInPieces } from './record-stream.ts'
 import { RecordWalk } from './record-walk.ts'
 
-const MIN_ZSTD_PRODUCE_VERSION = 7
-
-/**
- * The request-level check (`ProduceRequest.validateRecords`): exactly one whole batch of magic 2, and zstd from version 7 on. Undefined if it passes.
- * Kafka makes it per partition, after authorization and the look-up of the topic, before anything is appended.
- */
-export function validateProduceRequestRecords(records: Uint8Array | null, requestVersion: number): InvalidProduce | undefined {
-  const buffer = asBuffer(records ?? new Uint8Array(0))
-  const of = `Produce requests with version ${requestVersion}`
-  const size = batchSizeAt(buffer, 0, buffer.length)
-  if (typeof size === 'string') return invalid(errors.CORRUPT_MESSAGE.code, size)
-  if (size < 0 || size > buffer.length)
-    return invalid(errors.INVALID_RECORD.code, `${of} must have at least one record batch per partition`)
-  if (buffer[MAGIC_AT] !== 2)
-    return invalid(errors.INVALID_RECORD.code, `${of} are only allowed to contain record batches with magic version 2`)
-  if (size < RECORD_BATCH_OVERHEAD) return tooSmall(size)
-  if (requestVersion < MIN_ZSTD_PRODUCE_VERSION && new RecordBatch(buffer).compressionType === 'zstd') {
-    return invalid(errors.UNSUPPORTED_COMPRESSION_TYPE.code, `${of} are not allowed to use ZStandard compression`)
-  }
-  const second = batchSizeAt(buffer, size, buffer.length)
-  if (typeof second === 'string') return invalid(errors.CORRUPT_MESSAGE.code, second)
-  if (second >= 0 && second <= buffer.length - size) {
-    return invalid(errors.INVALID_RECORD.code, `${of} are only allowed to contain exactly one record batch per partition`)
-  }
-  return undefined
-}
-
 /** The walk's result, reused: validation is synchronous. */
 const sharedWalk = new RecordWalk()
 /** Larger batches are not held in memory, unless they must be rebuilt. */

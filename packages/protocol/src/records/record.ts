@@ -47,10 +47,6 @@ export class Record {
     return (this.#cachedValue ??= this.#valueLength < 0 ? null : this.#buffer.subarray(this.#valueAt, this.#valueAt + this.#valueLength))
   }
 
-  get hasKey(): boolean {
-    return this.#keyLength >= 0
-  }
-
   get hasValue(): boolean {
     return this.#valueLength >= 0
   }

@@ -10,16 +10,16 @@ import {
   CorruptBatchError,
   DecompressionBuffer,
   decrementSequence,
-  incrementSequence,
   INT64_MAX,
-  INT64_MIN,
   readBatches,
   RecordBatch,
 } from '../index.ts'
 import type { BatchOptions, RecordInput } from '../index.ts'
+import { INT64_MIN } from '../schema/plan.ts'
 import { measureRecords } from './records.bench.ts'
 import { RecordWalk, walkRecords } from './record-walk.ts'
 import { readInt64, writeInt64 } from '../codec/big-endian.ts'
+import { incrementSequence } from './sequence.ts'
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
 const bytes = fc.option(fc.uint8Array({ maxLength: 40 }), { nil: null })

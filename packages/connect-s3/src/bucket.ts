@@ -1,5 +1,6 @@
 import { GetObjectCommand, NoSuchKey, PutObjectCommand, S3Client, S3ServiceException } from '@aws-sdk/client-s3'
 import { ConnectError, RetriableError } from '@samsa/connect'
+import { isTransientS3Failure, s3ClientOptions } from '@samsa/object-store'
 import type { S3Config } from './settings.ts'
 
 /** The methods throw RetriableError while the store is unavailable, and ConnectError if it refuses the request. */
@@ -11,20 +12,17 @@ export interface Bucket {
 }
 
 export function openBucket(config: S3Config): Bucket {
-  const {
-    's3.bucket.name': name,
-    'store.url': endpoint,
-    'aws.access.key.id': accessKeyId,
-    'aws.secret.access.key': secretAccessKey,
-  } = config
-  const client = new S3Client({
-    region: config['s3.region'],
-    forcePathStyle: config['s3.path.style.access.enabled'],
-    requestHandler: { connectionTimeout: 10_000, socketTimeout: 60_000 },
-    // Many compatible stores refuse Amazon's newer checksums. The signature covers the body anyway.
-    ...(endpoint === null ? {} : { endpoint, requestChecksumCalculation: 'WHEN_REQUIRED' }),
-    ...(accessKeyId && secretAccessKey ? { credentials: { accessKeyId, secretAccessKey } } : {}),
-  })
+  const name = config['s3.bucket.name']
+  const client = new S3Client(
+    s3ClientOptions({
+      endpoint: config['store.url'] ?? undefined,
+      region: config['s3.region'],
+      pathStyle: config['s3.path.style.access.enabled'],
+      accessKeyId: config['aws.access.key.id'] ?? undefined,
+      secretAccessKey: config['aws.secret.access.key'] ?? undefined,
+      timeoutMs: 60_000,
+    }),
+  )
   const encryption = { ServerSideEncryption: config['s3.ssea.name'] ?? undefined, SSEKMSKeyId: config['s3.sse.kms.key.id'] ?? undefined }
   return {
     async get(key) {
@@ -51,9 +49,5 @@ export function openBucket(config: S3Config): Bucket {
 function explained(action: string, cause: unknown): ConnectError {
   const status = cause instanceof S3ServiceException ? cause.$metadata.httpStatusCode : undefined
   if (status === 412) return new ConnectError(`${action}: another task has changed it`, { cause })
-  const isRefused =
-    status === undefined
-      ? cause instanceof Error && cause.name === 'CredentialsProviderError'
-      : status < 500 && ![408, 409, 429].includes(status)
-  return new (isRefused ? ConnectError : RetriableError)(`${action}: ${String(cause)}`, { cause })
+  return new (isTransientS3Failure(cause, status) ? RetriableError : ConnectError)(`${action}: ${String(cause)}`, { cause })
 }

@@ -12,6 +12,7 @@ import {
 import type { ByteRange, Clock, FileRange, ListedObject, ObjectStore, Timer } from '@samsa/ports'
 
 import { checkKey, memoryFor, piecesOf, storeError } from './content.ts'
+import { s3ClientOptions } from './s3-options.ts'
 import type { S3Options } from './s3-options.ts'
 
 /** Content up to this size is signed, which hashes it in one go, and the SDK repeats its request after a failure. */
@@ -28,22 +29,21 @@ export class S3Store implements ObjectStore {
 
   constructor(bucket: string, prefix: string, options: S3Options, clock: Clock) {
     const { env } = process
-    const { endpoint = env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'], accessKeyId, secretAccessKey, timeoutMs = 30_000 } = options
+    const {
+      endpoint = env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'],
+      region = env['AWS_REGION'] ?? 'us-east-1',
+      timeoutMs = 30_000,
+    } = options
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1)
     this.#bucket = bucket
     this.#prefix = prefix
     this.#timeoutMs = timeoutMs
     this.#clock = clock
     this.#client = new S3Client({
-      region: options.region ?? env['AWS_REGION'] ?? 'us-east-1',
+      ...s3ClientOptions({ ...options, endpoint, region, timeoutMs }),
       followRegionRedirects: true,
-      forcePathStyle: options.pathStyle ?? endpoint !== undefined,
-      requestHandler: { connectionTimeout: Math.min(timeoutMs, 10_000), socketTimeout: timeoutMs },
       // Otherwise the SDK writes to the console, past the node's logging.
       logger: { debug() {}, info() {}, warn() {}, error() {} },
-      // Many compatible stores refuse Amazon's newer checksums.
-      ...(endpoint === undefined ? {} : { endpoint, requestChecksumCalculation: 'WHEN_REQUIRED' }),
-      ...(accessKeyId && secretAccessKey ? { credentials: { accessKeyId, secretAccessKey } } : {}),
     })
   }
 

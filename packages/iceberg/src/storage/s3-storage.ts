@@ -10,6 +10,7 @@ import {
   S3Client,
   S3ServiceException,
 } from '@aws-sdk/client-s3'
+import { isTransientS3Failure, s3ClientOptions } from '@samsa/object-store'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import type { Properties } from '../metadata.ts'
 import type { Storage } from './storage.ts'
@@ -30,16 +31,16 @@ export class S3Storage implements Storage {
   readonly #singleShot: S3Client
 
   constructor(properties: Properties) {
-    const { 's3.access-key-id': accessKeyId, 's3.secret-access-key': secretAccessKey, 's3.session-token': sessionToken } = properties
     const endpoint = properties['s3.endpoint'] ?? process.env['AWS_ENDPOINT_URL']
-    const options = {
+    const options = s3ClientOptions({
+      endpoint,
       region: properties['client.region'] ?? properties['s3.region'] ?? process.env['AWS_REGION'] ?? 'us-east-1',
-      forcePathStyle: (properties['s3.path-style-access'] ?? String(endpoint !== undefined)) === 'true',
-      requestHandler: { connectionTimeout: 10_000, socketTimeout: 60_000 },
-      // Many compatible stores refuse Amazon's newer checksums.
-      ...(endpoint === undefined ? {} : ({ endpoint, requestChecksumCalculation: 'WHEN_REQUIRED' } as const)),
-      ...(accessKeyId && secretAccessKey ? { credentials: { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) } } : {}),
-    }
+      pathStyle: (properties['s3.path-style-access'] ?? String(endpoint !== undefined)) === 'true',
+      accessKeyId: properties['s3.access-key-id'],
+      secretAccessKey: properties['s3.secret-access-key'],
+      sessionToken: properties['s3.session-token'],
+      timeoutMs: 60_000,
+    })
     this.#client = new S3Client(options)
     this.#singleShot = new S3Client({ ...options, maxAttempts: 1 })
   }
@@ -104,12 +105,8 @@ async function at<T>(verb: string, location: string, action: (place: Place) => P
   try {
     return await action({ Bucket, Key: path.join('/') })
   } catch (cause) {
-    const status = statusOf(cause)
-    const name = cause instanceof Error ? cause.name : ''
-    const passes = status === undefined ? name !== 'CredentialsProviderError' : status >= 500 || [408, 409, 429].includes(status)
     // A catalog sends new credentials when the table is loaded again.
-    throw new (passes || name === 'ExpiredToken' ? UnavailableError : IcebergError)(`Cannot ${verb} ${location}: ${String(cause)}`, {
-      cause,
-    })
+    const isTransient = isTransientS3Failure(cause, statusOf(cause)) || (cause instanceof Error && cause.name === 'ExpiredToken')
+    throw new (isTransient ? UnavailableError : IcebergError)(`Cannot ${verb} ${location}: ${String(cause)}`, { cause })
   }
 }

@@ -62,17 +62,11 @@ export interface NewTable {
   readonly properties: Properties
 }
 
-const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
-
 /** The ids of snapshots have 64 bits, and are read as bigints. */
 export function parseJson(text: string): unknown {
   return JSON.parse(text, (key: string, value: unknown, context?: { source?: string }) =>
     typeof value === 'number' && key.endsWith('snapshot-id') ? BigInt(context?.source ?? value) : value,
   )
-}
-
-export function printJson(document: unknown): string {
-  return JSON.stringify(document, (_key, value: unknown) => (typeof value === 'bigint' ? rawJson(String(value)) : value))
 }
 
 export function currentSchema(metadata: TableMetadata): TableSchema {

@@ -1,6 +1,7 @@
 // The layout of Iceberg's HadoopCatalog: WAREHOUSE/NAMESPACE/TABLE/metadata/vN.metadata.json. A commit creates the next of these files.
+import { printJson } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
-import { applyUpdate, firstMetadata, parseJson, printJson } from '../metadata.ts'
+import { applyUpdate, firstMetadata, parseJson } from '../metadata.ts'
 import type { NewTable, TableMetadata, Update } from '../metadata.ts'
 import type { Storage } from '../storage/storage.ts'
 import { namePartsOf, newUuid } from './catalog.ts'

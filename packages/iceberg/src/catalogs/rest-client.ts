@@ -1,6 +1,7 @@
 import type { WebRequest, WebResponse } from '@samsa/ports'
+import { printJson } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
-import { parseJson, printJson } from '../metadata.ts'
+import { parseJson } from '../metadata.ts'
 import type { Properties } from '../metadata.ts'
 import type { IcebergWorld } from './catalog.ts'
 

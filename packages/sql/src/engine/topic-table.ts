@@ -1,10 +1,10 @@
 import { InvalidValueError } from '@samsa/schema'
-import { counted } from '@samsa/stdx'
+import { counted, isPlainObject } from '@samsa/stdx'
 import type { Condition, QueryOptions, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { cellConverter } from '../values/cells.ts'
 import { merged } from '../values/column-type.ts'
-import { inferredType, isObject, printJson } from '../values/json.ts'
+import { inferredType, printJson } from '../values/json.ts'
 import { boundsOf } from './bounds.ts'
 import type { Bounds } from './bounds.ts'
 import { quotedName, quotedText } from './database.ts'
@@ -190,7 +190,7 @@ export class TopicTable implements Scannable {
     } catch (error) {
       value = this.#undecodable(record, 'its value', error)
     }
-    if (isObject(value)) return value
+    if (isPlainObject(value)) return value
     if (value !== null) this.#refuse(record, `its value is ${shown(value)}, not an object like the others`)
     return NO_FIELDS
   }

@@ -1,8 +1,9 @@
 // Converts decoded values to cells, which have DuckDB's units: days, microseconds, unscaled decimals. A struct becomes an array of its
 // fields' cells, and a map an array of pairs.
 import { formatDecimal, unscaledOf } from '@samsa/schema'
+import { isPlainObject } from '@samsa/stdx'
 import type { ColumnType, Scalar } from './column-type.ts'
-import { isObject, microsOfText, printJson } from './json.ts'
+import { microsOfText, printJson } from './json.ts'
 
 /** Returns null for null and undefined, and undefined for a value that does not fit. */
 export type ToCell = (value: unknown) => unknown
@@ -26,7 +27,7 @@ const asMicros: ToCell = (value) => {
 
 function asDays(value: unknown): number | null | undefined {
   let ms = value instanceof Date ? value.getTime() : typeof value === 'string' && value.length === 10 ? Date.parse(value) : NaN
-  if (isObject(value)) {
+  if (isPlainObject(value)) {
     // google.type.Date, in which 0 means that a part is not given.
     const { year, month, day } = value as Record<string, number>
     if (year === 0 || month === 0 || day === 0) return null
@@ -74,11 +75,11 @@ function forPresent(type: ColumnType): ToCell {
   }
   if (type.kind === 'map') {
     const item = cellConverter(type.values)
-    return (value) => (isObject(value) ? ifAllFit(Object.entries(value).map(([key, each]) => ifAllFit([key, item(each)]))) : undefined)
+    return (value) => (isPlainObject(value) ? ifAllFit(Object.entries(value).map(([key, each]) => ifAllFit([key, item(each)]))) : undefined)
   }
   if (type.fields.size === 0) return printJson
   const fields = Array.from(type.fields, ([name, inner]) => ({ read: fieldReader(name), convert: cellConverter(inner) }))
-  return (value) => (isObject(value) ? ifAllFit(fields.map(({ read, convert }) => convert(read(value)))) : undefined)
+  return (value) => (isPlainObject(value) ? ifAllFit(fields.map(({ read, convert }) => convert(read(value)))) : undefined)
 }
 
 /** A missing field with a name such as `constructor` must not be found in the prototype. */
@@ -89,7 +90,7 @@ export function fieldReader(name: string): (object: Readonly<Record<string, unkn
 function asUnscaled(value: unknown, precision: number, scale: number): bigint | undefined {
   try {
     // confluent.type.Decimal
-    const text = isObject(value) ? formatDecimal(value['value'] as Buffer, value['scale'] as number) : String(value)
+    const text = isPlainObject(value) ? formatDecimal(value['value'] as Buffer, value['scale'] as number) : String(value)
     return unscaledOf(text, precision, scale)
   } catch {
     return undefined

@@ -5,10 +5,6 @@ const ISO_TIME = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?([Zz]|[
 const MAX_EXACT_DEPTH = 200
 const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
 
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array || value instanceof Date)
-}
-
 /** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
 export function parseJson(text: string): unknown {
   const plain: unknown = JSON.parse(text)

@@ -78,10 +78,11 @@ test('the address of a controller is recognized', async () => {
 })
 
 test('every client reports an address where nothing listens, and an invalid host name', async () => {
-  for (const [address, reason] of [
+  const cases = [
     ['127.0.0.1:1', /127\.0\.0\.1:1: nothing listens there \(ECONNREFUSED\)/],
     ['no.such.host.invalid:9092', /no\.such\.host\.invalid:9092: .*(ENOTFOUND|EAI_AGAIN)/],
-  ] as const) {
+  ] as const
+  const checks = cases.map(async ([address, reason]) => {
     const logger = new Warnings()
     const kafka = new Kafka({ bootstrapServers: address, logger })
     await using admin = kafka.admin()
@@ -91,7 +92,8 @@ test('every client reports an address where nothing listens, and an invalid host
     assert.ok((await consumer.poll({ timeoutMs: 1500 })).isEmpty)
     assert.equal(logger.lines.length, 2, 'one line per client')
     for (const line of logger.lines) assert.match(line, reason)
-  }
+  })
+  await Promise.all(checks)
 })
 
 test('if a broker returns an address that cannot be reached, the error contains both addresses', async () => {

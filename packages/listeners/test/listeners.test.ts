@@ -234,7 +234,8 @@ test('close ends in time while the cluster is down and offsets are not committed
 })
 
 test('listeners of one group can be static members, with either group protocol', async (t) => {
-  const { kafka, application } = await fixture(t, { topics: ['a', 'b'] })
+  const config = { 'group.consumer.min.heartbeat.interval.ms': 20, 'group.consumer.heartbeat.interval.ms': 20 }
+  const { kafka, application } = await fixture(t, { topics: ['a', 'b'], config })
   for (const groupProtocol of ['classic', 'consumer'] as const) {
     const consumer = { groupInstanceId: 'pod', groupProtocol, ...(groupProtocol === 'classic' && { heartbeatIntervalMs: 20 }) }
     const app = application({ groupId: groupProtocol, listeners: { consumer } })

@@ -2,7 +2,7 @@ import { startNode } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
 import { BrokerConfig } from '@samsa/config'
 import type { LoggerLevels, World } from '@samsa/ports'
-import { Simulation, simLogging } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { Kafka } from '../src/index.ts'
 import type { KafkaConfig } from '../src/index.ts'
@@ -23,18 +23,11 @@ export class ClientCluster {
     const config = new BrokerConfig(
       new Map(
         Object.entries({
-          'process.roles': 'broker,controller',
-          'node.id': '1',
-          'controller.listener.names': 'CONTROLLER',
-          listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093',
-          'controller.quorum.voters': '1@broker:9093',
+          ...SINGLE_NODE,
           'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
           'log.dirs': '/data/a',
           'log.segment.bytes': '1048576',
-          'offsets.topic.replication.factor': '1',
           'offsets.topic.num.partitions': '2',
-          'transaction.state.log.replication.factor': '1',
-          'transaction.state.log.min.isr': '1',
           'transaction.state.log.num.partitions': '2',
           'share.coordinator.state.topic.replication.factor': '1',
           'share.coordinator.state.topic.num.partitions': '2',

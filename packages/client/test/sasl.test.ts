@@ -6,20 +6,14 @@ import { BrokerConfig } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import { Kafka } from '../src/index.ts'
 import type { KafkaConfig } from '../src/index.ts'
 
 const BROKER = {
-  'process.roles': 'broker,controller',
-  'node.id': '1',
-  'controller.listener.names': 'CONTROLLER',
-  'controller.quorum.voters': '1@broker:9093',
+  ...SINGLE_NODE,
   listeners: 'LOGIN://broker:9092,CONTROLLER://broker:9093,PLAINTEXT://broker:9094',
   'listener.security.protocol.map': 'LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
-  'log.dirs': '/data',
-  'offsets.topic.num.partitions': '1',
-  'offsets.topic.replication.factor': '1',
   'group.initial.rebalance.delay.ms': '0',
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,OAUTHBEARER',
   'sasl.plain.user.alice': 'secret',

@@ -5,7 +5,7 @@ import { BrokerConfig } from '@samsa/config'
 import { exchange } from '@samsa/http'
 import { Conditions } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { Scenario, SimNode } from '@samsa/sim'
 import type { ConnectorStatus, Properties, SinkRecord } from '../src/index.ts'
 import { loadBuiltIn } from '../src/plugins/discovery.ts'
@@ -18,20 +18,6 @@ const LAST = 40
 const FAULTS = 5
 /** Twice the session timeout. */
 const LONGEST_FAULT_MS = 20_000
-
-const BROKER = {
-  'process.roles': 'broker,controller',
-  'node.id': '1',
-  'controller.listener.names': 'CONTROLLER',
-  listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093',
-  'controller.quorum.voters': '1@broker:9093',
-  'log.dirs': '/data',
-  'offsets.topic.replication.factor': '1',
-  'offsets.topic.num.partitions': '1',
-  'transaction.state.log.replication.factor': '1',
-  'transaction.state.log.min.isr': '1',
-  'transaction.state.log.num.partitions': '1',
-}
 
 const WORKER: Properties = {
   'bootstrap.servers': 'broker:9092',
@@ -73,7 +59,7 @@ export const scenario: Scenario = {
       'exactly.once.source.support': isExactlyOnce ? 'enabled' : 'disabled',
       'connect.protocol': seed % 5 === 0 ? 'eager' : 'sessioned',
     }
-    const config = new BrokerConfig(new Map(Object.entries(BROKER)))
+    const config = new BrokerConfig(new Map(Object.entries(SINGLE_NODE)))
     const nodes = [
       simulation.node('broker', async (world) => await startNode({ world, config, logging: simLogging(print) }).ready),
       ...HOSTS.map((host) =>

@@ -1,16 +1,14 @@
 import { startNode } from '@samsa/broker'
 import { BrokerConfig } from '@samsa/config'
 import type { Network, World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { nodeSettings, simLogging, Simulation } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { DelayScheduler } from '../src/index.ts'
 import type { SchedulerOptions } from '../src/index.ts'
 
 export const BOOTSTRAP = 'node1:9092,node2:9092,node3:9092'
 const CONFIG = {
-  'controller.listener.names': 'CONTROLLER',
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
-  'log.dirs': '/data',
   'replica.fetch.wait.max.ms': '5000',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
@@ -29,7 +27,7 @@ export class SimulatedCluster {
     const simulation = (this.simulation = new Simulation({ seed }))
     const loggingOf = (name: string): ReturnType<typeof simLogging> => simLogging(print && ((line) => print(`${name} ${line}`)))
     const nodes = (brokerCount === 1 ? [1] : [1, 2, 3, 4]).map((id) => {
-      const config = new BrokerConfig(new Map(Object.entries({ ...CONFIG, ...settingsOf(id, brokerCount) })))
+      const config = new BrokerConfig(new Map(Object.entries({ ...CONFIG, ...nodeSettings(id, brokerCount) })))
       const parts = { config, logging: loggingOf(`node${id}`), newClusterId: 'c2ltdWxhdGVkLW5vZGVzMQ' }
       return simulation.node(`node${id}`, (world) => startNode({ world, ...parts }).ready)
     })
@@ -66,24 +64,5 @@ export class SimulatedCluster {
       return connection
     }
     return { connect, listen: (...args) => network.listen(...args), tlsContext: (settings) => network.tlsContext(settings) }
-  }
-}
-
-function settingsOf(id: number, brokerCount: number): Record<string, string> {
-  const controllerId = brokerCount === 1 ? 1 : 4
-  const roles = {
-    ...(id <= brokerCount && { broker: `PLAINTEXT://node${id}:9092` }),
-    ...(id === controllerId && { controller: `CONTROLLER://node${id}:9093` }),
-  }
-  return {
-    'node.id': String(id),
-    'process.roles': Object.keys(roles).join(),
-    listeners: Object.values(roles).join(),
-    'controller.quorum.voters': `${controllerId}@node${controllerId}:9093`,
-    'min.insync.replicas': String(Math.min(2, brokerCount)),
-    'default.replication.factor': String(brokerCount),
-    'offsets.topic.replication.factor': String(brokerCount),
-    'transaction.state.log.replication.factor': String(brokerCount),
-    'transaction.state.log.min.isr': String(Math.min(2, brokerCount)),
   }
 }

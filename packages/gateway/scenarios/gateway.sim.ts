@@ -8,7 +8,7 @@ import { Kafka, toolkit } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { nodeSettings, simLogging, Simulation } from '@samsa/sim'
 import type { Scenario, SimNode } from '@samsa/sim'
 import { Gateway } from '../src/index.ts'
 import { PORT, readEvents, useSocket } from './web-clients.ts'
@@ -18,7 +18,6 @@ const BOOTSTRAP = 'node1:9092,node2:9092,node3:9092'
 const GATEWAYS = ['a', 'b']
 const FAULTS = 3
 const CONFIG = {
-  'controller.listener.names': 'CONTROLLER',
   'inter.broker.listener.name': 'BROKERS',
   'listener.security.protocol.map': 'BROKERS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
   'sasl.enabled.mechanisms': 'PLAIN',
@@ -30,7 +29,6 @@ const CONFIG = {
   'sasl.plain.user.guest': 'secret',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:admin',
-  'log.dirs': '/data',
   'replica.fetch.wait.max.ms': '5000',
   'transaction.state.log.num.partitions': '1',
 }
@@ -71,7 +69,7 @@ export const scenario: Scenario = {
 function startMachines(simulation: Simulation, brokerCount: number, print?: (line: string) => void): SimNode[] {
   const logging = simLogging(print)
   const nodes = (brokerCount === 1 ? [1] : [1, 2, 3, 4]).map((id) => {
-    const config = new BrokerConfig(new Map(Object.entries({ ...CONFIG, ...settingsOf(id, brokerCount) })))
+    const config = new BrokerConfig(new Map(Object.entries({ ...CONFIG, ...nodeSettings(id, brokerCount, 'BROKERS') })))
     return simulation.node(
       `node${id}`,
       (world): Node['ready'] => startNode({ world, config, logging, newClusterId: 'c2ltdWxhdGVkLW5vZGVzMQ' }).ready,
@@ -214,23 +212,4 @@ async function storedRecords(kafka: Kafka): Promise<Stored[]> {
     for (const { partition, offset, value } of await consumer.poll({ timeoutMs: 1000 }))
       stored.push({ partition, offset, value: String(value) })
   return stored.sort((a, b) => a.partition - b.partition)
-}
-
-function settingsOf(id: number, brokerCount: number): Record<string, string> {
-  const controllerId = brokerCount === 1 ? 1 : 4
-  const roles = {
-    ...(id <= brokerCount && { broker: `BROKERS://node${id}:9092` }),
-    ...(id === controllerId && { controller: `CONTROLLER://node${id}:9093` }),
-  }
-  return {
-    'node.id': String(id),
-    'process.roles': Object.keys(roles).join(),
-    listeners: Object.values(roles).join(),
-    'controller.quorum.voters': `${controllerId}@node${controllerId}:9093`,
-    'min.insync.replicas': String(Math.min(2, brokerCount)),
-    'default.replication.factor': String(brokerCount),
-    'offsets.topic.replication.factor': String(brokerCount),
-    'transaction.state.log.replication.factor': String(brokerCount),
-    'transaction.state.log.min.isr': String(Math.min(2, brokerCount)),
-  }
 }

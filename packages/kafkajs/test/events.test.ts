@@ -4,14 +4,7 @@ import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import { AssignerProtocol, Kafka, logLevel } from '../src/index.ts'
 import type { ConsumerEndBatchProcessEvent, ConsumerFetchEvent, ConsumerGroupJoinEvent, RequestEvent } from '../src/index.ts'
-
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 3000; attempt++) {
-    if (await isSo()) return
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  }
-  assert.fail(`not so in time: ${what}`)
-}
+import { until } from './until.ts'
 
 async function withTopic(broker: { readonly bootstrapServers: string }, topic: string, numPartitions: number) {
   const kafka = new Kafka({ clientId: 'listener', brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING })

@@ -3,14 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import { Kafka } from '../src/index.ts'
-
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 3000; attempt++) {
-    if (await isSo()) return
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  }
-  assert.fail(`not so in time: ${what}`)
-}
+import { until } from './until.ts'
 
 for (const autoCommit of [true, false]) {
   test(

@@ -4,14 +4,7 @@ import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import kafkajs from 'kafkajs'
 import { CompressionTypes, ConfigResourceTypes, Kafka, KafkaJSNonRetriableError, Partitioners, logLevel } from '../src/index.ts'
-
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 3000; attempt++) {
-    if (await isSo()) return
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  }
-  assert.fail(`not so in time: ${what}`)
-}
+import { until } from './until.ts'
 
 test('messages are sent with every codec and received by eachMessage, with their headers', { timeout: 60_000 }, async () => {
   await using broker = await startKafka()

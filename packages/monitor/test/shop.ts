@@ -6,21 +6,15 @@ import { BrokerConfig } from '@samsa/config'
 import { exchange } from '@samsa/http'
 import { sleep } from '@samsa/ports'
 import type { WebRequest, World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { Monitor, MonitorApi } from '../src/index.ts'
 import type { MonitorApiOptions, MonitorConfig } from '../src/index.ts'
 
 const BOOTSTRAP = 'broker:9092'
 const BROKER = {
-  'process.roles': 'broker,controller',
-  'node.id': '1',
-  listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093',
-  'controller.listener.names': 'CONTROLLER',
-  'controller.quorum.voters': '1@broker:9093',
-  'log.dirs': '/data',
+  ...SINGLE_NODE,
   'offsets.topic.num.partitions': '2',
-  'offsets.topic.replication.factor': '1',
 }
 
 type Send = (line: string, body?: unknown, headers?: Record<string, string>) => Promise<{ status: number; body: string }>

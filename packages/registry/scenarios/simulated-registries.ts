@@ -2,7 +2,7 @@ import { startNode } from '@samsa/broker'
 import { BrokerConfig } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { simLogging, Simulation } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { exchange } from '@samsa/http'
 import type { RegistryOptions } from '../src/options.ts'
@@ -11,17 +11,7 @@ import { startRegistry } from '../src/registry-server.ts'
 export const BOOTSTRAP = 'broker:9092'
 
 const BROKER = {
-  'process.roles': 'broker,controller',
-  'node.id': '1',
-  'controller.listener.names': 'CONTROLLER',
-  listeners: `PLAINTEXT://${BOOTSTRAP},CONTROLLER://broker:9093`,
-  'controller.quorum.voters': '1@broker:9093',
-  'log.dirs': '/data',
-  'offsets.topic.replication.factor': '1',
-  'offsets.topic.num.partitions': '1',
-  'transaction.state.log.replication.factor': '1',
-  'transaction.state.log.min.isr': '1',
-  'transaction.state.log.num.partitions': '1',
+  ...SINGLE_NODE,
   'transactional.id.expiration.ms': '65000',
   'transaction.remove.expired.transaction.cleanup.interval.ms': '5000',
 }

@@ -6,7 +6,7 @@ import type { Admin, Producer } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { Simulation, simLogging } from '@samsa/sim'
+import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 
 import { KafkaStreams } from '../src/index.ts'
@@ -14,19 +14,9 @@ import type { StreamsConfig, Topology } from '../src/index.ts'
 import { readTopic } from './topics.ts'
 
 const BROKER = {
-  'process.roles': 'broker,controller',
-  'node.id': '1',
-  'controller.listener.names': 'CONTROLLER',
-  listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093',
-  'controller.quorum.voters': '1@broker:9093',
-  'log.dirs': '/data',
+  ...SINGLE_NODE,
   'log.segment.bytes': '1048576',
   'log.index.size.max.bytes': '4096',
-  'offsets.topic.replication.factor': '1',
-  'offsets.topic.num.partitions': '1',
-  'transaction.state.log.replication.factor': '1',
-  'transaction.state.log.min.isr': '1',
-  'transaction.state.log.num.partitions': '1',
   'group.initial.rebalance.delay.ms': '0',
   'group.streams.initial.rebalance.delay.ms': '0',
   'group.streams.min.session.timeout.ms': '6000',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { parseArgs } from 'node:util'
 
 import { bootstrapSnapshotId, decodeSnapshot, encodeSnapshot, VoterSet, writeSnapshotFile } from '@samsa/raft'
 import { MemoryDisk } from '@samsa/sim'
@@ -25,6 +26,20 @@ const dynamic: StorageConfig = {
 const fixed: StorageConfig = { ...dynamic, hasStaticVoters: true }
 const several: StorageConfig = { ...fixed, logDirs: ['/data/a', '/data/b', '/data/c'] }
 
+const valued = (short: string) => ({ type: 'string', multiple: true, short }) as const
+const flag = (short: string) => ({ type: 'boolean', short }) as const
+const OPTIONS = {
+  config: valued('c'),
+  'cluster-id': valued('t'),
+  'add-scram': valued('S'),
+  'release-version': valued('r'),
+  feature: valued('f'),
+  'initial-controllers': valued('I'),
+  'ignore-formatted': flag('g'),
+  standalone: flag('s'),
+  'no-initial-controllers': flag('N'),
+}
+
 class Tool {
   readonly disk = new MemoryDisk()
   readonly config: StorageConfig
@@ -36,7 +51,14 @@ class Tool {
   run(...args: string[]): { code: number; out: string; err: string } {
     const out: string[] = []
     const err: string[] = []
-    const code = runStorageTool(args, {
+    const { positionals, values } = parseArgs({ args, options: OPTIONS, allowPositionals: true })
+    const given: Record<string, string[] | boolean | undefined> = values
+    const command = {
+      name: positionals[0] ?? '',
+      flag: (option: string) => given[option] === true,
+      values: (option: string) => [given[option] ?? []].flat().map(String),
+    }
+    const code = runStorageTool(command, {
       disk: this.disk,
       random: seededRandom(1),
       digests,
@@ -235,23 +257,8 @@ describe('the other commands', () => {
     )
   })
 
-  test('wrong arguments print the usage and an error', () => {
+  test('random-uuid prints an id that cannot be taken for an option', () => {
     const tool = new Tool(dynamic)
-    assert.equal(
-      tool.run('foo').err,
-      [
-        'usage: kafka-storage [-h]',
-        '                     {info,format,version-mapping,feature-dependencies,random-uuid}',
-        '                     ...',
-        "kafka-storage: error: invalid choice: 'foo'  (choose from 'info', 'format',",
-        "'version-mapping', 'feature-dependencies', 'random-uuid')",
-        '',
-        'Did you mean:',
-        '\tformat',
-        '\tinfo',
-      ].join('\n'),
-    )
-    assert.match(tool.run('format', '-c', 'x').err, /\nkafka-storage: error: argument --cluster-id\/-t is required$/)
     assert.match(tool.run('random-uuid').out, /^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/)
   })
 })
@@ -271,21 +278,14 @@ test('the bootstrap records are read from bootstrap.checkpoint if an older versi
   assert.deepEqual(readBootstrapRecords(tool.disk, '/data/old'), records)
 })
 
-describe('arguments', () => {
-  /** The output with single spaces, since errors are justified. */
+describe('options', () => {
+  /** The output on one line. */
   const said = (config: StorageConfig, line: string): string => {
-    const { out, err } = new Tool(config).run(...line.replace('FORMAT', 'format -cx --cluster=id').split(' '))
+    const { out, err } = new Tool(config).run(...line.replace('FORMAT', 'format -cx --cluster-id=id').split(' '))
     return (err || out).replaceAll(/\s+/g, ' ')
   }
   const scram = (fields: string): string => `FORMAT -S SCRAM-SHA-256=[name=a,${fields}]`
   const cases: readonly (readonly [StorageConfig, string, RegExp])[] = [
-    [dynamic, 'FORMAT -s -N', /--no-initial-controllers\/-N: not allowed with argument --standalone\/-s/],
-    [dynamic, 'FORMAT -s -s', /Formatting/],
-    [dynamic, 'FORMAT --standalone=yes', /ignore implicit argument 'yes'/],
-    [dynamic, 'FORMAT --i', /unrecognized arguments: '--i' Did you mean: --ignore-formatted --initial-controllers$/],
-    [dynamic, 'FORMAT --tsnadlaoen', /Did you mean: --standalone$/],
-    [dynamic, 'FORMAT -sg', /unrecognized arguments: '-sg'/],
-    [dynamic, 'FORMAT -r -s', /expected one argument/],
     [dynamic, 'FORMAT -s -f kraft.version=0', /Cannot set kraft.version to 0/],
     [dynamic, 'FORMAT -s -f kraft.version=1', /Formatting/],
     [dynamic, 'FORMAT -I 2@host:9093:EAAAAAAAAAAAAAAAAAAAAQ', /Formatting dynamic metadata directory/],
@@ -308,23 +308,8 @@ describe('arguments', () => {
       'feature-dependencies -f metadata.version=7 -f group.version=1',
       /^metadata.version=7 \(3.3-IV3\) has no .* group.version=1 has no/,
     ],
-    [fixed, '-h', /format Formats the log directories of this node\. version-mapping/],
-    [
-      fixed,
-      'format -h',
-      /\[--standalone \| --no-initial-controllers \| --initial-controllers INITIAL_CONTROLLERS\].* --standalone, -s This/,
-    ],
   ]
   for (const [config, line, expected] of cases) test(line, () => assert.match(said(config, line), expected))
-
-  test('help has the columns of argparse4j', () => {
-    assert.deepEqual(new Tool(fixed).run('feature-dependencies', '--help').out.split('\n').slice(3), [
-      '  -h, --help             show this help message and exit',
-      '  --feature FEATURE, -f FEATURE',
-      '                         A feature and its level, such as',
-      '                         metadata.version=5. May be repeated.',
-    ])
-  })
 })
 
 test('format skips directories that cannot be read, and refuses those that contradict each other', () => {
@@ -362,10 +347,6 @@ test('format refuses the directory of another cluster, and lists the releases fo
   assert.match(tool.format('--release-version', '9.9').err, /3\.3-IV3, .*4\.4-IV2/)
   tool.format()
   assert.match(tool.run('format', '-c', 'x', '-t', 'other', '--ignore-formatted').err, /Invalid cluster\.id/)
-})
-
-test('the usage has brackets around optional arguments only', () => {
-  assert.match(new Tool(fixed).run('format').err, /\[-h\] --config CONFIG/)
 })
 
 test('the standalone voter has the host of its listener, or localhost', () => {

@@ -3,16 +3,8 @@ import type { Disk, Random } from '@samsa/ports'
 import { parseDynamicVoters } from '@samsa/raft'
 import type { Endpoint, Voter } from '@samsa/raft'
 import { defaultLevel, featureOf, METADATA_VERSION_FEATURE, productionFeatures } from '../features/feature.ts'
-import {
-  LATEST_PRODUCTION_LEVEL,
-  metadataVersionName,
-  metadataVersionOf,
-  MINIMUM_METADATA_VERSION,
-  parseMetadataVersion,
-} from '../features/metadata-version.ts'
+import { LATEST_PRODUCTION_LEVEL, metadataVersionName, metadataVersionOf, parseMetadataVersion } from '../features/metadata-version.ts'
 import { randomUuid } from '../records/random-uuid.ts'
-import { parseArguments } from './argument-parser.ts'
-import type { CommandSpec, ParsedArguments } from './argument-parser.ts'
 import { printDirectories } from './directory-report.ts'
 import { formatDurably } from './format-plan.ts'
 import { illegalArgument, StorageFailure, terseFailure } from './storage-failure.ts'
@@ -43,87 +35,21 @@ export interface StorageToolWorld {
   readonly err: (line: string) => void
   /** Reads a configuration file. Throws if it is missing or not valid; the tool prints the message to standard error. */
   readonly loadConfig: (path: string) => StorageConfig
-  /** The program name in the usage text; `kafka-storage` if absent. */
-  readonly program?: string
 }
 
-const config = { long: '--config', short: '-c', kind: 'value', required: true, help: 'The configuration file of the server.' } as const
+/** A parsed command line. Options have their long names, such as `cluster-id`. */
+export interface StorageCommand {
+  readonly name: string
+  flag(option: string): boolean
+  values(option: string): readonly string[]
+}
+
 const latest = metadataVersionName(LATEST_PRODUCTION_LEVEL)
-const releaseHelp = `From ${MINIMUM_METADATA_VERSION} on; ${latest} if absent.`
 
-const commands: readonly CommandSpec[] = [
-  { name: 'info', help: 'Shows how the log directories of this node are formatted.', options: [config] },
-  {
-    name: 'format',
-    help: 'Formats the log directories of this node.',
-    options: [
-      config,
-      { long: '--cluster-id', short: '-t', kind: 'value', required: true, help: 'The id of the cluster, the same on all nodes.' },
-      {
-        long: '--add-scram',
-        short: '-S',
-        kind: 'list',
-        help: "A SCRAM user of the new cluster, such as 'SCRAM-SHA-256=[name=alice,password=secret]' or with salt and saltedpassword in base64. May be repeated.",
-      },
-      { long: '--ignore-formatted', short: '-g', kind: 'flag', help: 'Leaves directories alone that are formatted already.' },
-      {
-        long: '--release-version',
-        short: '-r',
-        kind: 'value',
-        help: `The release whose feature levels the cluster begins with. ${releaseHelp}`,
-      },
-      { long: '--feature', short: '-f', kind: 'list', help: 'The level of one feature, such as kraft.version=1. May be repeated.' },
-      {
-        long: '--standalone',
-        short: '-s',
-        kind: 'flag',
-        group: 'quorum',
-        help: 'This controller alone is the first quorum; others may join later.',
-      },
-      { long: '--no-initial-controllers', short: '-N', kind: 'flag', group: 'quorum', help: 'The node joins a quorum that exists.' },
-      {
-        long: '--initial-controllers',
-        short: '-I',
-        kind: 'value',
-        group: 'quorum',
-        help: 'The first quorum: id@host:port:directory-id, separated by commas, the same on all of its controllers.',
-      },
-    ],
-  },
-  {
-    name: 'version-mapping',
-    help: 'Shows the feature levels that go with a metadata version.',
-    options: [{ long: '--release-version', short: '-r', kind: 'value', help: releaseHelp }],
-  },
-  {
-    name: 'feature-dependencies',
-    help: 'Shows what a level of a feature needs of other features.',
-    options: [
-      {
-        long: '--feature',
-        short: '-f',
-        kind: 'list',
-        required: true,
-        help: 'A feature and its level, such as metadata.version=5. May be repeated.',
-      },
-    ],
-  },
-  { name: 'random-uuid', help: 'Prints a random UUID.', options: [] },
-]
-
-/** `kafka-storage`: returns the exit code. */
-export function runStorageTool(args: readonly string[], world: StorageToolWorld): number {
-  const outcome = parseArguments(world.program ?? 'kafka-storage', 'The storage tool.', commands, args)
-  if ('help' in outcome) {
-    world.out(outcome.help.replace(/\n$/, ''))
-    return 0
-  }
-  if ('error' in outcome) {
-    world.err(outcome.error)
-    return 1
-  }
+/** Carries out a command of `kafka-storage`, and returns the exit code. */
+export function runStorageTool(command: StorageCommand, world: StorageToolWorld): number {
   try {
-    return execute(outcome.parsed, world)
+    return execute(command, world)
   } catch (error) {
     if (!(error instanceof Error)) throw error
     world.err(error instanceof StorageFailure ? error.report : error.message)
@@ -131,20 +57,20 @@ export function runStorageTool(args: readonly string[], world: StorageToolWorld)
   }
 }
 
-function execute(parsed: ParsedArguments, world: StorageToolWorld): number {
-  switch (parsed.command) {
+function execute(command: StorageCommand, world: StorageToolWorld): number {
+  switch (command.name) {
     case 'info': {
-      const server = world.loadConfig(one(parsed, '--config') ?? '')
+      const server = world.loadConfig(one(command, 'config') ?? '')
       return printDirectories(world, server.processRoles.length > 0, directoriesOf(server))
     }
     case 'format':
-      format(parsed, world.loadConfig(one(parsed, '--config') ?? ''), world)
+      format(command, world.loadConfig(one(command, 'config') ?? ''), world)
       return 0
     case 'version-mapping':
-      printVersionMapping(one(parsed, '--release-version') ?? latest, world)
+      printVersionMapping(one(command, 'release-version') ?? latest, world)
       return 0
     case 'feature-dependencies':
-      for (const argument of parsed.values.get('--feature') ?? []) printDependencies(argument, world)
+      for (const argument of command.values('feature')) printDependencies(argument, world)
       return 0
     default:
       world.out(randomUuid(world.random))
@@ -152,35 +78,35 @@ function execute(parsed: ParsedArguments, world: StorageToolWorld): number {
   }
 }
 
-function one(parsed: ParsedArguments, option: string): string | undefined {
-  return parsed.values.get(option)?.[0]
+function one(command: StorageCommand, option: string): string | undefined {
+  return command.values(option).at(-1)
 }
 
 function directoriesOf(server: StorageConfig): readonly string[] {
   return [...new Set([...server.logDirs, server.metadataLogDir])].sort()
 }
 
-function format(parsed: ParsedArguments, server: StorageConfig, world: StorageToolWorld): void {
-  const release = one(parsed, '--release-version')
+function format(command: StorageCommand, server: StorageConfig, world: StorageToolWorld): void {
+  const release = one(command, 'release-version')
   if (server.processRoles.length === 0)
     throw terseFailure(
       'The kafka configuration file appears to be for a legacy cluster. Formatting is only supported for clusters in KRaft mode.',
     )
   const releaseVersion = release === undefined ? undefined : parseMetadataVersion(release, server.unstableFeatureVersionsEnabled)
   if (typeof releaseVersion === 'string') throw terseFailure(releaseVersion)
-  const featureLevels = new Map((parsed.values.get('--feature') ?? []).map(parseNameAndLevel))
-  const initialVoters = votersOf(parsed, server, world)
+  const featureLevels = new Map(command.values('feature').map(parseNameAndLevel))
+  const initialVoters = votersOf(command, server, world)
   formatDurably(
     {
       nodeId: server.nodeId,
-      clusterId: one(parsed, '--cluster-id') ?? '',
+      clusterId: one(command, 'cluster-id') ?? '',
       directories: directoriesOf(server),
       metadataLogDirectory: server.metadataLogDir,
       isController: server.processRoles.includes('controller'),
       controllerListenerName: server.controllerListenerNames[0] ?? '',
       featureLevels,
-      scramArguments: parsed.values.get('--add-scram') ?? [],
-      ignoreFormatted: parsed.flags.has('--ignore-formatted'),
+      scramArguments: command.values('add-scram'),
+      ignoreFormatted: command.flag('ignore-formatted'),
       unstableFeatureVersionsEnabled: server.unstableFeatureVersionsEnabled,
       hasDynamicQuorum: !server.hasStaticVoters,
       ...(releaseVersion === undefined ? {} : { releaseVersion }),
@@ -190,10 +116,10 @@ function format(parsed: ParsedArguments, server: StorageConfig, world: StorageTo
   )
 }
 
-function votersOf(parsed: ParsedArguments, server: StorageConfig, world: StorageToolWorld): readonly Voter[] | undefined {
+function votersOf(command: StorageCommand, server: StorageConfig, world: StorageToolWorld): readonly Voter[] | undefined {
   const listener = (server.controllerListenerNames[0] ?? '').toUpperCase()
-  const initial = one(parsed, '--initial-controllers')
-  const standalone = parsed.flags.has('--standalone')
+  const initial = one(command, 'initial-controllers')
+  const standalone = command.flag('standalone')
   const isController = server.processRoles.includes('controller')
   if (server.hasStaticVoters && (initial !== undefined || standalone))
     throw terseFailure(
@@ -208,7 +134,7 @@ function votersOf(parsed: ParsedArguments, server: StorageConfig, world: Storage
     const host = local.host === '' ? 'localhost' : local.host.includes(':') ? `[${local.host}]` : local.host
     voters = dynamicVoters(`${server.nodeId}@${host}:${local.port}:${randomUuid(world.random)}`, listener)
   }
-  if (!parsed.flags.has('--no-initial-controllers') && isController && !server.hasStaticVoters && voters === undefined)
+  if (!command.flag('no-initial-controllers') && isController && !server.hasStaticVoters && voters === undefined)
     throw terseFailure(
       'Because controller.quorum.voters is not set on this controller, you must specify one of the following: --standalone, ' +
         '--initial-controllers, or --no-initial-controllers.',

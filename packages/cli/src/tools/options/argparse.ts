@@ -1,10 +1,15 @@
 import { KAFKA_COMMIT, KAFKA_VERSION } from './jopt.ts'
-import type { ToolIo } from '../tool-io.ts'
 import { ToolExit } from '../tool-failure.ts'
 import { argparseHelp, argparseUsage, wrap } from './argparse-help.ts'
 import { isPositional, takesValue, textualName } from './argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from './argparse-spec.ts'
 import { similarWords } from './similar-words.ts'
+
+/** Where help and errors are printed. */
+export interface ParserOutput {
+  out(text: string): void
+  err(text: string): void
+}
 
 /** The parsed arguments, by destination. */
 export class Arguments {
@@ -56,7 +61,7 @@ export class ArgumentError extends Error {
     this.#hint = hint
   }
 
-  print(io: ToolIo): void {
+  print(io: ParserOutput): void {
     io.err(`${argparseUsage(this.#parser, this.#above)}${wrap(`${this.#parser.prog}: error: ${this.message}\n`, 0, '')}${this.#hint}`)
   }
 }
@@ -65,14 +70,14 @@ export class ArgumentError extends Error {
 export class HelpShown extends Error {}
 
 /** Parses as argparse4j 0.7 does. Throws ArgumentError or HelpShown. */
-export function parseArguments(io: ToolIo, root: ParserSpec, args: readonly string[]): Arguments {
+export function parseArguments(io: ParserOutput, root: ParserSpec, args: readonly string[]): Arguments {
   const parse = new Parse(io, args)
   parse.run(root, [])
   return new Arguments(parse.values, parse.flags, parse.commands)
 }
 
 /** Like `parseArguments`, for tools that end with code 1 after an invalid command line and after help. */
-export function parseArgumentsOrExit(io: ToolIo, root: ParserSpec, args: readonly string[]): Arguments {
+export function parseArgumentsOrExit(io: ParserOutput, root: ParserSpec, args: readonly string[]): Arguments {
   try {
     return parseArguments(io, root, args)
   } catch (error) {
@@ -86,14 +91,14 @@ class Parse {
   readonly values = new Map<string, string[]>()
   readonly flags = new Set<string>()
   readonly commands: string[] = []
-  readonly #io: ToolIo
+  readonly #io: ParserOutput
   readonly #args: readonly string[]
   #index = 0
   #afterSeparator = false
   /** A missing required argument of an outer parser. It is only reported if there is no other error. */
   #deferred: ArgumentError | undefined
 
-  constructor(io: ToolIo, args: readonly string[]) {
+  constructor(io: ParserOutput, args: readonly string[]) {
     this.#io = io
     this.#args = args
   }

@@ -1,51 +1,42 @@
 import { compileNodeAhead } from '../../compile-cache.ts'
 import { CommandError } from '../../terminal.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
+import type { Arguments, ParserOutput } from '../options/argparse.ts'
 import type { Tool } from '../tool-io.ts'
 import { storageParser } from './storage-options.ts'
 
 /** `kafka-storage`. */
-export const storageTool: Tool = async (io, args) => {
-  // A file of arguments is read by the tool itself.
-  if (!args.some((arg) => arg.startsWith('@'))) {
-    try {
-      parseArguments(io, storageParser, args)
-    } catch (error) {
-      if (error instanceof HelpShown) return 0
-      if (!(error instanceof ArgumentError)) throw error
-      error.print(io)
-      return 1
-    }
-  }
-  return await runStorage(
-    'kafka-storage',
-    args,
-    (line) => io.out(`${line}\n`),
-    (line) => io.err(`${line}\n`),
-  )
-}
+export const storageTool: Tool = (io, args) => runStorage('kafka-storage', io, args)
 
 /** Runs the storage tool under a name. If a directory was formatted, also compiles the code of a node. */
-export async function runStorage(
-  program: string,
-  args: readonly string[],
-  out: (line: string) => void,
-  err: (line: string) => void,
-): Promise<number> {
+export async function runStorage(program: string, io: ParserOutput, args: readonly string[]): Promise<number> {
+  let parsed: Arguments
+  try {
+    parsed = parseArguments(io, storageParser(program), args)
+  } catch (error) {
+    if (error instanceof HelpShown) return 0
+    if (!(error instanceof ArgumentError)) throw error
+    error.print(io)
+    return 1
+  }
+  const command = {
+    name: parsed.commands[0] ?? '',
+    flag: (option: string) => parsed.flag(option.replaceAll('-', '_')),
+    values: (option: string) => parsed.values(option.replaceAll('-', '_')) ?? [],
+  }
   const { runStorageTool } = await import('@samsa/metadata')
   const { storageWorld } = await import('./storage-world.ts')
   const { readConfiguration, storageConfigOf } = await import('../../configuration.ts')
-  const code = runStorageTool(args, {
+  const code = runStorageTool(command, {
     ...storageWorld(),
-    program,
-    out,
-    err,
+    out: (line) => io.out(`${line}\n`),
+    err: (line) => io.err(`${line}\n`),
     loadConfig: (path) => {
       const { config, problems } = readConfiguration(path)
       if (config === undefined) throw new CommandError(problems.join('\n'))
       return storageConfigOf(config)
     },
   })
-  if (code === 0 && args[0] === 'format') await compileNodeAhead()
+  if (code === 0 && command.name === 'format') await compileNodeAhead()
   return code
 }

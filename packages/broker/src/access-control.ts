@@ -1,4 +1,5 @@
 import { auditConfig, authorizerConfig } from '@samsa/config'
+import { invalidTopicName } from '@samsa/stdx'
 import { AuditLog } from './audit/audit-log.ts'
 import type { NodeSasl } from './authentication/node-sasl.ts'
 import { Authorization } from './authorization/authorization.ts'
@@ -10,7 +11,6 @@ import { isOnlyController, NodeStartError } from './node-checks.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { addQuotaMetrics } from './quotas/quota-metrics.ts'
 import type { NodeTls } from './tls/node-tls.ts'
-import { topicNameProblem } from './topic-name.ts'
 
 /** The parts that limit and record what clients do. The broker and the controller of a node share them. */
 export interface AccessControl {
@@ -52,7 +52,7 @@ function openAuditLog(options: AuthorizationOptions): AuditLog | undefined {
   const settings = auditConfig(config)
   if (settings === undefined) return undefined
   if (typeof settings === 'string') throw new NodeStartError(settings)
-  const problem = settings.topic === undefined ? undefined : topicNameProblem(settings.topic)
+  const problem = settings.topic === undefined ? undefined : invalidTopicName(settings.topic)
   if (problem !== undefined) throw new NodeStartError(`audit.log.topic is invalid: ${problem}`)
   if (!authorizerConfig(config).isEnabled)
     options.logging.logger('samsa.audit').warn('without authorizer.class.name the audit log has only logins')

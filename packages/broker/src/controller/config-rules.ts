@@ -11,7 +11,7 @@ import type { BrokerConfig } from '@samsa/config'
 import { ResourceType } from '@samsa/metadata'
 import type { ConfigSchema, ConfigValidator } from '@samsa/metadata'
 import { Refusal } from '@samsa/protocol'
-import { topicNameProblem } from '../topic-name.ts'
+import { invalidTopicName } from '@samsa/stdx'
 
 type Values = ReadonlyMap<string, string>
 
@@ -87,7 +87,7 @@ const TYPE_NAMES: Readonly<Record<number, string>> = { [ResourceType.BROKER_LOGG
 
 function topicName(name: string): Refusal | undefined {
   if (name === '') return invalid('Default topic resources are not allowed.')
-  const problem = topicNameProblem(name)
+  const problem = invalidTopicName(name)
   return problem === undefined ? undefined : new Refusal('INVALID_TOPIC_EXCEPTION', problem)
 }
 

@@ -1,7 +1,7 @@
 import type { PartitionRegistration, TopicImage } from '@samsa/metadata'
 import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
-import { pushAll } from '@samsa/stdx'
+import { invalidTopicName, isInternalTopic, pushAll } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { authorizedOperations, clusterOperations } from '../authorization/authorized-operations.ts'
 import { eachOf, found } from '../authorization/needs.ts'
@@ -10,9 +10,7 @@ import type { Call } from '../call.ts'
 import { callerOf } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
-import { isInternalTopic } from '../internal-topics.ts'
 import { throttleOf } from '../quotas/request-throttle.ts'
-import { topicNameProblem } from '../topic-name.ts'
 import { placementOf } from './partition-placement.ts'
 
 /**
@@ -106,7 +104,7 @@ function* topicsOf(parts: BrokerParts, request: MetadataRequest, call: Call<type
     else {
       let errorCode: number = code.UNKNOWN_TOPIC_OR_PARTITION
       if (creates && !access.allows('Create', 'Topic', name, 'Create')) errorCode = code.TOPIC_AUTHORIZATION_FAILED
-      else if (topicNameProblem(name) !== undefined) errorCode = code.INVALID_TOPIC_EXCEPTION
+      else if (invalidTopicName(name) !== undefined) errorCode = code.INVALID_TOPIC_EXCEPTION
       else if (creates) creatable.push(name)
       failed.push({ errorCode, name, isInternal: isInternalTopic(name) })
     }

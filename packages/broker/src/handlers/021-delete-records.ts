@@ -1,12 +1,12 @@
 import type { PartitionLog } from '@samsa/log'
 import { DeleteRecordsRequest, DeleteRecordsResponse, Refusal } from '@samsa/protocol'
+import { isInternalTopic } from '@samsa/stdx'
 import { handleInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
-import { isInternalTopic } from '../internal-topics.ts'
 import type { Partition } from '../partitions/partition.ts'
 import type { LedReplicas } from '../replication/led-replicas.ts'
 

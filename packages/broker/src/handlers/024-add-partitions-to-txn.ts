@@ -1,5 +1,6 @@
 import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
+import { isInternalTopic } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { cluster, eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
@@ -7,7 +8,6 @@ import type { Call } from '../call.ts'
 import type { AddPartitionsResult, PartitionsByTopic } from '../coordinator/transactions.ts'
 import { code } from '../error-codes.ts'
 import { eachInTurns } from '../answer-in-turns.ts'
-import { isInternalTopic } from '../internal-topics.ts'
 import { partitionsByTopic } from './partitions-by-topic.ts'
 
 /** The first version that supports PRODUCER_FENCED. */

@@ -14,13 +14,13 @@ import type { MetadataImage } from '@samsa/metadata'
 import type { LoggerLevels } from '@samsa/ports'
 import { DescribeConfigsRequest, DescribeConfigsResponse, errors } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
+import { invalidTopicName } from '@samsa/stdx'
 import { apiHandler } from '../api-handler.ts'
 import type { Authorization } from '../authorization/authorization.ts'
 import { ofConfigs } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
-import { topicNameProblem } from '../topic-name.ts'
 
 /** 1 synonyms and sources (KIP-226) · 2 throttled after answering · 3 types and documentation (KIP-569) · 4 flexible. */
 export const describeConfigs = apiHandler<BrokerParts, typeof DescribeConfigsRequest, typeof DescribeConfigsResponse>({
@@ -86,7 +86,7 @@ export function* describeResources(
 function describe(source: DescribeSource, { resourceType, resourceName }: Resource, options: DescribeOptions): Described {
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
-      const problem = topicNameProblem(resourceName)
+      const problem = invalidTopicName(resourceName)
       if (problem !== undefined) return { errorCode: code.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
       if (source.image.topics.byName.get(resourceName) === undefined) {
         return { errorCode: code.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: '' }

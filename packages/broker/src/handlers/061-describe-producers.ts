@@ -1,12 +1,12 @@
 import type { Access } from '@samsa/auth'
 import { DESCRIBE_TOPIC_CLIENTS, errors } from '@samsa/protocol'
 import type { DescribeTopicClientsRequest, Input } from '@samsa/protocol'
+import { invalidTopicName } from '@samsa/stdx'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
-import { topicNameProblem } from '../topic-name.ts'
 
 type Response = typeof DESCRIBE_TOPIC_CLIENTS.response
 
@@ -40,7 +40,7 @@ function* describeAll(parts: BrokerParts, access: Access, request: DescribeTopic
 type Answer = Omit<NonNullable<NonNullable<NonNullable<Input<Response>['topics']>[number]['partitions']>[number]>, 'partitionIndex'>
 
 function describe(parts: BrokerParts, access: Access, topic: string, index: number): Answer {
-  const problem = topicNameProblem(topic)
+  const problem = invalidTopicName(topic)
   if (problem !== undefined) return { errorCode: code.INVALID_TOPIC_EXCEPTION, errorMessage: problem }
   if (!access.allows('Read', 'Topic', topic)) {
     return { errorCode: code.TOPIC_AUTHORIZATION_FAILED, errorMessage: errors.TOPIC_AUTHORIZATION_FAILED.message }

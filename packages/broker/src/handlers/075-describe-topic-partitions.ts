@@ -1,6 +1,7 @@
 import { DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, ZERO_UUID } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import type { TopicImage } from '@samsa/metadata'
+import { invalidTopicName, isInternalTopic } from '@samsa/stdx'
 import { apiHandler } from '../api-handler.ts'
 import { authorizedOperations } from '../authorization/authorized-operations.ts'
 import { eachOf, found } from '../authorization/needs.ts'
@@ -8,8 +9,6 @@ import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
 import { answerInTurns } from '../answer-in-turns.ts'
-import { isInternalTopic } from '../internal-topics.ts'
-import { topicNameProblem } from '../topic-name.ts'
 import { placementOf } from './partition-placement.ts'
 
 /** 0 first version (KIP-966). Returns topics ordered by name, with a limited number of partitions and a cursor for the rest. */
@@ -81,7 +80,7 @@ type TopicAnswer = NonNullable<NonNullable<Input<typeof DescribeTopicPartitionsR
 
 function notFound(name: string): TopicAnswer {
   return {
-    errorCode: topicNameProblem(name) === undefined ? code.UNKNOWN_TOPIC_OR_PARTITION : code.INVALID_TOPIC_EXCEPTION,
+    errorCode: invalidTopicName(name) === undefined ? code.UNKNOWN_TOPIC_OR_PARTITION : code.INVALID_TOPIC_EXCEPTION,
     name,
     topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),

@@ -1,15 +1,14 @@
 import { streamsHeartbeatProblem, withCreationFailure } from '@samsa/group'
 import type { StreamsHeartbeatResult } from '@samsa/group'
 import { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '@samsa/protocol'
+import { invalidTopicName, isInternalTopic } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { callerOf } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
-import { isInternalTopic } from '../internal-topics.ts'
 import { throttleOf } from '../quotas/request-throttle.ts'
-import { topicNameProblem } from '../topic-name.ts'
 import { speaksStreamsProtocol, topicsOfTopology } from './streams-protocol.ts'
 
 const FAILURES_SHOWN = 3
@@ -41,7 +40,7 @@ export const streamsGroupHeartbeat = apiHandler<BrokerParts, typeof StreamsGroup
 function namesProblem(topics: readonly string[]): string | undefined {
   const internal = topics.filter(isInternalTopic)
   if (internal.length > 0) return `Use of Kafka internal topics ${internal.join()} in a Kafka Streams topology is prohibited.`
-  const invalid = topics.filter((name) => topicNameProblem(name) !== undefined)
+  const invalid = topics.filter((name) => invalidTopicName(name) !== undefined)
   return invalid.length > 0 ? `Topic names ${invalid.join()} are not valid topic names.` : undefined
 }
 

@@ -3,10 +3,10 @@ import type { TopicImage } from '@samsa/metadata'
 import type { Timer } from '@samsa/ports'
 import { errorByCode, ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { DeadLetters } from '@samsa/share'
+import { invalidTopicName } from '@samsa/stdx'
 import { code } from '../error-codes.ts'
 import type { NodeConnections } from '../network/node-connections.ts'
 import type { Partition } from '../partitions/partition.ts'
-import { topicNameProblem } from '../topic-name.ts'
 import buildLetters, { LETTER_JOB } from './dead-letter-batch.ts'
 import type { LetterBatch } from './dead-letter-batch.ts'
 import { batchesOf } from './read-batches.ts'
@@ -179,7 +179,7 @@ export class DeadLetterQueue {
 function topicProblem(parts: ShareParts, name: string): string | undefined {
   const config = parts.config.current
   const prefix = config.get('errors.deadletterqueue.topic.name.prefix')
-  if (name.startsWith('__') || topicNameProblem(name) !== undefined) return 'the name of the topic is not allowed'
+  if (name.startsWith('__') || invalidTopicName(name) !== undefined) return 'the name of the topic is not allowed'
   if (!name.startsWith(prefix)) return `the name of the topic must begin with ${prefix} (errors.deadletterqueue.topic.name.prefix)`
   if (parts.metadata.topic(name) !== undefined) {
     return topicConfig(parts, name, ENABLE)?.trim().toLowerCase() === 'true' ? undefined : `the topic needs ${ENABLE}=true`

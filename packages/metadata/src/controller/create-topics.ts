@@ -1,6 +1,7 @@
 import { unrestricted } from '@samsa/auth'
 import { Refusal } from '@samsa/protocol'
 import type { CreateTopicsRequest, CreateTopicsResponse, ErrorName, Input } from '@samsa/protocol'
+import { invalidTopicName } from '@samsa/stdx'
 import { ResourceType } from '../image/keys.ts'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
 import { partitionRecord } from '../image/partition-record.ts'
@@ -12,7 +13,6 @@ import { ErrorCode, errorFields, MAX_RECORDS_PER_OPERATION, noError, quotaExceed
 import { alterResource, withClearElr } from './configs.ts'
 import type { ControllerState } from './controller-state.ts'
 import { newPartition, refuseAssignment } from './new-partition.ts'
-import { invalidTopicName } from './topic-name.ts'
 import type { ControllerContext, ControllerResult } from './types.ts'
 
 type CreatableTopic = CreateTopicsRequest['topics'][number]

@@ -1,8 +1,9 @@
+import { isInternalTopic } from '@samsa/stdx'
 import { illegalArgument } from '../java/java-error.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { listTopics } from '../cluster/topics.ts'
-import { IncludeList, isInternalTopic } from './topic-filter.ts'
+import { IncludeList } from './topic-filter.ts'
 
 /** The topics that match `--topic` and `--exclude-internal`, by name. */
 export async function selectTopics(access: Access, options: JoptOptions): Promise<string[]> {

@@ -1,8 +1,5 @@
+import { isInternalTopic } from '@samsa/stdx'
 import { illegalArgument, JavaError } from '../java/java-error.ts'
-
-const INTERNAL_TOPICS = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
-
-export const isInternalTopic = (topic: string): boolean => INTERNAL_TOPICS.has(topic)
 
 /** Selects topics by a regular expression, in which a comma means "or". Throws the exception of Kafka's IncludeList for an invalid pattern. */
 export class IncludeList {

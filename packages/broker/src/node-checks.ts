@@ -24,7 +24,7 @@ export function warnOfIgnoredProperties(config: DynamicBrokerConfig, log: Logger
   if (!config.static.properties.has(key) || configured === effective) return
   log.warn(
     `${key}=${configured} in the properties is ignored: the cluster has stored ${effective}. Change it with ` +
-      `\`samsa configs --bootstrap-server HOST:PORT --entity-type brokers --entity-default --alter --add-config ${key}=${configured}\``,
+      `\`kafka-configs --bootstrap-server HOST:PORT --entity-type brokers --entity-default --alter --add-config ${key}=${configured}\``,
   )
 }
 

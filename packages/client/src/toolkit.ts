@@ -1,5 +1,4 @@
 // Parts of the client that Samsa's frameworks build on. They may change in any release.
-export { sleep as pause } from '@samsa/ports'
 export { createMissingTopic } from './admin/topics.ts'
 export { backoffMs } from './backoff.ts'
 export { boolean, custom, int, list, nonEmpty, oneOf, string } from './configuration/key.ts'

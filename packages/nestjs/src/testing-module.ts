@@ -1,10 +1,10 @@
 import { createRequire } from 'node:module'
 import { Module } from '@nestjs/common'
 import type { DynamicModule, OnApplicationShutdown } from '@nestjs/common'
-import { toolkit } from '@samsa/client'
 import { KafkaApplication } from '@samsa/listeners'
 import type { ApplicationOptions } from '@samsa/listeners'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
 import type * as testing from '@samsa/testing'
 
 export interface KafkaTestingOptions extends testing.KafkaOptions {
@@ -47,7 +47,7 @@ export class KafkaTester implements OnApplicationShutdown {
   async settled({ timeoutMs = 10_000 }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const { clock } = createNodeWorld()
     const untilMs = clock.monotonicMs() + timeoutMs
-    for (let before: string | undefined; ; await toolkit.pause(clock, CHECK_MS)) {
+    for (let before: string | undefined; ; await sleep(clock, CHECK_MS)) {
       for (const application of this.#applications) await application.ready({ timeoutMs })
       const progress = await this.#progress()
       const behind = progress.filter(({ end, committed }) => committed < end).map(({ place }) => place)

@@ -72,7 +72,7 @@ test('with the defaults of samsa, a sink soon finds a new topic, and a null does
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-connect-'))
   const file = join(folder.path, 'copy')
   await using kafka = await startKafka({ topics: ['fleet.drivers'] })
-  const converters = Object.entries(defaultsOf('connect')).filter(([key]) => key.includes('converter'))
+  const converters = Object.entries(defaultsOf('connect', {})).filter(([key]) => key.includes('converter'))
   await using connect = await testConnect(kafka, {
     properties: { ...Object.fromEntries(converters), 'value.converter.schemas.enable': 'true' },
   })
@@ -86,4 +86,12 @@ test('with the defaults of samsa, a sink soon finds a new topic, and a null does
   await kafka.produce('fleet.cars', { value: { schema: { type: 'struct', fields }, payload: { plate: 'X1', active: null } } })
   await connect.until(() => readFileSync(file, 'utf8') !== '')
   assert.equal(readFileSync(file, 'utf8'), 'Struct{plate=X1}\n')
+})
+
+test("a converter that a worker's configuration names has Kafka's defaults", () => {
+  const keys = Object.keys(defaultsOf('connect', { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter' }))
+  assert.deepEqual(
+    keys.filter((key) => key.includes('converter')),
+    ['key.converter', 'key.converter.replace.null.with.default'],
+  )
 })

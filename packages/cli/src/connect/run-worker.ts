@@ -53,7 +53,7 @@ export async function startCommand(terminal: Terminal, options: StartOptions): P
     ...(watch === true && { 'plugin.reload': 'true' }),
     ...Object.fromEntries(options.override.map(keyAndValue)),
   }
-  await serve(terminal, { mode: 'distributed', properties: { ...defaultsOf(given['group.id'] ?? options.group), ...given } })
+  await serve(terminal, { mode: 'distributed', properties: { ...defaultsOf(given['group.id'] ?? options.group, given), ...given } })
 }
 
 function keyAndValue(override: string): [string, string] {

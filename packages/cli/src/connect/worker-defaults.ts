@@ -1,14 +1,11 @@
 import type { Properties } from '@samsa/connect'
 
 /** What a distributed worker needs besides its cluster. */
-export function defaultsOf(group: string): Properties {
+export function defaultsOf(group: string, given: Properties): Properties {
   return {
     'group.id': group,
-    'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
-    'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
-    // With Kafka's default, a copy of a table would have a column's default where the original has NULL.
-    'key.converter.replace.null.with.default': 'false',
-    'value.converter.replace.null.with.default': 'false',
+    ...converterOf('key.converter', given),
+    ...converterOf('value.converter', given),
     'offset.flush.interval.ms': '5000',
     'config.storage.topic': `${group}-configs`,
     'config.storage.replication.factor': '-1',
@@ -17,4 +14,9 @@ export function defaultsOf(group: string): Properties {
     'status.storage.topic': `${group}-status`,
     'status.storage.replication.factor': '-1',
   }
+}
+
+/** Our default keeps NULL, which Kafka's replaces with a column's default. A converter that the configuration names behaves as in Kafka. */
+function converterOf(key: string, given: Properties): Properties {
+  return key in given ? {} : { [key]: 'org.apache.kafka.connect.json.JsonConverter', [`${key}.replace.null.with.default`]: 'false' }
 }

@@ -25,7 +25,7 @@ export async function start({ broker, facts, properties: given }: ServiceContext
   const worker = await startWorker({
     mode: 'distributed',
     properties: {
-      ...defaultsOf(given['group.id'] ?? CONNECT_GROUP),
+      ...defaultsOf(given['group.id'] ?? CONNECT_GROUP, given),
       ...SMALL_WORKER,
       ...(!('bootstrap.servers' in given) && connectionOf(facts, given)),
       'connector.file.access': String(facts.hasLogins),

@@ -209,7 +209,10 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'codec/limits.ts', code: 'MAX_TAGGED_FIELDS = 10_000', broken: 'MAX_TAGGED_FIELDS = 20_000' }],
     },
     { line: 'One type per message', faults: [{ file: 'schema/plan.ts', code: 'field.ignorable === true', broken: 'true' }] },
-    { line: 'never overwritten', faults: [{ file: 'codec/writer.ts', code: 'slab.chunks > 0 || ', broken: '' }] },
+    {
+      line: 'never overwritten',
+      faults: [{ file: 'codec/writer.ts', code: 'this.#start = this.position', broken: 'this.position = this.#start' }],
+    },
     { line: 'Nothing is copied unless', heldBy: 'records/produce-validation.test.ts' },
     { line: 'never throw on any input', heldBy: 'records/produce-validation.test.ts; interop: fuzz' },
     {

@@ -4,7 +4,7 @@
  */
 import { FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse } from '../index.ts'
 import type { Input, MessageSchema } from '../schema/message.ts'
-import { decodeMessage, encodeMessage, releaseChunks } from './codec.ts'
+import { decodeMessage, encodeMessage } from './codec.ts'
 
 const SMOKE = process.env['SAMSA_BENCH_SMOKE'] !== undefined
 const ROUNDS = SMOKE ? 1 : 8
@@ -64,7 +64,7 @@ function row<S extends MessageSchema>(name: string, schema: S, version: number, 
   const bytes = Buffer.concat(encodeMessage(schema, version, input))
   const decoded = decodeMessage(schema, version, bytes)
   const decode = nanoseconds(() => decodeMessage(schema, version, bytes))
-  const encode = nanoseconds(() => releaseChunks(encodeMessage<MessageSchema>(schema, version, decoded)))
+  const encode = nanoseconds(() => encodeMessage<MessageSchema>(schema, version, decoded))
   process.stdout.write(`${name.padEnd(40)} ${String(bytes.length).padStart(6)} B   decode ${decode} ns   encode ${encode} ns\n`)
 }
 

@@ -124,14 +124,6 @@ export function* encodeInSteps<S extends MessageSchema>(own: Writer, schema: S, 
   yield* encoder(own, input)
 }
 
-/**
- * Releases the chunks of an encoded message or frame for reuse, and empties the list. Call it when the chunks have been sent: new memory pages
- * cost more than encoding. Chunks that are not released are garbage collected.
- */
-export function releaseChunks(chunks: Uint8Array[]): void {
-  writer.release(chunks)
-}
-
 const decoders = new Map<MessageSchema, CompiledDecoder[]>()
 const stepDecoders = new Map<MessageSchema, DecodingSteps[]>()
 const encoders = new Map<MessageSchema, CompiledEncoder[]>()

@@ -11,49 +11,6 @@ test('chunks that were handed out are not overwritten', () => {
   for (const [i, chunks] of messages.entries()) assert.deepEqual(Buffer.concat(chunks), Buffer.alloc(900, i))
 })
 
-test('a slab is reused once all of its chunks are released', () => {
-  const writer = new Writer()
-  const seen = new Set<ArrayBufferLike>()
-  for (let i = 0; i < 2000; i++) {
-    writer.bytes(Buffer.alloc(900, i))
-    const chunks = writer.finish()
-    for (const chunk of chunks) seen.add(chunk.buffer)
-    assert.equal(chunks[0]?.[899], i & 0xff)
-    writer.release(chunks)
-    assert.equal(chunks.length, 0)
-  }
-  assert.equal(seen.size, 2)
-})
-
-test('an unreleased chunk keeps its slab', () => {
-  const writer = new Writer()
-  writer.bytes(Buffer.alloc(900, 1))
-  const kept = writer.finish()
-  for (let i = 0; i < 500; i++) {
-    writer.bytes(Buffer.alloc(900, 2))
-    writer.release(writer.finish())
-  }
-  assert.deepEqual(Buffer.concat(kept), Buffer.alloc(900, 1))
-})
-
-test('bytes that are passed by reference also keep their slab', () => {
-  const writer = new Writer()
-  writer.bytes(Buffer.alloc(1000, 1))
-  writer.uvarint(0)
-  writer.bytes(Buffer.alloc(1000, 1))
-  const [inner] = writer.finish()
-  assert(inner !== undefined && inner.length === 2001)
-  writer.bytes(inner)
-  const outer = writer.finish()
-  assert.equal(outer[0], inner)
-  writer.release(outer)
-  for (let i = 0; i < 500; i++) {
-    writer.bytes(Buffer.alloc(900, 2))
-    writer.release(writer.finish())
-  }
-  assert.equal(inner[0], 1)
-})
-
 test('a message larger than the slab stays complete, also around separate chunks', () => {
   const writer = new Writer()
   const parts = Array.from({ length: 300 }, (_, i) => Buffer.alloc(i % 50 === 0 ? 5000 : 1000, i))

@@ -1,4 +1,4 @@
-import { assert, isBytes } from '@samsa/stdx'
+import { isBytes } from '@samsa/stdx'
 import { byteLength } from '../schema/defaults.ts'
 import { writeUuid } from './text.ts'
 
@@ -13,25 +13,13 @@ export const SLACK_BYTES = 256
 /** Up to this many characters, at three bytes each, the length of a compact string fits one byte, and a loop beats a call. */
 const SHORT_STRING = 41
 
-/** The number of released slabs kept for reuse. */
-const SPARE_SLABS = 16
-
-/** A piece of memory that messages are written to. It may be written again once nothing refers to it any more. */
-interface Slab {
-  readonly buffer: Buffer
-  readonly view: DataView
-  /** The number of its chunks that are not yet released. */
-  chunks: number
-}
-
 /**
- * The output of encoders. Messages are written one after another into a slab and returned as views, so a small message needs no allocation. A
- * full slab is reused only after all its chunks are released.
+ * The output of encoders. Messages are written one after another into a slab and returned as views, so a small message needs no allocation.
  * Encoding is synchronous and never nests, so all encoders can share one writer.
  */
 export class Writer {
-  buffer: Buffer
-  view: DataView
+  buffer = Buffer.allocUnsafeSlow(SLAB_BYTES)
+  view = new DataView(this.buffer.buffer)
   position = 0
   /** The end of the slab. */
   limit = SLAB_BYTES
@@ -39,19 +27,6 @@ export class Writer {
   #contiguous = 0
   #start = 0
   #chunks: Uint8Array[] = []
-  #slab: Slab
-  readonly #slabs = new WeakMap<ArrayBufferLike, Slab>()
-  readonly #spare: Slab[] = []
-  /** The memory of the current slab, and the last memory found not to be a slab. */
-  #memory: ArrayBufferLike
-  #foreign: ArrayBufferLike | undefined
-
-  constructor() {
-    this.#slab = this.#newSlab(SLAB_BYTES)
-    this.buffer = this.#slab.buffer
-    this.view = this.#slab.view
-    this.#memory = this.buffer.buffer
-  }
 
   /** The number of finished chunks and of bytes written since. `rollback` takes both. */
   get chunkCount(): number {
@@ -69,21 +44,14 @@ export class Writer {
 
   /** Moves what was written since the last chunk to a new slab, with room for `size` bytes more. */
   grow(size: number): void {
-    const { position } = this
-    const slab = this.#slab
-    const start = this.#start
-    const written = position - start
-    const wanted = written + size
-    const next = wanted * 2 <= SLAB_BYTES ? (this.#spare.pop() ?? this.#newSlab(SLAB_BYTES)) : this.#newSlab(wanted * 2)
-    slab.buffer.copy(next.buffer, 0, start, position)
-    this.#slab = next
-    this.buffer = next.buffer
-    this.#memory = next.buffer.buffer
-    this.view = next.view
-    this.limit = next.buffer.length
+    const written = this.position - this.#start
+    const next = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, 2 * (written + size)))
+    this.buffer.copy(next, 0, this.#start, this.position)
+    this.buffer = next
+    this.view = new DataView(next.buffer)
+    this.limit = next.length
     this.#start = 0
     this.position = written
-    this.#retire(slab)
   }
 
   uvarint(value: number): void {
@@ -100,8 +68,6 @@ export class Writer {
     if (data.length >= REFERENCE_BYTES && this.#contiguous === 0) {
       this.#flush()
       this.#chunks.push(data)
-      const slab = this.#slabOf(data)
-      if (slab !== undefined) slab.chunks++
       this.need(0)
       return
     }
@@ -219,52 +185,16 @@ export class Writer {
     }
     const kept = Uint8Array.from(cut.subarray(0, unfinished))
     this.position = this.#start
-    this.release(this.#chunks.splice(chunkCount))
+    this.#chunks.length = chunkCount
     this.#contiguous++
     this.bytes(kept)
     this.#contiguous--
   }
 
-  /** Releases the chunks of an encoded message, and empties the list so that they cannot be released twice. */
-  release(chunks: Uint8Array[]): void {
-    for (const chunk of chunks) {
-      const slab = this.#slabOf(chunk)
-      if (slab === undefined) continue
-      assert(slab.chunks > 0, 'a chunk came back twice')
-      slab.chunks--
-      this.#retire(slab)
-    }
-    chunks.length = 0
-  }
-
   #flush(): void {
     if (this.position === this.#start) return
     this.#chunks.push(this.buffer.subarray(this.#start, this.position))
-    this.#slab.chunks++
     this.#start = this.position
-  }
-
-  /** Keeps a slab for reuse if it is full and all its chunks are released. */
-  #retire(slab: Slab): void {
-    if (slab.chunks > 0 || slab === this.#slab || slab.buffer.length !== SLAB_BYTES || this.#spare.length >= SPARE_SLABS) return
-    if (!this.#spare.includes(slab)) this.#spare.push(slab)
-  }
-
-  /** The slab that contains a chunk, if any. Most chunks are in the current slab or in one buffer of the caller. */
-  #slabOf(chunk: Uint8Array): Slab | undefined {
-    const { buffer } = chunk
-    if (buffer === this.#memory) return this.#slab
-    if (buffer === this.#foreign) return undefined
-    const slab = this.#slabs.get(buffer)
-    if (slab === undefined) this.#foreign = buffer
-    return slab
-  }
-
-  #newSlab(size: number): Slab {
-    const buffer = Buffer.allocUnsafeSlow(size)
-    const slab = { buffer, view: new DataView(buffer.buffer, buffer.byteOffset, size), chunks: 0 }
-    this.#slabs.set(buffer.buffer, slab)
-    return slab
   }
 }
 

@@ -204,8 +204,9 @@ export class Cluster {
       }
       this.#bootstrapNames.failed(failures.slice(before).map(({ error }) => error))
     }
-    const reasons = failures.map(({ address, error }) => whyUnreachable(address, error))
-    throw new UnreachableError(`No broker could be reached (${reasons.join('; ')})`)
+    // A known broker is often a bootstrap server too.
+    const reasons = new Set(failures.map(({ address, error }) => whyUnreachable(address, error)))
+    throw new UnreachableError(`No broker could be reached (${[...reasons].join('; ')})`)
   }
 
   /** If a different broker than expected responds at the address, the client starts again from the bootstrap servers. */

@@ -96,6 +96,14 @@ test('every client reports an address where nothing listens, and an invalid host
   await Promise.all(checks)
 })
 
+test('a broker that is also the bootstrap server is reported once', async () => {
+  const broker = await startKafka()
+  await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers, logger: new Warnings() }).admin()
+  await admin.listTopics()
+  await broker[Symbol.asyncDispose]()
+  await assert.rejects(admin.listTopics({ timeoutMs: 1000 }), /No broker could be reached \([^;]+$/)
+})
+
 test('if a broker returns an address that cannot be reached, the error contains both addresses', async () => {
   await using broker = await startKafka({ topics: ['t'], config: { 'advertised.listeners': 'PLAINTEXT://127.0.0.1:1' } })
   const logger = new Warnings()

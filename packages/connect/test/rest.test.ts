@@ -82,6 +82,12 @@ test('the REST API', async (t) => {
     for (const response of responses) assert.doesNotMatch(await (await response).text(), /sesame/)
   })
 
+  await t.test('reports an interface in place of a plugin as abstract', async () => {
+    await using connect = await testConnect(kafka, { plugins: [counter] })
+    const response = await connect.request('PUT', VALIDATE, { ...CONFIG, 'value.converter': 'org.apache.kafka.connect.storage.Converter' })
+    assert.match(await response.text(), /"This class is abstract and cannot be created\."/)
+  })
+
   await t.test('without logins answers only to its own names', async () => {
     await using guarded = await testConnect(kafka)
     await using open = await testConnect(kafka, { properties: { 'authentication.method': 'NONE' } })

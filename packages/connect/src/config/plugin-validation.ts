@@ -9,6 +9,7 @@ import type { ValidationReport } from './validation-report.ts'
 import type { WorkerConfig } from './worker-config.ts'
 
 const INTERFACES = { converter: 'Converter', header_converter: 'HeaderConverter', transformation: 'Transformation', predicate: 'Predicate' }
+const ABSTRACT = 'This class is abstract and cannot be created.'
 
 export const CONVERTERS = [
   { key: 'header.converter', kind: 'header_converter' },
@@ -107,7 +108,8 @@ function pluginAt(
 function whyUnusable(plugins: PluginCatalog, kind: keyof typeof INTERFACES, key: string, name: string): string {
   const other = name.startsWith('java.') ? name : plugins.named(name)[0]?.plugin.className
   if (other !== undefined) return `Class class ${other} does not implement the ${INTERFACES[kind]} interface`
+  if (name.startsWith('org.apache.kafka.connect.') && name.endsWith(`.${INTERFACES[kind]}`)) return ABSTRACT
   const variants = plugins.classNames([kind]).filter((each) => each.startsWith(`${name}$`))
-  if (variants.length > 0) return `This class is abstract and cannot be created. Did you mean ${variants.join(', ')}?`
+  if (variants.length > 0) return `${ABSTRACT} Did you mean ${variants.join(', ')}?`
   return invalidValue(key, name, `Class ${name} could not be found.`).message
 }

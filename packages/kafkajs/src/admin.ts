@@ -402,13 +402,20 @@ class AdminFace implements Admin {
   async deleteAcls({ filters }: { readonly filters: readonly AclFilter[] }): Promise<DeleteAclResponse> {
     checkAclFilters(filters)
     const outcomes = await this.#ask(async (admin) => await admin.deleteAcls(filters.map(filterOf)))
+    // kafkajs returns null here, although its types allow only a string.
+    const noMessage: object = { errorMessage: null }
     return {
       throttleTime: 0,
       filterResponses: outcomes.map((outcome) => {
         if (outcome instanceof Error) throw translate(outcome)
         return {
           errorCode: 0,
-          matchingAcls: outcome.matching.map(({ binding, error }) => ({ ...entryOf(binding), errorCode: error?.code ?? 0 })),
+          ...noMessage,
+          matchingAcls: outcome.matching.map(({ binding, error }) => ({
+            ...entryOf(binding),
+            errorCode: error?.code ?? 0,
+            ...(error ? { errorMessage: error.message } : noMessage),
+          })),
         }
       }),
     }

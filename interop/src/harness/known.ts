@@ -35,19 +35,21 @@ const known: readonly KnownDifference[] = [
     step: /^until folder/,
     why: "a file source that cannot read fails; Apache's ignores the error and stays RUNNING",
   },
-  { suite: 'connect-rest', step: /storage\.Converter"/, why: "Java's interfaces are unknown classes, not abstract ones" },
   ...debezium.flatMap(([suites, step, what]) =>
     suites.split(' ').map((suite) => ({ suite: `cdc-${suite}`, step, why: `Debezium ${what}` })),
   ),
-  {
-    suite: 'protocol-cluster',
-    step: /^ApiVersions v\d: controller$/,
-    why: 'the APIs between controllers and brokers come with the cluster',
-  },
   { suite: 'frames', step: /^ApiVersions v(-1|5|99|32767)$/, release: '4.3.1', why: 'ApiVersions 5 is new in Apache Kafka 4.4' },
   { suite: 'jdbc-debezium', step: /^whole_decimal$/, why: 'Debezium rounds it to tens: findings/debezium-whole-decimals.sh' },
   { suite: 'protocol-records', step: /null records/, why: 'Apache Kafka never answers; Samsa answers INVALID_RECORD' },
 ]
 
-export const whyKnown = (suite: string, step: string): string | undefined =>
-  known.find((each) => each.suite === suite && each.step.test(step) && (each.release === undefined || each.release === kafkaVersion()))?.why
+const knownIn = (suite: string): KnownDifference[] =>
+  known.filter((each) => each.suite === suite && (each.release === undefined || each.release === kafkaVersion()))
+
+export const whyKnown = (suite: string, step: string): string | undefined => knownIn(suite).find((each) => each.step.test(step))?.why
+
+/** Returns the reasons of the entries whose steps have all run without a difference. */
+export const staleReasons = (suite: string, steps: readonly string[], different: readonly string[]): string[] =>
+  knownIn(suite)
+    .filter(({ step }) => steps.some((name) => step.test(name)) && !different.some((name) => step.test(name)))
+    .map(({ why }) => why)

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir } from './artifacts.ts'
-import { whyKnown } from './known.ts'
+import { staleReasons, whyKnown } from './known.ts'
 import { difference } from './normalise.ts'
 import { kafkaVersion } from './release.ts'
 import { differsFromRecording } from './runner.ts'
@@ -21,6 +21,8 @@ const compare = (expected: SuiteResult, got: SuiteResult): string[] => {
     if (!expected.steps.some((other) => other.name === step.name)) differences.push(`${step.name}: only on samsa`)
   return differences
 }
+
+const stepOf = (text: string): string => text.split(/\n|: not /)[0] ?? ''
 
 const verdict = (result: SuiteResult | undefined, differences: readonly string[] = []): string => {
   if (!result) return '-'
@@ -54,9 +56,12 @@ export const report = (
       for (const problem of result?.problems ?? []) details.push(`## ${suite.name} on ${target}: check failed\n${problem}`)
       for (const note of result?.notes ?? []) details.push(`## ${suite.name} on ${target}: note\n${note}`)
     }
-    for (const text of differences.filter((each) => whyKnown(suite.name, each.split(/\n|: not /)[0] ?? '')))
-      details.push(`## ${suite.name}: known difference, ${whyKnown(suite.name, text.split(/\n|: not /)[0] ?? '')}\n${text.split('\n')[0]}`)
-    const failing = differences.filter((each) => !whyKnown(suite.name, each.split(/\n|: not /)[0] ?? ''))
+    for (const text of differences.filter((each) => whyKnown(suite.name, stepOf(each))))
+      details.push(`## ${suite.name}: known difference, ${whyKnown(suite.name, stepOf(text))}\n${text.split('\n')[0]}`)
+    const compared = ours && (reference ?? recorded) ? ours.steps.map(({ name }) => name) : []
+    for (const why of staleReasons(suite.name, compared, differences.map(stepOf)))
+      details.push(`## ${suite.name}: a known difference is gone; remove it from known.ts\n${why}`)
+    const failing = differences.filter((each) => !whyKnown(suite.name, stepOf(each)))
     for (const text of failing) details.push(`## ${suite.name}: - kafka, + samsa\n${text}`)
     const onSamsa = samsa ? verdict(ours, failing) : '-'
     failed ||= verdict(reference).startsWith('FAIL') || onSamsa.startsWith('FAIL')

@@ -5,7 +5,7 @@ import { apacheTestClassPath, cacheDir } from '../harness/artifacts.ts'
 import { run } from '../harness/children.ts'
 import { kafkaVersion } from '../harness/release.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
-import { expectedFailure } from './apache-tests/beyond.ts'
+import { expectedFailure, NOT_RUN } from './apache-tests/beyond.ts'
 import { testGroups } from './apache-tests/classes.ts'
 import { readReport } from './apache-tests/report.ts'
 import type { TestResult } from './apache-tests/report.ts'
@@ -43,6 +43,7 @@ const runClasses = async (
       `--reports-dir=${reports}`,
       ...classes.map((each) => `--select-class=${each}`),
       `--include-methodname=.*(${process.env['APACHE_METHODS'] ?? ''}).*`,
+      `--exclude-methodname=.*${NOT_RUN}`,
       ...iterations.map((each) => `--select-iteration=${each}`),
     ],
     { timeoutMs: 3_600_000 },

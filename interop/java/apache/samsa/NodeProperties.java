@@ -44,6 +44,7 @@ final class NodeProperties {
             if (value != null) given.put(key, text(value));
         });
         replaceTestAuthorizer();
+        replaceEmptyTier();
         // Such tests store no share state in Kafka. Samsa always does, so its topic must fit their cluster.
         if (given.remove("group.share.persister.class.name", "")) {
             given.putIfAbsent("share.coordinator.state.topic.replication.factor", "1");
@@ -67,6 +68,17 @@ final class NodeProperties {
         boolean deniesOneUser = name.matches(".*(CredentialsTest|RequestQuotaTest)\\$.*");
         if (deniesOneUser) given.put("super.users", "User:ANONYMOUS");
         if (deniesOneUser || name.endsWith("$TestableStandardAuthorizer")) given.put(AUTHORIZER, StandardAuthorizer.class.getName());
+    }
+
+    /** Tests of the settings of tiered storage use classes that store nothing. Samsa uses a folder beside its data. */
+    private void replaceEmptyTier() {
+        String classes = "org.apache.kafka.server.log.remote.storage.NoOpRemote";
+        if (!given.remove("remote.log.storage.manager.class.name", classes + "StorageManager")) return;
+        given.remove("remote.log.metadata.manager.class.name", classes + "LogMetadataManager");
+        given.put("rsm.config.dir", Path.of(config.metadataLogDir()).resolveSibling("tier").toString());
+        given.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+        given.put("rlmm.config.remote.log.metadata.topic.replication.factor", "1");
+        given.put("rlmm.config.remote.log.metadata.topic.min.isr", "1");
     }
 
     /** The test kit passes other directory ids to a server than it has formatted. */

@@ -12,7 +12,6 @@ final class Reasons {
     private Reasons() { }
 
     static Optional<String> toSkip(Map<String, String> properties) {
-        if ("true".equals(properties.get("remote.log.storage.system.enable"))) return Optional.of("tiered storage");
         return properties.entrySet().stream().filter(it -> it.getValue().matches(JAVA_CLASSES) && !it.getValue().matches(BUILT_IN))
             .filter(it -> !PrincipalService.handles(it.getKey())).findFirst().map(it -> "a Java class in the broker: " + it.getKey());
     }

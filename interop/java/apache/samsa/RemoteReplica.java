@@ -109,7 +109,10 @@ record RemoteReplica(SamsaNode node, TopicPartition name) {
             value.isArray() ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
                 : value.isBigInteger() ? String.valueOf(Long.MAX_VALUE) : value.asText()));
         values.put(LogConfig.INTERNAL_SEGMENT_BYTES_CONFIG, values.remove("segment.bytes"));
-        return new LogConfig(values, node.metadata.cache().topicConfig(name.topic()).stringPropertyNames());
+        var ofTopic = node.metadata.cache().topicConfig(name.topic());
+        // Only the tasks of the tier read this one.
+        values.put("remote.log.delete.on.disable", ofTopic.getProperty("remote.log.delete.on.disable", "false"));
+        return new LogConfig(values, ofTopic.stringPropertyNames());
     }
 
     private List<LogSegment> segments() {

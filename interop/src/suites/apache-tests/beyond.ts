@@ -1,6 +1,6 @@
 /** Why a test, or a whole class, fails on Samsa: by `Class.method` or `Class`. The glue itself skips tests that load Java classes into a broker or call its objects. */
 const reasons: Readonly<Record<string, string>> = {
-  'it pauses or counts the threads of a server': `
+  'it pauses or counts the threads or acceptors of a server': `
     KRaftClusterTest.testTimedOutHeartbeats KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
     SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
     SslAdminIntegrationTest.testAclUpdatesUsingAsynchronousAuthorizer SslAdminIntegrationTest.testAclUpdatesUsingSynchronousAuthorizer
@@ -12,16 +12,16 @@ const reasons: Readonly<Record<string, string>> = {
     StreamsGroupHeartbeatRequestTest.testAlterStreamsAssignorNameGroupConfigWithCustomAssignor
     DynamicBrokerReconfigurationTest.testMetricsReporterUpdate DynamicBrokerReconfigurationTest.testUpdatesUsingConfigProvider
   `,
-  'it expects the broker to have the Log4j loggers and levels of the test': `
+  'it sets the level of a logger that only the JVM of the test has': `
     KRaftClusterTest.testSetLog4jConfigurations ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
   `,
-  'it depends on how the network of the machine treats the address 10.200.20.100': `
-    PlaintextAdminIntegrationTest.testAdminClientHandlingBadIPWithoutTimeout
-  `,
-  'a race in the test itself: it waits for a topic to be gone that it has just asked for': `
+  'a race in the test itself: it creates a topic and then waits for its absence, so it passes only if the creation is slow': `
     ProducerFailureHandlingTest.testCannotSendToInternalTopic
   `,
 }
+
+/** It is not run: it tests only Java's client, by a connection to an address outside the machine. */
+export const NOT_RUN = 'testAdminClientHandlingBadIPWithoutTimeout'
 
 const byTest: ReadonlyMap<string, string> = new Map(
   Object.entries(reasons).flatMap(([reason, tests]) =>

@@ -135,6 +135,7 @@ export const testGroups: readonly TestGroup[] = [
       ...api('TransactionsBounceTest'),
     ],
   },
+  { name: 'tiered storage', classes: ['org.apache.kafka.admin.RemoteTopicCrudTest'] },
   { name: 'cluster tools', classes: tools('reassign.ReassignPartitionsCommandTest LeaderElectionCommandTest MetadataQuorumCommandTest') },
   {
     name: 'ACLs',

@@ -1,5 +1,5 @@
 // What the suites need from outside, fetched once into a cache folder that git ignores.
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { mustRun, run } from './children.ts'
@@ -81,6 +81,9 @@ export const jdbcSinkJars = (): Promise<string> => fetched('debezium-jdbc/pom.xm
 /** Flink, Spark, Spring or Iceberg, and our job for it. */
 export const frameworkClassPath = (name: string): Promise<string> => programClassPath(name, 'Job', /^kafka-clients-/)
 
+/** Kafka Streams and the clients of release 2.1, and our programs for them. */
+export const oldClientClassPath = (): Promise<string> => programClassPath('old-client', 'Counter', /^kafka-streams-/, ['Calls'])
+
 /** Apache Kafka's tests and what they need, by Maven, and our classes that go before them on the class path. */
 export const apacheTestClassPath = async (): Promise<{ readonly glue: string; readonly jars: string }> => {
   const sources = join(interopDir, 'java/apache')
@@ -119,6 +122,18 @@ export const python = async (): Promise<string> => {
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '-r', join(interopDir, 'python/requirements.txt')], { timeoutMs: 600_000 })
   }
   return program
+}
+
+/** A Python in its own virtual environment with these packages. */
+export const pythonWith = async (name: string, packages: readonly string[]): Promise<string> => {
+  const venv = join(cacheDir, `${name}-venv`)
+  const list = join(venv, 'installed.txt')
+  if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
+    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
+    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
+    writeFileSync(list, packages.join())
+  }
+  return join(venv, 'bin/python')
 }
 
 /** A Python with the messages of OpenTelemetry's protocol. */

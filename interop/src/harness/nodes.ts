@@ -192,6 +192,15 @@ export class BrokerNode {
     writeFileSync(this.properties, lines.join(''))
   }
 
+  /** Adds a listener for the next start, and returns its address. */
+  async addListener(name: string, protocol: string, port?: number): Promise<string> {
+    const address = `localhost:${port ?? (await freePort())}`
+    const listeners = `${this.#settings['listeners']},${name}://${address}`
+    const protocols = `${this.#settings['listener.security.protocol.map']},${name}:${protocol}`
+    this.configure({ listeners, 'advertised.listeners': listeners, 'listener.security.protocol.map': protocols })
+    return address
+  }
+
   /** Formats the directories that are not formatted yet. `flags` are for the storage tool. */
   async format(flags: readonly string[] = ['--standalone']): Promise<void> {
     const args = ['format', ...flags, '--ignore-formatted', '-t', CLUSTER_ID, '-c', this.properties]

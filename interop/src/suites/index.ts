@@ -19,7 +19,9 @@ import { clientGroups } from './client-groups.ts'
 import { clientLeaders } from './client-leaders.ts'
 import { clientSoak } from './client-soak.ts'
 import { franzGoTests } from './client-tests/franz-go.ts'
+import { kafkaGoTests } from './client-tests/kafka-go.ts'
 import { librdkafkaTests } from './client-tests/librdkafka.ts'
+import { librdkafkaSecuredTests } from './client-tests/librdkafka-secured.ts'
 import { saramaTests } from './client-tests/sarama.ts'
 import { clientTrouble } from './client-trouble.ts'
 import { clusterGuideSuites } from './cluster-guide.ts'
@@ -69,6 +71,7 @@ import { mirrorSuites } from './mirror/index.ts'
 import { nestSuites } from './nestjs/index.ts'
 import { mixedClusterSuites } from './mixed-cluster.ts'
 import { mixedGroups } from './mixed-groups.ts'
+import { pipelineSuites } from './pipelines/index.ts'
 import { platformSuites } from './platform/index.ts'
 import { productionSuites } from './production/index.ts'
 import { platformatic } from './platformatic.ts'
@@ -132,8 +135,11 @@ export const suites: readonly Suite[] = [
   chaosSmoke,
   chaos,
   ...librdkafkaTests,
+  librdkafkaSecuredTests,
   saramaTests,
   franzGoTests,
+  kafkaGoTests,
+  ...pipelineSuites,
   ...frameworkSuites,
   mixedGroups,
   ...protocolSuites,

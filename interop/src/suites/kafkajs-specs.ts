@@ -3,9 +3,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir, interopDir } from '../harness/artifacts.ts'
 import { mustRun, run } from '../harness/children.ts'
-import { BrokerNode } from '../harness/nodes.ts'
+import { BrokerNode, freePort } from '../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
 import { publicSpecs, reasonFor } from './kafkajs-spec-reasons.ts'
+import { SECURITY } from './logins/site.ts'
 
 type Face = 'kafkajs' | 'samsa'
 
@@ -26,8 +27,7 @@ const PACKAGES = [
 /** As kafkajs's containers are set up, on one node. */
 const SETTINGS = { 'node.id': '0', 'num.partitions': '2', 'log.retention.ms': '604800000', 'auto.create.topics.enable': 'true' }
 
-/** No node here listens with TLS or SASL: those tests fail on either client, slowly. */
-const REACHABLE = '^(?!.*(SSL connections|SASL ))'
+const USERS = ['test', 'alice', 'bob'].map((name) => `user_${name}="${name}${name}"`).join(' ')
 
 const specsDir = join(interopDir, 'kafkajs-specs')
 
@@ -60,12 +60,14 @@ async function packages(): Promise<string> {
   return modules
 }
 
-/** Runs the specs whose path contains one of `paths`. */
-async function verdicts(face: Face, source: string, port: number, paths: readonly string[]): Promise<Verdict[]> {
+/** Runs the public specs, or those whose paths and names match `KAFKAJS_FILES` and `KAFKAJS_TESTS`. */
+async function verdicts(face: Face, source: string, ports: NodeJS.ProcessEnv): Promise<Verdict[]> {
   const modules = await packages()
   const report = join(cacheDir, 'kafkajs-specs', `${face}.json`)
   const args = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', join(modules, 'jest/bin/jest.js')]
-  const options = ['-c', join(specsDir, 'jest.config.cjs'), '--forceExit', '--json', '--outputFile', report, '--testNamePattern', REACHABLE]
+  const options = ['-c', join(specsDir, 'jest.config.cjs'), '--forceExit', '--json', '--outputFile', report]
+  const { KAFKAJS_FILES, KAFKAJS_TESTS = '' } = process.env
+  const selection = [`--testNamePattern=${KAFKAJS_TESTS}`, '--', ...(KAFKAJS_FILES ? [KAFKAJS_FILES] : publicSpecs)]
   const env = {
     ...process.env,
     NODE_ENV: 'test',
@@ -74,11 +76,11 @@ async function verdicts(face: Face, source: string, port: number, paths: readonl
     KAFKAJS_FACE: face,
     KAFKAJS_SOURCE: source,
     KAFKAJS_PACKAGES: modules,
-    KAFKAJS_PORT: String(port),
+    ...ports,
     KAFKAJS_TEST_TIMEOUT_MS: '20000',
     TEST_RETRIES: '1',
   }
-  const outcome = await run(process.execPath, [...args, ...options, '--', ...paths], {
+  const outcome = await run(process.execPath, [...args, ...options, ...selection], {
     cwd: source,
     env,
     timeoutMs: 3_600_000,
@@ -123,6 +125,28 @@ async function compileTypes(context: SuiteContext, source: string): Promise<void
   context.log.check("kafkajs's types/tests.ts compiles against @samsa/kafkajs", outcome.code === 0, outcome.stdout)
 }
 
+/** Starts the node with the key store and the users that the specs expect, and returns its ports. */
+async function startWithLogins(node: BrokerNode, source: string): Promise<NodeJS.ProcessEnv> {
+  const [ssl, sasl] = [await freePort(), await freePort()]
+  await node.addListener('SSL', 'SSL', ssl)
+  await node.addListener('LOGIN', 'SASL_SSL', sasl)
+  const scram = `${SECURITY}.scram.ScramLoginModule required;`
+  node.configure({
+    'ssl.keystore.location': join(source, 'testHelpers/certs/kafka.server.keystore.jks'),
+    'ssl.keystore.password': 'testtest',
+    'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
+    'listener.name.login.plain.sasl.jaas.config': `${SECURITY}.plain.PlainLoginModule required ${USERS};`,
+    'listener.name.login.scram-sha-256.sasl.jaas.config': scram,
+    'listener.name.login.scram-sha-512.sasl.jaas.config': scram,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  })
+  const users = ['256', '512'].flatMap((bits) => ['--add-scram', `SCRAM-SHA-${bits}=[name=testscram,password="testtestscram=${bits}"]`])
+  await node.format(['--standalone', ...users])
+  await node.start()
+  return { KAFKAJS_PORT: `${node.port}`, KAFKAJS_SSL_PORT: `${ssl}`, KAFKAJS_SASL_PORT: `${sasl}` }
+}
+
 export const kafkaJsSpecs: Suite = {
   name: 'kafkajs-specs',
   title: "kafkajs's own specs and types, on kafkajs and on @samsa/kafkajs (KAFKAJS_SOURCE names a checkout of kafkajs)",
@@ -136,11 +160,12 @@ export const kafkaJsSpecs: Suite = {
       return
     }
     await packages()
-    await compileTypes(context, source)
-    const node = await BrokerNode.start(context.target, { settings: SETTINGS })
+    if (!process.env['KAFKAJS_FILES']) await compileTypes(context, source)
+    const node = await BrokerNode.prepare(context.target, { settings: SETTINGS })
     try {
-      const theirs = await verdicts('kafkajs', source, node.port, publicSpecs)
-      const ours = await verdicts('samsa', source, node.port, publicSpecs)
+      const ports = await startWithLogins(node, source)
+      const theirs = await verdicts('kafkajs', source, ports)
+      const ours = await verdicts('samsa', source, ports)
       const here = passed(ours)
       const there = passed(theirs)
       const missing = [...there.values()].filter((each) => !here.has(keyOf(each)))

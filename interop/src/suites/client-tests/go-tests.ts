@@ -1,5 +1,5 @@
 // Builds and runs the tests that a published Go module contains.
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
@@ -18,8 +18,12 @@ export interface GoProgram {
 export async function buildInModule(module: string, command: readonly string[], goPackage: string): Promise<GoProgram> {
   const path = join(cacheDir, module.replaceAll('/', '-'))
   const { stdout } = await mustRun('go', ['mod', 'download', '-json', module], { cwd: cacheDir, timeoutMs: TIMEOUT_MS })
-  const cwd = join(/"Dir": "(.+)"/.exec(stdout)?.[1] ?? '', goPackage)
-  if (!existsSync(path)) await mustRun('go', [...command, '-o', path], { cwd, timeoutMs: TIMEOUT_MS })
+  const root = /"Dir": "(.+)"/.exec(stdout)?.[1] ?? ''
+  const cwd = join(root, goPackage)
+  if (existsSync(path)) return { path, cwd }
+  // Go may have to complete the go.mod of a module, whose own folder is read-only.
+  for (const suffix of ['mod', 'sum']) writeFileSync(`${path}.${suffix}`, readFileSync(join(root, `go.${suffix}`)))
+  await mustRun('go', [...command, '-mod=mod', `-modfile=${path}.mod`, '-o', path], { cwd, timeoutMs: TIMEOUT_MS })
   return { path, cwd }
 }
 

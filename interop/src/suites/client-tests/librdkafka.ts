@@ -14,14 +14,14 @@ import type { TestResult } from './verdict.ts'
 
 const CONSUMER_SOURCES = 'node-rdkafka@3.6.1'
 /** librdkafka 2.16, which has a share consumer. */
-const SHARE_SOURCES = '@confluentinc/kafka-javascript@1.11.1'
+export const SHARE_SOURCES = '@confluentinc/kafka-javascript@1.11.1'
 const sourcesOf = (protocol: string): string => (protocol === 'share' ? SHARE_SOURCES : CONSUMER_SOURCES)
 const folderOf = (sources: string): string => join(cacheDir, sources.replace(/^@/, '').replaceAll(/[@/]/g, '-'))
-const testsDirOf = (sources: string): string => join(folderOf(sources), 'package/deps/librdkafka/tests')
+export const testsDirOf = (sources: string): string => join(folderOf(sources), 'package/deps/librdkafka/tests')
 /** The tests wait most of the time. */
 const PARALLEL_TESTS = 5
-/** The tests of each kind of cluster. 0045 has parts for both. */
-const SCENARIOS = { default: /^(?!0107|0111)/, noautocreate: /0045|0107|0111/ }
+/** The tests of each kind of cluster. 0045 has parts for both. librdkafka-secured.ts has those for TLS and SASL. */
+const SCENARIOS = { default: /^(?!0097|0107|0111|0135|0142)/, noautocreate: /0045|0107|0111/ }
 
 const settings = {
   'num.partitions': '4',
@@ -33,7 +33,7 @@ const settings = {
   'group.share.min.record.lock.duration.ms': '1000',
 }
 
-async function build(sources: string): Promise<void> {
+export async function build(sources: string): Promise<void> {
   const folder = folderOf(sources)
   if (existsSync(join(testsDirOf(sources), 'test-runner'))) return
   mkdirSync(folder, { recursive: true })
@@ -73,7 +73,7 @@ async function writeRelease(dir: string): Promise<void> {
 }
 
 /** Each test has its own process, because a failure often ends the runner. */
-async function runTest(testsDir: string, name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
+export async function runTest(testsDir: string, name: string, flags: readonly string[], env: NodeJS.ProcessEnv): Promise<TestResult> {
   const options = { cwd: testsDir, env: { ...env, TESTS: name }, timeoutMs: 1_800_000 }
   const { code, stdout, stderr } = await run('./test-runner', ['-L', '-p1', ...flags], options)
   writeFileSync(join(env['KAFKA_PATH'] ?? '', `${name}.out`), stderr + stdout)

@@ -14,6 +14,12 @@ export const SECURITY = 'org.apache.kafka.common.security'
 /** For the storage tool. */
 export const SCRAM_USERS = ['256', '512'].flatMap((bits) => ['--add-scram', `SCRAM-SHA-${bits}=[name=alice,password=secret]`])
 
+/** SCRAM on the listener LOGIN. */
+export const scramSettings: Settings = {
+  'listener.name.login.sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'listener.name.login.scram-sha-256.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
+}
+
 export interface Site extends Disposable {
   /** Has `ca.pem` and the keytabs. */
   readonly dir: string

@@ -1,3 +1,4 @@
+import { elapsedMs } from '@samsa/coordinator'
 import { endTransaction } from './end-transaction.ts'
 import type { TransactionRecord } from './record.ts'
 import type { Scope } from './scope.ts'
@@ -19,7 +20,7 @@ export function abortTimedOut(scope: Scope): void {
   for (const transaction of scope.transactions.values()) {
     const { state, startTimestampMs, timeoutMs, producerId } = transaction.metadata
     if (transaction.pendingState !== undefined || state !== 'Ongoing') continue
-    if (timeoutMs === NO_TIMEOUT_MS || startTimestampMs + timeoutMs >= nowMs) continue
+    if (timeoutMs === NO_TIMEOUT_MS || elapsedMs(startTimestampMs, nowMs) <= timeoutMs) continue
     if (count++ === ENDS_PER_TURN) return
     const isLast = count === ENDS_PER_TURN
     endTransaction(scope, {

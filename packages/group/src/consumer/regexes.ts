@@ -1,3 +1,4 @@
+import { elapsedMs } from '@samsa/coordinator'
 import { Refusal } from '@samsa/protocol'
 import type { GroupRecord } from '../record.ts'
 import type { Scope } from '../scope.ts'
@@ -40,13 +41,14 @@ export function updateRegexes(
   if (!isNew && group.regexes.size === 0) return change
   const { decision, settings, searches, timers, newTopicsVersion } = scope
   const last = lastResolution(group)
-  if (decision.nowMs <= last.timestampMs + LEAST_INTERVAL_MS) return change
+  const ageMs = elapsedMs(last.timestampMs, decision.nowMs)
+  if (ageMs <= LEAST_INTERVAL_MS) return change
   const wanted = countRegexes(group.regexes, before, after)
   const isDue =
     isNew ||
     wanted.size !== group.resolvedRegexes.size ||
     last.version < newTopicsVersion ||
-    decision.nowMs > last.timestampMs + settings.consumer.regexRefreshIntervalMs
+    ageMs > settings.consumer.regexRefreshIntervalMs
   if (!isDue || wanted.size === 0) return change
   // As in Kafka, the permissions of the member that comes first apply to all expressions of the group.
   if (!searches.has(group.groupId)) searches.set(group.groupId, { mayDescribe })

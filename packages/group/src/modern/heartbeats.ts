@@ -1,3 +1,4 @@
+import { elapsedMs } from '@samsa/coordinator'
 import type { Answer } from '@samsa/coordinator'
 import { Refusal } from '@samsa/protocol'
 import type { GroupRecord } from '../record.ts'
@@ -22,7 +23,7 @@ export function answerWith<Body>(
 
 /** Whether a target assignment of this time may be replaced. Timestamp 0 means unknown, interval 0 no limit. */
 export function isOldEnough(timestampMs: number, intervalMs: number, nowMs: number): boolean {
-  return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs
+  return timestampMs === 0 || elapsedMs(timestampMs, nowMs) >= intervalMs
 }
 
 export function unknownMember({ groupId }: { readonly groupId: string }, memberId: string): Refusal {

@@ -1,4 +1,4 @@
-import { decide } from '@samsa/coordinator'
+import { decide, elapsedMs } from '@samsa/coordinator'
 import { errors } from '@samsa/protocol'
 import { NO_PARTITIONS } from '../consumer/partitions.ts'
 import type { Partitions } from '../consumer/partitions.ts'
@@ -52,7 +52,7 @@ export function initializeOnce(scope: Scope, groupId: string, starts: readonly S
 }
 
 function isInitializing({ decision, settings }: Scope, group: ShareGroup, topicId: string): boolean {
-  return decision.nowMs - (group.initializingSinceMs.get(topicId) ?? -Infinity) < settings.share.initializeRetryIntervalMs
+  return elapsedMs(group.initializingSinceMs.get(topicId) ?? -Infinity, decision.nowMs) < settings.share.initializeRetryIntervalMs
 }
 
 /** Gives share partitions a new state with the group epoch as state epoch, and records them as initialized if all have succeeded. */

@@ -1,4 +1,5 @@
 // KIP-1331. Descriptions are kept in memory only: a coordinator that has none asks a member for it.
+import { elapsedMs } from '@samsa/coordinator'
 import { Refusal } from '@samsa/protocol'
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '@samsa/protocol'
 import { invalid } from '../modern/heartbeats.ts'
@@ -13,7 +14,7 @@ const nodeTypes = { source: 1, processor: 2, sink: 3 } as const
 /** Whether this heartbeat's sender is asked for the description. One member is asked at a time. */
 export function requestDescription({ settings, decision }: Scope, { unlogged }: StreamsGroup): boolean {
   if (!settings.streams.keepsDescriptions || unlogged.description !== undefined) return false
-  if (decision.nowMs < unlogged.descriptionRequestedMs + REQUEST_INTERVAL_MS) return false
+  if (elapsedMs(unlogged.descriptionRequestedMs, decision.nowMs) < REQUEST_INTERVAL_MS) return false
   unlogged.descriptionRequestedMs = decision.nowMs
   return true
 }

@@ -7,6 +7,7 @@ import {
   decodeMessage,
   decodeResponseHeader,
   DefaultPrincipalData,
+  DescribeQuorumRequest,
   encodeMessage,
   encodeRequestFrame,
   EnvelopeRequest,
@@ -20,7 +21,10 @@ import {
 } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { RpcClient } from '@samsa/wire'
+import { code } from '../src/error-codes.ts'
+import { openAuthorizer } from './sim-acls.ts'
 import { simCluster } from './sim-cluster.ts'
+import { simNodes } from './sim-nodes.ts'
 
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
@@ -32,6 +36,21 @@ function controller({ network, clock }: World): RpcClient {
 function embedded(frame: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat(frame).subarray(4)
 }
+
+test('a controller that has not loaded the ACLs lets the broker try again, and does not refuse its client', async () => {
+  const config = { ...openAuthorizer, 'super.users': 'User:ANONYMOUS' }
+  const nodes = simNodes(1, { 1: 'controller', 2: 'controller' }, { config, notStarted: [2] })
+  await nodes.simulation.run(1000)
+  const head = { correlationId: 9, clientId: 'far' }
+  const envelope = {
+    requestData: embedded(encodeRequestFrame(DescribeQuorumRequest, 0, head, { topics: [] })),
+    requestPrincipal: Buffer.concat([Buffer.from([0, 0]), ...encodeMessage(DefaultPrincipalData, 0, { type: 'User', name: 'ann' })]),
+    clientHostAddress: Buffer.from([127, 0, 0, 1]),
+  }
+  const api = { request: EnvelopeRequest, response: EnvelopeResponse }
+  const { errorCode } = await nodes.client((connect) => connect(1, 9093).request(api, 0, envelope))
+  assert.equal(errorCode, code.NOT_CONTROLLER)
+})
 
 test('an Envelope request contains a request for the controller, and its response', async () => {
   const cluster = simCluster(31)

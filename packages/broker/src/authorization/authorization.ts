@@ -59,6 +59,12 @@ export class Authorization implements MetadataPublisher {
     return { superUsers: [...superUsers], allowsIfNoAcl, usesGroups: this.#rules.usesGroups }
   }
 
+  /** Until the ACLs are loaded, only super users get their true permissions. */
+  canDecideFor(principal: string): boolean {
+    const { isLoaded, authorizer } = this.#rules
+    return isLoaded || authorizer.settings.superUsers.has(principal)
+  }
+
   /** The access of a request on a connection of this node. */
   accessOf(session: Session, request: RequestName): Access {
     const { principal, clientHost, listenerName } = session

@@ -82,6 +82,8 @@ export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerPa
     handle(parts, { requestData, requestPrincipal, clientHostAddress }, call) {
       const { principal, groups, isDelegated = false } = principalOf(requestPrincipal) ?? {}
       if (principal === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
+      // A controller that has just started would refuse what the ACLs allow. The broker tries again.
+      if (parts.authorization?.canDecideFor(principal) === false) return { errorCode: code.NOT_CONTROLLER }
       const clientHost = addressText(clientHostAddress)
       if (clientHost === undefined) return { errorCode: code.INVALID_REQUEST }
       try {

@@ -79,6 +79,17 @@ simulated('a result that the broker rejects is skipped with a dead letter, or fa
   }
 })
 
+simulated('a jump of the wall clock during an asynchronous call does not fail its task', async (cluster) => {
+  const machine = cluster.simulation.nodes.find(({ name }) => name === 'tester') ?? assert.fail()
+  const jumping = counting(async (value) => {
+    machine.clockOffsetMs += 600_000
+    return await cluster.sleep(2000).then(() => value)
+  })
+  await cluster.send('in', 'a=x')
+  await cluster.start(jumping)
+  assert.deepEqual(await cluster.read('out', 1), ['a=1'])
+})
+
 simulated('a promise that never settles fails its task, and does not hold up close() beyond its timeout', async (cluster) => {
   const stuck = counting(async () => await new Promise(() => {}))
   await cluster.send('in', 'a=x')

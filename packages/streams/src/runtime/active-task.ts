@@ -96,7 +96,7 @@ export class ActiveTask {
   checkCalls(): void {
     const { scope, processors, id } = this.task
     const { taskTimeoutMs } = scope.config
-    const stuck = processors.find(({ calls }) => scope.clock.nowMs() - (calls?.busySinceMs ?? Infinity) > taskTimeoutMs)
+    const stuck = processors.find(({ calls }) => scope.clock.monotonicMs() - (calls?.busySinceMs ?? Infinity) > taskTimeoutMs)
     if (stuck !== undefined && taskTimeoutMs > 0)
       scope.fail(new StreamsError(`A promise of ${stuck.name} in task ${id} has not settled within task.timeout.ms (${taskTimeoutMs} ms)`))
   }

@@ -37,7 +37,7 @@ class Call {
     this.record = record
     this.context = scope.record
     this.raw = scope.rawInput(this.context)
-    this.startedAtMs = scope.nowMs
+    this.startedAtMs = scope.clock.monotonicMs()
   }
 }
 
@@ -67,7 +67,7 @@ export class AsyncCalls {
     this.#node = node
   }
 
-  /** When the oldest call began, on the wall clock; undefined if there is none. */
+  /** When the oldest call began, on the monotonic clock; undefined if there is none. */
   get busySinceMs(): number | undefined {
     return this.#calls.at(0)?.startedAtMs
   }
@@ -128,7 +128,7 @@ export class AsyncCalls {
 
   #start(call: Call, work: () => unknown): void {
     this.#running++
-    call.startedAtMs = this.#scope.nowMs
+    call.startedAtMs = this.#scope.clock.monotonicMs()
     try {
       const result = this.#scope.within(call.context, () => continuations.run(call, work))
       this.#watch(call, result)
@@ -150,7 +150,7 @@ export class AsyncCalls {
     call.failure = failure
     if (scope.isClosed || scope.failure !== undefined) return
     scope.nowMs = scope.clock.nowMs()
-    this.#latencyMs += (scope.nowMs - call.startedAtMs - this.#latencyMs) / 4
+    this.#latencyMs += (scope.clock.monotonicMs() - call.startedAtMs - this.#latencyMs) / 4
     this.#running--
     // After an error the next call of the key waits until the exception handler has decided.
     if (failure === undefined) this.#leaveLane(call)

@@ -18,7 +18,7 @@ import type { TaskOutput } from './task-output.ts'
 export interface ScopeOptions {
   readonly id: TaskId
   readonly config: StreamsValues
-  readonly clock: Pick<Clock, 'nowMs'>
+  readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>
   readonly output: TaskOutput
   readonly logger?: Logger | undefined
   /** Called when asynchronous work has ended, so that the task may be able to continue. */
@@ -48,7 +48,7 @@ export class TaskScope implements StoreHost {
   readonly id: TaskId
   readonly partition: number
   readonly config: StreamsValues
-  readonly clock: Pick<Clock, 'nowMs'>
+  readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>
   readonly output: TaskOutput
   readonly logger: Logger | undefined
   readonly punctuations = { 'stream-time': new Punctuations(), 'wall-clock-time': new Punctuations() }

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { httpSecurityListener, startNode } from '@samsa/broker'
+import { hasLogins, httpSecurityListener, serviceListener, startNode } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, limitYoungGeneration, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
@@ -164,9 +164,9 @@ function metricsUrlOf(config: BrokerConfig, { httpPort: port }: Node, http: Http
 }
 
 /** The shop has no user of its own, and must not write to a cluster with real users. */
-function checkDemo({ brokerListeners }: BrokerConfig, plan: readonly PlannedService[]): void {
-  if (brokerListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT'))
-    throw new CommandError('--demo needs a node without TLS and logins. Start it in an empty folder')
+function checkDemo(config: BrokerConfig, plan: readonly PlannedService[]): void {
+  if (serviceListener(config).securityProtocol !== 'PLAINTEXT' || config.brokerListeners.some((listener) => hasLogins(config, listener)))
+    throw new CommandError('--demo needs a node without logins, and a listener without TLS. Start it in an empty folder')
   if (!plan.some(({ name }) => name === 'registry')) throw new CommandError('--demo needs the schema registry, which is left out')
 }
 

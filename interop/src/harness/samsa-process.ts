@@ -17,6 +17,10 @@ export class SamsaProcess implements AsyncDisposable {
     return this.#child?.pid ?? -1
   }
 
+  get isRunning(): boolean {
+    return this.#child?.exitCode === null && this.#child.signalCode === null
+  }
+
   /** Resolves as soon as the output matches. */
   start(args: readonly string[], ready = /Ctrl-C/, variables: NodeJS.ProcessEnv = {}): Promise<void> {
     const [command = '', ...rest] = BrokerNode.samsa(args)

@@ -11,7 +11,9 @@ import { createInterface } from 'node:readline'
 import { interopDir, python, toolHostClassPath } from '../harness/artifacts.ts'
 import { start } from '../harness/children.ts'
 import { CHEAP_JVM } from '../harness/nodes.ts'
+import type { Transcript } from '../harness/suite.ts'
 import { Ledger, PARTITIONS } from './ledger.ts'
+import { topicContents } from './topic-contents.ts'
 
 export const CLIENTS = ['samsa', 'java', 'librdkafka'] as const
 export type ClientName = (typeof CLIENTS)[number]
@@ -27,6 +29,8 @@ export async function commandOf(client: ClientName): Promise<string[]> {
 
 const MAX_OPEN_SENDS = 600
 const ABORT_EVERY = 4
+
+const acknowledgedIn = (ledgers: readonly Ledger[]): number => ledgers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0)
 
 export class LoadClient {
   readonly name: ClientName
@@ -80,6 +84,22 @@ export class LoadClient {
     const aborts = ++this.#transactions % ABORT_EVERY === 0
     if (aborts) for (const ledger of this.transactional) ledger.aborted.add(number)
     this.#child.stdin.write(`${aborts ? 'abort' : 'commit'} ${number}\n`)
+  }
+
+  /** Checks that the logs agree with what the client saw. It must be settled. */
+  async verify(bootstrapServers: string, log: Transcript): Promise<void> {
+    const numbersIn = async (topic: string, ledgers: readonly Ledger[]): Promise<number[][]> => {
+      const contents = await topicContents(bootstrapServers, topic)
+      for (const [partition, ledger] of ledgers.entries())
+        log.equal(`${topic}-${partition}`, ledger.violations(contents[partition] ?? []), [])
+      return contents.map((entries) => entries.map(({ number }) => number))
+    }
+    const { name, idempotent, transactional } = this
+    const [idempotentTopic, transactionalTopic] = topicsOf(name)
+    await numbersIn(idempotentTopic, idempotent)
+    const partitions = await numbersIn(transactionalTopic, transactional)
+    log.check(`${name}: each transaction is in all partitions or in none`, new Set(partitions.map(String)).size === 1)
+    log.note(`${name}: ${acknowledgedIn(idempotent)} idempotent and ${acknowledgedIn(transactional)} transactional records acknowledged`)
   }
 
   kill(): void {

@@ -5,17 +5,13 @@ import { eventually } from '../harness/eventually.ts'
 import type { Target } from '../harness/nodes.ts'
 import type { Transcript } from '../harness/suite.ts'
 import { PARTITIONS } from './ledger.ts'
-import type { Ledger } from './ledger.ts'
 import { CLIENTS, commandOf, LoadClient, topicsOf } from './load-client.ts'
 import type { ClientName } from './load-client.ts'
 import { compareSegments, verifyReplicas } from './replicas.ts'
-import { topicContents } from './topic-contents.ts'
 
 const STEADY_INTERVAL_MS = 700
 const BURST_INTERVAL_MS = 10
 const BURST_MS = 400
-
-const acknowledgedIn = (ledgers: readonly Ledger[]): number => ledgers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0)
 
 export class Load implements Disposable {
   readonly #cluster: Cluster
@@ -78,15 +74,7 @@ export class Load implements Disposable {
     await this.progress('the last step')
     clearInterval(this.#timer)
     await eventually('clients have finished', () => this.#clients.find((client) => !client.isSettled)?.status)
-    for (const { name, idempotent, transactional } of this.#clients) {
-      const [idempotentTopic, transactionalTopic] = topicsOf(name)
-      await this.#check(idempotentTopic, idempotent)
-      const partitions = await this.#check(transactionalTopic, transactional)
-      this.#log.check(`${name}: each transaction is in all partitions or in none`, new Set(partitions.map(String)).size === 1)
-      this.#log.note(
-        `${name}: ${acknowledgedIn(idempotent)} idempotent and ${acknowledgedIn(transactional)} transactional records acknowledged`,
-      )
-    }
+    for (const client of this.#clients) await client.verify(this.#cluster.bootstrap, this.#log)
     const errors = this.#takeErrors()
     if (errors.length > 0) this.#log.note(`${errors.length} errors reached applications:\n${errors.slice(0, 20).join('\n')}`)
     await compareSegments(this.#cluster, this.topics)
@@ -106,13 +94,5 @@ export class Load implements Disposable {
   #write(): void {
     for (const client of this.#clients) client.write(this.#next)
     this.#next++
-  }
-
-  /** Returns the numbers in each partition. */
-  async #check(topic: string, ledgers: readonly Ledger[]): Promise<number[][]> {
-    const contents = await topicContents(this.#cluster.bootstrap, topic)
-    for (const [partition, ledger] of ledgers.entries())
-      this.#log.equal(`${topic}-${partition}`, ledger.violations(contents[partition] ?? []), [])
-    return contents.map((entries) => entries.map(({ number }) => number))
   }
 }

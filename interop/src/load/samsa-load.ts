@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // Our client with default settings and the group protocol of KIP-848, as a load. load-client.ts describes the input and the output.
+import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Kafka } from '@samsa/client'
 import type { Producer } from '@samsa/client'
@@ -8,7 +9,9 @@ import { PARTITIONS } from './ledger.ts'
 const PLAIN = 'samsa-idempotent'
 const TRANSACTIONAL = 'samsa-transactional'
 const value = '.'.repeat(200)
-const kafka = new Kafka({ bootstrapServers: process.argv[2] ?? '' })
+// With a second argument, the file of a certificate authority, it uses TLS.
+const [bootstrapServers = '', authority] = process.argv.slice(2)
+const kafka = new Kafka({ bootstrapServers, ...(authority !== undefined && { ssl: { ca: readFileSync(authority) } }) })
 const producer = kafka.producer()
 let transactional: Producer | undefined
 

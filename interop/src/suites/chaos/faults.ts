@@ -21,7 +21,7 @@ export interface Round {
 
 type Fault = (round: Round) => Promise<void>
 
-const DISK_SIZE = '1g'
+export const DISK_SIZE = '1g'
 
 export const metadataDir = (node: BrokerNode): string => join(node.dir, 'metadata')
 const disksOf = (node: BrokerNode): string[] => [...node.logDirs, metadataDir(node)]
@@ -107,18 +107,25 @@ async function delayAndLose({ victim, durationMs, pick }: Round): Promise<void> 
   for (const link of links.values()) link.close()
 }
 
-async function fillDisk({ victim, load, durationMs, pick }: Round): Promise<void> {
-  const dir = pick(disksOf(victim))
+/** The tmpfs at `dir` is full until the result is disposed. */
+export async function fillDisk(dir: string): Promise<AsyncDisposable> {
   // The file system shrinks to what is in use. That fails if the node has written more in between.
   await eventually(`${dir} is full`, async () => {
     const { blocks, bfree, bsize } = statfsSync(dir)
     await mustRun('mount', ['-o', `remount,size=${(blocks - bfree) * bsize}`, dir])
     return undefined
   })
-  await load.burst()
-  await sleep(durationMs)
-  await load.progress(`a full ${dir}`)
-  await mustRun('mount', ['-o', `remount,size=${DISK_SIZE}`, dir])
+  return { [Symbol.asyncDispose]: async () => void (await mustRun('mount', ['-o', `remount,size=${DISK_SIZE}`, dir])) }
+}
+
+async function fullDisk({ victim, load, durationMs, pick }: Round): Promise<void> {
+  const dir = pick(disksOf(victim))
+  {
+    await using _full = await fillDisk(dir)
+    await load.burst()
+    await sleep(durationMs)
+    await load.progress(`a full ${dir}`)
+  }
   await victim.stop()
   await victim.start()
 }
@@ -165,7 +172,7 @@ export const faults: Readonly<Record<string, Fault>> = {
   // The victim can connect to others, but they cannot connect to it.
   'one-way-connections': filtered(({ victim, pick }) => [`${listenersOf(victim)} ${pick(['drop', 'reject with tcp reset'])}`]),
   'delay-and-loss': delayAndLose,
-  'full-disk': fillDisk,
+  'full-disk': fullDisk,
   'deleted-log-directory': deleteLogDirectory,
   'deleted-all-directories': deleteAllDirectories,
 }

@@ -1,5 +1,6 @@
+import { platformSoak } from '../soak/index.ts'
 import { alerts } from './alerts.ts'
 import { burrow } from './burrow.ts'
 import { oneCommandSuites } from './one-command.ts'
 
-export const platformSuites = [...oneCommandSuites, alerts, burrow]
+export const platformSuites = [...oneCommandSuites, alerts, burrow, platformSoak]

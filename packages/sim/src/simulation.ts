@@ -78,6 +78,12 @@ export class Simulation {
     return condition()
   }
 
+  /** Ends all processes. A scenario with HTTP needs this: Node keeps the parser of an open connection, and through it the whole simulation. */
+  [Symbol.dispose](): void {
+    for (const node of this.#nodes) node.kill()
+    this.network.closeAbandoned()
+  }
+
   async #turns(untilMs: number, condition: () => boolean): Promise<void> {
     let atOnce = 0
     let lastMs = -1

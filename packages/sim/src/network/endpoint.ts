@@ -118,7 +118,14 @@ export class SimEndpoint implements Connection {
     this.#release(this.out?.dropWaiting() ?? [])
     this.#release(this.#early.splice(0).flatMap(({ released }) => released ?? []))
     this.#network.forget(this)
-    this.owner.later(0, 'closed', () => this.handler.closed(error))
+    this.owner.later(0, 'closed', () => this.reportClose(error))
+  }
+
+  /** Only the first call reaches the handler. */
+  reportClose(error: NetworkError | undefined): void {
+    const { handler } = this
+    this.handler = silent
+    handler.closed(error)
   }
 
   fail(code: string): void {

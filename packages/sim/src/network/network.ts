@@ -39,6 +39,8 @@ export class SimNetwork {
   readonly #nodes: readonly SimNode[]
   readonly #listeners = new Map<string, SimListener>()
   readonly #endpoints = new Set<SimEndpoint>()
+  /** Those of processes that have ended. Their handlers were not called. */
+  readonly #abandoned: WeakRef<SimEndpoint>[] = []
   readonly #stalled = new Set<Flow>()
   /** The blocked directions, as pairs of node names. */
   readonly #cut = new Set<string>()
@@ -173,11 +175,17 @@ export class SimNetwork {
       if (endpoint.owner !== process) continue
       const { peer, out } = endpoint
       endpoint.close(undefined)
+      this.#abandoned.push(new WeakRef(endpoint))
       if (!polite) {
         if (out !== undefined) out.segments.length = 0
       } else if (this.#prng.chance(0.5) && out !== undefined) this.finish(out)
       else if (peer !== undefined) this.#reset(endpoint, peer)
     }
+  }
+
+  /** Reports the end of the connections of all processes that have ended. */
+  closeAbandoned(): void {
+    for (const endpoint of this.#abandoned.splice(0)) endpoint.deref()?.reportClose(undefined)
   }
 
   #arrive(flow: Flow): void {

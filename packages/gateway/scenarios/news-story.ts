@@ -1,0 +1,153 @@
+// Clients read by SSE and WebSocket, leave, and resume at any gateway, while others produce through the gateways and in transactions.
+// After the faults one user loses the permission to read.
+import assert from 'node:assert/strict'
+import { Kafka, toolkit } from '@samsa/client'
+import type { KafkaConfig } from '@samsa/client'
+import { sleep } from '@samsa/ports'
+import type { Logger, World } from '@samsa/ports'
+import { Gateway } from '../src/index.ts'
+import { PORT, readEvents, useSocket } from './web-clients.ts'
+import type { Message, Visit } from './web-clients.ts'
+
+const GUEST_READS = {
+  resourceType: 'TOPIC',
+  resourceName: 'news',
+  patternType: 'LITERAL',
+  principal: 'User:guest',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
+} as const
+
+/** Of a super user. */
+type AdminConfig = KafkaConfig & { readonly world: World; readonly bootstrapServers: string }
+type Stored = NonNullable<Message['record']>
+
+interface Story {
+  readonly world: World
+  readonly hosts: readonly string[]
+  readonly acknowledged: Stored[]
+  isWriting: boolean
+  isReading: boolean
+  /** Part of each value. */
+  era: 'allowed' | 'denied'
+}
+
+/** The gateway checks nothing itself, so the brokers must see each client's own login. */
+export function serveGateway({ world, ...config }: AdminConfig, host: string, log: Logger): void {
+  const cluster = toolkit.clusterOptions(world, toolkit.readConfig(toolkit.clientKeys, config).values)
+  const login = { world, bootstrapServers: config.bootstrapServers, mechanisms: ['PLAIN'] }
+  const gateway = new Gateway({ cluster, login, log, config: { heartbeatMs: 2000 } })
+  world.network.listen({ host, port: PORT }, { listening: () => {}, failed: assert.fail, accepted: (each) => gateway.accept(each) })
+}
+
+/** The brokers have the users `admin` and `guest` with the password `secret`. `suffer` resolves when the faults are over. */
+export async function playNews(config: AdminConfig, hosts: readonly string[], suffer: () => Promise<void>): Promise<void> {
+  const { world } = config
+  const { clock } = world
+  const kafka = new Kafka(config)
+  const admin = kafka.admin()
+  await admin.createTopics([{ name: 'news', partitions: 2 }])
+  await admin.createAcls([GUEST_READS])
+  const story: Story = { world, hosts, acknowledged: [], isWriting: true, isReading: true, era: 'allowed' }
+  const readers = [read(story, 'admin', 'sse'), read(story, 'admin', 'ws'), read(story, 'admin', 'sse', 1), read(story, 'guest', 'ws')]
+  const writers = [writeBySocket(story), writeInTransactions(story, kafka)]
+  await suffer()
+  await admin.createPartitions({ news: { total: 3 } })
+  await admin.deleteAcls([GUEST_READS])
+  // The brokers apply the change, and the fetches that wait there end.
+  await sleep(clock, 8000)
+  story.era = 'denied'
+  await sleep(clock, 3000)
+  story.isWriting = false
+  await Promise.all(writers)
+  await sleep(clock, 20_000)
+  story.isReading = false
+  const [bySse, bySocket, ofPartition, ofGuest = []] = await Promise.all(readers)
+  const stored = await storedRecords(kafka)
+  assert.ok(stored.length > 10 && stored.every(({ value }) => !value.startsWith('aborted')))
+  for (const record of story.acknowledged)
+    assert.deepEqual(
+      stored.find(({ value }) => value === record.value),
+      record,
+    )
+  assert.equal(new Set(stored.map(({ value }) => value)).size, stored.length, 'a record was written twice')
+  assert.deepEqual(bySse, stored)
+  assert.deepEqual(bySocket, stored)
+  assert.deepEqual(
+    ofPartition,
+    stored.filter(({ partition }) => partition === 1),
+  )
+  assert.ok(ofGuest.length > 0 && !ofGuest.some(({ value }) => value.includes('denied')), 'the guest has read without permission')
+}
+
+function visitOf({ world, hosts }: Story, user: string, receive: Visit['receive']): Visit {
+  return { world, receive, host: hosts[world.random.below(hosts.length)] ?? '', authorization: `Basic ${btoa(`${user}:secret`)}` }
+}
+
+/** Resolves to all records that it has received. Those of a partition stay in the order of their arrival. */
+async function read(story: Story, user: string, protocol: 'sse' | 'ws', partition?: number): Promise<Stored[]> {
+  const { random, clock } = story.world
+  const received: Stored[] = []
+  let after: string | undefined
+  const receive = ({ type, position, record }: Message): boolean => {
+    after = position ?? after
+    if (record !== undefined) received.push({ partition: record.partition, offset: record.offset, value: record.value })
+    return type !== 'error' && (!story.isWriting || random.below(40) > 0)
+  }
+  const visit = async (): Promise<void> => {
+    for (; story.isReading; await sleep(clock, 1000)) {
+      const path = `/topics/news${partition === undefined ? '' : `/partitions/${partition}`}/events?from=earliest`
+      const subscribe = { type: 'subscribe', topic: 'news', from: 'earliest', after }
+      const each = visitOf(story, user, receive)
+      await (protocol === 'sse' ? readEvents(each, path, after) : useSocket(each, [subscribe])).catch(() => undefined)
+    }
+  }
+  void visit()
+  while (story.isReading) await sleep(clock, 1000)
+  return received.toSorted((a, b) => a.partition - b.partition)
+}
+
+async function writeBySocket(story: Story): Promise<void> {
+  const { random, clock } = story.world
+  for (let round = 0; story.isWriting; round++, await sleep(clock, random.below(2000))) {
+    const values = Array.from({ length: 1 + random.below(8) }, (_, id) => `socket ${story.era} ${round}.${id}`)
+    const messages = values.map((value, id) => ({ type: 'produce', id, topic: 'news', key: value, value }))
+    let open = values.length
+    const receive = ({ type, id = 0, partition = -1, offset = -1 }: Message): boolean => {
+      if (type === 'produced') story.acknowledged.push({ partition, offset, value: values[id] ?? '' })
+      return --open > 0
+    }
+    await useSocket(visitOf(story, 'admin', receive), messages).catch(() => undefined)
+  }
+}
+
+async function writeInTransactions(story: Story, kafka: Kafka): Promise<void> {
+  const { random, clock } = story.world
+  for (let round = 0; story.isWriting;) {
+    try {
+      await using producer = kafka.producer({ transactionalId: 'writer', transactionTimeoutMs: 8000 })
+      await producer.initTransactions()
+      for (; story.isWriting; await sleep(clock, random.below(3000))) {
+        const isAborted = random.below(2) === 0
+        producer.beginTransaction()
+        await producer.send({ topic: 'news', key: String(++round), value: `${isAborted ? 'aborted' : story.era} ${round}` })
+        await (isAborted ? producer.abortTransaction() : producer.commitTransaction())
+      }
+    } catch {
+      await sleep(clock, 1000)
+    }
+  }
+}
+
+async function storedRecords(kafka: Kafka): Promise<Stored[]> {
+  await using consumer = kafka.consumer({ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' })
+  consumer.assign([0, 1, 2].map((partition) => ({ topic: 'news', partition })))
+  const stored: Stored[] = []
+  for (let emptyPolls = 0; emptyPolls < 4;) {
+    const records = [...(await consumer.poll({ timeoutMs: 1000 }))]
+    if (records.length === 0) emptyPolls++
+    for (const { partition, offset, value } of records) stored.push({ partition, offset, value: String(value) })
+  }
+  return stored.sort((a, b) => a.partition - b.partition)
+}

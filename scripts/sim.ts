@@ -1,4 +1,4 @@
-// npm run sim -- [filter …] [--seed N] [--seeds COUNT] [--seconds LIMIT] [--jobs N] [--trace]: runs the scenarios of packages/*/{src,test,scenarios}/**/*.sim.ts
+// npm run sim -- [filter …] [--seed N] [--seeds COUNT] [--seconds LIMIT] [--jobs N] [--trace]: runs the scenarios of packages/*/{src,test,scenarios}/**/*.sim.ts and scripts/scenarios
 // from seeds, N at a time. A failing seed is printed with the command that runs it again, and kept as a test (sim/kept-seeds.txt).
 // `--bail` stops at the first failure. `--bug NAME` plants one of sim/known-bugs.ts first.
 import { globSync } from 'node:fs'
@@ -30,6 +30,8 @@ const count = Number(values.seeds ?? (process.argv.includes('--seed') ? 1 : 100)
 const jobs = Number(values.jobs)
 const bugArguments = values.bug === undefined ? [] : ['--bug', values.bug]
 let failures = 0
+/** Of the seeds that have passed, in the scenarios that report it. */
+const simulatedMs = new Map<string, number>()
 if (values.bug !== undefined) plantBug(values.bug)
 
 if (jobs > 1) await inProcesses()
@@ -54,7 +56,7 @@ async function inProcesses(): Promise<void> {
 /** Seed by seed, so that a limit of time is shared by all scenarios. */
 async function here(): Promise<void> {
   const deadline = performance.now() + Number(values.seconds) * 1000
-  const files = globSync('packages/*/{src,test,scenarios}/**/*.sim.ts', { cwd: root })
+  const files = globSync(['packages/*/{src,test,scenarios}/**/*.sim.ts', 'scripts/scenarios/*.sim.ts'], { cwd: root })
   const scenarios: (Scenario & { readonly file: string })[] = []
   for (const file of files.sort()) {
     const scenario = await load(file)
@@ -73,9 +75,14 @@ async function here(): Promise<void> {
     // Long runs report their progress.
     if ((seeds + 1) % 100 === 0 && seeds + 1 < count) console.log(`… ${seeds + 1} seeds from ${firstSeed}, ${failures} failures`)
   }
-  const times = [...spentMs].map(([{ name }, ms]) => `${name} ${(ms / 1000).toFixed(1)} s`).join(', ')
+  const times = [...spentMs].map(([{ name }, ms]) => `${name} ${(ms / 1000).toFixed(1)} s${simulated(name)}`).join(', ')
   console.log(`simulations: ${seeds} seeds from ${firstSeed}, ${failures} failures (${times})`)
   if (failures > 0) process.exitCode = 1
+}
+
+function simulated(name: string): string {
+  const ms = simulatedMs.get(name)
+  return ms === undefined ? '' : ` for ${(ms / 60_000).toFixed(1)} simulated minutes`
 }
 
 async function load(file: string): Promise<Scenario | undefined> {
@@ -105,6 +112,7 @@ async function runSeed(scenario: Scenario, file: string, seed: number): Promise<
   }
   // A promise of a simulated node may be rejected without a handler, which would end a real process.
   process.on('unhandledRejection', failed)
-  await scenario.run(seed, values.trace ? (line) => console.log(line) : undefined).catch(failed)
+  const ms = await scenario.run(seed, values.trace ? (line) => console.log(line) : undefined).catch(failed)
+  if (typeof ms === 'number') simulatedMs.set(scenario.name, (simulatedMs.get(scenario.name) ?? 0) + ms)
   process.off('unhandledRejection', failed)
 }

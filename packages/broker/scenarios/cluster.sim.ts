@@ -23,7 +23,7 @@ const RECOVERY_MS = 30_000
 const MAX_DRIFT = 0.05
 const AUDITED: readonly Topic[] = ['ledger', 'transfers', 'copies', 'dlq.ledger']
 
-const WORKLOADS: readonly Workload[] = [
+export const WORKLOADS: readonly Workload[] = [
   tailingConsumer('ledger'),
   offsetLister,
   group('classic'),
@@ -41,33 +41,42 @@ export interface Variant {
   /** They run in every seed. */
   readonly workloads: readonly Workload[]
   readonly faults: readonly [name: string, begin: Fault][]
+  /** Replaces the seed's choice of a few faults, and their number. */
+  readonly allFaults?: { readonly count: number }
+  /** Runs after the topics of the workloads are created, and before the faults. */
+  prepare?(clients: Clients): Promise<void>
+  /** Runs when the clients of the workloads have recovered. Afterwards nothing may write any more. */
+  quieten?(): Promise<void>
   /** The last checks, on the settled cluster. */
   finish(clients: Clients): Promise<void>
 }
 
-/** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; cluster/README.md lists the choices and the checks. */
+/** A cluster with clients and an operator under overlapping faults. The seed chooses all of them; cluster/README.md lists the choices and the checks. Resolves to the simulated milliseconds. */
 export async function runCluster(
   seed: number,
   print?: (line: string) => void,
   choices = WORKLOADS,
   vary?: (prng: Prng) => Variant,
-): Promise<void> {
+): Promise<number> {
   const prng = new Prng(seed).fork()
   const variant = vary?.(prng)
   const chosen = choosePlan(prng)
   const plan = variant?.plan(chosen) ?? chosen
   print?.(JSON.stringify(plan))
   const cluster = new WatchedCluster(seed, plan, print)
+  using _simulation = cluster.simulation
   const schedule = new FaultSchedule(cluster, prng.fork())
   const clients = new Clients(schedule, prng.fork())
   const workloads = [
-    idempotentProducer,
-    ...someOf(prng, choices, 1, 2),
-    ...(prng.chance(0.6) ? [operator] : []),
-    ...(variant?.workloads ?? []),
+    ...new Set([
+      idempotentProducer,
+      ...someOf(prng, choices, 1, 2),
+      ...(prng.chance(0.6) ? [operator] : []),
+      ...(variant?.workloads ?? []),
+    ]),
   ]
   const topics = [...new Set(workloads.flatMap((workload) => workload.topics))]
-  const faults = [...faultGroups.flatMap((each) => someOf(prng, Object.entries(each), 1, 3)), ...(variant?.faults ?? [])]
+  const ownFaults = faultGroups.flatMap((each) => (variant?.allFaults ? Object.entries(each) : someOf(prng, Object.entries(each), 1, 3)))
   cluster.simulation.network.latencyMs = { min: 0.1, max: prng.pick([2, 2, 20]) }
   for (const machine of cluster.simulation.nodes) {
     machine.clockRate = 1 + (2 * prng.float() - 1) * MAX_DRIFT
@@ -83,10 +92,12 @@ export async function runCluster(
     const created = await admin.createTopics(topics.map((topic) => newTopic(topic, plan)))
     created.all()
   })
+  await variant?.prepare?.(clients)
   const checks = workloads.map((workload) => workload.start(clients))
-  await schedule.run(faults, FAULTS)
+  await schedule.run([...ownFaults, ...(variant?.faults ?? [])], variant?.allFaults?.count ?? FAULTS)
   clients.isCalm = true
   await recover(cluster, clients)
+  if (variant?.quieten !== undefined) await variant.quieten().then(() => recover(cluster, clients))
 
   cluster.checkEqual()
   const contents = new Map(AUDITED.filter((topic) => topics.includes(topic)).map((topic) => [topic, emptyContents(topic)]))
@@ -96,6 +107,7 @@ export async function runCluster(
   for (const check of checks) check((topic) => present(contents.get(topic), 'the topic is audited'))
   await variant?.finish(clients)
   cluster.print?.(`${cluster.simulation.trace.events} events, hash ${cluster.simulation.trace.hash}`)
+  return cluster.simulation.nowMs
 }
 
 async function recover(cluster: WatchedCluster, clients: Clients): Promise<void> {

@@ -13,7 +13,7 @@ import { copier, transactionalProducer } from './cluster/transactions.ts'
 const WORKLOADS = [transactionalProducer, copier, shareGroup, plainProducer('expiring'), plainProducer('unclean')]
 
 /** Segments of a few batches, of which one or two stay on the disks. */
-function tiered(prng: Prng): Variant {
+export function tiered(prng: Prng): Variant {
   const bucket = new SimBucket()
   const watch = new TierWatch(bucket)
   const chunkBytes = prng.pick([128, 300, 4096])

@@ -2,6 +2,6 @@
 export interface Scenario {
   /** The name for the command line. */
   readonly name: string
-  /** Rejects if a check fails. `print` gets a line for each event. */
-  run(seed: number, print?: (line: string) => void): Promise<void>
+  /** Rejects if a check fails. `print` gets a line for each event. May resolve to the simulated milliseconds, which the runner adds up. */
+  run(seed: number, print?: (line: string) => void): Promise<number | void>
 }

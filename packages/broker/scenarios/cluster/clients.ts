@@ -75,6 +75,7 @@ export class Clients {
         world,
         bootstrapServers: plan.brokers.map((id) => `node${id}:9092`).join(),
         clientId: name,
+        ...plan.loginOf?.(name),
         requestTimeoutMs: 1500,
         socketConnectionSetupTimeoutMs: 1000,
         metadataMaxAgeMs: 5000,

@@ -6,8 +6,8 @@ import type { WatchedCluster } from './watched-cluster.ts'
 /** Begins a fault at or around a node. Returns the function that ends it, or undefined if the fault is not possible now. */
 export type Fault = (schedule: FaultSchedule, nodeId: number, machine: SimNode) => (() => void) | undefined
 
-/** What a fault does to a node. After a `crash` its broker leaves the ELR although it has all records; after a `loss` it lacks some. */
-export type Harm = 'none' | 'crash' | 'loss'
+/** What a fault does to a node. After a `crash` its broker leaves the ELR although it has all records; after a `loss` it lacks some. With `rot` it needs the copies of the others, but they may crash. */
+export type Harm = 'none' | 'crash' | 'loss' | 'rot'
 
 /** Begins faults at random times, so that they overlap, and keeps them within what Kafka promises to survive. */
 export class FaultSchedule {
@@ -61,15 +61,22 @@ export class FaultSchedule {
    */
   claim(nodeId: number, harm: Harm): boolean {
     if (this.#claimed.has(nodeId)) return false
+    if (!this.harm(nodeId, harm)) return false
+    if (harm !== 'none' && this.cluster.nodes.isReady(nodeId)) this.cluster.quorum.crashes(nodeId)
+    this.#claimed.add(nodeId)
+    return true
+  }
+
+  /** Like `claim`, for a node that keeps running and may get other faults. Returns false if the harm is not allowed now. */
+  harm(nodeId: number, harm: Harm): boolean {
     for (const id of this.#harmed.keys()) {
       if (!this.#claimed.has(id) && this.cluster.unrecovered(id) === undefined) this.#harmed.delete(id)
     }
-    if (harm !== 'none') {
-      if (this.#harmed.entries().some(([id, other]) => id !== nodeId && (harm === 'loss' || other === 'loss'))) return false
-      if (this.#harmed.get(nodeId) !== 'loss') this.#harmed.set(nodeId, harm)
-      if (this.cluster.nodes.isReady(nodeId)) this.cluster.quorum.crashes(nodeId)
-    }
-    this.#claimed.add(nodeId)
+    if (harm === 'none') return true
+    const others = this.cluster.nodes.ids.filter((id) => id !== nodeId)
+    if (harm !== 'crash' && others.some((id) => this.cluster.damageOn(id) !== undefined)) return false
+    if (others.some((id) => this.#harmed.get(id) === 'loss' || (harm === 'loss' && this.#harmed.has(id)))) return false
+    if (harm !== 'rot' && this.#harmed.get(nodeId) !== 'loss') this.#harmed.set(nodeId, harm)
     return true
   }
 

@@ -1,3 +1,4 @@
+import type { KafkaConfig } from '@samsa/client'
 import type { Prng } from '@samsa/stdx'
 import type { NodeHooks } from '../../src/index.ts'
 import type { Roles } from '../../test/sim-nodes.ts'
@@ -13,11 +14,17 @@ export interface Plan {
   /** `log.flush.interval.messages=1`: a loss of power loses no acknowledged record. */
   readonly flushes: boolean
   readonly config: Readonly<Record<string, string>>
-  /** For all topics of the workloads. */
+  /** For all topics of the workloads, except the compacted one. */
   readonly topicConfigs?: Readonly<Record<string, string>>
   /** For producers whose batches could be larger than a segment. */
   readonly producerConfig?: { readonly batchSize: number }
   readonly hooks?: NodeHooks
+  /** The login of a client. */
+  readonly loginOf?: (client: string) => Pick<KafkaConfig, 'sasl'>
+  /** The segments of all compacted topics roll, so the cleaner changes more than the topic `compacted`. */
+  readonly cleansAll?: boolean
+  /** For clusters with many partitions: the replicas are compared only this often and before each fault, and not at each acknowledgement. */
+  readonly checkIntervalMs?: number
 }
 
 /** The timeouts are several times shorter than the defaults, so that a few simulated seconds contain many of them. */

@@ -23,6 +23,9 @@ interface History {
   readonly leaders: Map<number, number>
 }
 
+/** Whether the cleaner may have removed records, so that replicas have different batches. */
+export type IsCleaned = (log: PartitionLog) => boolean
+
 const READ_BYTES = 1024 * 1024
 
 /** Checks the replicas of all partitions while the cluster runs. */
@@ -30,6 +33,11 @@ export class ReplicaWatch {
   /** By topic id and partition. */
   readonly #histories = new Map<string, History[]>()
   readonly #comparedOffsets = new WeakMap<PartitionLog, number>()
+  readonly #isCleaned: IsCleaned
+
+  constructor(isCleaned: IsCleaned) {
+    this.#isCleaned = isCleaned
+  }
 
   /** `image`: the newest committed metadata, which the node may not have yet. `isReadable`: its disk has no fault now. */
   check(nodeId: number, partition: Partition, image: MetadataImage, isReadable: boolean): void {
@@ -53,7 +61,7 @@ export class ReplicaWatch {
         `offsets out of order: ${name} on node ${nodeId} has ${logStartOffset}..${logEndOffset} and the high watermark ${highWatermark}`,
     )
     if (topic === 'unclean') return
-    if (isReadable && topic !== 'compacted') this.#compare(nodeId, name, log, history)
+    if (isReadable && !this.#isCleaned(log)) this.#compare(nodeId, name, log, history)
     history.logs.add(log)
     history.endOffset = Math.max(history.endOffset, highWatermark)
     const { last } = history
@@ -107,11 +115,11 @@ export class ReplicaWatch {
 }
 
 /** Checks that the replicas of an idle partition give consumers the same records. This includes their indexes of aborted transactions. */
-export function checkEqual(name: string, logs: readonly PartitionLog[]): void {
+export function checkEqual(name: string, logs: readonly PartitionLog[], isCleaned: IsCleaned): void {
   const startOffset = Math.max(...logs.map((log) => log.localLogStartOffset))
   const contents = logs.map((log) => {
     const records = readCommitted(log, READ_BYTES).filter(({ offset }) => offset >= startOffset)
-    return log.topic === 'compacted' ? stateOf(records) : records
+    return isCleaned(log) ? stateOf(records) : records
   })
   assert(
     contents.every((each) => isDeepStrictEqual(each, contents[0])),

@@ -65,7 +65,7 @@ export const coldReader: Workload = {
 /** Compares the replicas with the objects in the store. */
 export class TierWatch {
   readonly #bucket: SimBucket
-  readonly #ends = new WeakMap<Uint8Array, number>()
+  readonly #parsed = new WeakMap<Uint8Array, StoredSegment>()
 
   constructor(bucket: SimBucket) {
     this.#bucket = bucket
@@ -142,19 +142,34 @@ export class TierWatch {
   }
 
   /** By start offset. */
-  #segments(): { key: string; folder: string; name: string; startOffset: number; nextOffset: number }[] {
-    const segments = [...this.#bucket.objects].flatMap(([key, bytes]) => {
-      const [, folder = '', name = '', start] = /^((.*)-.{22})\/(\d+)-.*\.log$/.exec(key) ?? []
-      if (start === undefined) return []
-      if (!this.#ends.has(bytes)) this.#ends.set(bytes, [...readBatches(bytes)].at(-1)?.nextOffset ?? 0)
-      return [{ key, folder, name, startOffset: Number(start), nextOffset: this.#ends.get(bytes) ?? 0 }]
-    })
+  #segments(): StoredSegment[] {
+    const segments: StoredSegment[] = []
+    for (const [key, bytes] of this.#bucket.objects) {
+      if (!key.endsWith('.log')) continue
+      const segment = this.#parsed.get(bytes) ?? parseSegment(key, bytes)
+      this.#parsed.set(bytes, segment)
+      segments.push(segment)
+    }
     return segments.sort((a, b) => a.startOffset - b.startOffset)
   }
 }
 
+interface StoredSegment {
+  readonly key: string
+  readonly folder: string
+  readonly name: string
+  readonly startOffset: number
+  readonly nextOffset: number
+}
+
+function parseSegment(key: string, bytes: Uint8Array): StoredSegment {
+  const [, folder = '', name = '', start] = present(/^((.*)-.{22})\/(\d+)-/.exec(key) ?? undefined, 'the key of a segment')
+  const batches = [...readBatches(bytes)]
+  return { key, folder, name, startOffset: Number(start), nextOffset: batches.at(-1)?.nextOffset ?? 0 }
+}
+
 function tieredPartitions(cluster: WatchedCluster): PartitionState[] {
-  return cluster.partitions().filter(({ topic }) => !topic.startsWith('__'))
+  return cluster.partitions().filter((state) => cluster.logOf(state.leader, state)?.config.remoteStorageEnable ?? true)
 }
 
 /** Each batch with the aborted transactions that overlap it. The batches must have no gaps, and the epochs of the replica's own history. */

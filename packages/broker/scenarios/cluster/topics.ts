@@ -21,6 +21,8 @@ const CONFIGS = {
 
 export type Topic = keyof typeof CONFIGS
 
+export const isWorkloadTopic = (name: string): name is Topic => name in CONFIGS
+
 export function newTopic(name: Topic, { topicConfigs }: Plan): NewTopic {
   // With tiered storage the leader of `unclean` must be able to copy segments while all its followers are paused.
   const replicationFactor = name === 'unclean' && topicConfigs !== undefined ? 2 : 3
@@ -28,7 +30,7 @@ export function newTopic(name: Topic, { topicConfigs }: Plan): NewTopic {
     name,
     partitions: PARTITIONS,
     replicationFactor,
-    configs: { 'internal.segment.bytes': '2000', ...CONFIGS[name], ...topicConfigs },
+    configs: { 'internal.segment.bytes': '2000', ...CONFIGS[name], ...(name !== 'compacted' && topicConfigs) },
   }
 }
 

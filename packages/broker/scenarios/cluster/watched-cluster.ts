@@ -9,6 +9,7 @@ import type { SimNodes } from '../../test/sim-nodes.ts'
 import type { Plan } from './plan.ts'
 import { QuorumWatch } from './quorum-watch.ts'
 import { checkEqual, ReplicaWatch } from './replica-watch.ts'
+import type { IsCleaned } from './replica-watch.ts'
 
 const CHECK_INTERVAL_MS = 25
 
@@ -27,9 +28,14 @@ export class WatchedCluster {
   readonly print: ((line: string) => void) | undefined
   /** The nodes whose disks have a fault now. Only these may stop with an error. */
   readonly badDisks = new Set<number>()
-  readonly #replicas = new ReplicaWatch()
+  /** The damage that each node has not healed yet. */
+  readonly rot = new Map<number, () => string | undefined>()
+  readonly #isCleaned: IsCleaned = ({ topic, config }) =>
+    this.plan.cleansAll === true ? config.cleanupPolicy.includes('compact') : topic === 'compacted'
+  readonly #replicas = new ReplicaWatch(this.#isCleaned)
   readonly #brokers = new Map<number, BrokerParts>()
   readonly #quorumHosts = new Map<number, QuorumHost>()
+  #listed: { readonly topics: object; readonly states: readonly PartitionState[] } | undefined
 
   constructor(seed: number, plan: Plan, print?: (line: string) => void) {
     this.plan = plan
@@ -68,10 +74,15 @@ export class WatchedCluster {
   }
 
   /** All partitions in the newest committed metadata. */
-  partitions(): PartitionState[] {
-    return [...this.quorum.image.topics.byId.values()].flatMap(({ name: topic, partitions }) =>
-      partitions.map((registration, partition) => ({ ...registration, topic, partition })),
-    )
+  partitions(): readonly PartitionState[] {
+    const { topics } = this.quorum.image
+    if (this.#listed?.topics !== topics) {
+      const states = [...topics.byId.values()].flatMap(({ name: topic, partitions }) =>
+        partitions.map((registration, partition) => ({ ...registration, topic, partition })),
+      )
+      this.#listed = { topics, states }
+    }
+    return this.#listed.states
   }
 
   replicaOf(nodeId: number, { topic, partition }: PartitionState): Partition | undefined {
@@ -86,8 +97,9 @@ export class WatchedCluster {
   checkReplicas(): void {
     for (const [id, { partitions }] of this.#brokers) {
       const isReady = this.nodes.isReady(id)
+      const isReadable = !this.badDisks.has(id) && this.damageOn(id) === undefined
       for (const partition of partitions.all()) {
-        if (isReady) this.#replicas.check(id, partition, this.quorum.image, !this.badDisks.has(id))
+        if (isReady) this.#replicas.check(id, partition, this.quorum.image, isReadable)
         // Just before it ended, the node may have moved a log and committed records to the new one.
         else this.#replicas.remember(partition)
       }
@@ -96,14 +108,25 @@ export class WatchedCluster {
 
   /** The highest high watermark that any replica of the partition has had. */
   committedOffset(topic: string, index: number): number {
-    this.checkReplicas()
+    if (this.plan.checkIntervalMs === undefined) this.checkReplicas()
+    for (const { partitions } of this.#brokers.values()) {
+      const partition = partitions.get(topic, index)
+      if (partition !== undefined) this.#replicas.remember(partition)
+    }
     return this.#replicas.committedOffset(this.quorum.image.topics.byName.get(topic)?.id ?? '', index)
+  }
+
+  damageOn(id: number): string | undefined {
+    const damage = this.rot.get(id)?.()
+    if (damage === undefined) this.rot.delete(id)
+    return damage
   }
 
   /** Why a node does not count as a copy of all its data yet; undefined if it does. */
   unrecovered(id: number): string | undefined {
     if (!this.nodes.isReady(id) || this.badDisks.has(id)) return `node ${id} is not ready`
     if (this.quorum.image.cluster.brokers.get(id)?.fenced === true) return `node ${id} is fenced`
+    if (this.damageOn(id) !== undefined) return `node ${id} has not healed ${this.damageOn(id)}`
     const raft = this.#quorumHosts.get(id)?.raft
     if (this.plan.controllers.includes(id) && !(raft?.isVoter === true && raft.votersAreCommitted)) return `node ${id} is not a voter`
     const behind = this.partitions().find(({ replicas, isr }) => replicas.includes(id) && !isr.includes(id))
@@ -142,12 +165,13 @@ export class WatchedCluster {
       checkEqual(
         `${state.topic}-${state.partition}`,
         state.replicas.flatMap((id) => this.logOf(id, state) ?? []),
+        this.#isCleaned,
       )
     }
   }
 
   #checkRegularly(): void {
     this.checkReplicas()
-    this.simulation.after(CHECK_INTERVAL_MS, () => this.#checkRegularly())
+    this.simulation.after(this.plan.checkIntervalMs ?? CHECK_INTERVAL_MS, () => this.#checkRegularly())
   }
 }

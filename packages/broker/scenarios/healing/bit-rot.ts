@@ -5,7 +5,7 @@ import type { SimNodes } from '../../test/sim-nodes.ts'
 
 const DIRECTORY = '/data/a'
 /** Base offset, length, leader epoch and magic. */
-const BYTES_OUTSIDE_CRC = 17
+export const BYTES_OUTSIDE_CRC = 17
 
 /** Flips bits in closed segments and their indexes, and checks the files afterwards without the broker's help. */
 export class BitRot {
@@ -41,7 +41,7 @@ export class BitRot {
     // All are chosen first, since a damaged file cannot be parsed.
     const flips = Array.from({ length: count }, () => {
       const [id, topic] = [prng.pick(this.#nodes.ids) ?? 1, prng.pick(topics) ?? '']
-      const path = prng.pick(this.#flushedSegments(id, topic))
+      const path = prng.pick(flushedSegments(this.#disk(id), DIRECTORY, topic, 0))
       // The replicas of a compacted log have different batches, so one of them stays whole.
       if (path === undefined || (topic === 'compacted' && id === spared)) return undefined
       return prng.chance(0.15) ? this.#inIndex(id, path.replace('.log', prng.pick(indexes) ?? '')) : this.#inLog(id, topic, path)
@@ -109,19 +109,8 @@ export class BitRot {
     return { id, path, position: this.#prng.below(sizeBytes), mask: 1 << this.#prng.below(8) }
   }
 
-  /** Recovery cuts a log at damage above its recovery point, as it does a torn write. */
-  #flushedSegments(id: number, topic: string): string[] {
-    const checkpoint = this.#read(id, `${DIRECTORY}/recovery-point-offset-checkpoint`).toString()
-    const recoveryPoint = Number(new RegExp(`^${topic} 0 (\\d+)`, 'm').exec(checkpoint)?.[1] ?? 0)
-    const paths = this.#segments(id, topic)
-    return paths.filter((_, at) => Number(paths[at + 1]?.slice(-24, -4)) <= recoveryPoint)
-  }
-
   #segments(id: number, topic: string): string[] {
-    const folder = `${DIRECTORY}/${topic}-0`
-    return this.#disk(id)
-      .list(folder)
-      .flatMap((name) => (name.endsWith('.log') ? [`${folder}/${name}`] : []))
+    return segmentsIn(this.#disk(id), `${DIRECTORY}/${topic}-0`)
   }
 
   #read(id: number, path: string): Buffer {
@@ -131,6 +120,19 @@ export class BitRot {
   #disk(id: number): MemoryDisk {
     return new MemoryDisk(this.#nodes.machine(id).volume)
   }
+}
+
+/** Recovery cuts a log at damage above its recovery point, as it does a torn write. These segments lie below it. */
+export function flushedSegments(disk: MemoryDisk, directory: string, topic: string, partition: number): string[] {
+  const file = `${directory}/recovery-point-offset-checkpoint`
+  const checkpoint = disk.stat(file) === undefined ? '' : Buffer.from(disk.readFile(file)).toString()
+  const recoveryPoint = Number(new RegExp(`^${topic} ${partition} (\\d+)`, 'm').exec(checkpoint)?.[1] ?? 0)
+  const paths = segmentsIn(disk, `${directory}/${topic}-${partition}`)
+  return paths.filter((_, at) => Number(paths[at + 1]?.slice(-24, -4)) <= recoveryPoint)
+}
+
+export function segmentsIn(disk: MemoryDisk, folder: string): string[] {
+  return disk.list(folder).flatMap((name) => (name.endsWith('.log') ? [`${folder}/${name}`] : []))
 }
 
 interface Flip {

@@ -1,0 +1,113 @@
+// All faults and all features on one cluster. README.md describes the sizes of the seeds.
+import type { Scenario } from '@samsa/sim'
+import { present } from '@samsa/stdx'
+import type { Prng } from '@samsa/stdx'
+import { runCluster, WORKLOADS } from '../../packages/broker/scenarios/cluster.sim.ts'
+import type { Variant } from '../../packages/broker/scenarios/cluster.sim.ts'
+import type { Workload } from '../../packages/broker/scenarios/cluster/clients.ts'
+import type { Fault } from '../../packages/broker/scenarios/cluster/fault-schedule.ts'
+import { operator } from '../../packages/broker/scenarios/cluster/operator.ts'
+import { shareGroup } from '../../packages/broker/scenarios/cluster/share-members.ts'
+import { isWorkloadTopic } from '../../packages/broker/scenarios/cluster/topics.ts'
+import type { WatchedCluster } from '../../packages/broker/scenarios/cluster/watched-cluster.ts'
+import { rotInClosedSegments } from '../../packages/broker/scenarios/healing/rot-fault.ts'
+import { tiered } from '../../packages/broker/scenarios/tiered.sim.ts'
+import { access, ACCESS_CONFIG, loginOf } from './access.ts'
+import { SERVICES } from './services.ts'
+import type { Service } from './services.ts'
+import { Stage } from './stage.ts'
+
+/** The mean time from one fault to the next. */
+const FAULT_EVERY_MS = 700
+const CLOCK_SYNC_MS = 20_000
+
+const CONFIG = {
+  ...ACCESS_CONFIG,
+  'default.replication.factor': '3',
+  'log.index.size.max.bytes': '4096',
+  'log.scrub.interval.ms': '4000',
+  'log.flush.offset.checkpoint.interval.ms': '1000',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.min.session.timeout.ms': '6000',
+  'group.streams.session.timeout.ms': '6000',
+  'group.streams.min.heartbeat.interval.ms': '1000',
+  'group.streams.heartbeat.interval.ms': '1000',
+}
+
+function sizeOf(seed: number): { readonly faults: number; readonly services: readonly (readonly [string, Service])[] } {
+  const all = Object.entries(SERVICES)
+  if (seed < 100) return { faults: 8, services: [] }
+  if (seed < 1000) return { faults: 25, services: all.filter((_, at) => at === seed % all.length) }
+  return { faults: seed % 10 === 0 ? 1000 : 60, services: all }
+}
+
+/** Makes the segments of the coordinators' and the services' topics roll, so that they too are compacted or tiered, and can rot. */
+const tuner: Workload = {
+  topics: [],
+  start(clients) {
+    const { cluster } = clients
+    const tuned = new Set<string>()
+    clients.start('tuner', async ({ kafka, prng, pause, tolerate }) => {
+      const admin = kafka.admin({ defaultApiTimeoutMs: 3000 })
+      for (; !clients.isCalm; await pause(3000)) {
+        for (const state of cluster.partitions()) {
+          const [name, policy] = [state.topic, cluster.logOf(state.leader, state)?.config.cleanupPolicy]
+          if (policy === undefined || tuned.has(name) || isWorkloadTopic(name) || clients.isCalm) continue
+          const settings = {
+            'segment.ms': `${prng.between(5000, 30_000)}`,
+            'min.cleanable.dirty.ratio': '0.1',
+            ...(!policy.includes('compact') && !name.startsWith('_') && { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' }),
+          }
+          const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value, operation: 'SET' as const }))
+          await admin
+            .incrementalAlterConfigs([{ type: 'TOPIC', name, configs }])
+            .then((altered) => altered.all() && tuned.add(name))
+            .catch(tolerate)
+        }
+      }
+    })
+    return () => {}
+  },
+}
+
+/** As NTP does when it steps. Otherwise the drift would add up to minutes in a long seed. */
+function syncClocks(cluster: WatchedCluster): void {
+  cluster.simulation.after(CLOCK_SYNC_MS, () => {
+    for (const machine of cluster.simulation.nodes) machine.clockOffsetMs -= (machine.clockRate - 1) * CLOCK_SYNC_MS
+    syncClocks(cluster)
+  })
+}
+
+function everything(seed: number, prng: Prng): Variant {
+  const tiers = tiered(prng)
+  const size = sizeOf(seed)
+  let stage: Stage | undefined
+  const ownFaults: [string, Fault][] = [
+    ['rot in closed segments', rotInClosedSegments],
+    ['service outage', (...args) => stage?.disturb(...args)],
+  ]
+  return {
+    plan(chosen) {
+      const plan = tiers.plan(chosen)
+      return { ...plan, config: { ...plan.config, ...CONFIG }, loginOf, cleansAll: true, checkIntervalMs: 100 }
+    },
+    workloads: [access, ...WORKLOADS, shareGroup, operator, tuner, ...tiers.workloads],
+    faults: [...tiers.faults, ...ownFaults, ...ownFaults, ...ownFaults],
+    allFaults: { count: size.faults },
+    async prepare(clients) {
+      stage = new Stage(clients)
+      syncClocks(clients.cluster)
+      // The brokers apply the ACLs.
+      await clients.cluster.simulation.run(1000)
+      for (const [name, start] of size.services) await start(stage, [`${name}1`, `${name}2`], size.faults * FAULT_EVERY_MS)
+      await stage.prepared()
+    },
+    quieten: () => present(stage, 'the stage is prepared').finish(),
+    finish: (clients) => tiers.finish(clients),
+  }
+}
+
+export const scenario: Scenario = {
+  name: 'everything',
+  run: (seed, print) => runCluster(seed, print, WORKLOADS, (prng) => everything(seed, prng)),
+}

@@ -78,6 +78,14 @@ test('a reader finds the next chunks loaded, and the cache keeps its size', asyn
   assert.ok(Number(cluster.nodes.metric(1, 'samsa_tiered_cache_sizebytes')) <= 4096 + 20 * 24)
 })
 
+test('a record is found although the search for it reads more chunks than the cache holds', async () => {
+  const sparse = { 'internal.segment.bytes': '5000', 'index.interval.bytes': '100000' }
+  const cluster = await TieredCluster.with([1], sparse, { 'rsm.config.chunk.bytes': '128', 'rsm.config.cache.bytes': '1024' })
+  await cluster.append(31)
+  await cluster.timeUntil(() => cluster.log().localLogStartOffset > 25)
+  assert.deepEqual((await cluster.fetch(25, { maxBytes: 1, maxWaitMs: 5000 })).values, ['25:a'])
+})
+
 test('while the store is down, old records get an error that clients retry, and new ones are served', async () => {
   const cluster = await TieredCluster.with([1])
   await cluster.append(11)

@@ -14,6 +14,9 @@ export interface BatchPlace {
   readonly header: Uint8Array
 }
 
+/** A read that had to wait is repeated. A second search could push the chunks of the first out of a small cache, again and again. */
+const lastSeeks = new WeakMap<RemoteSegment, { readonly offset: number; readonly batch: BatchPlace | undefined }>()
+
 /** A remote segment as the caches show it. Its records are loaded in chunks of `rsm.config.chunk.bytes`. Methods throw an ObjectStoreError. */
 export class RemoteFile {
   readonly segment: RemoteSegment
@@ -48,10 +51,14 @@ export class RemoteFile {
 
   /** The first batch with offsets from `offset` on; undefined if there is none. */
   *seek(offset: number): Loading<BatchPlace | undefined> {
+    const last = lastSeeks.get(this.segment)
+    if (last?.offset === offset) return last.batch
     const relativeOffset = offset - this.segment.startOffset
     let batch = yield* this.batchAt(relativeOffset <= 0 ? 0 : positionBefore(yield* this.index('index'), relativeOffset))
     while (batch !== undefined && batchHeader.lastOffset(batch.header, 0) < offset)
       batch = yield* this.batchAt(batch.position + batch.sizeBytes)
+    // The copy does not keep a whole slab of Node's buffer pool.
+    lastSeeks.set(this.segment, { offset, batch: batch && { ...batch, header: Uint8Array.from(batch.header) } })
     return batch
   }
 

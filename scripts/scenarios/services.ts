@@ -1,7 +1,8 @@
 // Each service runs on two machines, with the story and the checks of its own scenario.
 import { Balancer, balanceSettings } from '@samsa/balance'
-import { Cluster, Kafka, toolkit } from '@samsa/client'
+import { Cluster, Kafka } from '@samsa/client'
 import { DelayScheduler } from '@samsa/delay'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { startRegistry } from '@samsa/registry'
 import { assert } from '@samsa/stdx'
@@ -25,7 +26,7 @@ async function until({ clock }: World, what: string, check: () => unknown): Prom
   const endMs = clock.monotonicMs() + PATIENCE_MS
   for (let result = await check(); result !== true; result = await check()) {
     assert(clock.monotonicMs() < endMs, () => `no recovery: waited in vain for ${what}: ${String(result)}`)
-    await toolkit.pause(clock, 2000)
+    await sleep(clock, 2000)
   }
 }
 
@@ -65,7 +66,7 @@ const connect: Service = async (stage, hosts, lengthMs) => {
     ;(await kafka.admin().createTopics([{ name: 'numbers', partitions: 1 }])).all()
     await story.play(world, Math.ceil(lengthMs / 3000), async (reconfigure) => {
       const change = async (): Promise<void> => {
-        for (; !stage.isCalm; await toolkit.pause(world.clock, world.random.below(30_000))) await reconfigure()
+        for (; !stage.isCalm; await sleep(world.clock, world.random.below(30_000))) await reconfigure()
       }
       await Promise.all([suffer(), change()])
     })

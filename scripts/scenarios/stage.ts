@@ -1,5 +1,6 @@
 import { toolkit } from '@samsa/client'
 import type { ClusterOptions, KafkaConfig } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { simLogging } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
@@ -62,7 +63,7 @@ export class Stage {
     const machine = this.cluster.simulation.node(name, async (world) => {
       await story(world, async () => {
         this.#stories.set(machine, 'suffering')
-        while (!this.isCalm) await toolkit.pause(world.clock, 500)
+        while (!this.isCalm) await sleep(world.clock, 500)
       })
       this.#stories.set(machine, 'done')
       machine.kill()

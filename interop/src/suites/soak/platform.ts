@@ -28,6 +28,8 @@ const SETTINGS = [
   'log.retention.check.interval.ms=5000',
   'log.segment.delete.delay.ms=1000',
   'offsets.topic.segment.bytes=1048576',
+  // Each partition opens its file at its first write. With 50 that would go on for half of the run.
+  'offsets.topic.num.partitions=3',
   'transaction.state.log.segment.bytes=1048576',
   'monitor.interval.ms=2000',
   'monitor.history.ms=300000',

@@ -10,6 +10,8 @@ import { SHOP_INPUTS, SHOP_TASK_TOPICS, differences, shopOutputs, shopRecords, s
 import { backlogOf, hasNoOpenTransaction } from './topics.ts'
 
 const PARTITIONS = 2
+/** Long outages must not leave too few results for a comparison. */
+const LEAST_CLICKS = 40
 
 export function chooseConfig(random: Pick<Random, 'below'>): StreamsConfig {
   return {
@@ -34,7 +36,7 @@ export async function openShop(kafka: Kafka, { clock }: World): Promise<void> {
 }
 
 export async function feedShop(producer: Producer, { random, clock }: World, maxPauseMs: number, isOver: () => boolean): Promise<void> {
-  for (let number = 0; !isOver(); number += 4) {
+  for (let number = 0; !isOver() || number < LEAST_CLICKS; number += 4) {
     await producer.sendAll([0, 1, 2, 3].flatMap((each) => shopRecords(random, number + each, clock.nowMs())))
     await sleep(clock, random.below(maxPauseMs))
   }

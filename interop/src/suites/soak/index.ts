@@ -16,7 +16,7 @@ const SHORT = {
   seconds: 120,
   faultMs: 1000,
   pauseMs: 0,
-  sampleEveryMs: 8000,
+  sampleEveryMs: 6000,
   // The process is still warming up.
   mayGrow: { heapMib: 20, residentMib: 80, sockets: 30, otherDescriptors: 30, threads: 4 },
 }

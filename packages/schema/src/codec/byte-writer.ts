@@ -1,7 +1,7 @@
 import { MAX_DEPTH } from './byte-reader.ts'
 import { fail } from './value-error.ts'
 
-const SLAB_BYTES = 64 * 1024
+const SLAB_BYTES = 32 * 1024
 /** From this length on, a call into Node copies a string faster than a loop. */
 const NATIVE_LENGTH = 28
 /** The size of the largest character, with which `putAscii` notices a text that is not ASCII. */

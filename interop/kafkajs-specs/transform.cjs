@@ -18,5 +18,7 @@ module.exports = {
     return { code: path.endsWith('Acls.spec.js') ? onOneNode(withPorts(code)) : code }
   },
   getCacheKey: (code, path) =>
-    createHash('sha1').update([self, ...Object.values(ports), process.env['KAFKAJS_TEST_TIMEOUT_MS'], path, code].join('\n')).digest('hex'),
+    createHash('sha1')
+      .update([self, ...Object.values(ports), process.env['KAFKAJS_TEST_TIMEOUT_MS'], path, code].join('\n'))
+      .digest('hex'),
 }

@@ -92,7 +92,7 @@ try {
   console.log(`| | ${isHot ? 'Samsa without tiered storage' : 'Apache Kafka'} | Samsa | ratio |`)
   if (isHot) {
     await Promise.all([pair[0].fill('hot', {}), pair[1].fill('hot', { 'remote.storage.enable': 'true' })])
-    await compare('hot read', 'hot', pair, isSmoke ? 1 : 80)
+    await compare('hot read', 'hot', pair, isSmoke ? 1 : 400)
   } else {
     await Promise.all(pair.map((side) => side.fill('cold', { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' })))
     await compare('cold read', 'cold', pair, isSmoke ? 1 : 16)

@@ -59,10 +59,19 @@ let hasGrownTable = false
 export function growDescriptorTable(): void {
   if (hasGrownTable || process.platform !== 'linux') return
   hasGrownTable = true
+  try {
+    duplicateAt(Math.min(TABLE_SIZE, descriptorLimit()) - 1)
+  } catch {
+    // The C library cannot be loaded.
+  }
+}
+
+/** Opens a descriptor with this number, and closes it again. */
+function duplicateAt(number: number): void {
   const library = loadKoffi()?.load(null)
   const fcntl = library?.func('int fcntl(int descriptor, int command, int lowest)')
   // Node makes sure that descriptor 0 is open.
-  fcntl?.async(0, F_DUPFD_CLOEXEC, Math.min(TABLE_SIZE, descriptorLimit()) - 1, (failed: unknown, copy: number) => {
+  fcntl?.async(0, F_DUPFD_CLOEXEC, number, (failed: unknown, copy: number) => {
     // In a worker, `closeSync` would warn of a descriptor that Node has not opened.
     if (!failed && copy >= 0) library?.func('int close(int descriptor)')(copy)
   })

@@ -3,7 +3,7 @@ import { clusterOptionsOf } from '@samsa/client'
 import { openRedriver } from '@samsa/console'
 import type { Letter, Redriver } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { counted } from '@samsa/stdx'
+import { chunksOf, counted } from '@samsa/stdx'
 import { printRows } from '../commands/output.ts'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -55,8 +55,8 @@ export async function redrive(terminal: Terminal, topic: string, options: Letter
   const places = await Array.fromAsync(selected(redriver, topic, options), ({ partition, offset }) => ({ partition, offset }))
   const sent = new Map<string, number>()
   let failures = 0
-  for (let start = 0; start < places.length && !terminal.interrupted.aborted; start += BATCH) {
-    const batch = places.slice(start, start + BATCH)
+  for (const batch of chunksOf(places, BATCH)) {
+    if (terminal.interrupted.aborted) break
     const results = await redriver.redrive(topic, batch, options.to)
     for (const [at, place] of batch.entries()) {
       const result = results[at] ?? { error: 'There is no result' }

@@ -170,11 +170,13 @@ export class FlushQueue {
       this.#running = false
       if (this.#otherFiles === otherFiles) this.#otherFiles = []
       try {
-        if (truncations === log.truncations) log.flushedTo(target)
+        if (truncations === log.truncations) {
+          log.flushedTo(target)
+          this.#unsyncedCut = Infinity
+        }
       } catch (error) {
         return this.#fail(error)
       }
-      if (truncations === log.truncations) this.#unsyncedCut = Infinity
       this.#options.onFlushed(monotonicMs() - startedMs)
       this.#answer()
       this.#continue()

@@ -76,7 +76,8 @@ test('each character is escaped, or not, at each position of a word', () => {
 
 test('a record that fails, or is written by a getter of another, leaves nothing in the next payload', () => {
   const { encode } = compileEncoder(schema)
-  assert.throws(() => encode({ a: 'first', ab: 1 }, Buffer.from('id')), /must be string/)
+  // After a failure an encoder skips its generated code for a while, so this has its own. The writer is shared by all.
+  assert.throws(() => compileEncoder(schema).encode({ a: 'first', ab: 1 }, Buffer.from('id')), /must be string/)
   const outer = {
     a: 1,
     get ab() {

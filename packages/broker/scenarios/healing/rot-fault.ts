@@ -45,7 +45,11 @@ export const rotInClosedSegments: Fault = (schedule, id, { volume }) => {
     if (cluster.badDisks.has(id)) return true
     // A disk object ends with the node's process.
     const current = new MemoryDisk(volume)
-    return current.stat(path) !== undefined && bytes.equals(current.readFile(path))
+    if (current.stat(path) !== undefined) return bytes.equals(current.readFile(path))
+    // Retention does not flush its deletions, so a loss of power could bring the damage back after it was forgotten.
+    const folder = path.slice(0, path.lastIndexOf('/'))
+    if (current.stat(folder) !== undefined) current.syncDirectory(folder)
+    return false
   }
   cluster.rot.set(id, () => damaged.find(isThere)?.path)
   return damaged.length === 0 ? undefined : () => {}

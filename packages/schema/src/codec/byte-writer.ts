@@ -13,6 +13,11 @@ const SHORT_LENGTH = 64
 const { Buffer } = globalThis
 const scratch = new DataView(new ArrayBuffer(8))
 
+/** The class that Node's `subarray` uses. It saves a call into C++ with which `Buffer.from` examines its argument. */
+const Species = Reflect.get(Buffer, Symbol.species) as new (slab: ArrayBuffer, start: number, length: number) => Buffer
+const bufferOver = (slab: ArrayBuffer, start: number, length: number): Buffer =>
+  Object.is(Species, Buffer) ? Buffer.from(slab, start, length) : new Species(slab, start, length)
+
 /** What `write` calls after it has checked its arguments. Node, Deno and Bun have it. */
 type WritableBuffer = Buffer & { utf8Write(text: string, at: number, maxBytes: number): number }
 
@@ -42,7 +47,7 @@ export class ByteWriter {
 
   /** Returns the current payload and begins the next. */
   finish(): Buffer {
-    const payload = Buffer.from(this.#slab, this.#start, this.at - this.#start)
+    const payload = bufferOver(this.#slab, this.#start, this.at - this.#start)
     this.#start = this.at
     return payload
   }
@@ -70,14 +75,14 @@ export class ByteWriter {
 
   varint64(value: bigint | number): void {
     split(value)
-    this.#varint(scratch.getInt32(0, true), scratch.getInt32(4, true))
+    this.at = putVarint(this.reserve(10), this.at, scratch.getInt32(0, true), scratch.getInt32(4, true))
   }
 
   zigzag64(value: bigint | number): void {
     split(value)
     const low = scratch.getInt32(0, true)
     const high = scratch.getInt32(4, true)
-    this.#varint((low << 1) ^ (high >> 31), ((high << 1) | (low >>> 31)) ^ (high >> 31))
+    this.at = putVarint(this.reserve(10), this.at, (low << 1) ^ (high >> 31), ((high << 1) | (low >>> 31)) ^ (high >> 31))
   }
 
   fixed32(value: number): void {
@@ -136,33 +141,45 @@ export class ByteWriter {
     const { length } = text
     if (length >= NATIVE_LENGTH) return (this.bytes as WritableBuffer).utf8Write(text, at, length + SPARE_BYTES) === length
     let bits = 0
-    let index = 0
-    for (; index + 4 <= length; index += 4) {
-      const first = text.charCodeAt(index)
-      const second = text.charCodeAt(index + 1)
-      const third = text.charCodeAt(index + 2)
-      const fourth = text.charCodeAt(index + 3)
-      bits |= first | second | third | fourth
-      view.setInt32(at + index, first | (second << 8) | (third << 16) | (fourth << 24), true)
+    let done = 0
+    // V8 compiles this loop and the two steps after it to fewer instructions than `for` loops.
+    if (length > 3) {
+      do {
+        const first = text.charCodeAt(done)
+        const second = text.charCodeAt(done + 1)
+        const third = text.charCodeAt(done + 2)
+        const fourth = text.charCodeAt(done + 3)
+        bits |= first | second | third | fourth
+        view.setInt32((at + done) | 0, first | (second << 8) | (third << 16) | (fourth << 24), true)
+        done = (done + 4) | 0
+      } while (done + 3 < length)
     }
-    let last = 0
-    for (let back = length - 1; back >= index; back--) {
-      const code = text.charCodeAt(back)
-      bits |= code
-      last = (last << 8) | code
+    let rest = 0
+    if ((length & 1) !== 0) bits |= rest = text.charCodeAt(length - 1)
+    if ((length & 2) !== 0) {
+      const first = text.charCodeAt(done)
+      const second = text.charCodeAt(done + 1)
+      bits |= first | second
+      rest = first | (second << 8) | (rest << 16)
     }
-    view.setInt32(at + index, last, true)
+    view.setInt32((at + done) | 0, rest, true)
     return bits < 0x80
   }
 
-  /** Begins a value that follows its size as a varint, and returns the mark for `endSized`. Reserves one byte for the size. */
-  beginSized(): number {
-    this.reserve(1)
+  /** Begins a Protobuf field whose value follows its size, and returns the mark for `endField`. Reserves one byte for the size. */
+  beginField(tag: number): number {
+    if (tag >>> 7 === 0) this.reserve(2).setUint8(this.at++, tag)
+    else this.#longTag(tag)
     return ++this.at - this.#start
   }
 
+  #longTag(tag: number): void {
+    this.uint32(tag)
+    this.reserve(1)
+  }
+
   /** Writes the size, and moves the value if one byte is too little. */
-  endSized(mark: number): void {
+  endField(mark: number): void {
     const size = this.length - mark
     if (size < 0x80) this.view.setUint8(this.at - size - 1, size)
     else this.#insertSize(mark, size)
@@ -176,17 +193,6 @@ export class ByteWriter {
     this.length = mark - 1
     this.uint32(size)
     this.at += size
-  }
-
-  #varint(low: number, high: number): void {
-    const view = this.reserve(10)
-    let { at } = this
-    for (; (high | (low >>> 7)) !== 0; high >>>= 7) {
-      view.setUint8(at++, low | 0x80)
-      low = (low >>> 7) | (high << 25)
-    }
-    view.setUint8(at, low)
-    this.at = at + 1
   }
 
   /** Makes room, which may move the current payload to a new slab. */
@@ -204,6 +210,30 @@ export class ByteWriter {
     this.view = new DataView(bytes.buffer)
     this.capacity = bytes.length
   }
+}
+
+/** Needs room for 10 bytes, and returns the position after the varint. */
+function putVarint(view: DataView, at: number, low: number, high: number): number {
+  // Timestamps and other large numbers begin with four full groups of seven bits.
+  if ((high | (low >>> 28)) !== 0) {
+    const groups = (low & 0xff) | ((low << 1) & 0xff_00) | ((low << 2) & 0xff_00_00) | ((low << 3) & 0xff_00_00_00)
+    view.setInt32(at, groups | 0x80_80_80_80, true)
+    at += 4
+    low = (low >>> 28) | (high << 4)
+    high >>>= 28
+  }
+  for (; (high | (low >>> 7)) !== 0; high >>>= 7) {
+    view.setUint8(at++, low | 0x80)
+    low = (low >>> 7) | (high << 25)
+  }
+  view.setUint8(at, low)
+  return at + 1
+}
+
+/** As `putVarint`. The value must fit 64 bits. */
+export function putBigint(view: DataView, at: number, value: bigint): number {
+  scratch.setBigInt64(0, value, true)
+  return putVarint(view, at, scratch.getInt32(0, true), scratch.getInt32(4, true))
 }
 
 /** Stores the 64 bits of a value in `scratch`. */

@@ -16,8 +16,11 @@ const IS_SMALL = `typeof member === 'number' && (member & ${SMALL - 1}) === memb
 const IS_INT64 = "typeof member === 'bigint' && BigInt.asIntN(64, member) === member"
 const DOUBLE = `if (typeof member === 'number') { view.setFloat64(at, member, true); at += 8; break fast }`
 
+/** With `| 0` V8 keeps the positions as integers. */
+const LOAD = `view = writer.view; at = writer.at | 0; limit = (writer.capacity - ${MAX_BYTES}) | 0`
+
 /** The variables of a function with fast paths. It must store `at` in the writer before it returns. */
-export const FAST_WRITE_VARIABLES = 'let { view, at, capacity } = writer, member'
+export const FAST_WRITE_VARIABLES = `let view, at, limit, member; ${LOAD}`
 
 /** The other branch of a union with null. */
 export function optionalOf(type: AvroType): { readonly branch: AvroType; readonly index: number } | undefined {
@@ -43,10 +46,10 @@ export function fastProtobufWrite(field: ProtoField, general: string): string {
 function orElse(attempt: string | undefined, general: string): string {
   return `fast: {
     const start = at
-    ${attempt === undefined ? '' : `if (at + ${MAX_BYTES} <= capacity) { ${attempt} }`}
+    ${attempt === undefined ? '' : `if (at <= limit) { ${attempt} }`}
     writer.at = start
     ${general}
-    view = writer.view; at = writer.at; capacity = writer.capacity
+    ${LOAD}
   }`
 }
 
@@ -76,7 +79,7 @@ function avroAttempt(type: AvroType): string | undefined {
 function protobufAttempt(type: ProtoScalar | ProtoEnum): string | undefined {
   if (type === 'bool') return oneByte('member === true', 1)
   if (type === 'int32' || type === 'uint32') return oneByte(`${IS_SMALL} && member !== 0`, 'member')
-  if (type === 'int64') return `if (${IS_INT64} && member !== 0n) { writer.at = at; writer.varint64(member); at = writer.at; break fast }`
+  if (type === 'int64') return `if (${IS_INT64} && member !== 0n) { at = putBigint(view, at, member) | 0; break fast }`
   if (type === 'double') return `if (member !== 0) { ${DOUBLE} }`
   if (type === 'string') return `if (member?.length > 0) { ${shortString(0)} }`
   if (typeof type === 'string') return undefined

@@ -35,6 +35,11 @@ export function propertyOfValue(name: string): string {
   return name in Object.prototype ? `(Object.hasOwn(value, ${literal(name)}) ? ${access} : undefined)` : access
 }
 
+/** The cases of a `switch` on the position of the variable `key`. They continue the loop around it if the key is the expected one. */
+export function expectedKeys(names: readonly string[]): string {
+  return names.map((name, index) => `case ${index}: if (key === ${literal(name)}) continue; break`).join('\n')
+}
+
 /** A constructor whose instances equal `{}`, but have room for more than four properties. */
 export function plainConstructor(): unknown {
   return Object.assign(function () {}, { prototype: Object.prototype })

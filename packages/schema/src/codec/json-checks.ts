@@ -29,7 +29,9 @@ export function withChecks(layout: Layout, schema: unknown = {}): Layout | undef
     tests.push(symbols.map((symbol) => `member === ${literal(symbol)}`))
   }
   const check = tests.map((alternatives) => `(${alternatives.join(' || ') || 'false'})`).join(' && ') || undefined
-  if (layout.kind === 'scalar') return { ...layout, check, symbols: types?.includes('string') === false ? [] : symbols?.filter(isOrdinary) }
+  const hasOnlyIntegers = types?.includes('number') === false
+  if (layout.kind === 'scalar')
+    return { ...layout, check, hasOnlyIntegers, symbols: types?.includes('string') === false ? [] : symbols?.filter(isOrdinary) }
   if (symbols !== undefined || types?.includes(layout.kind) === false) return undefined
   if (layout.kind === 'array') {
     const checked = withChecks(layout.items, items)

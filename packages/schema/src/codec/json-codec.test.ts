@@ -34,7 +34,7 @@ function randomValue(levels: number): unknown {
   if (prng.below(3) === 0) return inSchemaOrder(levels)
   const entries = some(6, () => [pick(['a', 'ab', '7', 'long name']), pick(scalars)()])
   if (levels > 0)
-    entries.splice(prng.below(3), 0, ['list', some(3, () => (prng.below(2) === 0 ? randomValue(levels - 1) : pick(scalars)()))])
+    entries.splice(prng.below(3), 0, ['list', some(7, () => (prng.below(2) === 0 ? randomValue(levels - 1) : pick(scalars)()))])
   return Object.fromEntries(entries)
 }
 
@@ -85,6 +85,16 @@ test('a record that fails, or is written by a getter of another, leaves nothing 
     },
   }
   assert.equal(encode(outer).toString(), JSON.stringify({ a: 1, ab: '{"a":2}' }))
+})
+
+test('the longest name and the longest short string fit at the end of a slab, in a nested object', () => {
+  const name = 'n'.repeat(64)
+  const item = { type: 'object', properties: { [name]: { type: 'string' }, count: { type: 'integer' } } }
+  const { encode } = compileEncoder(parseSchema({ type: 'JSON', text: JSON.stringify({ type: 'array', items: item }) }))
+  for (let shift = 0; shift < 200; shift++) {
+    const value = Array.from({ length: 200 }, (_, index) => ({ [name]: 'x'.repeat(96), count: (index - 20) * shift }))
+    assert.equal(encode(value, Buffer.alloc(shift)).toString('utf8', shift), JSON.stringify(value))
+  }
 })
 
 test('a record of any size gets its room', () => {

@@ -11,6 +11,8 @@ export type Layout = {
   readonly check?: string | undefined
   /** Strings that fulfil it, and need no escapes. */
   readonly symbols?: readonly string[] | undefined
+  /** Whether all numbers that fulfil it are integers. */
+  readonly hasOnlyIntegers?: boolean
 } & (
   | { readonly kind: 'scalar'; readonly likely?: 'string' | 'number' }
   | { readonly kind: 'array'; readonly items: Layout }
@@ -28,7 +30,7 @@ const SCALAR: Layout = { kind: 'scalar' }
 const MAX_SHAPES = 1000
 const MAX_LEVELS = 8
 const MAX_PROPERTIES = 64
-const MAX_NAME_LENGTH = 64
+export const MAX_NAME_LENGTH = 64
 
 export function layoutOf(schema: JsonSchema): Layout {
   let shapesLeft = MAX_SHAPES

@@ -17,15 +17,16 @@ const QUADS = Int32Array.from(
     0x30_30_30_30 + ((number / 1000) | 0) + (((number / 100) % 10) << 8) + (((number / 10) % 10) << 16) + ((number % 10) << 24),
 )
 
-/** Amounts with one or two decimals. */
+/** Amounts with up to two decimals. */
 export const putAmount: Put = (view, at, value) => {
   if (value < 0) view.setUint8(at++, MINUS)
   const amount = Math.abs(value)
   const hundredths = (amount * 100 + 0.5) | 0
   if (!(amount < MAX_AMOUNT) || hundredths / 100 !== amount) return -1
   const whole = (hundredths / 100) | 0
-  const fraction = QUADS[hundredths - 100 * whole]!
   at = putBelow1e8(view, at, whole)
+  if (hundredths === 100 * whole) return at
+  const fraction = QUADS[hundredths - 100 * whole]!
   view.setInt32(at, ((fraction >> 16) << 8) | POINT, true)
   return fraction >> 24 === 0x30 ? at + 2 : at + 3
 }

@@ -45,7 +45,7 @@ function objectGet(properties: readonly Property[]): Get {
   const attempt = (bind: Bind, { name, layout }: Property, index: number): string => {
     const key = `${index === 0 ? '{' : ','}"${name}":`
     return `if (!(${isAt(key)})) break inOrder
-      at += ${key.length}
+      at = (at + ${key.length}) | 0
       ${memberGet(bind, layout, `member${index} = member`)}`
   }
   return compile(
@@ -71,7 +71,7 @@ function restGet(properties: readonly Property[]): RestGet {
   const attempt = (bind: Bind, { name, layout }: Property): string => {
     const key = `"${name}":`
     return `if (${isAt(key)}) {
-      at += ${key.length}
+      at = (at + ${key.length}) | 0
       ${memberGet(bind, layout, `value[${literal(name)}] = member`)}
       if (!(${isAt(',')})) break
       at++
@@ -93,7 +93,7 @@ function restGet(properties: readonly Property[]): RestGet {
 /** An expression that compares the bytes at `at` with a text. It stops at the first difference, so it does not read beyond the padding. */
 function isAt(text: string): string {
   return wordsOf(text)
-    .map(({ type, at, value }) => `view.get${type}(at + ${at}, true) === ${value}`)
+    .map(({ type, at, value }) => `view.get${type}((at + ${at}) | 0, true) === ${value}`)
     .join(' && ')
 }
 
@@ -102,7 +102,7 @@ function memberGet(bind: Bind, layout: Layout, use: string): string {
   const checked = `if (!(${layout.check ?? 'true'})) return; ${use}; break`
   const constant = (value: unknown, then: string): string => {
     const text = JSON.stringify(value)
-    return `if (${isAt(text)}) { const member = ${text}; at += ${text.length}; ${then} }`
+    return `if (${isAt(text)}) { const member = ${text}; at = (at + ${text.length}) | 0; ${then} }`
   }
   return `do {
     ${nestedGet(bind, layout, `${use}; break`)}
@@ -127,22 +127,31 @@ function nestedGet(bind: Bind, layout: Layout, use: string): string {
       at = reader.at | 0; ${use}
     }`
   }
+  // A literal has the exact size of a short array, where the first `push` would allocate 17 slots.
   return `if (${isAt('[')}) {
-    const member = []
+    let count = 0, first, second, third, items
     if (view.getUint8(at + 1) === ${byteOf(']')}) at++
-    else for (const items = member; ; ) {
+    else do {
+      let item
       at++
-      ${memberGet(bind, layout.items, 'items.push(member)')}
-      if (!(${isAt(',')})) break
-    }
+      ${memberGet(bind, layout.items, 'item = member')}
+      switch (count++) {
+        case 0: first = item; break
+        case 1: second = item; break
+        case 2: third = item; break
+        case 3: items = [first, second, third, item]; break
+        default: items.push(item)
+      }
+    } while (${isAt(',')})
     if (!(${isAt(']')})) return
+    const member = count === 0 ? [] : count === 1 ? [first] : count === 2 ? [first, second] : count === 3 ? [first, second, third] : items
     at++; ${use}
   }`
 }
 
 /** Sets `end` to the first byte that needs an escape or is not ASCII, after the quote at `at`. */
 const PLAIN_END = `let end = at + 1, word, special
-  while (((word = view.getInt32(end, true)), (special = (word | ${ESCAPED_BYTES}) & ${TOP_BITS})) === 0) end += 4
+  while (((word = view.getInt32(end, true)), (special = (word | ${ESCAPED_BYTES}) & ${TOP_BITS})) === 0) end = (end + 4) | 0
   end += (31 - Math.clz32(special & -special)) >> 3`
 
 /** The common cases of `readString` and `readNumber`. A call would cost more than they do. */

@@ -1,8 +1,8 @@
 // Writes plain values whose properties a layout predicts, with the bytes of `JSON.stringify`.
 import type { ByteWriter } from './byte-writer.ts'
-import { generate, generateWith, literal } from './generated-code.ts'
+import { expectedKeys, generate, generateWith, literal } from './generated-code.ts'
 import type { Bind } from './generated-code.ts'
-import { byteOf, ESCAPED_BYTES, TOP_BITS, wordsOf } from './json-layout.ts'
+import { byteOf, ESCAPED_BYTES, MAX_NAME_LENGTH, TOP_BITS, wordsOf } from './json-layout.ts'
 import type { Layout, Property } from './json-layout.ts'
 import { putAmount, putInteger } from './json-numbers.ts'
 
@@ -15,19 +15,34 @@ export type TryWrite = (writer: ByteWriter, value: unknown) => boolean
  */
 type Put = (writer: ByteWriter, at: number, value: unknown) => number
 
+/** The function that is being generated. */
+interface Code {
+  readonly bind: Bind
+  readonly inlinesObjects: boolean
+}
+
+/** One function for a small schema saves the calls. V8 does not optimize a very large one. */
+const MAX_INLINED_MEMBERS = 32
 const REFUSED = -1
 const FULL = -2
 /** The room for the first attempt. */
 const USUAL_BYTES = 1024
 /** Node is faster with longer strings. */
 const SHORT_LENGTH = 96
-/** Room for a short string, a number or a keyword. Other members look for room themselves. */
-const MEMBER_BYTES = SHORT_LENGTH + 8
+/** Room for a name, and for a short string, a number or a keyword. Other members look for room themselves. */
+const MEMBER_BYTES = MAX_NAME_LENGTH + SHORT_LENGTH + 16
+const ROOM = `if (at > limit) return ${FULL}`
+
+/** Both set `end` as the functions of json-numbers.ts do, unless they finish the member. */
+const INTEGER_PUT = `if (member >= 0 && member < 10) { view.setUint8(at++, ${byteOf('0')} + member); break }
+  const end = putInteger(view, at, member) | 0`
+const NUMBER_PUT = `let end = putAmount(view, at, member) | 0
+  if (end < 0 && Number.isInteger(member)) end = putInteger(view, at, member) | 0`
 
 const objectPuts = new WeakMap<readonly Property[], Put>()
 
 export function jsonWriter(layout: Layout): TryWrite {
-  const put = compile((bind) => memberPut(bind, '', layout, 'value'))
+  const put = compile(membersOf(layout), (code) => memberPut(code, '', layout, 'value'))
   return (writer, value) => {
     for (let bytes = USUAL_BYTES; ; bytes = 4 * (writer.capacity - writer.at)) {
       writer.reserve(bytes)
@@ -38,47 +53,63 @@ export function jsonWriter(layout: Layout): TryWrite {
   }
 }
 
-function compile(body: (bind: Bind) => string): Put {
+/** `members` is the number of members that the function writes, with those of nested objects. */
+function compile(members: number, body: (code: Code) => string): Put {
   return generateWith(
     { putAmount, putCharacters, putInteger, putScalar },
     (bind) => `(writer, at, value) => {
-      const { view } = writer, capacity = writer.capacity | 0
+      const { view } = writer, limit = (writer.capacity - ${MEMBER_BYTES}) | 0
       at |= 0
-      ${body(bind)}
+      ${body({ bind, inlinesObjects: members <= MAX_INLINED_MEMBERS })}
       return at
     }`,
   ) as Put
 }
 
-/** Most objects have all properties, in the order of the schema. The code for the others is generated when the first of them comes. */
-function objectPut(properties: readonly Property[]): Put {
+function membersOf(layout: Layout): number {
+  if (layout.kind === 'scalar') return 1
+  return layout.kind === 'array' ? membersOf(layout.items) : membersOfAll(layout.properties)
+}
+
+function membersOfAll(properties: readonly Property[]): number {
+  return properties.reduce((sum, { layout }) => sum + membersOf(layout), 1)
+}
+
+/** A statement that writes `value`. Most objects have all properties, in the order of the schema. The code for the others is generated when the first comes. */
+function objectPut(code: Code, properties: readonly Property[]): string {
   let inAnyOrder: Put | undefined
   const otherwise: Put = (writer, at, value) => (inAnyOrder ??= anyOrderPut(properties))(writer, at, value)
-  // V8 compares the strings of a literal by their addresses.
-  const names = generate({}, `[${properties.map(({ name }) => literal(name)).join()}]`)
-  return compile(
-    (bind) => `if (value.constructor !== Object || value.toJSON !== undefined || Array.isArray(value)) return ${REFUSED}
+  return `if (value.constructor !== Object || value.toJSON !== undefined || Array.isArray(value)) return ${REFUSED}
     let count = 0
     for (const key in value) {
       if (!Object.prototype.hasOwnProperty.call(value, key)) return ${REFUSED}
-      if (key !== ${bind(names)}[count++]) { count = 0; break }
+      switch (count++) { ${expectedKeys(properties.map(({ name }) => name))} }
+      count = 0
+      break
     }
-    if (count !== ${properties.length}) return ${bind(otherwise)}(writer, at, value)
-    ${properties.map((property, index) => propertyPut(bind, index === 0 ? '{' : ',', property)).join('\n')}
-    ${room(1)}
-    ${textPut('}')}`,
-  )
+    if (count === ${properties.length}) {
+      ${properties.map((property, index) => propertyPut(code, index === 0 ? '{' : ',', property)).join('\n')}
+      ${ROOM}
+      ${textPut('}')}
+    } else if ((at = ${code.bind(otherwise)}(writer, at, value) | 0) < 0) return at`
+}
+
+function objectCall({ bind }: Code, properties: readonly Property[]): string {
+  const put = objectPuts.get(properties) ?? compile(membersOfAll(properties), (code) => objectPut(code, properties))
+  objectPuts.set(properties, put)
+  return `if ((at = ${bind(put)}(writer, at, value) | 0) < 0) return at`
 }
 
 function anyOrderPut(properties: readonly Property[]): Put {
-  const caseOf = (bind: Bind, property: Property): string =>
-    `case ${literal(property.name)}: ${propertyPut(bind, ',', property)} ${property.isRequired === true ? 'missing--;' : ''} break`
+  const caseOf = (code: Code, property: Property): string =>
+    `case ${literal(property.name)}: ${propertyPut(code, ',', property)} ${property.isRequired === true ? 'missing--;' : ''} break`
   return compile(
-    (bind) => `const start = at
+    membersOfAll(properties),
+    (code) => `const start = at
     let missing = ${properties.filter(({ isRequired }) => isRequired).length}
     for (const key in value) {
       switch (key) {
-        ${properties.map((property) => caseOf(bind, property)).join('\n')}
+        ${properties.map((property) => caseOf(code, property)).join('\n')}
         default: return ${REFUSED}
       }
       if (!Object.prototype.hasOwnProperty.call(value, key)) return ${REFUSED}
@@ -88,37 +119,33 @@ function anyOrderPut(properties: readonly Property[]): Put {
   )
 }
 
-function propertyPut(bind: Bind, separator: string, { name, layout }: Property): string {
-  return memberPut(bind, `${separator}"${name}":`, layout, `value[${literal(name)}]`)
+function propertyPut(code: Code, separator: string, { name, layout }: Property): string {
+  return memberPut(code, `${separator}"${name}":`, layout, `value[${literal(name)}]`)
 }
 
 /** Each member has a comma before it, and the first comma becomes the opening bracket. */
 function brackets(open: string, close: string): string {
-  return `${room(2)}
+  return `${ROOM}
     view.setUint8(start, ${byteOf(open)})
     if (at === start) at++
     ${textPut(close)}`
 }
 
-function room(bytes: number): string {
-  return `if (at > capacity - ${bytes}) return ${FULL}`
-}
-
 function textPut(text: string): string {
-  const stores = wordsOf(text).map(({ type, at, value }) => `view.set${type}(at + ${at}, ${value}, true)`)
-  return `${stores.join('; ')}; at += ${text.length}`
+  const stores = wordsOf(text).map(({ type, at, value }) => `view.set${type}((at + ${at}) | 0, ${value}, true)`)
+  return `${stores.join('; ')}; at = (at + ${text.length}) | 0`
 }
 
-/** A statement that writes the text `before` and the value of the expression `source`. With `| 0` V8 keeps the position as an integer. */
-function memberPut(bind: Bind, before: string, layout: Layout, source: string): string {
+/** A statement that writes the text `before` and the value of the expression `source`. With `| 0` V8 keeps the position as an integer, and does not check it for overflow. */
+function memberPut(code: Code, before: string, layout: Layout, source: string): string {
   const constant = (value: unknown): string => {
     const text = JSON.stringify(value)
     return `if (member === ${text}) { ${textPut(before + text)}; break }`
   }
   return `do {
-    ${room(before.length + MEMBER_BYTES)}
+    ${ROOM}
     const member = ${source}
-    ${nestedPut(bind, before, layout)}
+    ${nestedPut(code, before, layout)}
     ${(layout.symbols ?? []).map(constant).join('\n')}
     if (!(${layout.check ?? 'true'})) return ${REFUSED}
     if (typeof member === 'string') {
@@ -128,8 +155,7 @@ function memberPut(bind: Bind, before: string, layout: Layout, source: string): 
       at--
     } else if (typeof member === 'number') {
       ${textPut(before)}
-      if (member >= 0 && member < 10 && (member | 0) === member) { view.setUint8(at++, ${byteOf('0')} + member); break }
-      const end = (Number.isInteger(member) ? putInteger(view, at, member) : putAmount(view, at, member)) | 0
+      ${layout.hasOnlyIntegers === true ? INTEGER_PUT : NUMBER_PUT}
       if (end >= 0) { at = end; break }
     } else {
       ${[true, false, null].map(constant).join('\n')}
@@ -140,21 +166,20 @@ function memberPut(bind: Bind, before: string, layout: Layout, source: string): 
 }
 
 /** The part of `memberPut` for an array or object. */
-function nestedPut(bind: Bind, before: string, layout: Layout): string {
+function nestedPut(code: Code, before: string, layout: Layout): string {
   if (layout.kind === 'scalar') return ''
   if (layout.kind === 'object') {
-    const put = objectPuts.get(layout.properties) ?? objectPut(layout.properties)
-    objectPuts.set(layout.properties, put)
     return `if (typeof member === 'object' && member !== null) {
       ${textPut(before)}
-      if ((at = ${bind(put)}(writer, at, member) | 0) < 0) return at
+      const value = member
+      ${(code.inlinesObjects ? objectPut : objectCall)(code, layout.properties)}
       break
     }`
   }
   return `if (Array.isArray(member) && member.toJSON === undefined) {
     ${textPut(before)}
     const items = member, start = at
-    for (let index = 0; index < items.length; index++) ${memberPut(bind, ',', layout.items, 'items[index]')}
+    for (let index = 0; index < items.length; index++) ${memberPut(code, ',', layout.items, 'items[index]')}
     ${brackets('[', ']')}
     break
   }`
@@ -168,23 +193,29 @@ const putCharacters = generate(
     at |= 0
     if (length > ${SHORT_LENGTH}) return -1
     let bits = 0, special = 0, done = 0
-    for (const last = length - 3; done < last; done += 4) {
+    if (length > 3) do {
       const a = text.charCodeAt(done), b = text.charCodeAt(done + 1), c = text.charCodeAt(done + 2), d = text.charCodeAt(done + 3)
       const word = a | (b << 8) | (c << 16) | (d << 24)
       bits |= a | b | c | d
       special |= ${ESCAPED_BYTES}
-      view.setInt32(at + done, word, true)
-    }
+      view.setInt32((at + done) | 0, word, true)
+      done = (done + 4) | 0
+    } while (done + 3 < length)
     // The last word has up to three characters and the closing quote.
     let word = ${byteOf('"')}
-    for (let back = length - 1; back >= done; back--) {
-      const code = text.charCodeAt(back)
-      bits |= code
-      word = (word << 8) | code
+    if (length & 1) {
+      const last = text.charCodeAt(length - 1)
+      bits |= last
+      word = (word << 8) | last
+    }
+    if (length & 2) {
+      const a = text.charCodeAt(done), b = text.charCodeAt(done + 1)
+      bits |= a | b
+      word = (word << 16) | (b << 8) | a
     }
     special |= ${ESCAPED_BYTES} & ((1 << ((length & 3) << 3)) - 1)
-    view.setInt32(at + done, word, true)
-    return bits < 0x80 && (special & ${TOP_BITS}) === 0 ? at + length + 1 : -1
+    view.setInt32((at + done) | 0, word, true)
+    return bits < 0x80 && (special & ${TOP_BITS}) === 0 ? (at + length + 1) | 0 : -1
   }`,
 )
 

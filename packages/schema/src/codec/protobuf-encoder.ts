@@ -1,9 +1,10 @@
 // Protobuf's binary encoding (protobuf.dev, "Encoding"). Fields are written by ascending number, as Google's libraries do.
 import { isBytes, nearestName } from '@samsa/stdx'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
+import { putBigint } from './byte-writer.ts'
 import type { Write } from './byte-writer.ts'
 import { FAST_WRITE_VARIABLES, fastProtobufWrite } from './fast-writes.ts'
-import { compileOnce, generate, literal, numbered, propertyOfValue } from './generated-code.ts'
+import { compileOnce, expectedKeys, generate, literal, numbered, propertyOfValue } from './generated-code.ts'
 import { isMessage, mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import { asArray, asObject } from './value-checks.ts'
 import { fail, InvalidValueError, within } from './value-error.ts'
@@ -65,10 +66,12 @@ function messageWriter({ name: messageName, fields }: ProtoMessage, writes: read
       }`
   })
   return generate(
-    { asObject, within, names, failUnknown, failOneof, ...numbered('write', writes) },
+    { asObject, within, putBigint, names, failUnknown, failOneof, ...numbered('write', writes) },
     `(writer, value) => {
       if (value?.constructor !== Object) asObject(value)
+      let position = 0
       for (const key in value) {
+        switch (position++) { ${expectedKeys(names)} }
         if (${[...names.map((name) => `key !== ${literal(name)}`), 'value[key] !== undefined'].join(' && ')}) failUnknown(key)
       }
       writer.enter()
@@ -88,10 +91,9 @@ function messageWriter({ name: messageName, fields }: ProtoMessage, writes: read
 function sized(field: ProtoField, write: Write): Write {
   const tag = tagOf(field, WireType.LEN)
   return (writer, value) => {
-    writer.uint32(tag)
-    const mark = writer.beginSized()
+    const mark = writer.beginField(tag)
     write(writer, value)
-    writer.endSized(mark)
+    writer.endField(mark)
   }
 }
 
@@ -124,10 +126,9 @@ function repeatedMessage(field: ProtoField, write: Write): Write {
       let index = 0
       try {
         for (; index < items.length; index++) {
-          writer.uint32(${tagOf(field, WireType.LEN)})
-          const mark = writer.beginSized()
+          const mark = writer.beginField(${tagOf(field, WireType.LEN)})
           write(writer, items[index])
-          writer.endSized(mark)
+          writer.endField(mark)
         }
       } catch (error) {
         throw within(error, index)

@@ -1,8 +1,9 @@
 import { sleep } from '@samsa/ports'
 import type { Timer, World } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
+import type { Backoff } from '@samsa/stdx'
 import type { SaslClient } from '@samsa/wire'
 import { backoffMs } from './backoff.ts'
-import type { Backoff } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BrokerConnection } from './broker-connection.ts'
 
@@ -118,11 +119,12 @@ export class ConnectionPool {
     if (waitMs > 0) await sleep(world.clock, waitMs)
     if (this.#closed) throw new Error('The client is closed')
     const { connectTimeoutMs, connectTimeoutMaxMs } = this.#options
+    const timeouts = { firstMs: connectTimeoutMs, largestMs: Math.max(connectTimeoutMs, connectTimeoutMaxMs) }
     const options = {
       world,
       clientId: this.#options.clientId,
       requestTimeoutMs: this.#options.requestTimeoutMs,
-      connectTimeoutMs: Math.min(connectTimeoutMs * 2 ** Math.min(failed?.count ?? 0, 10), Math.max(connectTimeoutMs, connectTimeoutMaxMs)),
+      connectTimeoutMs: exponentialDelayMs(failed?.count ?? 0, timeouts),
       sasl: this.#options.sasl,
       meant: this.#meant(key),
     }

@@ -1,9 +1,9 @@
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
+import type { Backoff } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import { RETRY_BACKOFF, backoffMs } from './backoff.ts'
-import type { Backoff } from './backoff.ts'
 import { KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
 
 /** Options that every operation of a client has. */

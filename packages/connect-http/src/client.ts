@@ -5,6 +5,7 @@ import { sslConfigOf } from '@samsa/client'
 import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
 import { NodeTlsContext } from '@samsa/node-runtime'
+import { exponentialDelayMs } from '@samsa/stdx'
 
 // Every worker loads this plugin. An import of node:http would also load all of undici.
 const http = () => process.getBuiltinModule('node:http')
@@ -130,7 +131,7 @@ export async function retrying<T>(
       if (!(error instanceof RetriableError) || signal.aborted) throw error
       if (retries >= config['max.retries']) throw new ConnectError(`${error.message} (after ${retries} retries)`, { cause: error })
       warning('server', error.message)
-      const backoffMs = config['retry.backoff.ms'] * 2 ** Math.min(retries, 16)
+      const backoffMs = exponentialDelayMs(retries, { firstMs: config['retry.backoff.ms'], largestMs: MAX_BACKOFF_MS })
       await sleep(Math.min(Math.max(backoffMs, error instanceof BusyError ? error.retryAfterMs : 0), MAX_BACKOFF_MS))
     }
   }

@@ -1,5 +1,6 @@
 import type { Exposition } from '@samsa/metrics'
 import { sleep } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
 import type { Context } from './context.ts'
 import { connectors } from './entities/connector.ts'
 import { reconcileEntity } from './entities/entity.ts'
@@ -68,7 +69,7 @@ export class Operator {
       if (outcome === undefined) return void unreadyRuns.delete(name)
       const runs = outcome.isReady ? 0 : (unreadyRuns.get(name) ?? 0) + 1
       unreadyRuns.set(name, runs)
-      return outcome.isReady ? pace.readyMs : Math.min(500 * 2 ** runs, pace.longestRetryMs)
+      return outcome.isReady ? pace.readyMs : exponentialDelayMs(runs, { firstMs: 500, largestMs: pace.longestRetryMs })
     })
     // The operator's own changes of the status must not trigger it.
     const seen = new Map<string, string>()

@@ -2,7 +2,7 @@ import { sleep } from '@samsa/ports'
 import type { Clock, Network } from '@samsa/ports'
 import { parseVersions } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
+import { exponentialDelayMs, present } from '@samsa/stdx'
 import { RpcClient } from '@samsa/wire'
 import type { RpcApi } from '@samsa/wire'
 import { OWN_CLIENT_ID } from './faults/faults.ts'
@@ -76,11 +76,11 @@ export async function poll<T>(
   problem: () => string | Promise<string>,
 ): Promise<T> {
   const deadlineMs = clock.monotonicMs() + timeoutMs
-  for (let pauseMs = 1; ; pauseMs = Math.min(50, pauseMs * 2)) {
+  for (let looks = 0; ; looks++) {
     const found = await look()
     if (found !== undefined) return found
     if (clock.monotonicMs() > deadlineMs) throw new Error(await problem())
-    await sleep(clock, pauseMs)
+    await sleep(clock, exponentialDelayMs(looks, { firstMs: 1, largestMs: 50 }))
   }
 }
 

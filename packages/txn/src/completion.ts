@@ -1,4 +1,5 @@
 import { errors } from '@samsa/protocol'
+import { exponentialDelayMs } from '@samsa/stdx'
 import { writeMarkers } from './effect.ts'
 import type { MarkerResult } from './effect.ts'
 import { without } from './partition-set.ts'
@@ -6,8 +7,7 @@ import { write } from './scope.ts'
 import type { Completion, Scope } from './scope.ts'
 import type { Transaction } from './transaction.ts'
 
-const FIRST_RETRY_MS = 10
-const LONGEST_RETRY_MS = 1000
+const BACKOFF = { firstMs: 10, largestMs: 1000 }
 
 /** Completes a prepared commit or abort: writes the markers, with retries, and then the final state. */
 export function complete(scope: Scope, transaction: Transaction, afterMs = 0): void {
@@ -77,9 +77,7 @@ function finish(scope: Scope, transaction: Transaction, completion: Completion):
 }
 
 function tryAgain(scope: Scope, transaction: Transaction, completion: Completion): void {
-  const delayMs = Math.min(FIRST_RETRY_MS * 2 ** completion.failures, LONGEST_RETRY_MS)
-  completion.failures++
-  wait(scope, transaction, delayMs)
+  wait(scope, transaction, exponentialDelayMs(completion.failures++, BACKOFF))
 }
 
 function wait({ decision, timers }: Scope, { transactionalId }: Transaction, delayMs: number): void {

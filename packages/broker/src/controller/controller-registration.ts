@@ -5,6 +5,7 @@ import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/met
 import type { ControllerRegistrationRequest } from '@samsa/protocol'
 import type { Logger, World } from '@samsa/ports'
 import type { Endpoint } from '@samsa/raft'
+import { exponentialDelayMs } from '@samsa/stdx'
 import { registeredFeatures } from '../authorization/token-groups.ts'
 import { ownCaller } from './controller-channel.ts'
 import type { ControllerChannel } from './controller-channel.ts'
@@ -19,8 +20,7 @@ export interface ControllerRegistrationOptions {
 }
 
 const CALLER = ownCaller(0)
-const FIRST_RETRY_MS = 100
-const MAX_RETRY_MS = 120_000
+const BACKOFF = { firstMs: 100, largestMs: 120_000 }
 
 /** Registers this controller with its listeners and features (KIP-919), and again if the registration is removed. */
 export class ControllerRegistration implements MetadataPublisher {
@@ -29,7 +29,7 @@ export class ControllerRegistration implements MetadataPublisher {
   readonly #request: ControllerRegistrationRequest
   /** `sent` until the image contains the registration, which can be after the response. */
   #state: 'unregistered' | 'sent' | 'registered' = 'unregistered'
-  #retryMs = FIRST_RETRY_MS
+  #failures = 0
   #image: MetadataImage | undefined
   #stopped = false
 
@@ -59,7 +59,7 @@ export class ControllerRegistration implements MetadataPublisher {
     const { controllerId, incarnationId } = this.#request
     if (image.cluster.controllers.get(controllerId)?.incarnationId === incarnationId) {
       this.#state = 'registered'
-      this.#retryMs = FIRST_RETRY_MS
+      this.#failures = 0
     } else if (this.#state !== 'sent') this.#register()
   }
 
@@ -75,8 +75,7 @@ export class ControllerRegistration implements MetadataPublisher {
       if (response === undefined || (response.errorCode ?? 0) === 0) return
       const { errorCode, errorMessage } = response
       this.#options.log.warn('this controller could not be registered', { errorCode, errorMessage })
-      this.#options.world.clock.after(this.#retryMs, () => this.#register())
-      this.#retryMs = Math.min(MAX_RETRY_MS, this.#retryMs * 2)
+      this.#options.world.clock.after(exponentialDelayMs(this.#failures++, BACKOFF), () => this.#register())
     })
   }
 }

@@ -3,7 +3,7 @@ import type { TopicImage } from '@samsa/metadata'
 import type { Timer } from '@samsa/ports'
 import { errorByCode, ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { DeadLetters } from '@samsa/share'
-import { invalidTopicName } from '@samsa/stdx'
+import { exponentialDelayMs, invalidTopicName } from '@samsa/stdx'
 import { code } from '../error-codes.ts'
 import type { NodeConnections } from '../network/node-connections.ts'
 import type { Partition } from '../partitions/partition.ts'
@@ -22,8 +22,7 @@ const TOPIC_CONFIGS = [
 const LETTERS_PER_BATCH = 250
 const READ_BYTES = 1024 * 1024
 const TIMEOUT_MS = 10_000
-const FIRST_BACKOFF_MS = 50
-const MAX_BACKOFF_MS = 10_000
+const BACKOFF = { firstMs: 50, largestMs: 10_000 }
 
 interface Group {
   readonly groupId: string
@@ -45,7 +44,7 @@ export class DeadLetterQueue {
   readonly #due: DeadLetters[] = []
   /** It is halved when the topic refuses a batch as too large, for example because its segments are small. */
   #maxLetters = LETTERS_PER_BATCH
-  #backoffMs = FIRST_BACKOFF_MS
+  #failures = 0
   #timer: Timer | undefined
   #isStopped = false
 
@@ -151,15 +150,15 @@ export class DeadLetterQueue {
   }
 
   #retry(problem: string): void {
-    if (this.#backoffMs === MAX_BACKOFF_MS) this.#parts.log.warn('dead letters wait for their topic', this.#about(problem))
-    this.#attemptAfter(this.#backoffMs)
-    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS)
+    const delayMs = exponentialDelayMs(this.#failures++, BACKOFF)
+    if (delayMs === BACKOFF.largestMs) this.#parts.log.warn('dead letters wait for their topic', this.#about(problem))
+    this.#attemptAfter(delayMs)
   }
 
   #end(count: number, problem: string | undefined): void {
     if (problem !== undefined) this.#parts.log.error('records are archived without dead letters', { ...this.#about(problem), count })
     const letters = this.#due.splice(0, count)
-    this.#backoffMs = FIRST_BACKOFF_MS
+    this.#failures = 0
     if (!this.isEmpty) this.#attemptAfter(0)
     this.#parts.turn.run(() => this.#ended(letters))
   }

@@ -1,7 +1,7 @@
 import type { Timer } from '@samsa/ports'
 import { sharePartitionKey } from '@samsa/share'
 import type { StateOperation, StateRequest, StateResult } from '@samsa/share'
-import { present } from '@samsa/stdx'
+import { exponentialDelayMs, present } from '@samsa/stdx'
 import { code } from '../error-codes.ts'
 import { Gather } from '../gather.ts'
 import type { NodeAddress } from '../metadata-view.ts'
@@ -15,8 +15,7 @@ import type { StateApi } from './state-apis.ts'
 
 /** Longer than the election after a broker's session has expired, and shorter than the request timeout of clients. */
 const PATIENCE_MS = 15_000
-const FIRST_BACKOFF_MS = 10
-const MAX_BACKOFF_MS = 500
+const BACKOFF = { firstMs: 10, largestMs: 500 }
 const UNAVAILABLE: StateResult = { errorCode: code.COORDINATOR_NOT_AVAILABLE }
 const MOVING: ReadonlySet<number> = new Set([code.COORDINATOR_NOT_AVAILABLE, code.COORDINATOR_LOAD_IN_PROGRESS, code.NOT_COORDINATOR])
 
@@ -25,7 +24,7 @@ interface StateCall {
   readonly request: StateRequest
   readonly done: (result: StateResult) => void
   readonly deadlineMs: number
-  backoffMs: number
+  failures: number
 }
 
 /** Asks the share coordinator of a share partition, wherever it is (Kafka's Persister). The coordinator of this node is called directly. */
@@ -46,7 +45,7 @@ export class StateClient {
 
   /** Calls `done` once, possibly before it returns. It retries while the coordinator moves, and then gives COORDINATOR_NOT_AVAILABLE. */
   ask(operation: StateOperation, request: StateRequest, done: (result: StateResult) => void): void {
-    this.#route({ operation, request, done, deadlineMs: this.#parts.world.clock.monotonicMs() + PATIENCE_MS, backoffMs: FIRST_BACKOFF_MS })
+    this.#route({ operation, request, done, deadlineMs: this.#parts.world.clock.monotonicMs() + PATIENCE_MS, failures: 0 })
   }
 
   stop(): void {
@@ -119,12 +118,11 @@ export class StateClient {
     const isEarly = result.errorCode === code.UNKNOWN_TOPIC_OR_PARTITION && metadata.topicById(topicId)?.partitions[partition] !== undefined
     if (!isEarly && !MOVING.has(result.errorCode)) return call.done(result)
     if (this.#isStopped || world.clock.monotonicMs() >= call.deadlineMs) return call.done(UNAVAILABLE)
-    const timer = world.clock.after(call.backoffMs, () => {
+    const timer = world.clock.after(exponentialDelayMs(call.failures++, BACKOFF), () => {
       this.#retries.delete(call)
       turn.run(() => this.#route(call))
     })
     this.#retries.set(call, timer)
-    call.backoffMs = Math.min(2 * call.backoffMs, MAX_BACKOFF_MS)
   }
 }
 

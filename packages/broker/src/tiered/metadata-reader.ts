@@ -1,6 +1,7 @@
 import type { TopicImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
 import { BatchReader, errorByCode, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
+import { exponentialDelayMs } from '@samsa/stdx'
 import { decodeEvent, METADATA_TOPIC } from '@samsa/tier'
 import type { SegmentEvent } from '@samsa/tier'
 import { code } from '../error-codes.ts'
@@ -86,19 +87,20 @@ export class MetadataReader {
 
   async #loop(leader: Leader, cursors: readonly Cursor[]): Promise<void> {
     const { timers, settings, log } = this.#parts
+    const backoff = { firstMs: settings.retryIntervalMs, largestMs: Math.max(settings.retryIntervalMs, MAX_RETRY_MS) }
     let failedMs = 0
-    let delayMs = settings.retryIntervalMs
+    let failures = 0
     while (this.#calls === leader.calls) {
       const problem = await this.#poll(leader, cursors).catch((error: Error) => error.message)
       if (problem === undefined) {
-        ;[failedMs, delayMs] = [0, settings.retryIntervalMs]
+        failedMs = failures = 0
         continue
       }
+      const delayMs = exponentialDelayMs(failures++, backoff)
       failedMs += delayMs
       if (failedMs >= WARN_AFTER_MS) log.warn(`Cannot read ${METADATA_TOPIC}`, { leaderId: leader.leaderId, reason: problem })
       failedMs %= WARN_AFTER_MS
       await timers.sleep(delayMs)
-      delayMs = Math.max(delayMs, Math.min(2 * delayMs, MAX_RETRY_MS))
     }
   }
 

@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@samsa/config'
 import type { Clock, Logger, Random, Timer } from '@samsa/ports'
-import { AssertionFailure, Ring } from '@samsa/stdx'
+import { AssertionFailure, exponentialDelayMs, Ring } from '@samsa/stdx'
 
 /** The timers of tiered storage, so that none outlives the node. */
 export class Timers {
@@ -131,7 +131,8 @@ export class Task {
   #backoffMs(failures: number): number {
     const { config, world } = this.#parts
     const firstMs = config.static.get('remote.log.manager.task.retry.backoff.ms')
-    const delayMs = Math.min(firstMs * 2 ** (failures - 1), config.static.get('remote.log.manager.task.retry.backoff.max.ms'))
+    const largestMs = config.static.get('remote.log.manager.task.retry.backoff.max.ms')
+    const delayMs = exponentialDelayMs(failures - 1, { firstMs, largestMs })
     return delayMs * (1 + config.static.get('remote.log.manager.task.retry.jitter') * (world.random.below(2001) / 1000 - 1))
   }
 }

@@ -2,13 +2,12 @@ import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, copyFileSync, openSync, readFileSync, statSync, truncateSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { messageOf } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf } from '@samsa/stdx'
 import { hasData } from './local-cluster.ts'
 import type { LocalCluster, LocalNode } from './local-cluster.ts'
 import type { ProcessState } from './supervisor-state.ts'
 
-const FIRST_BACKOFF_MS = 500
-const LONGEST_BACKOFF_MS = 30_000
+const BACKOFF = { firstMs: 500, largestMs: 30_000 }
 /** A process that has run for this time starts again with the first backoff. */
 const STABLE_MS = 10_000
 const KILL_AFTER_MS = 60_000
@@ -42,7 +41,7 @@ export class NodeProcess {
   readonly #stopped = Promise.withResolvers<void>()
   #child: ChildProcess | undefined
   #timer: NodeJS.Timeout | undefined
-  #backoffMs = FIRST_BACKOFF_MS
+  #failuresInRow = 0
   #isReady = false
   #isStopping = false
   #failures = 0
@@ -102,7 +101,7 @@ export class NodeProcess {
     })
     child.on('error', (error) => this.#changed(`${name}: ${error.message}`))
     child.once('close', (code, signal) => {
-      if (performance.now() - startMs > STABLE_MS) this.#backoffMs = FIRST_BACKOFF_MS
+      if (performance.now() - startMs > STABLE_MS) this.#failuresInRow = 0
       this.#ended(code === 0 ? undefined : (signal ?? `exit code ${code}: ${lastError(logFile, logStart) ?? `see ${logFile}`}`))
     })
     this.#changed()
@@ -122,9 +121,9 @@ export class NodeProcess {
     } else {
       this.#failures++
       this.#lastFailure = failure
-      this.#timer = setTimeout(() => this.start(), this.#backoffMs)
-      this.#changed(`${name} starts again in ${this.#backoffMs / 1000} s. It has failed with ${failure}`)
-      this.#backoffMs = Math.min(this.#backoffMs * 2, LONGEST_BACKOFF_MS)
+      const delayMs = exponentialDelayMs(this.#failuresInRow++, BACKOFF)
+      this.#timer = setTimeout(() => this.start(), delayMs)
+      this.#changed(`${name} starts again in ${delayMs / 1000} s. It has failed with ${failure}`)
     }
   }
 }

@@ -1,5 +1,6 @@
 import { ConnectError, RetriableError } from '@samsa/connect'
 import type { SourceOffset, SourcePosition, SourceRecord, SourceTask } from '@samsa/connect'
+import { exponentialDelayMs } from '@samsa/stdx'
 import { EventWriter, partitionOf } from '../events/event-writer.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf } from '../table.ts'
@@ -67,7 +68,8 @@ export class CaptureTask implements SourceTask {
     if (this.#failures === this.#config['errors.max.retries'])
       throw new ConnectError(`The database is not available after ${this.#failures} retries: ${error.message}`, { cause: error })
     this.#context.warning('connection', `The database is not available, and the task keeps trying: ${error.message}`)
-    await this.#context.sleep(Math.min(100 * 2 ** this.#failures++, this.#config['retriable.restart.connector.wait.ms']))
+    const largestMs = this.#config['retriable.restart.connector.wait.ms']
+    await this.#context.sleep(exponentialDelayMs(this.#failures++, { firstMs: 100, largestMs }))
   }
 
   async *#run(): Batches {

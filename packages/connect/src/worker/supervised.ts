@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from '@samsa/ports'
-import { Sequence } from '@samsa/stdx'
+import { exponentialDelayMs, Sequence } from '@samsa/stdx'
 import type { Supervision } from '../config/worker-config.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import type { State } from '../storage/status-state.ts'
@@ -120,7 +120,7 @@ export class Supervised {
     const attempt = ++this.#failuresInRow
     let next = `The ${subject} stays failed (task.restart.max.attempts=${limit}). Remove the cause, then run samsa connect restart.`
     if (limit < 0 || attempt <= limit) {
-      const delayMs = Math.min(firstMs * 2 ** (attempt - 1), longestMs)
+      const delayMs = exponentialDelayMs(attempt - 1, { firstMs, largestMs: longestMs })
       next = `The worker restarts the ${subject} at ${new Date(clock.nowMs() + delayMs).toISOString()} (attempt ${attempt}).`
       this.#timer = clock.after(delayMs, () => void this.#steps.run(async () => this.#begin(epoch)))
     }

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http'
 
 import { sleep } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf } from '@samsa/stdx'
 
 import { hostOf } from '../assignment/user-data.ts'
 import type { HostInfo, HostPartitions } from '../assignment/user-data.ts'
@@ -32,8 +32,7 @@ export interface LookUpOptions extends Pick<QueryOptions, 'positionBound' | 'ski
 }
 
 const TIMEOUT_MS = 10_000
-const FIRST_BACKOFF_MS = 5
-const MAX_BACKOFF_MS = 250
+const BACKOFF = { firstMs: 5, largestMs: 250 }
 
 /** Sends queries to the instances that have their partitions, and answers theirs. */
 export class ClusterQueries {
@@ -133,7 +132,7 @@ export class ClusterQueries {
     for (const host of hosts) {
       const isOwn = host?.host === own?.host && host?.port === own?.port
       // A host that does not respond must leave time for the others.
-      const timeoutMs = Math.max(MAX_BACKOFF_MS, (deadlineMs - this.#app.world.clock.monotonicMs()) / hosts.length)
+      const timeoutMs = Math.max(BACKOFF.largestMs, (deadlineMs - this.#app.world.clock.monotonicMs()) / hosts.length)
       const answer = await this.#send(isOwn ? undefined : host, { ...request, partitions: [partition] }, timeoutMs)
       if (answer.isSuccess) return answer.result
       if (answer.reason === 'STORE_EXCEPTION' || answer.reason === 'UNKNOWN_QUERY_TYPE')
@@ -158,7 +157,8 @@ export class ClusterQueries {
 
   async #retry<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
     const { clock } = this.#app.world
-    for (let backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, backoffMs * 2)) {
+    for (let failures = 0; ; failures++) {
+      const backoffMs = exponentialDelayMs(failures, BACKOFF)
       this.#local.runningPool()
       try {
         return await attempt()

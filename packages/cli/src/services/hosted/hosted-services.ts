@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module'
 import { HttpServer } from '@samsa/http'
 import type { Connection, ConnectionHandler } from '@samsa/ports'
-import { messageOf, present } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
 import { SERVICES } from '../catalog.ts'
 import type { HostedName, WorkerMethods } from '../service-thread.ts'
 import { BrokerLink } from './broker-link.ts'
@@ -21,8 +21,7 @@ const MODULES: Record<HostedName, () => Promise<{ start(context: ServiceContext)
 const TITLES = { ...SERVICES, demo: { title: 'The demo' }, balance: { title: 'The balancer' }, delays: { title: 'Delayed delivery' } }
 
 /** For this time a failed service reports its error to clients. Then it is started again. The time doubles with each failure. */
-const RESTART_MS = 5000
-const MAX_RESTART_MS = 300_000
+const RESTART_BACKOFF = { firstMs: 5000, largestMs: 300_000 }
 /** After the first responses, also of other services. */
 const COLLECT_AFTER_MS = 1000
 /** These load the most code, and also collect at once, which lowers the peak of a start. In the console that would delay the first view. */
@@ -52,7 +51,7 @@ class HostedServices {
 
   /** Does not reject: a service that cannot start answers with the reason. */
   named(name: HostedName): Promise<Service> {
-    return this.#services.get(name) ?? this.#run(name, RESTART_MS)
+    return this.#services.get(name) ?? this.#run(name, 0)
   }
 
   async close(): Promise<void> {
@@ -60,7 +59,7 @@ class HostedServices {
     for (const service of this.#services.values()) await (await service).close()
   }
 
-  #run(name: HostedName, restartMs: number): Promise<Service> {
+  #run(name: HostedName, failures: number): Promise<Service> {
     const { title } = TITLES[name]
     const started = this.#start(name).catch((error: unknown) => this.#unavailable(title, error))
     this.#services.set(name, started)
@@ -69,9 +68,9 @@ class HostedServices {
       const reason = messageOf(await service.failed)
       if (this.#isClosed) return
       this.#broker.logging.logger(`samsa.${name}`).error(`${title} has stopped`, { reason })
-      await new Promise((resolve) => setTimeout(resolve, restartMs))
+      await new Promise((resolve) => setTimeout(resolve, exponentialDelayMs(failures, RESTART_BACKOFF)))
       await service.close()
-      if (!this.#isClosed) void this.#run(name, Math.min(2 * restartMs, MAX_RESTART_MS))
+      if (!this.#isClosed) void this.#run(name, failures + 1)
     })
     return started
   }

@@ -32,7 +32,7 @@ export type { AssignablePartition, AssignableTopics, Assignor, GroupAssignment, 
 export { assignors } from './group/assignors.ts'
 export type { GroupMembershipOperation } from './group/group-member.ts'
 export { PartitionReader } from './consumer/partition-reader.ts'
-export type { PartitionPosition, PartitionReaderOptions } from './consumer/partition-reader.ts'
+export type { PartitionPosition, PartitionRange, PartitionReaderOptions } from './consumer/partition-reader.ts'
 export type { FetchedRecords } from './consumer/fetched-batch.ts'
 export { offsetsFor } from './consumer/offsets.ts'
 export type { OffsetPosition } from './consumer/offsets.ts'

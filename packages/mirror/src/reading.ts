@@ -1,20 +1,14 @@
-import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
-import type { Admin, Consumer, ConsumerRecord, TopicPartition } from '@samsa/client'
+import { KafkaClientError, parsePartitionKey, partitionKey, toolkit } from '@samsa/client'
+import type { Admin, Consumer, TopicPartition } from '@samsa/client'
 import { checkpointFormat } from './records.ts'
 import type { Checkpoint } from './records.ts'
 
-/** The offsets of a partition from `start` up to, but without, `end`. */
-export interface Span extends TopicPartition {
-  readonly start: number
-  readonly end: number
-}
+export type Span = toolkit.RecordRange
 
 export interface GroupOffset extends TopicPartition {
   readonly offset: number
   readonly metadata: string
 }
-
-const MAX_EMPTY_POLLS = 30
 
 /** The number of partitions of those topics that exist. */
 export async function partitionCounts(admin: Admin, topics: readonly string[]): Promise<Map<string, number>> {
@@ -49,20 +43,6 @@ export async function spansOf(
   })
 }
 
-/** Replaces the consumer's assignment. Throws if no record arrives for half a minute. */
-export async function* recordsIn(consumer: Consumer, span: Span | undefined): AsyncGenerator<ConsumerRecord, undefined> {
-  if (span === undefined || span.start >= span.end) return
-  const { topic, partition, start, end } = span
-  consumer.assign([{ topic, partition }])
-  consumer.seek(span, start)
-  for (let emptyPolls = 0; (await consumer.position(span)) < end;) {
-    const records = await consumer.poll({ timeoutMs: 1000 })
-    emptyPolls = records.isEmpty ? emptyPolls + 1 : 0
-    if (emptyPolls > MAX_EMPTY_POLLS) throw new Error(`Timed out reading ${partitionKey(topic, partition)} up to offset ${end}`)
-    for (const record of records) if (record.offset < end) yield record
-  }
-}
-
 /** The committed offsets of a group by `partitionKey`. */
 export async function groupOffsets(admin: Admin, group: string): Promise<Map<string, GroupOffset>> {
   const offsets = new Map<string, GroupOffset>()
@@ -79,7 +59,7 @@ export async function readCheckpoints(
   groups: readonly string[],
 ): Promise<Map<string, Map<string, Checkpoint>>> {
   const byGroup = new Map(groups.map((group) => [group, new Map<string, Checkpoint>()]))
-  for await (const record of recordsIn(consumer, (await spansOf(admin, topic))[0])) {
+  for await (const record of toolkit.recordsIn(consumer, (await spansOf(admin, topic))[0])) {
     const checkpoint = checkpointFormat.decode(record)
     if (checkpoint !== undefined) byGroup.get(checkpoint.group)?.set(partitionKey(checkpoint.topic, checkpoint.partition), checkpoint)
   }

@@ -1,7 +1,7 @@
 import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer, toolkit } from '@samsa/client'
-import type { Cluster } from '@samsa/client'
+import type { Cluster, FetchedRecords } from '@samsa/client'
 import { sleep } from '@samsa/ports'
-import { present, Sequence } from '@samsa/stdx'
+import { Sequence } from '@samsa/stdx'
 
 export interface StateEntry {
   /** Parsed JSON. */
@@ -25,6 +25,7 @@ export class StateTopic {
   readonly #configs: Readonly<Record<string, string>>
   readonly #entries = new Map<string, StateEntry>()
   readonly #reader: PartitionReader
+  #nextOffset: number | undefined
   #latestTimeMs = 0
   readonly #reads = new Sequence()
   #producer: Producer | undefined
@@ -54,7 +55,7 @@ export class StateTopic {
     if (!(await this.#exists())) {
       const replicationFactor = Math.min(3, (await admin.describeCluster()).nodes.length)
       await toolkit.createMissingTopic(admin, { name, partitions: 1, replicationFactor, configs: this.#configs })
-      return await this.#until(() => this.#exists())
+      return await this.#untilKnown()
     }
     const [configs] = (await admin.describeConfigs([{ type: 'TOPIC', name }])).values()
     // The check is skipped for a user without DescribeConfigs.
@@ -95,33 +96,28 @@ export class StateTopic {
   }
 
   #reach(endOffset: number): Promise<void> {
-    const position = (): number | undefined => this.#reader.position(this.name, 0)
     return this.#reads.run(async () => {
-      if (position() === undefined) await this.#reader.assign([{ topic: this.name, partition: 0, offset: 'earliest' }])
-      const isThere = (): boolean => present(position(), 'the partition is assigned') >= endOffset
-      await this.#until(async () => isThere() || (await this.#poll().then(isThere)), 0)
+      const range = { topic: this.name, partition: 0, offset: this.#nextOffset ?? ('earliest' as const), endOffset }
+      for await (const fetched of this.#reader.read([range], TIMEOUT_MS)) this.#apply(fetched)
     })
   }
 
-  async #poll(): Promise<void> {
-    for (const fetched of await this.#reader.poll()) {
-      for (const { key, value, offset, timestamp: timeMs } of fetched.records()) {
-        const name = text.decode(key ?? undefined)
-        const parsed = value === null ? undefined : parseJson(text.decode(value))
-        if (parsed === undefined) this.#entries.delete(name)
-        else this.#entries.set(name, { value: parsed, offset, timeMs, previousTimeMs: this.#latestTimeMs })
-        this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
-      }
+  #apply(fetched: FetchedRecords): void {
+    this.#nextOffset = fetched.nextOffset
+    for (const { key, value, offset, timestamp: timeMs } of fetched.records()) {
+      const name = text.decode(key ?? undefined)
+      const parsed = value === null ? undefined : parseJson(text.decode(value))
+      if (parsed === undefined) this.#entries.delete(name)
+      else this.#entries.set(name, { value: parsed, offset, timeMs, previousTimeMs: this.#latestTimeMs })
+      this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
     }
   }
 
-  async #until(holds: () => Promise<boolean>, pauseMs = RETRY_MS): Promise<void> {
+  /** A broker may not know a new topic yet. */
+  async #untilKnown(): Promise<void> {
     const { clock } = this.cluster.world
-    const endMs = clock.monotonicMs() + TIMEOUT_MS
-    while (!(await holds())) {
+    for (const endMs = clock.monotonicMs() + TIMEOUT_MS; !(await this.#exists()); await sleep(clock, RETRY_MS))
       if (clock.monotonicMs() > endMs) throw new Error(`The topic ${this.name} could not be read within ${TIMEOUT_MS / 1000} s`)
-      if (pauseMs > 0) await sleep(clock, pauseMs)
-    }
   }
 }
 

@@ -2,7 +2,7 @@ import { sleep } from '@samsa/ports'
 import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
-import { KafkaClientError } from '../kafka-client-error.ts'
+import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import { FetchedRecords } from './fetched-batch.ts'
 import { offsetsFor } from './offsets.ts'
@@ -30,6 +30,11 @@ export interface PartitionPosition {
   readonly partition: number
   /** The next offset to read, or a position that must be looked up. */
   readonly offset: number | OffsetPosition
+}
+
+/** The offsets of a partition from `offset` up to, but without, `endOffset`. */
+export interface PartitionRange extends PartitionPosition {
+  readonly endOffset: number
 }
 
 interface Assigned {
@@ -105,6 +110,26 @@ export class PartitionReader {
       for (const each of this.#assigned) this.#cluster.forget(each.topic)
       await sleep(this.#cluster.world.clock, backoffMs(this.#failures++, this.#cluster.world.random))
       return []
+    }
+  }
+
+  /**
+   * Replaces the assigned partitions, and polls until each has reached its end. The last records of a partition may be beyond it.
+   * Rejects with a KafkaTimeoutError if nothing arrives for `patienceMs`, by default `default.api.timeout.ms`; with 0, after the first poll without records.
+   */
+  async *read(ranges: readonly PartitionRange[], patienceMs?: number): AsyncGenerator<FetchedRecords, undefined> {
+    const { clock } = this.#cluster.world
+    await this.assign(ranges)
+    const ends = new Map(this.#assigned.map((each, index) => [each, ranges[index]?.endOffset ?? 0]))
+    for (let progressMs = clock.monotonicMs(); ;) {
+      this.#assigned = this.#assigned.filter((each) => each.offset < (ends.get(each) ?? 0))
+      const [first] = this.#assigned
+      if (first === undefined) return
+      const fetched = await this.poll()
+      yield* fetched
+      if (fetched.length > 0) progressMs = clock.monotonicMs()
+      else if (clock.monotonicMs() - progressMs >= (patienceMs ?? this.#cluster.apiTimeoutMs))
+        throw new KafkaTimeoutError(`The leader of ${first.topic}-${first.partition} does not return offset ${first.offset}`)
     }
   }
 

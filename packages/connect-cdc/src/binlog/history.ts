@@ -1,4 +1,4 @@
-import { Kafka } from '@samsa/client'
+import { Kafka, toolkit } from '@samsa/client'
 import { ConnectError, withPrefix } from '@samsa/connect'
 import type { PluginContext } from '@samsa/connect'
 import type { Position } from '../capture/database.ts'
@@ -45,11 +45,8 @@ export class SchemaHistory {
     await using consumer = this.#kafka('consumer').consumer({ autoOffsetReset: 'earliest', valueDeserializer: 'string' })
     const partition = { topic: this.topic, partition: 0 }
     const [end = 0] = (await consumer.endOffsets([partition])).values()
-    consumer.assign([{ ...partition, offset: 0 }])
-    while ((await consumer.position(partition)) < end) {
-      this.#context.signal.throwIfAborted()
-      for (const { value, offset } of await consumer.poll({ timeoutMs: 500 })) this.#restore(value ?? '', offset)
-    }
+    const records = toolkit.recordsIn(consumer, { ...partition, start: 0, end }, { patienceMs: Infinity, signal: this.#context.signal })
+    for await (const { value, offset } of records) this.#restore(value ?? '', offset)
   }
 
   /** Whether it describes the tables at this position. */

@@ -1,8 +1,7 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
-import { Ring } from '@samsa/stdx'
+import { present, Ring } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
-import { refuse } from '../server/failure.ts'
 import type { Range } from './ranges.ts'
 import { RecordRun } from './record-run.ts'
 import type { RawRecord } from './record-run.ts'
@@ -107,17 +106,12 @@ export class PartitionWindow {
   async #fetch(offset: number, offsets: number): Promise<FetchedRecords> {
     const { topic, uncommitted } = this.#search
     const { partition } = this.range
-    const { world, apiTimeoutMs } = this.#cluster
     const maxPartitionBytes = Math.min(WINDOW_BYTES, MIN_FETCH_BYTES + Math.ceil(offsets * this.#bytesPerOffset))
     const reader = new PartitionReader(this.#cluster, { maxPartitionBytes, readCommitted: !uncommitted })
-    await reader.assign([{ topic, partition, offset }])
-    for (const untilMs = world.clock.monotonicMs() + apiTimeoutMs; world.clock.monotonicMs() < untilMs;) {
-      const [fetched] = await reader.poll()
-      if (fetched === undefined) continue
-      this.bytesRead += fetched.sizeBytes
-      this.#bytesPerOffset = fetched.sizeBytes / (fetched.nextOffset - offset)
-      return fetched
-    }
-    return refuse(503, `The leader of ${topic}-${partition} does not return offset ${offset}`)
+    const { value } = await reader.read([{ topic, partition, offset, endOffset: offset + 1 }]).next()
+    const fetched = present(value, 'the range is not empty')
+    this.bytesRead += fetched.sizeBytes
+    this.#bytesPerOffset = fetched.sizeBytes / (fetched.nextOffset - offset)
+    return fetched
   }
 }

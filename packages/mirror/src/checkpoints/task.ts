@@ -1,10 +1,10 @@
-import { KafkaClientError, partitionKey } from '@samsa/client'
+import { KafkaClientError, partitionKey, toolkit } from '@samsa/client'
 import type { Consumer } from '@samsa/client'
 import { Schema } from '@samsa/connect'
 import type { ConfigOf, SourceRecord, SourceTask, SourceTaskContext } from '@samsa/connect'
 import { flowOf, intervalMsOf, repeat } from '../coordination.ts'
 import type { Flow } from '../flow.ts'
-import { groupOffsets, readCheckpoints, recordsIn, spansOf } from '../reading.ts'
+import { groupOffsets, readCheckpoints, spansOf } from '../reading.ts'
 import { checkpointFormat, offsetSyncFormat } from '../records.ts'
 import type { Checkpoint } from '../records.ts'
 import type { checkpointSettings } from '../settings.ts'
@@ -83,7 +83,7 @@ export class MirrorCheckpointTask implements SourceTask {
     const [span] = await spansOf(this.#flow.admin(side), topic)
     if (span === undefined) return
     const start = this.#nextSyncOffset > span.end ? span.start : Math.max(span.start, this.#nextSyncOffset)
-    for await (const record of recordsIn(this.#syncConsumer, { ...span, start })) {
+    for await (const record of toolkit.recordsIn(this.#syncConsumer, { ...span, start })) {
       this.#nextSyncOffset = record.offset + 1
       const sync = offsetSyncFormat.decode(record)
       if (sync === undefined) continue

@@ -1,6 +1,6 @@
-import { partitionKey } from '@samsa/client'
+import { partitionKey, toolkit } from '@samsa/client'
 import type { Flow, Side } from '../flow.ts'
-import { recordsIn, spansOf } from '../reading.ts'
+import { spansOf } from '../reading.ts'
 import type { GroupOffset, Span } from '../reading.ts'
 import { offsetSyncFormat } from '../records.ts'
 import { align } from './alignment.ts'
@@ -106,7 +106,7 @@ export class Route {
     const { side, topic } = this.#flow.offsetSyncs
     const isForward = this.#sides.from === 'source'
     await using consumer = this.#consumer(side)
-    for await (const record of recordsIn(consumer, (await spansOf(this.#flow.admin(side), topic))[0])) {
+    for await (const record of toolkit.recordsIn(consumer, (await spansOf(this.#flow.admin(side), topic))[0])) {
       const sync = offsetSyncFormat.decode(record)
       const found = sync && byPartition.get(partitionKey(isForward ? sync.topic : this.#flow.remoteTopic(sync.topic), sync.partition))
       if (sync === undefined || found === undefined) continue

@@ -17,17 +17,13 @@ export class TopicTail {
 
   /** Rejects if it cannot reach the end offsets. The next call continues after the records that were taken. */
   async read(partitions: readonly WatchedPartition[], take: (record: Record) => void): Promise<void> {
-    for (;;) {
-      const unread = partitions.filter((each) => each.leaderId >= 0 && this.#nextOffset(each) < each.endOffset)
-      if (unread[0] === undefined) return
-      await this.#reader.assign(unread.map((each) => ({ topic: each.topic, partition: each.partition, offset: this.#nextOffset(each) })))
-      const fetched = await this.#reader.poll()
-      if (fetched.length === 0) throw new Error(`The leader of ${unread[0].topic}-${unread[0].partition} returns no records`)
-      for (const each of fetched) {
-        const source = partitions[each.partition]
-        if (source !== undefined) this.#nextOffsets.set(source, each.nextOffset)
-        for (const record of each.records()) take(record)
-      }
+    const ranges = partitions
+      .filter(({ leaderId }) => leaderId >= 0)
+      .map((each) => ({ topic: each.topic, partition: each.partition, offset: this.#nextOffset(each), endOffset: each.endOffset }))
+    for await (const fetched of this.#reader.read(ranges, 0)) {
+      const source = partitions[fetched.partition]
+      if (source !== undefined) this.#nextOffsets.set(source, fetched.nextOffset)
+      for (const record of fetched.records()) take(record)
     }
   }
 

@@ -107,17 +107,11 @@ export async function readStreamsReports(kafka: Kafka, nowMs: number): Promise<S
   const newest = new Map<string, StreamsReport>()
   for (const { partition } of await consumer.partitionsFor(REPORTS_TOPIC)) {
     const [place, key] = [{ topic: REPORTS_TOPIC, partition }, partitionKey(REPORTS_TOPIC, partition)]
-    const endOffset = (await consumer.endOffsets([place])).get(key) ?? 0
+    const end = (await consumer.endOffsets([place])).get(key) ?? 0
     const first = (await consumer.offsetsForTimes([{ ...place, timestamp: Math.max(0, nowMs - LOOK_BACK_MS) }])).get(key)
-    consumer.assign([{ ...place, offset: first?.offset ?? endOffset }])
-    while ((await consumer.position(place)) < endOffset) {
-      const records = await consumer.poll()
-      // Rejects if the cluster can no longer be reached.
-      if (records.isEmpty) await consumer.endOffsets([place])
-      for (const { value } of records) {
-        const report = parseReport(value)
-        if (report !== undefined) newest.set(report.instanceId, report)
-      }
+    for await (const { value } of toolkit.recordsIn(consumer, { ...place, start: first?.offset ?? end, end }, { patienceMs: 60_000 })) {
+      const report = parseReport(value)
+      if (report !== undefined) newest.set(report.instanceId, report)
     }
   }
   return [...newest.values()].filter((report) => nowMs - report.reportedAtMs <= MISSED_REPORTS * report.intervalMs)

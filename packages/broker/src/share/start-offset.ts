@@ -15,7 +15,7 @@ export function findStartOffset(
 ): void {
   if (strategy === 'earliest') return done(log.logStartOffset)
   const durationMs = parseDurationMs(strategy.replace(/^by_duration:/i, ''))
-  if (durationMs === undefined) return done(endOffset)
+  if (durationMs === undefined || durationMs < 0) return done(endOffset)
   const timestampMs = Math.max(0, world.clock.nowMs() - durationMs)
   const searched = (found: OffsetAtTime | Refusal | undefined): void =>
     done(found instanceof Refusal ? found : Math.min(found?.offset ?? endOffset, endOffset))

@@ -11,5 +11,5 @@ export function parseResetStrategy(text: string): ResetStrategy | undefined {
   if (text === 'earliest' || text === 'latest' || text === 'none') return { to: text }
   if (!text.startsWith('by_duration:')) return undefined
   const beforeMs = parseDurationMs(text.slice('by_duration:'.length))
-  return beforeMs === undefined ? undefined : { to: 'duration', beforeMs }
+  return beforeMs === undefined || beforeMs < 0 ? undefined : { to: 'duration', beforeMs }
 }

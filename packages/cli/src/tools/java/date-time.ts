@@ -1,3 +1,4 @@
+import { parseDurationMs } from '@samsa/stdx'
 import { JavaError } from './java-error.ts'
 
 /** Milliseconds since 1970 of `2026-01-31T12:00:00.000`, with `Z` or `±hh[[:]mm]`; UTC by default. Throws Java's ParseException. */
@@ -19,17 +20,7 @@ export function dateTimeMs(text: string): number {
 
 /** Milliseconds of an ISO 8601 duration, `PnDTnHnMn.nS`. Throws Java's DateTimeParseException. */
 export function durationMs(text: string): number {
-  const match = /^([-+]?)P(?:([-+]?\d+)D)?(T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+)(?:[.,](\d{0,9}))?S)?)?$/i.exec(text)
-  const [, sign, days, time, hours, minutes, seconds, fraction = ''] = match ?? []
-  const isEmpty = days === undefined && hours === undefined && minutes === undefined && seconds === undefined
-  if (match === null || isEmpty || time?.toUpperCase() === 'T')
-    throw new JavaError('java.time.format.DateTimeParseException', 'Text cannot be parsed to a Duration')
-  const nanos = Number(fraction.padEnd(9, '0').slice(0, 9)) * (seconds?.startsWith('-') === true ? -1 : 1)
-  const total =
-    Number(days ?? 0) * 86_400_000 +
-    Number(hours ?? 0) * 3_600_000 +
-    Number(minutes ?? 0) * 60_000 +
-    Number(seconds ?? 0) * 1000 +
-    nanos / 1e6
-  return sign === '-' ? -total : total
+  const ms = parseDurationMs(text)
+  if (ms === undefined) throw new JavaError('java.time.format.DateTimeParseException', 'Text cannot be parsed to a Duration')
+  return ms
 }

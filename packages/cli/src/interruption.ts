@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream'
 import type { Producer } from '@samsa/client'
 import { onStopSignal } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import { ToolExit } from './tools/tool-failure.ts'
 
 /** The process got SIGINT (Ctrl-C) or SIGTERM. The code is the one that a shell reports for a program that the signal ended. */
@@ -70,22 +71,9 @@ export function inputUntil(source: Readable, interruption: { readonly signal: Ab
   }
 }
 
-/** Waits for `work`. Throws the interruption if it comes first. */
-export async function unlessInterrupted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
-  signal.throwIfAborted()
-  const interrupted = Promise.withResolvers<never>()
-  const stop = (): void => interrupted.reject(signal.reason)
-  signal.addEventListener('abort', stop, { once: true })
-  try {
-    return await Promise.race([work, interrupted.promise])
-  } finally {
-    signal.removeEventListener('abort', stop)
-  }
-}
-
 /** Waits for room in the producer's buffer; false if an interruption came first. */
 export async function roomUnlessInterrupted(signal: AbortSignal, producer: Producer): Promise<boolean> {
-  if (!producer.hasRoom) await unlessInterrupted(signal, producer.room()).catch((error: unknown) => onlyInterrupted(error))
+  if (!producer.hasRoom) await unlessAborted(producer.room(), signal).catch((error: unknown) => onlyInterrupted(error))
   return !signal.aborted
 }
 

@@ -1,4 +1,5 @@
 import type { Admin as NativeAdmin, TopicPartition, TopicPartitionOffset } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { AdminWire } from './admin-wire.ts'
 import { KafkaJSNonRetriableError, KafkaJSTimeout } from './errors.ts'
 import { givenNumber, givenOffset, partitionNumber } from './given-values.ts'
@@ -65,8 +66,6 @@ export async function awaitLeaders(admin: NativeAdmin, topics: readonly string[]
     })
     if (isLed) return
     if (clock.monotonicMs() >= untilMs) throw new KafkaJSTimeout('Timed out while waiting for topic leaders')
-    await new Promise<void>((resolve) => {
-      clock.after(LEADERS_INTERVAL_MS, () => resolve())
-    })
+    await sleep(clock, LEADERS_INTERVAL_MS)
   }
 }

@@ -1,4 +1,5 @@
 import type { Consumer as NativeConsumer, PartitionRecords, TopicPartition, TopicPartitionOffset } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { Timer } from '@samsa/ports'
 import { BatchFace, BatchOffsets, messageOf } from './batch.ts'
 import { consumerEvents } from './consumer-types.ts'
@@ -436,13 +437,7 @@ export class ConsumerLoop {
     if (waitMs === undefined) {
       throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount: this.#retryTimes.count, retryTime: this.#retryTimes.currentMs })
     }
-    await new Promise((resolve) => {
-      const timer = clock.after(waitMs, () => resolve(undefined))
-      this.#end.signal.addEventListener('abort', () => {
-        timer.cancel()
-        resolve(undefined)
-      })
-    })
+    await sleep(clock, waitMs, this.#end.signal).catch(() => undefined)
   }
 }
 

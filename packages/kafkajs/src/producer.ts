@@ -1,5 +1,6 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Kafka as NativeKafka, PartitionMetadata as NativePartition, Producer as NativeProducer, WrittenRun } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import type { ClientEnvironment } from './client-environment.ts'
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSProtocolError } from './errors.ts'
 import { shown } from './given-values.ts'
@@ -190,9 +191,7 @@ class ProducerFace implements Producer {
       } catch (error) {
         const waitMs = error instanceof KafkaClientError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? times.next() : undefined
         if (waitMs === undefined) throw error
-        await new Promise<void>((resolve) => {
-          clock.after(waitMs, resolve)
-        })
+        await sleep(clock, waitMs)
       }
     }
   }

@@ -26,6 +26,17 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   })
 }
 
+/** Whether `work` has ended within `limitMs`. Rejects if it fails in that time. The work itself continues. */
+export async function endsWithin(clock: Clock, limitMs: number, work: Promise<unknown>): Promise<boolean> {
+  const late = Promise.withResolvers<boolean>()
+  const timer = clock.after(limitMs, () => late.resolve(false))
+  try {
+    return await Promise.race([work.then(() => true), late.promise])
+  } finally {
+    timer.cancel()
+  }
+}
+
 /** Lets callers wait for a condition on state that another task changes. */
 export class Conditions {
   readonly #clock: Clock

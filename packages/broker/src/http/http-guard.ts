@@ -1,6 +1,7 @@
 import { ANONYMOUS, CLUSTER_NAME, unrestricted } from '@samsa/auth'
 import type { Access, Login } from '@samsa/auth'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { crossSiteProblem, httpCredentialOf } from '@samsa/wire'
 import type { Session } from '@samsa/wire'
@@ -101,7 +102,7 @@ async function logIn({ sasl, clock }: HttpGuardParts, session: Session, request:
     if (login !== undefined) return login
   }
   listener.observer.failed({ session, mechanism: 'HTTP', isReauthentication: false, durationMs: 0 }, 'invalid credentials')
-  await new Promise<void>((resolve) => clock.after(listener.failureDelayMs, resolve))
+  await sleep(clock, listener.failureDelayMs)
   return undefined
 }
 

@@ -1,11 +1,10 @@
 import { HttpServer } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { sleep } from '@samsa/ports'
+import { sleep, unlessAborted } from '@samsa/ports'
 import { addressText, messageOf } from '@samsa/stdx'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { unlessInterrupted } from '../interruption.ts'
 import { listenAddress } from '../start/listen-address.ts'
 import { table } from '../table.ts'
 import type { Terminal } from '../terminal.ts'
@@ -60,7 +59,7 @@ async function checkContinuously({ interrupted, clock }: Terminal, options: Cana
   })
   log.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
   while (!interrupted.aborted) {
-    const results = await unlessInterrupted(interrupted, check(options)).catch((error: unknown) => {
+    const results = await unlessAborted(check(options), interrupted).catch((error: unknown) => {
       if (!interrupted.aborted) log.warn('The cluster does not answer', { reason: messageOf(error) })
       return undefined
     })

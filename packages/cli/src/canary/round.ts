@@ -1,9 +1,8 @@
 import { Admin, partitionKey, PartitionReader, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { describeBrokers, isRefusal } from '@samsa/operations'
-import { sleep } from '@samsa/ports'
+import { sleep, unlessAborted } from '@samsa/ports'
 import { asError, messageOf } from '@samsa/stdx'
-import { unlessInterrupted } from '../interruption.ts'
 import { arrangeTopic } from './canary-topic.ts'
 import type { CanaryBroker } from './canary-topic.ts'
 
@@ -75,7 +74,7 @@ async function checkBroker(round: Round, { id, isFenced }: CanaryBroker, place: 
     const beganMs = clock.monotonicMs()
     const limit = new AbortController()
     const timer = clock.after(timeoutMs, () => limit.abort(new Error(`no result within ${timeoutMs / 1000} s`)))
-    const result = await unlessInterrupted(limit.signal, work(limit.signal)).finally(() => timer.cancel())
+    const result = await unlessAborted(work(limit.signal), limit.signal).finally(() => timer.cancel())
     durationsMs[name] = Math.round(clock.monotonicMs() - beganMs)
     return result
   }

@@ -1,10 +1,11 @@
 import { createReadStream } from 'node:fs'
 import { Producer } from '@samsa/client'
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
+import { unlessAborted } from '@samsa/ports'
 import { compressionTypes } from '@samsa/protocol'
 import type { CompressionType } from '@samsa/protocol'
 import { withCluster } from '../connection.ts'
-import { closingOf, codeAfter, unlessInterrupted } from '../interruption.ts'
+import { closingOf, codeAfter } from '../interruption.ts'
 import { lines } from '../lines.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
@@ -39,7 +40,7 @@ export async function produce(terminal: Terminal, topic: string, options: Produc
   const source = options.file === undefined ? terminal.stdin : createReadStream(options.file, { highWaterMark: 256 * 1024 })
   return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, { acks, compressionType: compression, batchSize: options.batchSize, lingerMs: options.linger })
-    await unlessInterrupted(terminal.interrupted, producer.prepare(topic))
+    await unlessAborted(producer.prepare(topic), terminal.interrupted)
     const isTyped = terminal.isTty?.stdin === true && options.file === undefined
     if (isTyped && !options.quiet) terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)
     const progress = new Progress(terminal, 'produced', isTyped)
@@ -48,7 +49,7 @@ export async function produce(terminal: Terminal, topic: string, options: Produc
         for (const line of some) {
           producer.enqueue(recordOf(line, topic, options, headers, write))
           progress.add(1, line.length)
-          if (!producer.hasRoom) await unlessInterrupted(terminal.interrupted, producer.room())
+          if (!producer.hasRoom) await unlessAborted(producer.room(), terminal.interrupted)
         }
         // Reading a file does not stop by itself.
         terminal.interrupted.throwIfAborted()

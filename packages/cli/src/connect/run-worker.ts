@@ -1,10 +1,11 @@
 import { loadWorkerTools, startWorker } from '@samsa/connect'
 import type { ConnectWorker, Properties, WorkerOptions } from '@samsa/connect'
 import { createLogging } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { Interrupted, stopInOwnTime, unlessInterrupted } from '../interruption.ts'
+import { Interrupted, stopInOwnTime } from '../interruption.ts'
 import { readProperties } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -74,9 +75,9 @@ async function serve({ interrupted }: Io, options: WorkerOptions, started?: (wor
   process.on('uncaughtException', uncaught).on('unhandledRejection', uncaught)
   stopInOwnTime()
   const starting = restLogins(options, log).then((logins) => startWorker({ ...options, ...logins, logging }))
-  await using worker = await unlessInterrupted(interrupted, starting)
+  await using worker = await unlessAborted(starting, interrupted)
   await started?.(worker)
   log.info('Kafka Connect started', { url: worker.url, mode: options.mode })
-  const failure = await unlessInterrupted(interrupted, worker.failed).catch(() => undefined)
+  const failure = await unlessAborted(worker.failed, interrupted).catch(() => undefined)
   if (failure !== undefined) throw failure
 }

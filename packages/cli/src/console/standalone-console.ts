@@ -2,9 +2,8 @@ import { existsSync } from 'node:fs'
 import { worldWithTls } from '@samsa/client'
 import { startConsole } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { NetworkError } from '@samsa/ports'
+import { NetworkError, unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
-import { unlessInterrupted } from '../interruption.ts'
 import { RegistryFile } from '../registry/registry-file.ts'
 import type { StandaloneOptions } from '../registry/standalone-registry.ts'
 import { listenerTls } from '../services/standalone-endpoint.ts'
@@ -48,7 +47,7 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   await terminal.out(
     `The console is ready: ${scheme}://${addressText({ host: isWildcard(given.host) ? 'localhost' : given.host, port })}\n`,
   )
-  await unlessInterrupted(terminal.interrupted, new Promise(() => {})).catch(() => {})
+  await unlessAborted(new Promise(() => {}), terminal.interrupted).catch(() => {})
 }
 
 /** The wizard can only change the clusters if nothing on the command line overrides their file. */

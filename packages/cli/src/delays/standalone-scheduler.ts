@@ -4,10 +4,10 @@ import { DelayScheduler, delayedTopics, samplesOf } from '@samsa/delay'
 import { HttpServer } from '@samsa/http'
 import { MetricRegistry } from '@samsa/metrics'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { unlessInterrupted } from '../interruption.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 
@@ -16,7 +16,7 @@ export async function runScheduler({ interrupted }: Terminal, options: Connectio
   const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.delays')]
   const cluster = clusterOptionsOf(world, new Map(Object.entries({ 'client.id': 'samsa-delays', ...(await clientProperties(options)) })))
   // A wrong address or a missing permission ends the command here.
-  const topics = await unlessInterrupted(interrupted, withCluster(options, delayedTopics))
+  const topics = await unlessAborted(withCluster(options, delayedTopics), interrupted)
   await using scheduler = new DelayScheduler({ cluster, log })
   const metrics = options.port === undefined ? undefined : await serveMetrics(world, options.port, scheduler)
   log.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })

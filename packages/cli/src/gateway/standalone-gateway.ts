@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { Gateway } from '@samsa/gateway'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { checkedUrl } from '../console/service-urls.ts'
 import { webOf } from '../console/web.ts'
-import { unlessInterrupted } from '../interruption.ts'
 import { passwordMechanism } from '../registry/cluster-guard.ts'
 import { authenticationMethod } from '../registry/login-method.ts'
 import { RegistryFile } from '../registry/registry-file.ts'
@@ -20,7 +20,7 @@ export async function gatewayCommand({ interrupted }: Terminal, options: Standal
   const file = new RegistryFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
   const opening = standaloneEndpoint('gateway', { world, log, file, client, port: options.port })
-  const { cluster, network, address, bindHost, ...access } = await unlessInterrupted(interrupted, opening)
+  const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)
 
   const hasPasswords = authenticationMethod(file, client, address.scheme === 'https') === 'BASIC'
   const mechanisms = [passwordMechanism(file, cluster)]

@@ -1,6 +1,7 @@
 import { MirrorMaker } from '@samsa/mirror'
+import { unlessAborted } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
-import { stopInOwnTime, unlessInterrupted } from '../interruption.ts'
+import { stopInOwnTime } from '../interruption.ts'
 import { readProperties } from '../properties-file.ts'
 import type { Terminal } from '../terminal.ts'
 
@@ -13,7 +14,7 @@ export async function runMirrorMaker(
   stopInOwnTime()
   try {
     await using mirror = new MirrorMaker(Object.fromEntries(readProperties(path)), { clusters: clusters.length > 0 ? clusters : undefined })
-    const failure = await unlessInterrupted(io.interrupted, mirror.failed).catch(() => undefined)
+    const failure = await unlessAborted(mirror.failed, io.interrupted).catch(() => undefined)
     if (failure !== undefined) throw failure
     return 0
   } catch (error) {

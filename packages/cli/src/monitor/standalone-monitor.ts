@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { Monitor, MonitorApi } from '@samsa/monitor'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
-import { unlessInterrupted } from '../interruption.ts'
 import { RegistryFile } from '../registry/registry-file.ts'
 import type { StandaloneOptions } from '../registry/standalone-registry.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
@@ -17,7 +17,7 @@ export async function monitorCommand({ interrupted }: Terminal, options: Standal
   const file = new RegistryFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
   const opening = standaloneEndpoint('monitor', { world: createNodeWorld(), log, file, client, port: options.port })
-  const { cluster, network, address, bindHost, ...access } = await unlessInterrupted(interrupted, opening)
+  const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)
 
   await using monitor = new Monitor({ cluster, log, config: Object.fromEntries(file.unread.map((key) => [key, file.text(key)])) })
   const api = new MonitorApi(monitor, { ...access, logging })

@@ -1,10 +1,10 @@
 import { createLogging, createNodeWorld, runWithin } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
 import { startRegistry } from '@samsa/registry'
 import type { RegistryServer } from '@samsa/registry'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { unlessInterrupted } from '../interruption.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
@@ -19,9 +19,9 @@ export interface StandaloneOptions extends ConnectionOptions {
 /** `samsa registry`: runs a node until SIGTERM or Ctrl-C. */
 export async function registryCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
   const log = createLogging({}).logger('samsa.registry')
-  await using registry = await unlessInterrupted(interrupted, startStandalone(createNodeWorld(), log, options))
+  await using registry = await unlessAborted(startStandalone(createNodeWorld(), log, options), interrupted)
   log.info('The schema registry is ready', { url: registry.url })
-  const failure = await unlessInterrupted(interrupted, registry.failed).catch(() => undefined)
+  const failure = await unlessAborted(registry.failed, interrupted).catch(() => undefined)
   if (failure !== undefined) throw failure
 }
 

@@ -1,4 +1,4 @@
-import { sleep } from '@samsa/ports'
+import { endsWithin, sleep } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import { GroupMembership } from '../group/group-membership.ts'
@@ -175,14 +175,7 @@ export class ConsumerEngine {
   async idle(timeoutMs: number): Promise<void> {
     this.wakeup.ring()
     const active = this.#active?.catch(() => undefined)
-    if (active !== undefined) await this.#atMost(timeoutMs, active)
-  }
-
-  async #atMost(timeoutMs: number, work: Promise<unknown>): Promise<void> {
-    const given = new AbortController()
-    const over = sleep(this.cluster.world.clock, timeoutMs, given.signal).catch(() => undefined)
-    await Promise.race([work, over])
-    given.abort()
+    if (active !== undefined) await endsWithin(this.cluster.world.clock, timeoutMs, active)
   }
 
   /** Whether timers and sockets must run before more records are returned. */
@@ -256,14 +249,14 @@ export class ConsumerEngine {
     const { member } = this
     // An earlier commit with a longer timeout may be ahead of this one.
     const untilMs = this.nowMs + timeoutMs
-    if (this.commits !== undefined) await this.#atMost(timeoutMs, this.commits.beforeLeaving(timeoutMs))
+    if (this.commits !== undefined) await endsWithin(this.cluster.world.clock, timeoutMs, this.commits.beforeLeaving(timeoutMs))
     if (member !== undefined) {
       const owned = this.ownership.owned()
       if (member.isMember && !member.isRebalancing) await this.ownership.revoke(owned)
       else await this.ownership.lose(owned)
       await this.#membership?.leave(operation, timeoutMs)
     }
-    if (this.commits !== undefined) await this.#atMost(Math.max(0, untilMs - this.nowMs), this.commits.settled())
+    if (this.commits !== undefined) await endsWithin(this.cluster.world.clock, Math.max(0, untilMs - this.nowMs), this.commits.settled())
     this.commits?.stop()
     this.subscription.clear()
   }

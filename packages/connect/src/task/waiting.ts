@@ -1,3 +1,4 @@
+import { endsWithin } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 
 /** Waits for `ms`, or until `signal` aborts. */
@@ -13,11 +14,6 @@ export async function sleepUntilAbort(clock: Clock, ms: number, signal: AbortSig
 
 /** Rejects with `message` if `work` takes longer than `ms`. The work itself continues. */
 export async function within<T>(clock: Clock, ms: number, work: Promise<T>, message = `Timed out after ${ms} ms`): Promise<T> {
-  const late = Promise.withResolvers<never>()
-  const timer = clock.after(ms, () => late.reject(new Error(message)))
-  try {
-    return await Promise.race([work, late.promise])
-  } finally {
-    timer.cancel()
-  }
+  if (!(await endsWithin(clock, ms, work))) throw new Error(message)
+  return await work
 }

@@ -1,4 +1,5 @@
 import type { Producer } from '@samsa/client'
+import { endsWithin } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import * as v from 'valibot'
@@ -151,13 +152,8 @@ export class AuditLog {
   }
 
   async #writeStart(entry: AuditEntry, key: string): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = this.#own.cluster.world.clock.after(START_PATIENCE_MS, () => {
+    if (!(await endsWithin(this.#own.cluster.world.clock, START_PATIENCE_MS, this.#write(entry, key))))
       this.#log.warn('An operation starts before the audit topic has its entry', { entry: textOf(entry) })
-      resolve()
-    })
-    await Promise.race([this.#write(entry, key), promise])
-    timer.cancel()
   }
 
   async #write(entry: AuditEntry, key: string | null = null): Promise<void> {

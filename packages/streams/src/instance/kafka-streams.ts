@@ -3,6 +3,7 @@ import { workerData } from 'node:worker_threads'
 
 import type { Metric } from '@samsa/client'
 import { limitYoungGeneration } from '@samsa/node-runtime'
+import { endsWithin } from '@samsa/ports'
 import { asError, messageOf } from '@samsa/stdx'
 
 import { ShutdownRequestedError } from '../assignment/assignment-errors.ts'
@@ -111,10 +112,7 @@ export class KafkaStreams implements AsyncDisposable {
   /** Waits for asynchronous steps, commits, checkpoints the stores and leaves the group. Resolves to false if the timeout has passed before. */
   async close({ timeoutMs = CLOSE_TIMEOUT_MS, groupMembershipOperation = 'default' }: StreamsCloseOptions = {}): Promise<boolean> {
     if (this.#state === 'CREATED' || this.#isActive) void this.#shutDown(groupMembershipOperation)
-    const late = Promise.withResolvers<boolean>()
-    const timer = this.#app.world.clock.after(timeoutMs, () => late.resolve(false))
-    const isInTime = await Promise.race([this.#stopped.promise.then(() => true), late.promise])
-    timer.cancel()
+    const isInTime = await endsWithin(this.#app.world.clock, timeoutMs, this.#stopped.promise)
     if (!isInTime) for (const thread of this.#pool?.threads ?? []) thread.abandon()
     return isInTime
   }

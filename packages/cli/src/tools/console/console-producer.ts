@@ -1,6 +1,7 @@
 import type { Producer, ProducerRecord } from '@samsa/client'
+import { unlessAborted } from '@samsa/ports'
 import { producerOf } from '../cluster/clients.ts'
-import { closingOf, unlessInterrupted } from '../../interruption.ts'
+import { closingOf } from '../../interruption.ts'
 import { logLine } from '../java/log-line.ts'
 import { illegalArgument, JavaError, stackTrace } from '../java/java-error.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
@@ -66,9 +67,9 @@ async function sendLines(
   { sync, underWay }: { readonly sync: boolean; readonly underWay: Set<Promise<void>> },
 ): Promise<void> {
   const { interrupted } = io
-  await unlessInterrupted(
-    interrupted,
+  await unlessAborted(
     producer.prepare(reader.topic).catch(() => {}),
+    interrupted,
   )
   if (io.prompting) io.out('>')
   for await (const lines of textLines(io.stdin)) {
@@ -79,7 +80,7 @@ async function sendLines(
         (error: unknown) => asJavaError(error),
       )
       if (sync) {
-        const error = await unlessInterrupted(interrupted, sent)
+        const error = await unlessAborted(sent, interrupted)
         if (error !== undefined) throw new JavaError('java.util.concurrent.ExecutionException', error.toString(), { cause: error })
       } else {
         const told = sent.then((error) => {
@@ -87,13 +88,13 @@ async function sendLines(
           if (error !== undefined) logFailure(io, record, error)
         })
         underWay.add(told)
-        if (!producer.hasRoom) await unlessInterrupted(interrupted, producer.room())
+        if (!producer.hasRoom) await unlessAborted(producer.room(), interrupted)
       }
       if (io.prompting) io.out('>')
     }
   }
   void producer.flush().catch(() => {})
-  await unlessInterrupted(interrupted, Promise.all(underWay))
+  await unlessAborted(Promise.all(underWay), interrupted)
 }
 
 function logFailure(io: ToolIo, record: ProducerRecord, error: JavaError): void {

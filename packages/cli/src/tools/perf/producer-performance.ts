@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Producer } from '@samsa/client'
+import { unlessAborted } from '@samsa/ports'
 import { producerOf } from '../cluster/clients.ts'
-import { closingOf, roomUnlessInterrupted, unlessInterrupted } from '../../interruption.ts'
+import { closingOf, roomUnlessInterrupted } from '../../interruption.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { illegalArgument, stackTrace } from '../java/java-error.ts'
 import { randomUuid } from '../java/uuid.ts'
@@ -59,7 +60,7 @@ async function run(io: ToolIo, producer: Producer, plan: Plan): Promise<void> {
   if (plan.transactionMs !== undefined) await producer.initTransactions()
   if (plan.warmupRecords > 0)
     io.out(`Warmup first ${plan.warmupRecords} records. Steady state results will print after the complete test summary.\n`)
-  await unlessInterrupted(io.interrupted, producer.prepare(plan.topic))
+  await unlessAborted(producer.prepare(plan.topic), io.interrupted)
   const statistics = new SendStatistics(io, plan.records, plan.reportingMs, false)
   const steady = await sendAll(io, producer, plan, statistics)
   await (plan.printMetrics ? producer.flush() : producer.close(closingOf(io.interrupted))).catch(() => {})

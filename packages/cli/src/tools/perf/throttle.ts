@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 
 /** Limits a loop to a rate; a negative rate means no limit. Each wait takes at least two milliseconds. */
@@ -29,8 +30,6 @@ export class Throttle {
     if (this.#owedMs < 2) return
     const ms = this.#owedMs
     this.#owedMs = 0
-    await new Promise<void>((resolve) => {
-      this.#clock.after(ms, resolve)
-    })
+    await sleep(this.#clock, ms)
   }
 }

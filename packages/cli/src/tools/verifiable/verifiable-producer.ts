@@ -1,8 +1,9 @@
 import type { Producer } from '@samsa/client'
+import { unlessAborted } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 import { producerOf } from '../cluster/clients.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
-import { closingOf, roomUnlessInterrupted, unlessInterrupted } from '../../interruption.ts'
+import { closingOf, roomUnlessInterrupted } from '../../interruption.ts'
 import { doubleText } from '../java/number-text.ts'
 import type { Arguments } from '../options/argparse.ts'
 import { Throttle } from '../perf/throttle.ts'
@@ -45,7 +46,7 @@ async function run(io: ToolIo, producer: Producer, given: Arguments): Promise<vo
     if (createTimeMs !== -1) createTimeMs += io.clock.nowMs() - startMs
     sent++
     if (!isKnown) {
-      const failure = await unlessInterrupted(io.interrupted, producer.prepare(topic)).catch((error: unknown) => asError(error))
+      const failure = await unlessAborted(producer.prepare(topic), io.interrupted).catch((error: unknown) => asError(error))
       if (io.interrupted.aborted) break
       isKnown = failure === undefined
       if (failure !== undefined) {

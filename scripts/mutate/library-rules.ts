@@ -350,7 +350,10 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
         { file: 'consumer/fetcher.ts', code: '!state.isReadable', broken: 'false' },
       ],
     },
-    { line: 'The commits of one consumer', faults: [{ file: 'consumer/commits.ts', code: 'this.#queue.then(work)', broken: 'work()' }] },
+    {
+      line: 'The commits of one consumer',
+      faults: [{ file: 'consumer/commits.ts', code: 'this.#queue.run(', broken: 'new Sequence().run(' }],
+    },
     { line: 'Memory for fetched', faults: [{ file: 'consumer/fetcher.ts', code: 'if (freeBytes <= 0) return', broken: '' }] },
     { line: 'only accessed through', heldBy: NO_CLOCK },
   ],

@@ -5,6 +5,12 @@ export function inMicrotask(work: () => void): void {
   void RESOLVED.then(work)
 }
 
+/** For a promise whose failure is reported later or elsewhere: it must not count as unhandled before. */
+export function awaitedLater<T>(promise: Promise<T>): Promise<T> {
+  promise.catch(() => undefined)
+  return promise
+}
+
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, Sequence } from '@samsa/stdx'
 import type { GroupOffsets } from '../group/group-offsets.ts'
 import { isRetriable } from '../retry.ts'
 import type { OperationOptions } from '../retry.ts'
@@ -34,7 +34,7 @@ export class Commits {
   readonly #wakeup: Wakeup
   readonly #committed: (offsets: readonly TopicPartitionOffset[]) => void
   readonly #warn: (message: string) => void
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #queue = new Sequence()
   #timer: Timer | undefined
   #isDue = false
   #isBusy = false
@@ -74,23 +74,25 @@ export class Commits {
   }
 
   async sync(offsets: readonly TopicPartitionOffset[], options: OperationOptions): Promise<void> {
-    await this.#inTurn(async () => await this.#measured(async () => await this.#offsets.commit(offsets, options)))
+    await this.#queue.run(async () => await this.#measured(async () => await this.#offsets.commit(offsets, options)))
     this.#done(offsets)
   }
 
   /** Commits in the background, without retries. The callback receives the outcome. */
   async(offsets: readonly TopicPartitionOffset[], callback?: CommitCallback): void {
-    this.#inTurn(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets))).then(
-      () => {
-        this.#done(offsets)
-        callback?.(undefined, offsets)
-      },
-      (error: unknown) => {
-        const reason = unwrapped(error)
-        if (callback === undefined) this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(reason)}`)
-        else callback(reason, offsets)
-      },
-    )
+    this.#queue
+      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
+      .then(
+        () => {
+          this.#done(offsets)
+          callback?.(undefined, offsets)
+        },
+        (error: unknown) => {
+          const reason = unwrapped(error)
+          if (callback === undefined) this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(reason)}`)
+          else callback(reason, offsets)
+        },
+      )
   }
 
   /** Starts the timer of auto commit. */
@@ -117,7 +119,8 @@ export class Commits {
     const offsets = this.#news()
     if (offsets.length === 0) return
     this.#isBusy = true
-    this.#inTurn(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
+    this.#queue
+      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
       .then(
         () => this.#done(offsets),
         (error: unknown) => {
@@ -150,7 +153,7 @@ export class Commits {
 
   /** Resolves when all commits have finished. */
   async settled(): Promise<void> {
-    await this.#queue
+    await this.#queue.idle()
   }
 
   #news(): TopicPartitionOffset[] {
@@ -175,12 +178,6 @@ export class Commits {
       this.meters.latencyMs += latencyMs
       this.meters.latencyMaxMs = Math.max(this.meters.latencyMaxMs, latencyMs)
     }
-  }
-
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#queue.then(work)
-    this.#queue = done.catch(() => undefined)
-    return done
   }
 }
 

@@ -1,3 +1,4 @@
+import { awaitedLater } from '@samsa/stdx'
 import type { ConsumerGroupMetadata, TopicPartitionOffset } from '../consumer/offset-and-metadata.ts'
 import type { OperationOptions } from '../retry.ts'
 import type { Transactions } from '../transaction/transactions.ts'
@@ -29,8 +30,9 @@ export async function runTransaction<K, V, T>(
   transactions.begin()
   try {
     const result = await work({
-      send: (record) => unawaited(producer.send(record)),
-      sendBatch: (topic, records) => unawaited(producer.sendBatch(topic, records)),
+      // If the function does not await a send that fails, the commit reports the failure.
+      send: (record) => awaitedLater(producer.send(record)),
+      sendBatch: (topic, records) => awaitedLater(producer.sendBatch(topic, records)),
       sendOffsets: async (offsets, group) => await producer.sendOffsets(offsets, group, options),
     })
     await producer.commitTransaction(options)
@@ -40,10 +42,4 @@ export async function runTransaction<K, V, T>(
     if (state === 'IN_TRANSACTION' || state === 'ABORTABLE_ERROR') await producer.abortTransaction(options)
     throw error
   }
-}
-
-/** If the function does not await a send that fails, the commit reports the failure. */
-function unawaited<T>(sent: Promise<T>): Promise<T> {
-  sent.catch(() => undefined)
-  return sent
 }

@@ -1,3 +1,4 @@
+import { awaitedLater } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
 import type { SourceConnector, SourceOffset, SourceTask } from '../api/source.ts'
 import { RetriableError } from '../data/errors.ts'
@@ -239,10 +240,4 @@ class SourceRunner implements Runner {
   #nowMs(): number {
     return this.#parts.context.world.clock.monotonicMs()
   }
-}
-
-/** A failure is reported when the earlier batches have settled, and must not count as unhandled before. */
-function awaitedLater<T>(promise: Promise<T>): Promise<T> {
-  promise.catch(() => undefined)
-  return promise
 }

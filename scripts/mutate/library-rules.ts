@@ -148,7 +148,10 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
         { file: 'table-writer.ts', code: 'this.positions.isNew(record)', broken: 'record' },
       ],
     },
-    { line: 'that a table lacks', faults: [{ file: 'task.ts', code: 'this.#firstWaiting.get(keyOf(each)) ?? each', broken: 'each' }] },
+    {
+      line: 'that a table lacks',
+      faults: [{ file: 'task.ts', code: 'this.#firstWaiting.get(partitionName(each)) ?? each', broken: 'each' }],
+    },
   ],
   iceberg: [
     { line: 'at most one succeeds', faults: [{ file: 'storage/local-storage.ts', code: 'bytes, link)', broken: 'bytes, rename)' }] },

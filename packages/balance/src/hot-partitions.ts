@@ -1,7 +1,6 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, TopicPartition } from '@samsa/client'
-import { partitionName } from '@samsa/operations'
-import { formatBytes } from '@samsa/stdx'
+import { formatBytes, partitionName } from '@samsa/stdx'
 import { sumOf } from './planner/layout.ts'
 import type { PartitionModel } from './planner/model.ts'
 

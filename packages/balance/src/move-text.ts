@@ -1,5 +1,4 @@
-import { partitionName } from '@samsa/operations'
-import { formatBytes } from '@samsa/stdx'
+import { formatBytes, partitionName } from '@samsa/stdx'
 import type { Move } from './planner/model.ts'
 
 /** The move, and then each of its reasons. */

@@ -1,8 +1,9 @@
 // Each throttle is in the journal before it is set, with the change that undoes it.
 import { configResourceKey, KafkaClientError } from '@samsa/client'
 import type { Admin, ConfigAlteration } from '@samsa/client'
-import { partitionName, replicationThrottles } from '@samsa/operations'
+import { replicationThrottles } from '@samsa/operations'
 import type { ClusterState, Lease } from '@samsa/operations'
+import { partitionName } from '@samsa/stdx'
 import type { Step } from './journal.ts'
 import type { Survey } from './survey.ts'
 

@@ -1,6 +1,6 @@
 import type { Admin } from '@samsa/client'
-import { partitionName } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
+import { partitionName } from '@samsa/stdx'
 
 interface Reading {
   readonly leaderId: number

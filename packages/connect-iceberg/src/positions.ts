@@ -1,5 +1,5 @@
 import { ConnectError } from '@samsa/connect'
-import type { SinkRecord, TopicPartition } from '@samsa/connect'
+import type { SinkRecord } from '@samsa/connect'
 import { markOf } from '@samsa/iceberg'
 import type { Table } from '@samsa/iceberg'
 
@@ -13,7 +13,6 @@ interface Position {
   timestampMs: number
 }
 
-export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 export const originOf = (record: SinkRecord): string => `${record.originalTopic}-${record.originalPartition}`
 
 /** How far one table has the partitions of a task. Each snapshot of the connector holds the offsets of all its tasks. */

@@ -2,7 +2,8 @@ import { RetriableError } from '@samsa/connect'
 import type { SinkOffset, SinkRecord, SinkTask, SinkTaskContext, TopicPartition } from '@samsa/connect'
 import { UnavailableError } from '@samsa/iceberg'
 import type { Catalog } from '@samsa/iceberg'
-import { keyOf, originOf } from './positions.ts'
+import { partitionName } from '@samsa/stdx'
+import { originOf } from './positions.ts'
 import type { IcebergConfig } from './settings.ts'
 import { StaleRowsError, TableWriter } from './table-writer.ts'
 import type { Context } from './table-writer.ts'
@@ -50,7 +51,7 @@ export class IcebergSinkTask implements SinkTask {
   }
 
   preCommit(offsets: readonly SinkOffset[]): SinkOffset[] {
-    return offsets.map((each) => this.#firstWaiting.get(keyOf(each)) ?? each)
+    return offsets.map((each) => this.#firstWaiting.get(partitionName(each)) ?? each)
   }
 
   /** Commits now, so that the next owner of the partitions does not repeat the work. */
@@ -60,7 +61,7 @@ export class IcebergSinkTask implements SinkTask {
     } catch (error) {
       await this.#dropRows(error)
     }
-    for (const key of partitions.map(keyOf)) {
+    for (const key of partitions.map(partitionName)) {
       this.#firstWaiting.delete(key)
       for (const writer of this.#writers.values()) writer.positions.close(key)
     }

@@ -24,11 +24,6 @@ export async function partitionsOf(admin: NativeAdmin, topic: string): Promise<T
   return partitions.map(({ partition }) => ({ topic, partition }))
 }
 
-export function placeOf(key: string): TopicPartition {
-  const dash = key.lastIndexOf('-')
-  return { topic: key.slice(0, dash), partition: Number(key.slice(dash + 1)) }
-}
-
 /** Throws if the group has members, because they would overwrite the offsets. */
 export async function mustBeIdle(admin: NativeAdmin, wire: AdminWire, groupId: string): Promise<void> {
   const [group] = await describeGroups(admin, wire, [groupId])

@@ -1,10 +1,11 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Admin as NativeAdmin } from '@samsa/client'
+import { parsePartitionKey } from '@samsa/stdx'
 import { checkAclFilter, checkAclFilters, checkAcls } from './acl-checks.ts'
 import { bindingOf, entryOf, filterOf } from './acls.ts'
 import { checkNames, checkNewTopics, checkReassignment, checkSelectedPartitions, mustBeText, mustName, newTopic } from './admin-checks.ts'
 import { alterConfigs, checkAlterations, checkQueries, describeConfigs } from './admin-configs.ts'
-import { awaitLeaders, mustBeIdle, partitionsOf, placeOf, placesMeant, placesOf, timeoutOf } from './admin-lookups.ts'
+import { awaitLeaders, mustBeIdle, partitionsOf, placesMeant, placesOf, timeoutOf } from './admin-lookups.ts'
 import { adminEvents } from './admin-types.ts'
 import { AdminWire } from './admin-wire.ts'
 import type { ClientEnvironment } from './client-environment.ts'
@@ -223,7 +224,7 @@ class AdminFace implements Admin {
       const asked = topics === undefined ? null : (await Promise.all(topics.map(async (topic) => await partitionsOf(admin, topic)))).flat()
       this.#wire.special.clear()
       const offsets = (await admin.listConsumerGroupOffsets({ [groupId]: asked })).one(groupId).all()
-      const places = asked ?? [...offsets.keys()].map((key) => placeOf(key))
+      const places = asked ?? [...offsets.keys()].map((key) => parsePartitionKey(key))
       const found = places.map(({ topic, partition }) => {
         const key = `${topic}-${partition}`
         const committed = offsets.get(key) ?? null

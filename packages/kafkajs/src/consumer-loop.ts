@@ -1,6 +1,7 @@
 import type { Consumer as NativeConsumer, PartitionRecords, TopicPartition, TopicPartitionOffset } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Timer } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
 import { BatchFace, BatchOffsets, messageOf } from './batch.ts'
 import { consumerEvents } from './consumer-types.ts'
 import type { RunSettings } from './consumer-settings.ts'
@@ -93,7 +94,7 @@ export class ConsumerLoop {
     const { native } = this.#options
     const places = await Promise.all(
       native.assignment().map(async (place) => {
-        const first = this.#first.get(keyOf(place))
+        const first = this.#first.get(partitionName(place))
         return { ...place, offset: first ?? (await native.position(place, { timeoutMs: 0 }).catch(() => -1)) }
       }),
     )
@@ -123,7 +124,7 @@ export class ConsumerLoop {
   }
 
   seek(place: TopicPartition, offset: number): void {
-    const key = keyOf(place)
+    const key = partitionName(place)
     this.#seeksOf(key).count++
     this.#starts.delete(key)
     this.#first.delete(key)
@@ -165,7 +166,7 @@ export class ConsumerLoop {
     this.#isFiltering = true
     try {
       for (const place of native.assignment()) {
-        const key = keyOf(place)
+        const key = partitionName(place)
         const position = await native.position(place, { timeoutMs: 0 }).catch(() => -1)
         if (!this.isRunning || this.#isHandling) return
         const from = this.offsets.next(place.topic, place.partition) ?? this.#starts.get(key)
@@ -218,9 +219,9 @@ export class ConsumerLoop {
   /** Partitions were assigned: earlier seeks are applied now. */
   assigned(partitions: readonly TopicPartition[]): void {
     for (const place of partitions) {
-      const pending = this.#pendingSeeks.get(keyOf(place))
+      const pending = this.#pendingSeeks.get(partitionName(place))
       if (pending !== undefined) this.#settle(place, pending.offset)
-      this.#pendingSeeks.delete(keyOf(place))
+      this.#pendingSeeks.delete(partitionName(place))
     }
     this.#heartbeatMs = clock.monotonicMs()
     this.#idle()
@@ -239,7 +240,7 @@ export class ConsumerLoop {
   /** Commits the positions of revoked partitions, also of those without messages. Otherwise the next member could start at the end and miss messages that are written meanwhile. */
   async #resolvePositions(partitions: readonly TopicPartition[]): Promise<void> {
     for (const place of partitions) {
-      const isAtWork = this.#isAtWork || this.#busy.has(keyOf(place))
+      const isAtWork = this.#isAtWork || this.#busy.has(partitionName(place))
       if (isAtWork || this.offsets.next(place.topic, place.partition) !== undefined) continue
       const position = await this.#options.native.position(place, { timeoutMs: 0 }).catch(() => -1)
       if (position >= 0) this.offsets.resolve(place.topic, place.partition, position - 1)
@@ -248,9 +249,9 @@ export class ConsumerLoop {
 
   lost(partitions: readonly TopicPartition[]): void {
     for (const place of partitions) {
-      this.#seeksOf(keyOf(place)).count++
-      this.#starts.delete(keyOf(place))
-      this.#first.delete(keyOf(place))
+      this.#seeksOf(partitionName(place)).count++
+      this.#starts.delete(partitionName(place))
+      this.#first.delete(partitionName(place))
       this.offsets.forget(place.topic, place.partition)
     }
   }
@@ -291,10 +292,10 @@ export class ConsumerLoop {
         this.#failure ??= translateKnown(error)
       })
       .finally(() => {
-        this.#busy.delete(keyOf(place))
+        this.#busy.delete(partitionName(place))
         if (this.#owns(place) && !isPaused(place.topic, place.partition)) native.resume([place])
       })
-    this.#busy.set(keyOf(place), work)
+    this.#busy.set(partitionName(place), work)
     if (this.#busy.size >= concurrency) await Promise.race(this.#busy.values())
   }
 
@@ -302,7 +303,7 @@ export class ConsumerLoop {
     const { config, instrumentation } = this.#options
     const batch = config.eachMessage === undefined ? new BatchFace(records) : new BatchOffsets(records)
     const { topic, partition } = batch
-    const key = keyOf(batch)
+    const key = partitionName(batch)
     const seeks = this.#seeksOf(key)
     const seeksBefore = seeks.count
     const first = batch.firstOffset()
@@ -439,8 +440,4 @@ export class ConsumerLoop {
     }
     await sleep(clock, waitMs, this.#end.signal).catch(() => undefined)
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
 }

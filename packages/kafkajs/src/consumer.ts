@@ -1,5 +1,6 @@
 import type { Admin as NativeAdmin, Consumer as NativeConsumer, TopicPartition, TopicPartitionOffset } from '@samsa/client'
 import type { Timer } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
 import { AdminWire } from './admin-wire.ts'
 import { nativeAssignor } from './assigners.ts'
 import type { ClientEnvironment } from './client-environment.ts'
@@ -358,15 +359,15 @@ class ConsumerFace implements Consumer {
   async #place(native: NativeConsumer, partitions: readonly TopicPartition[]): Promise<void> {
     const kinds = new Set([...this.#topics.values()].map(({ fromBeginning }) => fromBeginning))
     const isAtEnd = ({ topic }: TopicPartition): boolean => kinds.size > 1 && this.#topics.get(topic)?.fromBeginning === false
-    const unsure = partitions.filter((place) => isAtEnd(place) || this.#unread.has(keyOf(place)))
+    const unsure = partitions.filter((place) => isAtEnd(place) || this.#unread.has(partitionName(place)))
     if (unsure.length === 0) return
     const committed = await native.committed(unsure)
-    for (const place of unsure.filter((each) => !committed.has(keyOf(each)))) {
-      const unread = this.#unread.get(keyOf(place))
+    for (const place of unsure.filter((each) => !committed.has(partitionName(each)))) {
+      const unread = this.#unread.get(partitionName(place))
       if (unread !== undefined) native.seek(place, unread.offset)
       else native.seekToEnd([place])
     }
-    for (const place of partitions) this.#unread.delete(keyOf(place))
+    for (const place of partitions) this.#unread.delete(partitionName(place))
   }
 
   #joined(native: NativeConsumer, duration: number): void {
@@ -396,7 +397,7 @@ class ConsumerFace implements Consumer {
   async #crashed(error: Error, config: RunSettings, native: NativeConsumer, loop: ConsumerLoop): Promise<void> {
     const { groupId, retry } = this.#settings
     this.#logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, stack: error.stack })
-    for (const place of await loop.unread()) this.#unread.set(keyOf(place), place)
+    for (const place of await loop.unread()) this.#unread.set(partitionName(place), place)
     await native.close().catch(() => undefined)
     this.#life = undefined
     this.#instrumentation.emit(consumerEvents.STOP)
@@ -439,10 +440,6 @@ class ConsumerFace implements Consumer {
       }
     })
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
 }
 
 function isRetriableCause(error: unknown): boolean {

@@ -1,6 +1,6 @@
 import { configResourceKey, KafkaClientError, SslAuthenticationError } from '@samsa/client'
 import type { Admin, ClusterDescription, LogDirDescription, QuorumInfo } from '@samsa/client'
-import { partitionName } from './partition-name.ts'
+import { partitionName } from '@samsa/stdx'
 
 /** What a cluster reports about itself. Only Kafka's admin requests are used, so its nodes may also be Apache Kafka's. */
 export interface ClusterState {

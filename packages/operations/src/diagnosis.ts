@@ -1,7 +1,6 @@
-import { counted, critical, formatBytes, listed, note, warning, worstFirst } from '@samsa/stdx'
+import { counted, critical, formatBytes, listed, note, partitionName, warning, worstFirst } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from './cluster-state.ts'
-import { partitionName } from './partition-name.ts'
 
 /** A volume is nearly full below both limits. */
 const LOW_SPACE = { fraction: 0.05, bytes: 10 * 1024 ** 3 }

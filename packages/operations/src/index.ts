@@ -1,7 +1,6 @@
 export * from './cluster-state.ts'
 export * from './diagnosis.ts'
 export * from './node-changes.ts'
-export * from './partition-name.ts'
 export * from './roles.ts'
 export * from './throttles.ts'
 export * from './lease.ts'

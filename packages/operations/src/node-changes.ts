@@ -1,8 +1,7 @@
 // When a cluster can do without a node: for a restart, or for good.
-import { counted, listed } from '@samsa/stdx'
+import { counted, listed, partitionName } from '@samsa/stdx'
 import type { ClusterState } from './cluster-state.ts'
 import { failures } from './diagnosis.ts'
-import { partitionName } from './partition-name.ts'
 
 export interface ClusterMember {
   readonly id: number

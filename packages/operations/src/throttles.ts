@@ -1,6 +1,6 @@
 // The configuration changes that limit the traffic of reassignments (KIP-73, KIP-113).
 import type { ConfigAlteration, PartitionReassignment } from '@samsa/client'
-import { partitionName } from './partition-name.ts'
+import { partitionName } from '@samsa/stdx'
 
 export const LEADER_RATE = 'leader.replication.throttled.rate'
 const FOLLOWER_RATE = 'follower.replication.throttled.rate'

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { comparePartitions, ownValue, pushAll } from './collections.ts'
+import { ownValue, pushAll } from './collections.ts'
+import { comparePartitions } from './partitions.ts'
 
 test('names that every object inherits are not in a table', () => {
   assert.equal(ownValue({ list: 1 }, 'list'), 1)

@@ -21,13 +21,3 @@ export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> 
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
-
-interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
-}
-
-/** Orders by topic, then by number. */
-export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
-  return compareText(a.topic, b.topic) || a.partition - b.partition
-}

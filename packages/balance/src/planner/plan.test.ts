@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { partitionName } from '@samsa/operations'
-import { Prng } from '@samsa/stdx'
+import { partitionName, Prng } from '@samsa/stdx'
 import fc from 'fast-check'
 import type { BalancePlan, BrokerLoad, BrokerModel, ClusterModel, PartitionModel } from './model.ts'
 import { planBalance } from './plan.ts'

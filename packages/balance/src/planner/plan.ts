@@ -1,6 +1,5 @@
-import { partitionName } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
-import { listed } from '@samsa/stdx'
+import { listed, partitionName } from '@samsa/stdx'
 import { GOALS, SOFT_GOALS } from './goals.ts'
 import { Layout } from './layout.ts'
 import type { Draft } from './layout.ts'

@@ -1,4 +1,4 @@
-import { partitionName } from '@samsa/operations'
+import { partitionName } from '@samsa/stdx'
 import { ledBy } from './layout.ts'
 import type { Change, Draft, Layout } from './layout.ts'
 import type { Tally } from './tally.ts'

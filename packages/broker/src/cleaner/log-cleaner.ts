@@ -1,6 +1,7 @@
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { CleanableLog, CleaningOutcome, CleaningStats, LogStore, PartitionLog } from '@samsa/log'
 import type { Clock, Logger, Timer } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
 import { cleanerSettings } from './cleaner-settings.ts'
 import type { CleanerSettings } from './cleaner-settings.ts'
 import { IoThrottle } from './io-throttle.ts'
@@ -93,7 +94,7 @@ export class LogCleaner {
 
   /** Damage in the log was repaired. */
   retry(log: PartitionLog): void {
-    this.#uncleanable.delete(nameOf(log))
+    this.#uncleanable.delete(partitionName(log))
   }
 
   #wakeAfter(delayMs: number): void {
@@ -124,7 +125,7 @@ export class LogCleaner {
         clock.after(0, () => this.#look(logs, next, survey))
         return
       }
-      if (this.#uncleanable.has(nameOf(log))) continue
+      if (this.#uncleanable.has(partitionName(log))) continue
       log.deleteOldSegments(nowMs)
       const found = store.compaction.examine(log, nowMs)
       if (found === undefined) continue
@@ -168,7 +169,7 @@ export class LogCleaner {
     if (begun === undefined) return
     this.#rounds[slot] = log
     const { firstDirtyOffset, firstUncleanableOffset, cleanableRatio: dirtyRatio } = begun
-    this.#options.log.info('Beginning cleaning of log', { log: nameOf(log), firstDirtyOffset, firstUncleanableOffset, dirtyRatio })
+    this.#options.log.info('Beginning cleaning of log', { log: partitionName(log), firstDirtyOffset, firstUncleanableOffset, dirtyRatio })
   }
 
   #pace(bytes: number): number {
@@ -178,7 +179,7 @@ export class LogCleaner {
 
   #ended(log: PartitionLog, firstDirtyOffset: number, outcome: CleaningOutcome): void {
     const logger = this.#options.log
-    const name = nameOf(log)
+    const name = partitionName(log)
     switch (outcome.state) {
       case 'aborted':
         return logger.info('Cleaning was aborted', { log: name })
@@ -209,8 +210,4 @@ export class LogCleaner {
       else if (current !== log) this.#uncleanable.set(name, current)
     }
   }
-}
-
-function nameOf({ topic, partition }: PartitionLog): string {
-  return `${topic}-${partition}`
 }

@@ -1,4 +1,4 @@
-import { compareText } from '@samsa/stdx'
+import { compareText, partitionName } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { PartitionMoves } from './partition-moves.ts'
@@ -8,8 +8,6 @@ interface PreviousOwner {
   readonly memberId: string
   readonly generation: number
 }
-
-const keyOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
 
 /** Kafka's GeneralAssignmentBuilder, for members with different subscriptions. Members keep their partitions, the least loaded ones get the others, and then partitions move while this improves the balance. */
 export class GeneralStickyAssignment {
@@ -36,7 +34,7 @@ export class GeneralStickyAssignment {
       for (const topic of existing) this.#candidates.get(topic)?.push(memberId)
       if (!this.#current.has(memberId)) this.#current.set(memberId, [])
     }
-    for (const [memberId, partitions] of this.#current) for (const each of partitions) this.#owners.set(keyOf(each), memberId)
+    for (const [memberId, partitions] of this.#current) for (const each of partitions) this.#owners.set(partitionName(each), memberId)
     const topics = [...this.#candidates.keys()].sort((a, b) => this.#candidateCount(a) - this.#candidateCount(b) || compareText(a, b))
     this.#all = topics.flatMap((topic) => (input.topics.get(topic) ?? []).map(({ partition }) => ({ topic, partition })))
     this.#total = this.#all.length
@@ -45,7 +43,7 @@ export class GeneralStickyAssignment {
   build(): Map<string, TopicPartition[]> {
     const previous = this.#previousOwners()
     const kept = this.#keepOwned()
-    const unassigned = this.#all.filter((each) => !kept.has(keyOf(each)))
+    const unassigned = this.#all.filter((each) => !kept.has(partitionName(each)))
     this.#byLoad = [...this.#current.keys()]
     this.#sortByLoad()
     this.#balance(previous, unassigned)
@@ -72,9 +70,9 @@ export class GeneralStickyAssignment {
       const isOld = generation === undefined ? maxGeneration > -1 : generation < maxGeneration
       if (!isOld) continue
       for (const each of partitions) {
-        const found = previous.get(keyOf(each))
+        const found = previous.get(partitionName(each))
         if (found === undefined || (generation ?? -1) > found.generation)
-          previous.set(keyOf(each), { memberId, generation: generation ?? -1 })
+          previous.set(partitionName(each), { memberId, generation: generation ?? -1 })
       }
     }
     return previous
@@ -87,14 +85,14 @@ export class GeneralStickyAssignment {
       const wanted = members.get(memberId)?.topics ?? []
       const stays = partitions.filter((each) => {
         if (!this.#candidates.has(each.topic)) {
-          this.#owners.delete(keyOf(each))
+          this.#owners.delete(partitionName(each))
           return false
         }
         if (!wanted.includes(each.topic) || racks.isFar(memberId, each)) {
           this.#revokes = true
           return false
         }
-        kept.add(keyOf(each))
+        kept.add(partitionName(each))
         return true
       })
       this.#current.set(memberId, stays)
@@ -139,7 +137,7 @@ export class GeneralStickyAssignment {
       )
       if (memberId === undefined) return true
       this.#current.get(memberId)?.push(each)
-      this.#owners.set(keyOf(each), memberId)
+      this.#owners.set(partitionName(each), memberId)
       this.#sortByLoad()
       return false
     })
@@ -162,7 +160,7 @@ export class GeneralStickyAssignment {
     const max = this.#load(this.#byLoad.at(-1) ?? '')
     if (min >= max - 1) return true
     const owners = new Map<string, string>()
-    for (const [memberId, partitions] of this.#current) for (const each of partitions) owners.set(keyOf(each), memberId)
+    for (const [memberId, partitions] of this.#current) for (const each of partitions) owners.set(partitionName(each), memberId)
     for (const memberId of this.#byLoad) {
       const load = this.#load(memberId)
       if (load === this.#maxLoad(memberId)) continue
@@ -184,9 +182,9 @@ export class GeneralStickyAssignment {
       isModified = false
       for (const each of partitions) {
         if (this.#isBalanced()) break
-        const owner = this.#owners.get(keyOf(each)) ?? ''
+        const owner = this.#owners.get(partitionName(each)) ?? ''
         const load = this.#load(owner)
-        const before = previous.get(keyOf(each))
+        const before = previous.get(partitionName(each))
         if (before !== undefined && load > this.#load(before.memberId) + 1) {
           this.#moveTo(each, before.memberId)
           hasMoved = isModified = true
@@ -213,14 +211,14 @@ export class GeneralStickyAssignment {
   }
 
   #moveTo(wanted: TopicPartition, memberId: string): void {
-    const partition = this.#moves.actual(wanted, this.#owners.get(keyOf(wanted)) ?? '', memberId)
-    const owner = this.#owners.get(keyOf(partition)) ?? ''
+    const partition = this.#moves.actual(wanted, this.#owners.get(partitionName(wanted)) ?? '', memberId)
+    const owner = this.#owners.get(partitionName(partition)) ?? ''
     this.#moves.record(partition, owner, memberId)
     const from = this.#current.get(owner) ?? []
-    const at = from.findIndex((each) => keyOf(each) === keyOf(partition))
+    const at = from.findIndex((each) => partitionName(each) === partitionName(partition))
     if (at >= 0) from.splice(at, 1)
     this.#current.get(memberId)?.push(partition)
-    this.#owners.set(keyOf(partition), memberId)
+    this.#owners.set(partitionName(partition), memberId)
     this.#sortByLoad()
   }
 }

@@ -1,6 +1,6 @@
 import { partitionKey } from '@samsa/client'
 import type { Consumer, ConsumerRecords, Producer, ProducerRecord, TopicPartition } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { partitionName, present } from '@samsa/stdx'
 import type { SinkOffset } from '../api/sink.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { createIfMissing } from '../storage/topics.ts'
@@ -31,8 +31,6 @@ interface Progress extends TopicPartition {
   committed?: number
   isPausedByTask?: boolean
 }
-
-const keyOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
 
 /** Consumes for a sink task and commits its offsets. Heartbeats continue while the task blocks its own thread. */
 export class SinkDriver implements Driver, SinkDriverCalls {
@@ -93,8 +91,8 @@ export class SinkDriver implements Driver, SinkDriverCalls {
 
   seek(offsets: readonly SinkOffset[]): void {
     for (const each of offsets) {
-      const progress = this.#assigned.get(keyOf(each))
-      if (progress === undefined) this.#earlySeeks.set(keyOf(each), each)
+      const progress = this.#assigned.get(partitionName(each))
+      if (progress === undefined) this.#earlySeeks.set(partitionName(each), each)
       else {
         this.#consumer.seek(each, each.offset)
         progress.delivered = each.offset
@@ -151,7 +149,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   async #deliver(records: ConsumerRecords): Promise<void> {
     for (const batch of records.partitions) {
       batch.forEach((record) => this.#packer.add(record, record.timestamp, record.offset))
-      present(this.#assigned.get(keyOf(batch)), 'the partition is open').offered = batch.nextOffset
+      present(this.#assigned.get(partitionName(batch)), 'the partition is open').offered = batch.nextOffset
     }
     const startMs = this.#nowMs()
     const isAccepted = await this.#parts.link.call('put', this.#packer.take())
@@ -178,7 +176,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     )
     if (current.length === 0) return
     const changed = (await link.call('preCommit', current)).filter((each) => {
-      const { delivered = -1, committed } = this.#assigned.get(keyOf(each)) ?? {}
+      const { delivered = -1, committed } = this.#assigned.get(partitionName(each)) ?? {}
       if (each.offset > delivered)
         log.warn('An offset from preCommit is ignored, because the task has not received its records', { ...each })
       return each.offset <= delivered && each.offset !== committed
@@ -197,7 +195,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     if (partitions.length === 0) return
     for (const { topic, partition } of partitions) this.#assigned.set(partitionKey(topic, partition), { topic, partition })
     this.#applyPauses()
-    const seeks = partitions.flatMap((each) => this.#earlySeeks.get(keyOf(each)) ?? [])
+    const seeks = partitions.flatMap((each) => this.#earlySeeks.get(partitionName(each)) ?? [])
     this.#earlySeeks.clear()
     this.seek(seeks)
     await this.#parts.link.call('open', partitions)
@@ -212,7 +210,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   }
 
   async #close(partitions: readonly TopicPartition[]): Promise<void> {
-    const open = partitions.filter((each) => this.#assigned.delete(keyOf(each)))
+    const open = partitions.filter((each) => this.#assigned.delete(partitionName(each)))
     if (open.length > 0) await this.#parts.link.call('close', open)
   }
 
@@ -224,7 +222,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   }
 
   #progressOf(partitions: readonly TopicPartition[]): Progress[] {
-    return partitions.flatMap((each) => this.#assigned.get(keyOf(each)) ?? [])
+    return partitions.flatMap((each) => this.#assigned.get(partitionName(each)) ?? [])
   }
 
   #scheduleCommit(): void {

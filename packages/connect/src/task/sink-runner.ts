@@ -1,4 +1,5 @@
 import type { TopicPartition } from '@samsa/client'
+import { partitionName } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
 import type { SinkConnector, SinkOffset, SinkTask } from '../api/sink.ts'
@@ -31,7 +32,7 @@ export async function startSink(connector: SinkConnector, parts: RunnerParts): P
     assignment: () => [...assignment.values()],
     seek(offsets) {
       const invalid = offsets.find(({ offset }) => !Number.isSafeInteger(offset) || offset < 0)
-      if (invalid !== undefined) throw new RangeError(`Cannot seek to offset ${invalid.offset} of ${keyOf(invalid)}`)
+      if (invalid !== undefined) throw new RangeError(`Cannot seek to offset ${invalid.offset} of ${partitionName(invalid)}`)
       link.notify('seek', offsets)
     },
     pause: (partitions) => link.notify('pause', partitions, true),
@@ -65,7 +66,7 @@ class SinkRunner implements Runner, SinkCalls {
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<void> {
-    for (const each of partitions) this.#assignment.set(keyOf(each), each)
+    for (const each of partitions) this.#assignment.set(partitionName(each), each)
     await this.#orFail(() => this.#task.open?.(partitions))
   }
 
@@ -107,9 +108,9 @@ class SinkRunner implements Runner, SinkCalls {
   }
 
   async close(partitions: readonly TopicPartition[]): Promise<void> {
-    for (const each of partitions) this.#assignment.delete(keyOf(each))
+    for (const each of partitions) this.#assignment.delete(partitionName(each))
     this.#held = this.#held?.filter((record) =>
-      this.#assignment.has(keyOf({ topic: record.originalTopic, partition: record.originalPartition })),
+      this.#assignment.has(partitionName({ topic: record.originalTopic, partition: record.originalPartition })),
     )
     await this.#orFail(() => this.#task.close?.(partitions))
   }
@@ -131,10 +132,6 @@ class SinkRunner implements Runner, SinkCalls {
       throw error
     }
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
 }
 
 /** A view would take its whole batch along to the other thread. */

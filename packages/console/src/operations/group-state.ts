@@ -2,7 +2,7 @@
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } from '@samsa/client'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
-import { partitionName } from '@samsa/operations'
+import { partitionName } from '@samsa/stdx'
 import type { Group, Lag, Member } from '../api/api.ts'
 import { refuse, resultOf, statusOf } from '../server/failure.ts'
 import { offsetsAt, sumOfKnown } from './lookups.ts'

@@ -1,6 +1,5 @@
 import type { TopicPartition } from '@samsa/client'
-import { partitionName } from '@samsa/operations'
-import { counted, sum } from '@samsa/stdx'
+import { counted, partitionName, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Group, GroupsApi, Input, ResetPreview, ResetTarget } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'

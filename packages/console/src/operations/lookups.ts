@@ -1,8 +1,8 @@
 // What several views read from the cluster. Maps of partitions are by `partitionName`.
 import type { AclOperation, OffsetSpec, TopicPartition } from '@samsa/client'
-import { ANSWER_MS, partitionName } from '@samsa/operations'
+import { ANSWER_MS } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
-import { sum } from '@samsa/stdx'
+import { partitionName, sum } from '@samsa/stdx'
 import { refuse, resultOf } from '../server/failure.ts'
 import type { Call } from './operation.ts'
 

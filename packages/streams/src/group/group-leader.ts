@@ -1,6 +1,6 @@
-import { partitionKey } from '@samsa/client'
 import type { MemberSubscription, TopicPartition } from '@samsa/client'
 
+import { partitionName } from '@samsa/stdx'
 import { ShutdownRequestedError } from '../assignment/assignment-errors.ts'
 import { assignGroup } from '../assignment/group-assignment.ts'
 import type { GroupTask, MemberAssignment } from '../assignment/group-assignment.ts'
@@ -20,7 +20,7 @@ export async function leadRebalance(
     ...decodeSubscription(userData),
     id,
     rack: rackId,
-    owned: new Set(ownedPartitions.map(keyOf)),
+    owned: new Set(ownedPartitions.map(partitionName)),
   }))
   if (members.some((member) => member.errorCode === GroupError.shutdownRequested)) throw new ShutdownRequestedError()
   const tasks = await clients.persist('prepare the assignment', async () => await describeTasks(app, clients))
@@ -49,10 +49,6 @@ async function describeTasks(app: Application, clients: ThreadClients): Promise<
     ...task,
     isStateful: task.changelogs.length > 0,
     racks: [...task.inputs, ...task.changelogs.filter((each) => !each.isSource)].map(racksOf),
-    endOffsetSum: task.changelogs.reduce((sum, each) => sum + (ends.get(keyOf(each)) ?? 0), 0),
+    endOffsetSum: task.changelogs.reduce((sum, each) => sum + (ends.get(partitionName(each)) ?? 0), 0),
   }))
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return partitionKey(topic, partition)
 }

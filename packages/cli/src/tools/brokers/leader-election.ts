@@ -1,4 +1,5 @@
 import type { Admin, TopicPartition } from '@samsa/client'
+import { parsePartitionKey, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, runtimeException } from '../cluster/kafka-error.ts'
 import { inMapOrder } from '../java/hash-order.ts'
@@ -9,7 +10,6 @@ import { plainTool } from '../plain-tool.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 import { readTextFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { parsePartitionKey, partitionKey } from '../text/partition-name.ts'
 import { leaderElectionOptions } from './leader-election-options.ts'
 
 const TIMEOUT_MS = 30_000

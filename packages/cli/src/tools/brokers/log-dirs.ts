@@ -1,12 +1,11 @@
 import type { LogDirDescription } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { JavaError } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import { plainTool, TERSE } from '../plain-tool.ts'
-import { partitionKey } from '../text/partition-name.ts'
 import { logDirsOptions } from './log-dirs-options.ts'
 
 /** `kafka-log-dirs`. */

@@ -1,14 +1,13 @@
 import type { Outcomes, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, partitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, KafkaError } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
-import { partitionKey } from '../text/partition-name.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
 import { consumerGroupIds } from './listing.ts'
-import { keyOf, partitionsOfArgument } from './offset-lookup.ts'
+import { partitionsOfArgument } from './offset-lookup.ts'
 
 export async function deleteGroups(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
@@ -48,7 +47,7 @@ export async function deletedOffsets(tool: GroupTool, groupId: string, topics: r
   const { admin, timeoutMs } = tool
   const results = new Map<string, TopicPartition & { readonly error: JavaError | undefined }>()
   const add = (place: TopicPartition, error: JavaError | undefined): void => {
-    results.set(keyOf(place), { ...place, error })
+    results.set(partitionName(place), { ...place, error })
   }
   const partitions = await wantedPartitions(tool, topics, add)
   let outcomes: Outcomes<undefined> | undefined
@@ -63,7 +62,7 @@ export async function deletedOffsets(tool: GroupTool, groupId: string, topics: r
     const error = failure ?? (outcome instanceof Error ? asJavaError(outcome) : undefined)
     add(each, error)
   }
-  failure ??= partitions.map((each) => results.get(keyOf(each))?.error).find((error) => error !== undefined)
+  failure ??= partitions.map((each) => results.get(partitionName(each))?.error).find((error) => error !== undefined)
   return { failure, results: [...results.values()] }
 }
 
@@ -84,7 +83,7 @@ async function wantedPartitions(
   failed: (place: TopicPartition, error: JavaError) => void,
 ): Promise<readonly TopicPartition[]> {
   const partitions = new Map<string, TopicPartition>()
-  for (const each of topics.filter((topic) => topic.includes(':')).flatMap(partitionsOfArgument)) partitions.set(keyOf(each), each)
+  for (const each of topics.filter((topic) => topic.includes(':')).flatMap(partitionsOfArgument)) partitions.set(partitionName(each), each)
   const whole = [...new Set(topics.filter((topic) => !topic.includes(':')))]
   if (whole.length === 0) return [...partitions.values()]
   for (const [topic, outcome] of await java(tool.admin.describeTopics(whole, { timeoutMs: tool.timeoutMs }))) {

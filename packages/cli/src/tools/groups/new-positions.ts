@@ -1,12 +1,12 @@
 import type { TopicPartition } from '@samsa/client'
+import { partitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { dateTimeMs } from '../java/date-time.ts'
 import { inMapOrder } from '../java/hash-order.ts'
 import { executionException } from '../java/java-error.ts'
 import { logLine } from '../java/log-line.ts'
-import { partitionKey } from '../text/partition-name.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { describedTopics, keyOf, offsetsOf, withoutLeader } from './offset-lookup.ts'
+import { describedTopics, offsetsOf, withoutLeader } from './offset-lookup.ts'
 import type { OffsetQuestion } from './offset-lookup.ts'
 
 /** A partition and its new offset. */
@@ -39,7 +39,7 @@ export async function requireUsable(tool: Repositioning, partitions: readonly To
     throw runtimeException(executionException(asJavaError(error)))
   })
   const existing = new Set(topics.flatMap((topic) => topic.partitions.map((each) => partitionKey(topic.name, each.partition))))
-  const missing = partitions.map(keyOf).filter((key) => !existing.has(key))
+  const missing = partitions.map(partitionName).filter((key) => !existing.has(key))
   if (missing.length > 0) throw kafkaError('UNKNOWN_TOPIC_OR_PARTITION', `The partitions "${missing.join(',')}" do not exist`)
   const leaderless = [...(await withoutLeader(tool, partitions))]
   if (leaderless.length > 0) throw kafkaError('LEADER_NOT_AVAILABLE', `The partitions "${leaderless.join(',')}" have no leader`)
@@ -49,7 +49,7 @@ export async function requireUsable(tool: Repositioning, partitions: readonly To
 export async function withinLog(tool: Repositioning, wanted: readonly NewPosition[]): Promise<NewPosition[]> {
   const [starts, ends] = [await offsetsOf(tool, wanted, 'earliest'), await offsetsOf(tool, wanted, 'latest')]
   return inMapOrder(wanted).map((each) => {
-    const key = keyOf(each)
+    const key = partitionName(each)
     const [start = 0, end = 0] = [starts.get(key), ends.get(key)]
     const warn = (how: string, instead: number): NewPosition => {
       logLine(
@@ -68,11 +68,11 @@ export async function withinLog(tool: Repositioning, wanted: readonly NewPositio
 /** The end of the log if no record is that late. */
 export async function atTime(tool: Repositioning, partitions: readonly TopicPartition[], timeMs: number): Promise<NewPosition[]> {
   const found = await offsetsOf(tool, partitions, { atOrAfterMs: timeMs })
-  const late = inMapOrder(partitions.filter((each) => (found.get(keyOf(each)) ?? -1) < 0))
+  const late = inMapOrder(partitions.filter((each) => (found.get(partitionName(each)) ?? -1) < 0))
   for (const each of late)
     tool.io.out(`\nWarn: Partition ${each.partition} from topic ${each.topic} is empty. Falling back to latest known offset.\n`)
   const ends = await offsetsOf(tool, late, 'latest')
-  return partitions.map((each) => ({ ...each, offset: ends.get(keyOf(each)) ?? found.get(keyOf(each)) ?? -1 }))
+  return partitions.map((each) => ({ ...each, offset: ends.get(partitionName(each)) ?? found.get(partitionName(each)) ?? -1 }))
 }
 
 export type Results = readonly (readonly [group: string, positions: readonly NewPosition[]])[]

@@ -1,17 +1,14 @@
 import type { Admin, GroupOffsets, OffsetSpec, TopicDescription, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, partitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, javaFuture, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
-import { partitionKey } from '../text/partition-name.ts'
 
 /** The part of a group tool that requests for offsets need. */
 export interface OffsetQuestion {
   readonly admin: Admin
   readonly timeoutMs: number
 }
-
-export const keyOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
 
 /** Offsets by partition key. Throws Java's RuntimeException around an ExecutionException. */
 export async function offsetsOf(
@@ -53,7 +50,7 @@ export async function withoutLeader(question: OffsetQuestion, partitions: readon
   const leaderless = topics.flatMap((topic) =>
     topic.partitions.filter((each) => each.leaderId < 0).map((each) => partitionKey(topic.name, each.partition)),
   )
-  const wanted = new Set(partitions.map(keyOf))
+  const wanted = new Set(partitions.map(partitionName))
   return new Set(leaderless.filter((key) => wanted.has(key)))
 }
 

@@ -1,10 +1,9 @@
 import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
-import { comparePartitions } from '@samsa/stdx'
+import { comparePartitions, parsePartitionKey, partitionName } from '@samsa/stdx'
 import type { ToolIo } from '../tool-io.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
 import { isWorthPrinting } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
-import { committedOffsets, keyOf, offsetsOf, withoutLeader } from './offset-lookup.ts'
+import { committedOffsets, offsetsOf, withoutLeader } from './offset-lookup.ts'
 
 const MISSING = '-'
 
@@ -30,14 +29,14 @@ export async function offsetRows(tool: GroupTool, group: ConsumerGroupDescriptio
     const leaderless = await withoutLeader(tool, partitions)
     const ends = await offsetsOf(
       tool,
-      partitions.filter((each) => !leaderless.has(keyOf(each))),
+      partitions.filter((each) => !leaderless.has(partitionName(each))),
       'latest',
     )
     const ordered = partitions.toSorted(comparePartitions)
     for (const each of ordered) {
-      const outcome = committed.get(keyOf(each))
+      const outcome = committed.get(partitionName(each))
       const offset = outcome === undefined || outcome === null || outcome instanceof Error ? undefined : outcome
-      const end = ends.get(keyOf(each))
+      const end = ends.get(partitionName(each))
       rows.push({
         topic: each.topic,
         partition: String(each.partition),
@@ -54,7 +53,7 @@ export async function offsetRows(tool: GroupTool, group: ConsumerGroupDescriptio
   for (const member of group.members
     .filter((each) => each.assignment.length > 0)
     .sort((a, b) => b.assignment.length - a.assignment.length)) {
-    for (const each of member.assignment) assigned.add(keyOf(each))
+    for (const each of member.assignment) assigned.add(partitionName(each))
     await describe(member.assignment, member.memberId, member.host, member.clientId)
   }
   const unassigned = [...committed.keys()].filter((key) => !assigned.has(key)).map(parsePartitionKey)

@@ -1,15 +1,14 @@
 import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
 import { durationMs } from '../java/date-time.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
 import { readTextFile } from '../text/property-file.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
 import { consumerGroupIds } from './listing.ts'
-import { committedOffsets, keyOf, offsetsOf, partitionsOfTopics } from './offset-lookup.ts'
+import { committedOffsets, offsetsOf, partitionsOfTopics } from './offset-lookup.ts'
 import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './new-positions.ts'
 import type { NewPosition, Results } from './new-positions.ts'
 
@@ -73,7 +72,7 @@ export async function newPositions(
   const { options, checks } = tool
   const at = async (question: Parameters<typeof offsetsOf>[2]): Promise<NewPosition[]> => {
     const offsets = await offsetsOf(tool, partitions, question)
-    return partitions.map((each) => ({ ...each, offset: offsets.get(keyOf(each)) ?? -1 }))
+    return partitions.map((each) => ({ ...each, offset: offsets.get(partitionName(each)) ?? -1 }))
   }
   if (options.has('to-offset')) {
     const offset = options.int('to-offset') ?? 0
@@ -103,9 +102,9 @@ async function shifted(tool: GroupTool, groupId: string, partitions: readonly To
   const committed = await committedOffsets(tool, groupId)
   const by = tool.options.int('shift-by') ?? 0
   const wanted = partitions.map((each) => {
-    const offset = committed.get(keyOf(each))
+    const offset = committed.get(partitionName(each))
     if (offset === undefined || offset === null || offset instanceof Error)
-      throw illegalArgument(`Cannot shift offset for partition ${keyOf(each)} since there is no current committed offset`)
+      throw illegalArgument(`Cannot shift offset for partition ${partitionName(each)} since there is no current committed offset`)
     return { ...each, offset: offset.offset + by }
   })
   return await withinLog(tool, wanted)
@@ -115,14 +114,14 @@ async function current(tool: GroupTool, groupId: string, partitions: readonly To
   const committed = await committedOffsets(tool, groupId)
   const ends = await offsetsOf(
     tool,
-    partitions.filter((each) => !committed.has(keyOf(each))),
+    partitions.filter((each) => !committed.has(partitionName(each))),
     'latest',
   )
   return partitions.map((each) => {
-    const offset = committed.get(keyOf(each))
+    const offset = committed.get(partitionName(each))
     return {
       ...each,
-      offset: offset === undefined || offset === null || offset instanceof Error ? (ends.get(keyOf(each)) ?? 0) : offset.offset,
+      offset: offset === undefined || offset === null || offset instanceof Error ? (ends.get(partitionName(each)) ?? 0) : offset.offset,
     }
   })
 }

@@ -1,6 +1,5 @@
 import type { ShareGroupDescription } from '@samsa/client'
-import { comparePartitions } from '@samsa/stdx'
-import { parsePartitionKey } from '../text/partition-name.ts'
+import { comparePartitions, parsePartitionKey } from '@samsa/stdx'
 import type { ToolIo } from '../tool-io.ts'
 import { printError } from './group-tool.ts'
 import { assignmentText, coordinatorText } from './member-table.ts'

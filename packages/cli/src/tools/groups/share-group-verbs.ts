@@ -1,16 +1,15 @@
 import type { GroupState, ShareGroupDescription } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, javaFuture, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
 import { ToolExit } from '../tool-failure.ts'
 import { describeInOrder } from './describe.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
 import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './new-positions.ts'
 import type { NewPosition } from './new-positions.ts'
-import { keyOf, offsetsOf, partitionsOfTopics } from './offset-lookup.ts'
+import { offsetsOf, partitionsOfTopics } from './offset-lookup.ts'
 import { exportCsv, readPlan } from './reset.ts'
 import { deletable, groupsOfType, listOfType } from './typed-listing.ts'
 import { printShareMembers, printShareOffsets, printShareState } from './share-group-tables.ts'
@@ -161,5 +160,5 @@ async function newPositions(tool: GroupTool, groupId: string): Promise<readonly 
     const started = await java(admin.listShareGroupOffsets({ [groupId]: null }, { timeoutMs }).then((outcomes) => outcomes.one(groupId)))
     for (const [key, position] of started) if (position !== null && !(position instanceof Error)) offsets.set(key, position.startOffset)
   }
-  return partitions.map((each) => ({ ...each, offset: offsets.get(keyOf(each)) ?? -1 }))
+  return partitions.map((each) => ({ ...each, offset: offsets.get(partitionName(each)) ?? -1 }))
 }

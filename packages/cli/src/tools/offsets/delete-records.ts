@@ -1,3 +1,4 @@
+import { parsePartitionKey, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, java } from '../cluster/kafka-error.ts'
 import { JavaError, executionException } from '../java/java-error.ts'
@@ -6,7 +7,6 @@ import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import { plainTool } from '../plain-tool.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 import { readTextFile } from '../text/property-file.ts'
-import { parsePartitionKey, partitionKey } from '../text/partition-name.ts'
 import { deleteRecordsOptions } from './delete-records-options.ts'
 
 /** `kafka-delete-records`. */

@@ -1,4 +1,5 @@
 import type { Admin, OffsetSpec, TopicPartition } from '@samsa/client'
+import { partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, java } from '../cluster/kafka-error.ts'
 import { JavaError, executionException, stackTrace } from '../java/java-error.ts'
@@ -8,7 +9,6 @@ import type { JoptOptions } from '../options/jopt.ts'
 import { ToolExit } from '../tool-failure.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
 import { IncludeList } from '../topics/topic-filter.ts'
-import { partitionKey } from '../text/partition-name.ts'
 import { getOffsetsOptions } from './get-offsets-options.ts'
 
 const USAGE = 'An interactive shell for getting topic-partition offsets.'

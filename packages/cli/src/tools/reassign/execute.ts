@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { replicaKey } from '@samsa/client'
 import type { Admin, NewReassignment, TopicPartition } from '@samsa/client'
-import { comparePartitions } from '@samsa/stdx'
+import { comparePartitions, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { JavaError, executionException } from '../java/java-error.ts'
 import { TERSE } from '../plain-tool.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
-import { byReplica, failed, nameOf, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
+import { byReplica, failed, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
 import type { ReplicaMove } from './plan.ts'
 import { logDirsOf, placesOfPartitions } from './replicas.ts'
 import { clearThrottles, throttleMoves, throttleReplication } from './throttles.ts'
@@ -60,7 +59,7 @@ export async function execute(io: ToolIo, admin: Admin, options: ExecuteOptions)
   if (options.logDirThrottle >= 0) await throttleMoves(io, admin, moves, options.logDirThrottle)
   const errors = await change(admin, targets, options.allowReplicationFactorChange)
   if (errors.length > 0) throw terse(`Error reassigning partition(s):\n${errors.join('\n')}`)
-  const names = targets.toSorted(comparePartitions).map(nameOf)
+  const names = targets.toSorted(comparePartitions).map(partitionName)
   io.out(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}\n`)
   if (moves.length > 0) await move(io, admin, moves, options.timeoutMs)
 }
@@ -79,7 +78,7 @@ export async function cancel(io: ToolIo, admin: Admin, options: CancelOptions): 
     )
     if (errors.length > 0)
       throw terse(`Error cancelling partition reassignment${errors.length === 1 ? '' : 's'} for:\n${errors.join('\n')}`)
-    io.out(`Successfully cancelled partition reassignment${moving.length === 1 ? '' : 's'} for: ${moving.map(nameOf).join(',')}\n`)
+    io.out(`Successfully cancelled partition reassignment${moving.length === 1 ? '' : 's'} for: ${moving.map(partitionName).join(',')}\n`)
   } else {
     io.out('None of the specified partition reassignments are active.\n')
   }
@@ -100,7 +99,7 @@ async function change(admin: Admin, changes: readonly NewReassignment[], allowRe
     errors = (await admin.alterPartitionReassignments(changes, { allowReplicationFactorChange })).errors()
   } catch (error) {
     if (!(error instanceof Error)) throw error
-    errors = new Map(changes.map((each) => [nameOf(each), error]))
+    errors = new Map(changes.map((each) => [partitionName(each), error]))
   }
   const place = ([name]: readonly [string, Error]): TopicPartition => parsePartitionKey(name)
   return [...errors]
@@ -118,7 +117,9 @@ async function move(io: ToolIo, admin: Admin, moves: readonly ReplicaMove[], tim
     for (const each of pending) {
       const outcome = outcomes.get(replicaKey(each))
       if (outcome === undefined) {
-        io.out(`Successfully started moving log directory to ${each.path} for replica ${nameOf(each)} with broker ${each.brokerId} \n`)
+        io.out(
+          `Successfully started moving log directory to ${each.path} for replica ${partitionName(each)} with broker ${each.brokerId} \n`,
+        )
         continue
       }
       if (!isClientError(outcome, 'REPLICA_NOT_AVAILABLE')) {

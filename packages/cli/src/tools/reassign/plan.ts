@@ -1,8 +1,7 @@
 import type { PartitionReplica, TopicPartition } from '@samsa/client'
-import { comparePartitions } from '@samsa/stdx'
+import { comparePartitions, partitionKey, partitionName } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
-import { partitionKey } from '../text/partition-name.ts'
 
 const ANY_LOG_DIR = 'any'
 
@@ -27,10 +26,8 @@ export function byReplica(a: PartitionReplica, b: PartitionReplica): number {
   return a.brokerId - b.brokerId || comparePartitions(a, b)
 }
 
-export const nameOf = ({ topic, partition }: TopicPartition): string => partitionKey(topic, partition)
-
 /** As Kafka names a replica: `orders-0-2`. */
-export const replicaName = (replica: PartitionReplica): string => `${nameOf(replica)}-${replica.brokerId}`
+export const replicaName = (replica: PartitionReplica): string => `${partitionName(replica)}-${replica.brokerId}`
 
 export function repeated<T>(items: readonly T[]): T[] {
   return [...new Set(items.filter((item, at) => items.indexOf(item) !== at))]
@@ -70,11 +67,11 @@ export function parseExecutablePlan(text: string): Plan {
   const { partitions } = plan
   if (partitions.length === 0) throw failed('Partition reassignment list cannot be empty')
   if (partitions.some((each) => each.replicas.length === 0)) throw failed('Partition replica list cannot be empty')
-  const twice = repeated(partitions.map(nameOf))
+  const twice = repeated(partitions.map(partitionName))
   if (twice.length > 0) throw failed(`Partition reassignment contains duplicate topic partitions: ${twice.join(',')}`)
   const texts = partitions.flatMap((each) => {
     const brokers = repeated(each.replicas)
-    return brokers.length === 0 ? [] : [`${nameOf(each)} contains multiple entries for ${brokers.join(',')}`]
+    return brokers.length === 0 ? [] : [`${partitionName(each)} contains multiple entries for ${brokers.join(',')}`]
   })
   if (texts.length > 0) throw failed(`Partition replica lists may not contain duplicate entries: ${texts.join('. ')}`)
   return plan

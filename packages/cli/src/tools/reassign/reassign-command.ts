@@ -1,6 +1,6 @@
 import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { comparePartitions } from '@samsa/stdx'
+import { comparePartitions, partitionName } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { stackTrace } from '../java/java-error.ts'
@@ -11,7 +11,6 @@ import { readTextFile } from '../text/property-file.ts'
 import { ToolExit } from '../tool-failure.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { reassignOptions } from './options.ts'
-import { nameOf } from './plan.ts'
 
 const ACTIONS = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 type Action = (typeof ACTIONS)[number]
@@ -117,7 +116,7 @@ async function list(io: ToolIo, admin: Admin): Promise<void> {
   const some = (what: string, ids: readonly number[]): string => (ids.length === 0 ? '' : ` ${what}: ${ids.join(',')}.`)
   const lines = moving.map((each) => {
     const changes = some('adding', each.addingReplicas) + some('removing', each.removingReplicas)
-    return `${nameOf(each)}: replicas: ${each.replicas.join(',')}.${changes}`
+    return `${partitionName(each)}: replicas: ${each.replicas.join(',')}.${changes}`
   })
   io.out(`Current partition reassignments:\n${lines.join('\n')}\n`)
 }

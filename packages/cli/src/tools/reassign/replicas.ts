@@ -1,10 +1,10 @@
 import { replicaKey } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { JavaError, executionException } from '../java/java-error.ts'
-import { nameOf, replicaName } from './plan.ts'
+import { replicaName } from './plan.ts'
 import type { PartitionTarget } from './plan.ts'
 
 export const isUnknownTopic = (error: unknown): boolean => isClientError(error, 'UNKNOWN_TOPIC_OR_PARTITION')
@@ -24,12 +24,12 @@ export async function placesOfTopics(admin: Admin, topics: readonly string[]): P
 
 /** Where these partitions are. */
 export async function placesOfPartitions(admin: Admin, partitions: readonly TopicPartition[]): Promise<PartitionTarget[]> {
-  const wanted = new Set(partitions.map(nameOf))
+  const wanted = new Set(partitions.map(partitionName))
   const all = await placesOfTopics(
     admin,
     partitions.map(({ topic }) => topic),
   )
-  const found = all.filter((each) => wanted.delete(nameOf(each)))
+  const found = all.filter((each) => wanted.delete(partitionName(each)))
   if (wanted.size > 0) throw executionException(unknownTopic(`Unable to find partition: ${[...wanted].join(', ')}`))
   return found
 }

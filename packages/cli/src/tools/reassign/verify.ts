@@ -1,10 +1,10 @@
 import { replicaKey } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { comparePartitions } from '@samsa/stdx'
+import { comparePartitions, partitionName } from '@samsa/stdx'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { executionException } from '../java/java-error.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { byReplica, nameOf, parsePlan, replicaName } from './plan.ts'
+import { byReplica, parsePlan, replicaName } from './plan.ts'
 import type { PartitionTarget, ReplicaMove } from './plan.ts'
 import { isUnknownTopic } from './replicas.ts'
 import { clearThrottles } from './throttles.ts'
@@ -28,14 +28,14 @@ export async function verify(io: ToolIo, admin: Admin, json: string, preserveThr
 /** Prints the status of each partition. Returns whether any reassignment of the cluster is in progress. */
 async function printPartitions(io: ToolIo, admin: Admin, targets: readonly PartitionTarget[]): Promise<boolean> {
   const moving = await javaFuture(admin.listPartitionReassignments())
-  const movingNames = new Set(moving.map(nameOf))
+  const movingNames = new Set(moving.map(partitionName))
   const present = await presentReplicas(
     admin,
-    targets.filter((target) => !movingNames.has(nameOf(target))),
+    targets.filter((target) => !movingNames.has(partitionName(target))),
   )
-  const byName = new Map(targets.map((target) => [nameOf(target), target]))
+  const byName = new Map(targets.map((target) => [partitionName(target), target]))
   const lines = [...byName.values()].toSorted(comparePartitions).map((target) => {
-    const name = nameOf(target)
+    const name = partitionName(target)
     const replicas = present.get(name)
     if (replicas === undefined) return `Reassignment of partition ${name} is still in progress.`
     if (replicas.join(',') === target.replicas.join(',')) return `Reassignment of partition ${name} is completed.`
@@ -52,12 +52,12 @@ async function presentReplicas(admin: Admin, targets: readonly PartitionTarget[]
   for (const target of targets) {
     const outcome = outcomes.get(target.topic)
     if (isUnknownTopic(outcome)) {
-      present.set(nameOf(target), [])
+      present.set(partitionName(target), [])
       continue
     }
     if (outcome instanceof Error) throw executionException(asJavaError(outcome))
     const found = outcome?.partitions.find((each) => each.partition === target.partition)
-    present.set(nameOf(target), found?.replicas ?? [])
+    present.set(partitionName(target), found?.replicas ?? [])
   }
   return present
 }
@@ -81,7 +81,7 @@ function stateOf(current: string | undefined, future: string | undefined, target
 }
 
 function moveText(move: ReplicaMove, state: MoveState | undefined): string {
-  const partition = `Partition ${nameOf(move)}`
+  const partition = `Partition ${partitionName(move)}`
   switch (state?.kind) {
     case 'done':
       return `Reassignment of replica ${replicaName(move)} completed successfully.`

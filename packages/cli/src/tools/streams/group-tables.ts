@@ -1,8 +1,9 @@
 import type { StreamsGroupDescription, TopicPartition } from '@samsa/client'
+import { partitionName } from '@samsa/stdx'
 import { javaFuture } from '../cluster/kafka-error.ts'
 import { printError } from '../groups/group-tool.ts'
 import type { GroupTool } from '../groups/group-tool.ts'
-import { committedOffsets, keyOf } from '../groups/offset-lookup.ts'
+import { committedOffsets } from '../groups/offset-lookup.ts'
 import { inMapOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -98,10 +99,10 @@ export async function printStreamsOffsets(tool: GroupTool, group: StreamsGroupDe
     row(['GROUP', 'TOPIC', 'PARTITION', ...(verbose ? ['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'] : []), 'OFFSET-LAG'], widths),
   )
   for (const each of partitions) {
-    const outcome = committed.get(keyOf(each))
+    const outcome = committed.get(partitionName(each))
     const current = outcome === undefined || outcome === null || outcome instanceof Error ? undefined : outcome
-    const end = ends.get(keyOf(each))?.offset ?? 0
-    const lag = String(end - (current?.offset ?? starts.get(keyOf(each))?.offset ?? 0))
+    const end = ends.get(partitionName(each))?.offset ?? 0
+    const lag = String(end - (current?.offset ?? starts.get(partitionName(each))?.offset ?? 0))
     const more = verbose ? [String(current?.offset ?? MISSING), String(current?.leaderEpoch ?? MISSING), String(end)] : []
     io.out(row([groupId, each.topic, String(each.partition), ...more, lag], widths))
   }
@@ -119,7 +120,7 @@ function activePartitions({ members, topology }: StreamsGroupDescription): Topic
   for (const { subtopologyId, partitions } of members.flatMap(({ assignment }) => assignment.activeTasks)) {
     const topics = sources.get(subtopologyId)
     if (topics === undefined) throw illegalArgument(`Subtopology ${subtopologyId} not found in group description!`)
-    for (const topic of topics) for (const partition of partitions) found.set(keyOf({ topic, partition }), { topic, partition })
+    for (const topic of topics) for (const partition of partitions) found.set(partitionName({ topic, partition }), { topic, partition })
   }
   return [...found.values()]
 }

@@ -1,16 +1,15 @@
 import type { GroupState, StreamsGroupDescription, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, java, javaFuture, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { deletedOffsets, printDeletedOffsets } from '../groups/deletion.ts'
 import { printError } from '../groups/group-tool.ts'
 import type { GroupTool } from '../groups/group-tool.ts'
 import type { NewPosition } from '../groups/new-positions.ts'
 import { requireUsable } from '../groups/new-positions.ts'
-import { committedOffsets, keyOf, partitionsOfTopics } from '../groups/offset-lookup.ts'
+import { committedOffsets, partitionsOfTopics } from '../groups/offset-lookup.ts'
 import { exportCsv, newPositions } from '../groups/reset.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
 import { deletable, groupsOfType, listOfType } from '../groups/typed-listing.ts'
 import { printStreamsMembers, printStreamsOffsets, printStreamsState } from './group-tables.ts'
 import { ToolExit } from '../tool-failure.ts'
@@ -164,7 +163,7 @@ async function partitionsToReset(tool: GroupTool, groupId: string): Promise<read
   const partitions = await java(partitionsOfTopics(tool, options.values('input-topic')))
   await requireUsable(tool, partitions)
   const committed = await committedOffsets(tool, groupId)
-  if (partitions.every((each) => committed.has(keyOf(each)))) return partitions
+  if (partitions.every((each) => committed.has(partitionName(each)))) return partitions
   printError(io, `One or more topics are not part of the group '${groupId}'.`)
   return []
 }

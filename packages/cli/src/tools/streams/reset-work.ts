@@ -1,10 +1,10 @@
 import type { Admin, MemberDescription, OffsetSpec, TopicPartition } from '@samsa/client'
-import { javaHashCode } from '@samsa/stdx'
+import { javaHashCode, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { dateTimeMs, durationMs } from '../java/date-time.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { JavaError, executionException, illegalArgument, stackTrace } from '../java/java-error.ts'
-import { committedOffsets, keyOf, offsetsOf } from '../groups/offset-lookup.ts'
+import { committedOffsets, offsetsOf } from '../groups/offset-lookup.ts'
 import type { OffsetQuestion } from '../groups/offset-lookup.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { readTextFile } from '../text/property-file.ts'
@@ -73,7 +73,7 @@ async function removeMembers({ io, admin, options, applicationId }: Reset): Prom
 }
 
 function memberText(member: MemberDescription): string {
-  const assignment = (partitions: readonly TopicPartition[]): string => `(topicPartitions=${partitions.map(keyOf).join(',')})`
+  const assignment = (partitions: readonly TopicPartition[]): string => `(topicPartitions=${partitions.map(partitionName).join(',')})`
   const target = member.targetAssignment === undefined ? 'Optional.empty' : `Optional[${assignment(member.targetAssignment)}]`
   return (
     `(memberId=${member.memberId}, groupInstanceId=${member.groupInstanceId ?? 'null'}, rackId=${member.rackId ?? 'null'}` +
@@ -154,7 +154,7 @@ async function inputPositions(reset: Reset, partitions: readonly TopicPartition[
 
 async function at(reset: Reset, partitions: readonly TopicPartition[], offset: OffsetSpec): Promise<Position[]> {
   const found = await offsetsOf(reset, partitions, offset)
-  return partitions.map((each) => ({ ...each, offset: found.get(keyOf(each)) ?? -1 }))
+  return partitions.map((each) => ({ ...each, offset: found.get(partitionName(each)) ?? -1 }))
 }
 
 /** From the committed offset, or from the end without one. */
@@ -165,7 +165,7 @@ async function shifted(reset: Reset, partitions: readonly TopicPartition[], by: 
   })
   const ends = await at(reset, partitions, 'latest')
   const wanted = ends.map((end) => {
-    const before = committed.get(keyOf(end))
+    const before = committed.get(partitionName(end))
     return { ...end, offset: (before === undefined || before === null || before instanceof Error ? end.offset : before.offset) + by }
   })
   return await withinLog(reset, wanted)
@@ -177,15 +177,15 @@ async function atTime(reset: Reset, partitions: readonly TopicPartition[], timeM
   for (const { topic, partition } of late) {
     reset.io.out(`Partition ${partition} from topic ${topic} is empty, without a committed record. Falling back to latest known offset.\n`)
   }
-  const ends = new Map((await at(reset, late, 'latest')).map((each) => [keyOf(each), each]))
-  return found.map((each) => ends.get(keyOf(each)) ?? each)
+  const ends = new Map((await at(reset, late, 'latest')).map((each) => [partitionName(each), each]))
+  return found.map((each) => ends.get(partitionName(each)) ?? each)
 }
 
 /** An offset outside of the log becomes the log's nearest end. */
 async function withinLog(reset: Reset, wanted: readonly Position[]): Promise<Position[]> {
   const [ends, starts] = [await offsetsOf(reset, wanted, 'latest'), await offsetsOf(reset, wanted, 'earliest')]
   return wanted.map((each) => {
-    const [start = 0, end = 0] = [starts.get(keyOf(each)), ends.get(keyOf(each))]
+    const [start = 0, end = 0] = [starts.get(partitionName(each)), ends.get(partitionName(each))]
     const instead = (how: string, offset: number): Position => {
       reset.io.out(`New offset (${each.offset}) is ${how} offset. Value will be set to ${offset}\n`)
       return { ...each, offset }
@@ -207,12 +207,12 @@ function planned(partitions: readonly TopicPartition[], csv: string): Position[]
       for (const text of [partition, offset]) {
         if (!/^[+-]?\d+$/.test(text)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${text}"`)
       }
-      return [keyOf({ topic, partition: Number(partition) }), Number(offset)] as const
+      return [partitionName({ topic, partition: Number(partition) }), Number(offset)] as const
     }),
   )
   return partitions.map((each) => {
-    const offset = plan.get(keyOf(each))
-    if (offset === undefined) throw new JavaError('java.lang.NullPointerException', `No offset for ${keyOf(each)}`)
+    const offset = plan.get(partitionName(each))
+    if (offset === undefined) throw new JavaError('java.lang.NullPointerException', `No offset for ${partitionName(each)}`)
     return { ...each, offset }
   })
 }

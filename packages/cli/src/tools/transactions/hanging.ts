@@ -1,9 +1,8 @@
 import type { ProducerState, TopicPartition } from '@samsa/client'
+import { parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { tabbedTable } from '../text/table.ts'
-import { parsePartitionKey } from '../text/partition-name.ts'
-import { partitionText } from './transaction-tool.ts'
 import type { TransactionTool } from './transaction-tool.ts'
 
 interface OpenTransaction {
@@ -76,7 +75,7 @@ async function openTooLong(
       admin.describeProducers(batch, brokerId === undefined ? {} : { brokerId }).then((outcomes) => outcomes.all()),
     )
     for (const place of inMapOrder([...producers.keys()].map(parsePartitionKey))) {
-      for (const producer of producers.get(partitionText(place)) ?? []) {
+      for (const producer of producers.get(partitionName(place)) ?? []) {
         if (producer.currentTransactionStartOffset !== undefined && io.clock.nowMs() - producer.lastTimestampMs > maxMs)
           open.push({ place, producer })
       }
@@ -103,8 +102,8 @@ async function unknownToCoordinators(
   return producerIds.flatMap((producerId) => {
     const outcome = described.get(transactionalIds.get(producerId) ?? '')
     // Partitions that the coordinator knows of will get their marker yet.
-    const expected = new Set(outcome === undefined || outcome instanceof Error ? [] : outcome.partitions.map(partitionText))
-    return candidates.filter(({ place, producer }) => producer.producerId === producerId && !expected.has(partitionText(place)))
+    const expected = new Set(outcome === undefined || outcome instanceof Error ? [] : outcome.partitions.map(partitionName))
+    return candidates.filter(({ place, producer }) => producer.producerId === producerId && !expected.has(partitionName(place)))
   })
 }
 

@@ -1,4 +1,4 @@
-import type { Admin, TopicPartition } from '@samsa/client'
+import type { Admin } from '@samsa/client'
 import type { Arguments } from '../options/argparse.ts'
 import type { ToolIo } from '../tool-io.ts'
 
@@ -11,5 +11,3 @@ export interface TransactionTool {
   readonly attempt: <T>(what: string, promise: Promise<T>) => Promise<T>
   readonly fail: (message: string) => never
 }
-
-export const partitionText = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`

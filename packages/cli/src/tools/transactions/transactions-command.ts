@@ -1,4 +1,4 @@
-import { ownValue } from '@samsa/stdx'
+import { ownValue, partitionName } from '@samsa/stdx'
 import type { ProducerState, TopicPartition } from '@samsa/client'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, isClientError, kafkaError } from '../cluster/kafka-error.ts'
@@ -10,7 +10,6 @@ import type { Tool } from '../tool-io.ts'
 import { inMapOrder } from '../java/hash-order.ts'
 import { findHanging } from './hanging.ts'
 import { transactionsParser } from './options.ts'
-import { partitionText } from './transaction-tool.ts'
 import type { TransactionTool } from './transaction-tool.ts'
 
 const verbs: { readonly [name: string]: (tool: TransactionTool) => Promise<void> } = {
@@ -98,7 +97,7 @@ async function describe({ io, admin, given, attempt }: TransactionTool): Promise
     transaction.transactionTimeoutMs,
     startMs ?? 'None',
     startMs === undefined ? 'None' : io.clock.nowMs() - startMs,
-    inMapOrder(transaction.partitions).map(partitionText).join(','),
+    inMapOrder(transaction.partitions).map(partitionName).join(','),
   ]
   io.out(tabbedTable(headers, [row.map(String)]))
 }
@@ -108,8 +107,8 @@ async function describeProducers({ io, admin, given, attempt }: TransactionTool)
   const brokerId = given.number('broker_id')
   const where = brokerId === undefined ? 'leader' : `broker ${brokerId}`
   const producers = await attempt(
-    `Failed to describe producers for partition ${partitionText(place)} on ${where}`,
-    admin.describeProducers([place], brokerId === undefined ? {} : { brokerId }).then((outcomes) => outcomes.one(partitionText(place))),
+    `Failed to describe producers for partition ${partitionName(place)} on ${where}`,
+    admin.describeProducers([place], brokerId === undefined ? {} : { brokerId }).then((outcomes) => outcomes.one(partitionName(place))),
   )
   const headers = [
     'ProducerId',
@@ -148,7 +147,7 @@ async function abort(tool: TransactionTool): Promise<void> {
     ...place,
     ...(startOffset === undefined ? namedProducer(tool, producerId ?? 0) : await openedAt(tool, place, startOffset)),
   }
-  const text = `AbortTransactionSpec(topicPartition=${partitionText(place)}, producerId=${spec.producerId}, producerEpoch=${spec.producerEpoch}, coordinatorEpoch=${spec.coordinatorEpoch})`
+  const text = `AbortTransactionSpec(topicPartition=${partitionName(place)}, producerId=${spec.producerId}, producerEpoch=${spec.producerEpoch}, coordinatorEpoch=${spec.coordinatorEpoch})`
   await attempt(`Failed to abort transaction ${text}`, admin.abortTransaction(spec))
 }
 
@@ -168,12 +167,12 @@ function namedProducer({ given, fail }: TransactionTool, producerId: number): Na
 
 async function openedAt({ admin, attempt, fail }: TransactionTool, place: TopicPartition, startOffset: number): Promise<Named> {
   const producers: readonly ProducerState[] = await attempt(
-    `Failed to validate producer state for partition ${partitionText(place)}`,
-    admin.describeProducers([place]).then((outcomes) => outcomes.one(partitionText(place))),
+    `Failed to validate producer state for partition ${partitionName(place)}`,
+    admin.describeProducers([place]).then((outcomes) => outcomes.one(partitionName(place))),
   )
   const found = producers.find((each) => each.currentTransactionStartOffset === startOffset)
   if (found === undefined)
-    return fail(`Could not find any open transactions starting at offset ${startOffset} on partition ${partitionText(place)}`)
+    return fail(`Could not find any open transactions starting at offset ${startOffset} on partition ${partitionName(place)}`)
   return { producerId: found.producerId, producerEpoch: found.producerEpoch, coordinatorEpoch: found.coordinatorEpoch ?? 0 }
 }
 

@@ -30,3 +30,4 @@ export { loadWorkerTools, startWorker, testConnect } from './worker/entry-points
 export type { TestConnect } from './worker/test-kit.ts'
 export type { ConnectWorker, WorkerOptions } from './worker/worker-options.ts'
 export { SharedListeners } from './rest/shared-listeners.ts'
+export { asBuffer } from '@samsa/stdx'

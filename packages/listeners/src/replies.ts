@@ -2,12 +2,11 @@
 import { NotRetriableError } from '@samsa/client'
 import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { sleep, unlessAborted } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { int32Bytes, messageOf } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
 import type { AnyRecord } from './listener-options.ts'
 import type { AnyProducer } from './producers.ts'
-import { int32 } from './spring-headers.ts'
 
 export const replyHeaders = {
   correlationId: 'kafka_correlationId',
@@ -108,7 +107,7 @@ export class ReplyInbox {
       await send([
         { key: replyHeaders.correlationId, value: id },
         { key: replyHeaders.topic, value: this.#topic },
-        { key: replyHeaders.partition, value: int32(partition) },
+        { key: replyHeaders.partition, value: int32Bytes(partition) },
       ])
     }
     try {

@@ -1,6 +1,6 @@
 // The headers of retry topics and dead letters in Spring for Apache Kafka. Numbers are big-endian two's complement.
 import type { OutgoingHeader, toolkit } from '@samsa/client'
-import { messageOf } from '@samsa/stdx'
+import { int32Bytes, messageOf } from '@samsa/stdx'
 import type { AnyRecord } from './listener-options.ts'
 
 const ATTEMPTS = 'retry_topic-attempts'
@@ -31,22 +31,16 @@ export function springHeadersOf(record: AnyRecord, facts: toolkit.FailureFacts, 
       : []
   return [
     ...first('topic', record.topic),
-    ...first('partition', int32(record.partition)),
+    ...first('partition', int32Bytes(record.partition)),
     ...first('offset', int64(record.offset)),
     ...first('timestamp', int64(record.timestamp)),
     ...(record.header('kafka_dlt-original-consumer-group') ? [] : [{ key: 'kafka_dlt-original-consumer-group', value: groupId }]),
     { key: `${prefix}exception-fqcn`, value: error instanceof Error ? error.name : 'Error' },
     { key: `${prefix}exception-message`, value: messageOf(error).slice(0, 4000) },
-    { key: ATTEMPTS, value: int32(attempt + 1) },
+    { key: ATTEMPTS, value: int32Bytes(attempt + 1) },
     { key: ORIGINAL_TIMESTAMP, value: int64(originalTimestampMs) },
     ...(notBeforeMs === undefined ? [] : [{ key: DUE, value: int64(notBeforeMs) }]),
   ]
-}
-
-export function int32(value: number): Buffer {
-  const bytes = Buffer.alloc(4)
-  bytes.writeInt32BE(value)
-  return bytes
 }
 
 function int64(value: number): Buffer {

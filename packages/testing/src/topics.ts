@@ -18,7 +18,7 @@ import {
   ZERO_UUID,
 } from '@samsa/protocol'
 import type { RecordInput } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
+import { asBuffer, present } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
 import { checkName, checkOptions, nameHint } from './names.ts'
@@ -334,7 +334,7 @@ function stored(topic: string, partition: number, record: ReadRecord): StoredRec
 }
 
 function textOf(bytes: Uint8Array | null): string | null {
-  return bytes === null ? null : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString()
+  return bytes === null ? null : asBuffer(bytes).toString()
 }
 
 function checkPartition({ name, partitions }: TopicFacts, partition: number): void {

@@ -1,3 +1,5 @@
+import { asBuffer } from '@samsa/stdx'
+
 /** The result of a successful authentication. */
 export interface Login {
   /** The name of the principal, whose type is `User`. */
@@ -46,7 +48,7 @@ export class LoginRefusal extends Error {
 export const NO_BYTES: Uint8Array = new Uint8Array(0)
 
 export function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
+  return asBuffer(bytes).toString('utf8')
 }
 
 /** A client may not act as another user. */

@@ -1,4 +1,5 @@
 import type { Connection, ConnectionHandler, NetworkError } from '@samsa/ports'
+import { asBuffer } from '@samsa/stdx'
 import { SHARE_MS } from '@samsa/wire'
 import type { FairTurns, TurnTaker } from '@samsa/wire'
 
@@ -77,7 +78,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     if (this.#isEnded) return
     // Only the first bytes of a request count as progress, so that a client cannot send a request byte by byte.
     if (this.#received === '') this.#progressMs = this.#options.monotonicMs()
-    this.#received += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).toString('latin1')
+    this.#received += asBuffer(chunk).toString('latin1')
     this.#goOn(false)
   }
 

@@ -6,6 +6,7 @@ import type { MetricRegistry } from '@samsa/metrics'
 import type { World } from '@samsa/ports'
 import { CompressionError, compressionTypeOf, crc32c, decompress, ZERO_UUID } from '@samsa/protocol'
 import type { PushTelemetryRequest } from '@samsa/protocol'
+import { asBuffer } from '@samsa/stdx'
 import type { Session } from '@samsa/wire'
 import { code } from '../error-codes.ts'
 import { PushedMetrics } from './pushed-metrics.ts'
@@ -83,7 +84,7 @@ export class ClientTelemetry {
     const expiresMs = request.terminating ? this.#world.clock.monotonicMs() + LEAST_EXPIRY_MS : client.expiresMs
     try {
       const payload = decompress(compressionTypeOf(request.compressionType) ?? 'none', request.metrics, { maxBytes: this.maxBytes })
-      yield* this.#pushed.store({ labels, expiresMs }, Buffer.from(payload.buffer, payload.byteOffset, payload.length))
+      yield* this.#pushed.store({ labels, expiresMs }, asBuffer(payload))
     } catch (error) {
       if (!(error instanceof RangeError || error instanceof CompressionError)) throw error
       client.lastError = code.INVALID_RECORD

@@ -4,6 +4,7 @@ import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { unlessAborted } from '@samsa/ports'
 import { compressionTypes } from '@samsa/protocol'
 import type { CompressionType } from '@samsa/protocol'
+import { asBuffer } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import { closingOf, codeAfter } from '../interruption.ts'
 import { lines } from '../lines.ts'
@@ -91,7 +92,7 @@ function recordOf(
   const { keySeparator, partition } = options
   const place = partition === undefined ? { topic, headers } : { topic, partition, headers }
   if (keySeparator === undefined) return { ...place, value: write.value(line) }
-  const bytes = Buffer.from(line.buffer, line.byteOffset, line.length)
+  const bytes = asBuffer(line)
   const at = bytes.indexOf(keySeparator)
   if (at < 0)
     throw new CommandError(

@@ -1,11 +1,12 @@
 import { batchSizeAt, buildBatch, MAGIC_AT, readLegacyMessages } from '@samsa/protocol'
+import { asBuffer } from '@samsa/stdx'
 
 /**
  * Converts records in the message formats 0 and 1 (before Kafka 0.11) to batches in the current format. Other records are unchanged.
  * Brokers up to 3.x may have such logs. Throws if a message is malformed.
  */
 export function modernRecords(records: Uint8Array): Buffer {
-  const buffer = Buffer.from(records.buffer, records.byteOffset, records.byteLength)
+  const buffer = asBuffer(records)
   if (buffer.length <= MAGIC_AT || (buffer[MAGIC_AT] ?? 2) >= 2) return buffer
   let end = 0
   for (;;) {

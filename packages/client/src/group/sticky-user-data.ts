@@ -1,4 +1,4 @@
-import { javaHashCode } from '@samsa/stdx'
+import { asBuffer, int32Bytes, javaHashCode } from '@samsa/stdx'
 import { byTopic } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { inHashMapOrder } from './java-order.ts'
@@ -14,21 +14,21 @@ export interface StickyMemory {
 export function encodeStickyMemory(partitions: readonly TopicPartition[], generation: number): Buffer {
   const topics = byTopic(partitions)
   const names = inHashMapOrder([...topics.keys()], javaHashCode, 'computeIfAbsent')
-  const parts: Buffer[] = [int32(names.length)]
+  const parts: Buffer[] = [int32Bytes(names.length)]
   for (const name of names) {
     const text = Buffer.from(name)
     const length = Buffer.alloc(2)
     length.writeInt16BE(text.length)
     const numbers = topics.get(name) ?? []
-    parts.push(length, text, int32(numbers.length), ...numbers.map(int32))
+    parts.push(length, text, int32Bytes(numbers.length), ...numbers.map(int32Bytes))
   }
-  parts.push(int32(generation))
+  parts.push(int32Bytes(generation))
   return Buffer.concat(parts)
 }
 
 /** Decodes versions 1 and 0. Other data counts as an empty assignment without a generation. */
 export function decodeStickyMemory(bytes: Uint8Array): StickyMemory {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const buffer = asBuffer(bytes)
   try {
     let at = 0
     const int = (): number => {
@@ -53,18 +53,12 @@ export function decodeStickyMemory(bytes: Uint8Array): StickyMemory {
 
 /** Encodes the user data of `cooperative-sticky`: the generation. */
 export function encodeGeneration(generation: number): Buffer {
-  return int32(generation)
+  return int32Bytes(generation)
 }
 
 /** Returns undefined if there is no user data, and -1 if it cannot be decoded. */
 export function decodeGeneration(bytes: Uint8Array | null): number | undefined {
   if (bytes === null) return undefined
   if (bytes.byteLength < 4) return -1
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).readInt32BE(0)
-}
-
-function int32(value: number): Buffer {
-  const bytes = Buffer.alloc(4)
-  bytes.writeInt32BE(value)
-  return bytes
+  return asBuffer(bytes).readInt32BE(0)
 }

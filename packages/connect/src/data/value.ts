@@ -134,7 +134,3 @@ export function toPlain(value: Value): unknown {
   const pairs = Array.from(map, (pair) => pair.map(toPlain))
   return pairs.every(([key]) => typeof key === 'string') ? Object.fromEntries(pairs) : pairs
 }
-
-export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-}

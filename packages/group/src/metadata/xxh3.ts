@@ -1,3 +1,5 @@
+import { asBuffer } from '@samsa/stdx'
+
 const MASK = 0xffffffffffffffffn
 const PRIME32_1 = 0x9e3779b1n
 const PRIME32_2 = 0x85ebca77n
@@ -25,7 +27,7 @@ const BLOCK_BYTES = STRIPE_BYTES * STRIPES_PER_BLOCK
 
 /** XXH3 with 64 bits and seed 0. */
 export function xxh3(input: Uint8Array): bigint {
-  const bytes = Buffer.from(input.buffer, input.byteOffset, input.byteLength)
+  const bytes = asBuffer(input)
   const { length } = bytes
   if (length <= 16) return ofUpTo16(bytes)
   if (length <= 128) return ofUpTo128(bytes)

@@ -1,3 +1,4 @@
+import { asBuffer } from '@samsa/stdx'
 import type { MessageSchema } from '../schema/message.ts'
 import { minElementSize, planOf, saturate } from '../schema/plan.ts'
 import type { FieldPlan, Scalar, StructPlan } from '../schema/plan.ts'
@@ -34,7 +35,7 @@ class Decoder {
   constructor(schema: MessageSchema, version: number, bytes: Uint8Array, offset: number) {
     this.schema = schema
     this.version = version
-    this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    this.bytes = asBuffer(bytes)
     this.position = offset
   }
 

@@ -1,4 +1,4 @@
-import { isBytes } from '@samsa/stdx'
+import { asBuffer, isBytes } from '@samsa/stdx'
 import { CompressionError } from './compression-error.ts'
 import type { CompressionType } from './compression-type.ts'
 import { DecompressionBuffer } from './decompression-buffer.ts'
@@ -67,7 +67,7 @@ export function decompress(type: CompressionType, bytes: Uint8Array, options: De
   switch (type) {
     case 'none':
       if (bytes.length > maxBytes) throw new CompressionError('too-large', `Data exceeds ${maxBytes} bytes`)
-      return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+      return asBuffer(bytes)
     case 'gzip':
       return decompressGzip(bytes, options.into ?? new DecompressionBuffer(0), maxBytes)
     case 'snappy':

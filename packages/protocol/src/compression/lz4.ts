@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/stdx'
+import { asBuffer, messageOf } from '@samsa/stdx'
 import { CompressionError } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
 import { decodeLz4Block } from './lz4-block.ts'
@@ -60,7 +60,7 @@ function compressBlock(block: Uint8Array, target: Uint8Array, level: number): nu
   // Only the system library has the LZ4 HC levels, so load it now.
   const codec = systemCodec('lz4Block', level === DEFAULT_LEVEL ? block.length : Infinity)
   if (codec !== undefined) return codec.compress(block, target, level)
-  const packed = lz4Module()?.compressSync(Buffer.from(block.buffer, block.byteOffset, block.length))
+  const packed = lz4Module()?.compressSync(asBuffer(block))
   // The module puts the uncompressed size, four bytes, before the block.
   if (packed === undefined || packed.length - 4 > target.length) return 0
   target.set(packed.subarray(4))
@@ -94,7 +94,7 @@ interface Frame {
 }
 
 function openFrame(bytes: Uint8Array): Frame {
-  const input = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const input = asBuffer(bytes)
   if (input.length < 7) throw truncated()
   if (input.readUInt32LE(0) !== MAGIC) throw new CompressionError('corrupt', 'Stream unsupported (invalid magic bytes)')
   const flags = input[4] as number

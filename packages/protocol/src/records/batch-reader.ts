@@ -1,5 +1,6 @@
+import { asBuffer } from '@samsa/stdx'
 import { HEADER_UP_TO_MAGIC, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, MIN_LENGTH, RECORD_BATCH_OVERHEAD } from './batch-layout.ts'
-import { asBuffer, RecordBatch } from './record-batch.ts'
+import { RecordBatch } from './record-batch.ts'
 
 /**
  * Iterates over the batches in `bytes[start, end)`, as a fetch response or a log segment has them. `next()` returns one view, moved on each call

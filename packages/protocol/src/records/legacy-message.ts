@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { asBuffer } from '@samsa/stdx'
 import { CompressionError } from '../compression/compression-error.ts'
 import { compressionTypeOf } from '../compression/compression-type.ts'
 import { decompress } from '../compression/codec.ts'
@@ -6,7 +7,7 @@ import { COMPRESSION_MASK, LOG_OVERHEAD, MAGIC_AT } from './batch-layout.ts'
 import { batchSizeAt } from './batch-reader.ts'
 import { readInt64 } from '../codec/big-endian.ts'
 import { CorruptBatchError } from './corrupt-batch-error.ts'
-import { asBuffer, DEFAULT_MAX_DECOMPRESSED_BYTES } from './record-batch.ts'
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from './record-batch.ts'
 
 /** A message of magic 0 or 1, as logs from before Kafka 0.11 hold them. Nothing writes them any more, and produce requests with them are refused. */
 export interface LegacyMessage {

@@ -1,3 +1,4 @@
+import { asBuffer } from '@samsa/stdx'
 import type { CompressionType } from '../compression/compression-type.ts'
 import { errors } from '../errors/errors.ts'
 import { LOG_OVERHEAD, MAGIC_AT, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD } from './batch-layout.ts'
@@ -6,7 +7,7 @@ import { cursorOver, invalid, openContent, walkContent, walkPieces } from './pro
 import type { InvalidProduce, ProduceValidation, ProduceValidationOptions } from './produce-outcome.ts'
 import { rebuildBatch } from './produce-rebuild.ts'
 import { findRecordErrors, timestampsMayBeOut } from './produce-record-errors.ts'
-import { asBuffer, DEFAULT_MAX_DECOMPRESSED_BYTES, RecordBatch } from './record-batch.ts'
+import { DEFAULT_MAX_DECOMPRESSED_BYTES, RecordBatch } from './record-batch.ts'
 import { recordsInPieces } from './record-stream.ts'
 import { RecordWalk } from './record-walk.ts'
 

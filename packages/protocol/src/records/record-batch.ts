@@ -1,3 +1,4 @@
+import { asBuffer } from '@samsa/stdx'
 import { CompressionError } from '../compression/compression-error.ts'
 import { compressionTypeOf } from '../compression/compression-type.ts'
 import type { CompressionType } from '../compression/compression-type.ts'
@@ -242,9 +243,4 @@ export class RecordBatch {
     }
     if (cursor.error !== undefined) throw new CorruptBatchError(cursor.error)
   }
-}
-
-/** The same memory as a Buffer. */
-export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }

@@ -1,3 +1,5 @@
+import { asBuffer } from '@samsa/stdx'
+
 const LONG_MAX = 2n ** 63n - 1n
 
 /** Writes big-endian numbers, and texts and lists that begin with their length. Infinity stands for the largest long. */
@@ -42,7 +44,7 @@ export class DataReader {
   #rest: Buffer
 
   constructor(bytes: Uint8Array) {
-    this.#rest = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#rest = asBuffer(bytes)
   }
 
   get isAtEnd(): boolean {

@@ -1,3 +1,4 @@
+import { int32Bytes } from '@samsa/stdx'
 import { fromBytes, preparing, SerializationError, toBytes } from './serde.ts'
 import type { Serde } from './serde.ts'
 
@@ -11,26 +12,20 @@ export function listSerde<T>(item: Serde<T>, itemSize: number | undefined): Serd
     serialize(list, context) {
       const items = list.map((each) => toBytes(item, each, context))
       if (itemSize === undefined) {
-        const sized = items.flatMap((bytes) => (bytes === null ? [int32(-1)] : [int32(bytes.length), bytes]))
-        return Buffer.concat([Buffer.of(VARIABLE_SIZE), int32(items.length), ...sized])
+        const sized = items.flatMap((bytes) => (bytes === null ? [int32Bytes(-1)] : [int32Bytes(bytes.length), bytes]))
+        return Buffer.concat([Buffer.of(VARIABLE_SIZE), int32Bytes(items.length), ...sized])
       }
-      const nulls = items.flatMap((bytes, index) => (bytes === null ? [int32(index)] : []))
+      const nulls = items.flatMap((bytes, index) => (bytes === null ? [int32Bytes(index)] : []))
       return Buffer.concat([
         Buffer.of(CONSTANT_SIZE),
-        int32(nulls.length),
+        int32Bytes(nulls.length),
         ...nulls,
-        int32(items.length),
+        int32Bytes(items.length),
         ...items.filter((bytes) => bytes !== null),
       ])
     },
     deserialize: (bytes, context) => split(bytes, itemSize).map((each) => fromBytes(item, each, context) as T),
   }
-}
-
-function int32(value: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4)
-  bytes.writeInt32BE(value)
-  return bytes
 }
 
 function split(bytes: Buffer, itemSize: number | undefined): (Buffer | null)[] {

@@ -2,16 +2,11 @@
 
 import { readInt64, writeInt64 } from '@samsa/protocol'
 
+import { int32Bytes } from '@samsa/stdx'
 import type { RecordContext } from '../processor/processor.ts'
 import { NO_HEADERS } from '../processor/record.ts'
 import type { Headers } from '../processor/record.ts'
 import { copyOf } from './engine/bytes.ts'
-
-export function int32(value: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4)
-  bytes.writeInt32BE(value)
-  return bytes
-}
 
 export function int64(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(8)
@@ -21,11 +16,11 @@ export function int64(value: number): Buffer {
 
 /** An int32 length, -1 for null, and the bytes. */
 export function sized(bytes: Buffer | null): Buffer[] {
-  return bytes === null ? [int32(-1)] : [int32(bytes.length), bytes]
+  return bytes === null ? [int32Bytes(-1)] : [int32Bytes(bytes.length), bytes]
 }
 
 export function headerFields(headers: Headers): Buffer[] {
-  const fields = [int32(headers.length)]
+  const fields = [int32Bytes(headers.length)]
   for (const { key, value } of headers) fields.push(...sized(Buffer.from(key)), ...sized(value))
   return fields
 }

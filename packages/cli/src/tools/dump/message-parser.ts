@@ -9,7 +9,7 @@ import {
   transactionRecordTypes,
 } from '@samsa/protocol'
 import type { CoordinatorRecordType, MessageSchema, Record } from '@samsa/protocol'
-import { messageOf } from '@samsa/stdx'
+import { asBuffer, messageOf } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { base64, messageJson } from '../text/message-json.ts'
@@ -79,7 +79,7 @@ const memberBytes: BytesJson = (field, bytes) => {
   const schema = field === 'subscription' ? ConsumerProtocolSubscription : field === 'assignment' ? ConsumerProtocolAssignment : undefined
   if (schema === undefined) return base64(field, bytes)
   try {
-    const version = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).readInt16BE()
+    const version = asBuffer(bytes).readInt16BE()
     return messageJson(schema, version, decodeMessage(schema, version, bytes, 2))
   } catch {
     return base64(field, bytes)

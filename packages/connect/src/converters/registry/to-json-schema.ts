@@ -1,8 +1,8 @@
 // Connect schemas as JSON Schema, with the keywords of Confluent's JsonSchemaConverter.
+import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '../../data/decimal.ts'
 import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
-import { asBuffer } from '../../data/value.ts'
 import { floatText } from '../../text/float-text.ts'
 import { toJsonText } from '../json/writer.ts'
 import { documentText, exactNumber, hasTextKeys, plainWriter } from './mapping.ts'

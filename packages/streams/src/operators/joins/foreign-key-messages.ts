@@ -1,7 +1,7 @@
 // The messages of a foreign-key join in Java's formats. Each starts with a version byte, whose high bit states that the hash is absent.
+import { int32Bytes } from '@samsa/stdx'
 import { fromBytes, preparing, SerializationError, toBytes } from '../../serdes/serde.ts'
 import type { Serde } from '../../serdes/serde.ts'
-import { int32 } from '../../state/record-format.ts'
 
 export const Instruction = { unsubscribe: 0, unsubscribeAndAnswer: 1, subscribeAndAnswer: 2, subscribeAndAnswerIfFound: 3 } as const
 
@@ -28,7 +28,7 @@ const EMPTY = Buffer.alloc(0)
 /** Version, instruction, hash, primary key and, from version 1, the partition. */
 export const subscriptionSerde: Serde<Subscription> = {
   serialize({ instruction, hash, primaryKey, partition }) {
-    const [version, suffix] = partition === undefined ? [0, EMPTY] : [1, int32(partition)]
+    const [version, suffix] = partition === undefined ? [0, EMPTY] : [1, int32Bytes(partition)]
     return Buffer.concat([Buffer.of(hash === null ? NO_HASH | version : version, instruction), hash ?? EMPTY, primaryKey, suffix])
   },
   deserialize(bytes) {

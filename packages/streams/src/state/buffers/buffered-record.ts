@@ -1,5 +1,6 @@
+import { int32Bytes } from '@samsa/stdx'
 import type { RecordContext } from '../../processor/processor.ts'
-import { FieldReader, headerFields, int32, int64, sized } from '../record-format.ts'
+import { FieldReader, headerFields, int64, sized } from '../record-format.ts'
 
 /** A value in the changelog of a buffer. */
 export interface BufferedRecord {
@@ -21,10 +22,10 @@ export function encodeBuffered({ origin, prior, oldValue, newValue, timeMs }: Bu
     int64(origin.timestamp),
     int64(origin.offset),
     ...sized(Buffer.from(origin.topic ?? '')),
-    int32(origin.partition),
+    int32Bytes(origin.partition),
     ...headerFields(origin.headers),
     ...sized(prior),
-    ...(oldValue !== null && prior?.equals(oldValue) === true ? [int32(SAME_AS_PRIOR)] : sized(oldValue)),
+    ...(oldValue !== null && prior?.equals(oldValue) === true ? [int32Bytes(SAME_AS_PRIOR)] : sized(oldValue)),
     ...sized(newValue),
     int64(timeMs),
   ])

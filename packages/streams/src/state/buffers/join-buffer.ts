@@ -1,10 +1,11 @@
 import { readInt64 } from '@samsa/protocol'
 
+import { int32Bytes } from '@samsa/stdx'
 import type { RecordContext } from '../../processor/processor.ts'
 import { NO_HEADERS } from '../../processor/record.ts'
 import { scan } from '../engine/table.ts'
 import type { Table } from '../engine/table.ts'
-import { int32, int64 } from '../record-format.ts'
+import { int64 } from '../record-format.ts'
 import type { OpenStore, StoreBuilder, StoreContext } from '../store-builder.ts'
 import { loggingOf } from '../store-options.ts'
 import type { SerdeOptions } from '../store-options.ts'
@@ -58,7 +59,7 @@ export class JoinBuffer<K, V> implements OpenStore<JoinBuffer<K, V>> {
   /** Returns false, and does not keep the record, if its grace period is already over. */
   put(key: K, value: V, origin: RecordContext): boolean {
     if (origin.timestamp < this.#state.streamTimeMs - this.#graceMs) return false
-    const row = Buffer.concat([PREFIX, int64(origin.timestamp), this.#keys.write(key), int32((this.#state.sequence + 1) & 0x7fffffff)])
+    const row = Buffer.concat([PREFIX, int64(origin.timestamp), this.#keys.write(key), int32Bytes((this.#state.sequence + 1) & 0x7fffffff)])
     this.#write(row, encodeBuffered({ origin, prior: null, oldValue: null, newValue: this.#values.write(value), timeMs: 0 }))
     return true
   }

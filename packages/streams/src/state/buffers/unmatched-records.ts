@@ -1,12 +1,13 @@
 import { readInt64 } from '@samsa/protocol'
 
+import { int32Bytes } from '@samsa/stdx'
 import { NO_HEADERS } from '../../processor/record.ts'
 import type { Serde } from '../../serdes/serde.ts'
 import { EMPTY, compareKeys, copyOf } from '../engine/bytes.ts'
 import type { TableSupplier } from '../engine/supplied-table.ts'
 import { scan } from '../engine/table.ts'
 import type { Table } from '../engine/table.ts'
-import { FieldReader, int32, int64 } from '../record-format.ts'
+import { FieldReader, int64 } from '../record-format.ts'
 import type { OpenStore, StoreBuilder, StoreContext } from '../store-builder.ts'
 import { loggingOf } from '../store-options.ts'
 import type { LoggingOption } from '../store-options.ts'
@@ -74,7 +75,7 @@ export class UnmatchedRecords<K = unknown, L = unknown, R = unknown> implements 
   add(timestamp: number, isLeft: boolean, key: K, value: L | R): void {
     const row = this.#row(timestamp, isLeft, key)
     const bytes = this.#serdeOf(row).write(value)
-    const list = Buffer.concat([this.#table.get(row) ?? EMPTY_LIST, int32(1 + bytes.length), isLeft ? LEFT : RIGHT, bytes])
+    const list = Buffer.concat([this.#table.get(row) ?? EMPTY_LIST, int32Bytes(1 + bytes.length), isLeft ? LEFT : RIGHT, bytes])
     list.writeInt32BE(list.readInt32BE(1) + 1, 1)
     this.#write(row, list)
   }

@@ -1,6 +1,7 @@
 import type { SinkRecord } from '@samsa/connect'
-import { bindSpec, currentSchema, currentSpec, dataFolder, newUuid, partitionRecord } from '@samsa/iceberg'
+import { bindSpec, currentSchema, currentSpec, dataFolder, partitionRecord } from '@samsa/iceberg'
 import type { Append, BoundField, Catalog, Literal, PartitionSpec, Table, TableSchema } from '@samsa/iceberg'
+import { javaUuid } from '@samsa/stdx'
 import { OpenFile } from './open-file.ts'
 import { RowMaker } from './rows.ts'
 
@@ -69,7 +70,7 @@ export class FileSet {
     for (const [key, file] of this.#open) {
       if (!isChosen(file)) continue
       this.#finished.push({
-        ...file.finish(`${dataFolder(this.#table.metadata)}/${newUuid(this.#world)}.parquet`),
+        ...file.finish(`${dataFolder(this.#table.metadata)}/${javaUuid(this.#world.random)}.parquet`),
         spec: this.#layout.spec,
       })
       this.#open.delete(key)

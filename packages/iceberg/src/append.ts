@@ -1,4 +1,4 @@
-import { newUuid } from './catalogs/catalog.ts'
+import { javaUuid } from '@samsa/stdx'
 import type { Catalog, Table } from './catalogs/catalog.ts'
 import { IcebergError } from './errors.ts'
 import { EntryStatus, readManifest, readManifestList, writeManifest, writeManifestList } from './manifests.ts'
@@ -62,7 +62,7 @@ async function writeSnapshot(
   const { metadata } = base
   const [parent] = ancestry(metadata)
   const prefix = `${(metadata.properties?.['write.metadata.path'] ?? `${metadata.location}/metadata`).replace(/\/+$/, '')}/`
-  const uuid = newUuid(catalog.world)
+  const uuid = javaUuid(catalog.world.random)
   const id = Buffer.from(catalog.world.random.bytes(8)).readBigUInt64BE() >> 1n
   const snapshot: Snapshot = {
     'snapshot-id': id,

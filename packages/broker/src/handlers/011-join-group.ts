@@ -1,9 +1,9 @@
 import { JoinGroupRequest, JoinGroupResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
+import { javaUuid } from '@samsa/stdx'
 import { apiHandler, LATER } from '../api-handler.ts'
 import { one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { javaUuid } from '../coordinator/java-uuid.ts'
 import { code } from '../error-codes.ts'
 
 const NULLABLE_PROTOCOL_VERSION = 7

@@ -1,6 +1,7 @@
 import { Schema, Struct } from '@samsa/connect'
 import type { Header, SourcePosition, SourceRecord } from '@samsa/connect'
 import type { Clock } from '@samsa/ports'
+import { javaUuid } from '@samsa/stdx'
 import type { CaptureContext, Product, RowChange } from '../capture/database.ts'
 import { sameOffset } from '../capture/progress.ts'
 import type { CaptureConfig } from '../settings.ts'
@@ -19,8 +20,7 @@ export const partitionOf = (config: CaptureConfig): SourcePosition => ({ server:
 
 function contextHeaders(config: CaptureConfig, connectorName: string, { world }: CaptureContext): Header[] {
   if (!config['extended.headers.enabled']) return []
-  const random = Buffer.from(world.random.bytes(15)).toString('hex')
-  const runId = random.replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-')
+  const runId = javaUuid(world.random)
   const values = Object.entries({ connectorLogicalName: config['topic.prefix'], taskId: '0', connectorName, runId })
   return values.map(([name, value]) => ({ key: `__debezium.context.${name}`, schema: Schema.string(), value }))
 }

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { Schema } from '@samsa/connect'
 import type { Value } from '@samsa/connect'
-import { ownValue } from '@samsa/stdx'
+import { ownValue, uuidText } from '@samsa/stdx'
 import type { Column, ColumnType } from '../table.ts'
 import {
   binaryType,
@@ -127,7 +127,7 @@ function unavailableValue(name: string, type: ColumnType, placeholder: Buffer): 
     // A name-based UUID of version 3 (RFC 9562).
     const hash = createHash('md5').update(placeholder).digest()
     hash.writeUInt32BE(((hash.readUInt32BE(6) & 0x0fff_3fff) | 0x3000_8000) >>> 0, 6)
-    return hash.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+    return uuidText(hash.toString('hex'))
   }
   return typeof type.zero === 'string' ? text : type.zero instanceof Uint8Array ? placeholder : undefined
 }

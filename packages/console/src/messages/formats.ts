@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import * as msgpack from '@msgpack/msgpack'
 import { decodeMessage, groupRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
-import { messageOf, parseJson, printJson } from '@samsa/stdx'
+import { messageOf, parseJson, printJson, uuidText } from '@samsa/stdx'
 import type { DetectedFormat, Format, Payload } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'
 import { decodeMessagePack } from './message-pack.ts'
@@ -81,12 +81,7 @@ export function decode(format: Exclude<Payload['format'], 'schema' | DetectedFor
     case 'base64':
       return new Content(format, bytes.toString(format))
     case 'uuid':
-      return new Content(
-        format,
-        sized(16)
-          .toString('hex')
-          .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
-      )
+      return new Content(format, uuidText(sized(16).toString('hex')))
     case 'json':
       return new Content(format, bytes.toString(), parseJson(bytes.toString()))
     case 'int32':

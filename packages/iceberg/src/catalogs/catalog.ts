@@ -38,9 +38,3 @@ export function namePartsOf(name: string): string[] {
     throw new IcebergError(`'${name}' is not a table name such as lake.orders, with letters, digits, _ and -`)
   return name.split('.')
 }
-
-/** A version 4 UUID. */
-export function newUuid({ random }: IcebergWorld): string {
-  const hex = Buffer.from(random.bytes(15)).toString('hex')
-  return hex.replace(/(.{8})(.{4})(.{3})(.{3})(.{12})/, '$1-$2-4$3-a$4-$5')
-}

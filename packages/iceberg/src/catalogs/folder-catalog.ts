@@ -1,10 +1,10 @@
 // The layout of Iceberg's HadoopCatalog: WAREHOUSE/NAMESPACE/TABLE/metadata/vN.metadata.json. A commit creates the next of these files.
-import { printJson } from '@samsa/stdx'
+import { javaUuid, printJson } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import { applyUpdate, firstMetadata, parseJson } from '../metadata.ts'
 import type { NewTable, TableMetadata, Update } from '../metadata.ts'
 import type { Storage } from '../storage/storage.ts'
-import { namePartsOf, newUuid } from './catalog.ts'
+import { namePartsOf } from './catalog.ts'
 import type { Catalog, IcebergWorld, Table } from './catalog.ts'
 
 const VERSION_FILE = /(?:^|\/)v(\d+)\.metadata\.json$/
@@ -37,7 +37,7 @@ export class FolderCatalog implements Catalog {
   }
 
   async create(name: string, table: NewTable): Promise<Table> {
-    const metadata = firstMetadata(table, this.#locationOf(name), newUuid(this.world), this.world.clock.nowMs())
+    const metadata = firstMetadata(table, this.#locationOf(name), javaUuid(this.world.random), this.world.clock.nowMs())
     if ((await this.#newestVersion(name)) === 0) await this.#storage.create(this.#fileOf(name, 1), Buffer.from(printJson(metadata)))
     const created = await this.load(name)
     if (created === undefined) throw new UnavailableError(`The table ${name} was deleted while it was created`)

@@ -1,5 +1,6 @@
 // How a record names its schema (Confluent's wire format): the byte 0 and a big-endian int32 id, or the byte 1 and a guid of 16 bytes.
 // These bytes are either in front of the payload or the value of a header. A header takes precedence.
+import { uuidText } from '@samsa/stdx'
 import { readInt32 } from '../codec/big-endian.ts'
 
 /** An id, or a guid as a UUID with hyphens. */
@@ -25,8 +26,7 @@ export function startsWithSchemaId(bytes: Buffer, id: number): boolean {
 }
 
 function readGuid(bytes: Buffer, at: number): string {
-  const hex = bytes.toString('hex', at + 1, at + GUID_BYTES)
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`
+  return uuidText(bytes.toString('hex', at + 1, at + GUID_BYTES))
 }
 
 /** The encoded size, with the magic byte. */

@@ -1,6 +1,7 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import type { Logger, World } from '@samsa/ports'
 
+import { javaUuid } from '@samsa/stdx'
 import { readStreamsConfig } from '../config/streams-config.ts'
 import type { StreamsConfig, StreamsValues } from '../config/streams-config.ts'
 import { StateDirectory } from '../state/state-directory.ts'
@@ -22,13 +23,7 @@ export function applicationOf(topology: Topology, given: StreamsConfig, instance
   const config = readStreamsConfig(given)
   const world = given.world ?? createNodeWorld()
   const logger = given.logger ?? createLogging({ level: 'WARN' }).logger('streams')
-  return { plan: topology.plan(config.applicationId, given), config, world, logger, instanceId: instanceId ?? randomUuid(world) }
-}
-
-function randomUuid({ random }: World): string {
-  return Buffer.from(random.bytes(16))
-    .toString('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+  return { plan: topology.plan(config.applicationId, given), config, world, logger, instanceId: instanceId ?? javaUuid(world.random) }
 }
 
 /** Opens and locks the directory of the stream thread with this number. Threads share no state, so each has its own directory and process id. */

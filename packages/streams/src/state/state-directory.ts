@@ -1,6 +1,7 @@
 import { DiskError } from '@samsa/ports'
 import type { Clock, Disk, Lock, Random } from '@samsa/ports'
 
+import { javaUuid } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import { CheckpointFile, storesPath } from './checkpoint-file.ts'
 
@@ -32,9 +33,7 @@ export class StateDirectory {
     this.path = `${stateDir}/${applicationId}`
     this.#disk = disk
     this.#clock = clock
-    this.processId = Buffer.from(random.bytes(16))
-      .toString('hex')
-      .replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-')
+    this.processId = javaUuid(random)
     if (!persistent) return
     // By default it is in the temporary directory, where other users could read it.
     disk.makeDirectory(this.path, 0o750)

@@ -1,5 +1,6 @@
 // The values in row events. Each becomes the text that a query would return, and bytes become hexadecimal.
 import { inflateRawSync, inflateSync } from 'node:zlib'
+import { uuidText } from '@samsa/stdx'
 import { isUnsigned } from '../ddl/column.ts'
 import type { ColumnDefinition } from '../ddl/column.ts'
 import { FieldType } from './codes.ts'
@@ -25,8 +26,6 @@ const encodings: Readonly<Record<string, string>> = {
   tis620: 'tis-620',
   macroman: 'macintosh',
 }
-
-export const uuidText = (hex: string): string => hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 
 /** Throws a RangeError for an unknown character set. */
 function textReader(charset = 'utf8'): ContentReader {

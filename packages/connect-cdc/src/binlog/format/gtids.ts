@@ -1,6 +1,6 @@
 // The binary forms of GTIDs and their sets. MySQL has tags from 8.3 on (WL#15294).
+import { uuidText } from '@samsa/stdx'
 import { GtidSet } from '../gtid-set.ts'
-import { uuidText } from './cells.ts'
 import { EventType } from './codes.ts'
 import type { Cursor } from './cursor.ts'
 import type { BinlogEvent } from './events.ts'

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { loadBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, unlessThrown } from '@samsa/stdx'
 import { CommandError } from './terminal.ts'
 
 /** The listeners of `samsa start` without a configuration. */
@@ -32,8 +32,8 @@ export const DEFAULTS: Properties = new Map([
 /** The environment and the files of this process, for config providers. */
 export const providerAccess: ProviderAccess = {
   environment: process.env,
-  readFile: (path) => unlessFailed(() => readFileSync(path, 'utf8')),
-  realPath: (path) => unlessFailed(() => realpathSync.native(path)),
+  readFile: (path) => unlessThrown(() => readFileSync(path, 'utf8')),
+  realPath: (path) => unlessThrown(() => realpathSync.native(path)),
 }
 
 /**
@@ -66,14 +66,6 @@ export function validConfiguration(file: string, workingDirectory = '.', overrid
   if (config === undefined)
     throw new CommandError(`The configuration in ${file} is invalid:${problems.map((each) => `\n  ${each}`).join('')}`)
   return config
-}
-
-function unlessFailed(read: () => string): string | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }
 
 /** The defaults of a node on other ports. */

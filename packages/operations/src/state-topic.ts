@@ -1,7 +1,7 @@
 import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer, toolkit } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
 import { sleep } from '@samsa/ports'
-import { Sequence } from '@samsa/stdx'
+import { Sequence, unlessThrown } from '@samsa/stdx'
 
 export interface StateEntry {
   /** Parsed JSON. */
@@ -106,8 +106,9 @@ export class StateTopic {
     this.#nextOffset = fetched.nextOffset
     for (const { key, value, offset, timestamp: timeMs } of fetched.records()) {
       const name = text.decode(key ?? undefined)
-      const parsed = value === null ? undefined : parseJson(text.decode(value))
-      if (parsed === undefined) this.#entries.delete(name)
+      // A record of another program counts as a deletion.
+      const parsed: unknown = value && unlessThrown(() => JSON.parse(text.decode(value)))
+      if (parsed === undefined || parsed === null) this.#entries.delete(name)
       else this.#entries.set(name, { value: parsed, offset, timeMs, previousTimeMs: this.#latestTimeMs })
       this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
     }
@@ -118,14 +119,5 @@ export class StateTopic {
     const { clock } = this.cluster.world
     for (const endMs = clock.monotonicMs() + TIMEOUT_MS; !(await this.#exists()); await sleep(clock, RETRY_MS))
       if (clock.monotonicMs() > endMs) throw new Error(`The topic ${this.name} could not be read within ${TIMEOUT_MS / 1000} s`)
-  }
-}
-
-/** A record of another program counts as a deletion. */
-function parseJson(json: string): unknown {
-  try {
-    return JSON.parse(json) ?? undefined
-  } catch {
-    return undefined
   }
 }

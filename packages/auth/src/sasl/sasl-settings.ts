@@ -1,4 +1,5 @@
 import type { Disk } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { parseJaasConfig, parseJaasFile, SaslConfigError } from './jaas.ts'
 import type { JaasModule } from './jaas.ts'
 import { textOf } from './sasl-server.ts'
@@ -67,7 +68,7 @@ export class SaslSettings {
     try {
       return textOf(this.#source.disk.readFile(location.startsWith('file:') ? decodeURIComponent(new URL(location).pathname) : location))
     } catch (error) {
-      throw new SaslConfigError(key, `cannot read ${location}: ${error instanceof Error ? error.message : String(error)}`)
+      throw new SaslConfigError(key, `cannot read ${location}: ${messageOf(error)}`)
     }
   }
 

@@ -1,6 +1,7 @@
 import { parseJsonObject, SaslConfigError, validateUnsecuredToken } from '@samsa/auth'
 import type { JsonObject, SaslSettings, TokenValidator } from '@samsa/auth'
 import type { Logger, World } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { providerEndpoint, RefreshedValue } from '@samsa/wire'
 import type { JWTVerifyGetKey } from 'jose'
 
@@ -77,7 +78,7 @@ function providerKeys(world: World, settings: SaslSettings, log: Logger): Refres
           expiresAtMs: Infinity,
         }
       } catch (error) {
-        log.warn('Cannot load the keys of the identity provider', { reason: error instanceof Error ? error.message : String(error) })
+        log.warn('Cannot load the keys of the identity provider', { reason: messageOf(error) })
         throw error
       }
     },

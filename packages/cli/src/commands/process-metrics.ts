@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { addProcessMetrics, MetricRegistry } from '@samsa/metrics'
 import type { ProcessUsage } from '@samsa/metrics'
+import { unlessThrown } from '@samsa/stdx'
+
+// Other systems than Linux have no /proc, and a container may forbid part of it.
 
 /** Kafka's metrics of a process's files and disks, as Linux reports them (KIP-551, KIP-1291). */
 const DISK = ['read_bytes', 'write_bytes', 'rchar', 'wchar', 'syscr', 'syscw', 'cancelled_write_bytes'] as const
@@ -66,7 +69,7 @@ function countCollections(): { count: number; seconds: number } {
 function processUsage(): ProcessUsage {
   const { user, system } = process.cpuUsage()
   const memory = process.memoryUsage()
-  const openFiles = linux(() => readdirSync('/proc/self/fd').length)
+  const openFiles = unlessThrown(() => readdirSync('/proc/self/fd').length)
   return {
     cpuSeconds: (user + system) / 1e6,
     residentBytes: memory.rss,
@@ -74,23 +77,14 @@ function processUsage(): ProcessUsage {
     heapCommittedBytes: memory.heapTotal,
     externalBytes: memory.external,
     startTimeSeconds: (Date.now() - process.uptime() * 1000) / 1000,
-    threads: linux(() => readdirSync('/proc/self/task').length),
-    maxFiles: linux(() => Number(/Max open files\s+(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)),
+    threads: unlessThrown(() => readdirSync('/proc/self/task').length),
+    maxFiles: unlessThrown(() => Number(/Max open files\s+(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)),
     ...(openFiles === undefined ? {} : { openFiles }),
   }
 }
 
 function ioCounters(): ReadonlyMap<string, number> | undefined {
-  const text = linux(() => readFileSync('/proc/self/io', 'utf8'))
+  const text = unlessThrown(() => readFileSync('/proc/self/io', 'utf8'))
   if (text === undefined) return undefined
   return new Map(text.split('\n').map((line): [string, number] => [line.split(':')[0] ?? '', Number(line.split(':')[1])]))
-}
-
-/** Other systems have no /proc, and a container may forbid part of it. */
-function linux<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

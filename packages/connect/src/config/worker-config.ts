@@ -2,6 +2,7 @@ import { readFileSync, realpathSync } from 'node:fs'
 import { resolveVariables } from '@samsa/config'
 import type { ProviderAccess } from '@samsa/config'
 import { ConfigException, ConfigProblems } from '@samsa/config-value'
+import { unlessThrown } from '@samsa/stdx'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { ConfigOf, Properties } from '../api/settings.ts'
 import { supervisionSettings } from './connector-settings.ts'
@@ -85,18 +86,10 @@ export function matching(config: RawConfig, passes: (key: string) => boolean): P
 function withVariablesReplaced(given: Properties): Properties {
   const access: ProviderAccess = {
     environment: process.env,
-    readFile: (path) => unlessFailing(() => readFileSync(path, 'utf8')),
-    realPath: (path) => unlessFailing(() => realpathSync(path)),
+    readFile: (path) => unlessThrown(() => readFileSync(path, 'utf8')),
+    realPath: (path) => unlessThrown(() => realpathSync(path)),
   }
   const { properties, problems } = resolveVariables(new Map(Object.entries(given)), access)
   if (problems.length > 0) throw new ConfigProblems(problems)
   return Object.fromEntries(properties)
-}
-
-function unlessFailing(read: () => string): string | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

@@ -1,10 +1,10 @@
 // Samsa's additions to the REST API: metrics, warnings and logs.
 import type { Reply } from '@samsa/http'
+import { messageOf } from '@samsa/stdx'
 import { CONNECTOR, parseWorkId } from '../group/work.ts'
 import type { WorkId } from '../group/work.ts'
 import { samplesOf } from '../task/calls.ts'
 import type { Sample } from '../task/calls.ts'
-import { messageOf } from '../task/failure.ts'
 import type { Supervised } from '../worker/supervised.ts'
 import type { ConnectorLogLine } from '../worker/worker-logs.ts'
 import { credentialsIn } from './peers.ts'

@@ -1,3 +1,5 @@
+import { messageOf } from '@samsa/stdx'
+
 const MAX_CAUSES = 5
 /** A status record has to fit into its topic, also if the error quotes a large value. */
 const MAX_TRACE_CHARACTERS = 32_768
@@ -6,11 +8,6 @@ const MAX_TRACE_CHARACTERS = 32_768
 export interface Failure {
   readonly message: string
   readonly stack: string
-}
-
-export function messageOf(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(messageOf).join('; ')
-  return error instanceof Error ? error.message : String(error)
 }
 
 /** The stack of an error, followed by those of its causes. */

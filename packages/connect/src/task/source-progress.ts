@@ -1,8 +1,7 @@
-import { Sequence } from '@samsa/stdx'
+import { messageOf, Sequence } from '@samsa/stdx'
 import type { SourceOffset, SourceTask, WrittenRecord } from '../api/source.ts'
 import type { SourceRecord } from '../data/record.ts'
 import { checkPosition, partitionIdentity } from '../storage/source-position.ts'
-import { messageOf } from './failure.ts'
 import type { RunnerParts } from './runner.ts'
 
 /** The offsets of acknowledged source records, until they are committed. */

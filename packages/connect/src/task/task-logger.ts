@@ -1,6 +1,6 @@
 import type { LogFields, Logger, LogLevel } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { jsonText } from '../storage/json.ts'
-import { messageOf } from './failure.ts'
 
 export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 

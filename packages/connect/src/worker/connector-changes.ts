@@ -1,5 +1,6 @@
 // Creates, changes and deletes connectors. Requests for one connector run one after another.
 import { isDeepStrictEqual } from 'node:util'
+import { messageOf } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
 import { validateConnector } from '../config/validation.ts'
 import type { RawConfig } from '../config/worker-config.ts'
@@ -7,7 +8,6 @@ import { workId } from '../group/work.ts'
 import { RestError } from '../rest/rest-error.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { StoredConnector, TargetState } from '../storage/config-state.ts'
-import { messageOf } from '../task/failure.ts'
 import type { Services } from './services.ts'
 import type { WorkerParts } from './worker-parts.ts'
 

@@ -1,4 +1,4 @@
-import { Sequence } from '@samsa/stdx'
+import { messageOf, Sequence } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Peers } from '../rest/peers.ts'
@@ -6,7 +6,6 @@ import { found, RestError, WrongWorker } from '../rest/rest-error.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { StoredConnector } from '../storage/config-state.ts'
 import type { Entry } from '../storage/state-log.ts'
-import { messageOf } from '../task/failure.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
 import type { Services } from './services.ts'
 

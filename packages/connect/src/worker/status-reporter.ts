@@ -1,10 +1,11 @@
+import { messageOf } from '@samsa/stdx'
 import type { Membership } from '../group/membership.ts'
 import { parseWorkId } from '../group/work.ts'
 import type { WorkId } from '../group/work.ts'
 import type { Entry } from '../storage/state-log.ts'
 import { statusEntries } from '../storage/status-state.ts'
 import type { State } from '../storage/status-state.ts'
-import { isConfigFailure, messageOf } from '../task/failure.ts'
+import { isConfigFailure } from '../task/failure.ts'
 import type { Services } from './services.ts'
 
 const RETRY_MS = 1000

@@ -1,10 +1,10 @@
 import type { Clock, Logger, Timer } from '@samsa/ports'
-import { exponentialDelayMs, Sequence } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf, Sequence } from '@samsa/stdx'
 import type { Supervision } from '../config/worker-config.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import type { State } from '../storage/status-state.ts'
 import type { Sample } from '../task/calls.ts'
-import { messageOf, traceOf } from '../task/failure.ts'
+import { traceOf } from '../task/failure.ts'
 
 /** After an automatic restart the state stays FAILED until records move, or for this long, so that it does not flap. */
 const PROBATION_MS = 10_000

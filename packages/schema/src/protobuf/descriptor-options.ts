@@ -3,6 +3,7 @@ import { fromJson, ScalarType, toJson } from '@bufbuild/protobuf'
 import type { DescField, DescMessage, JsonObject, JsonValue, MessageShape } from '@bufbuild/protobuf'
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 
+import { messageOf } from '@samsa/stdx'
 import { invalid } from '../invalid-schema.ts'
 import { aggregateOf, listOf, membersAt, quote, unquote, valuesAt } from './options.ts'
 import type { Option, OptionValue } from './syntax-tree.ts'
@@ -40,7 +41,7 @@ export function encodeOptions<Desc extends DescMessage>(schema: Desc, options: r
     if (meta.length > 0) message.$unknown = [{ no: META_FIELD_NUMBER, wireType: WireType.LengthDelimited, data }]
     return message
   } catch (error) {
-    return invalid(`Invalid option: ${error instanceof Error ? error.message : String(error)}`)
+    return invalid(`Invalid option: ${messageOf(error)}`)
   }
 }
 

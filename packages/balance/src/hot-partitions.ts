@@ -1,7 +1,6 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, TopicPartition } from '@samsa/client'
-import { formatBytes, partitionName } from '@samsa/stdx'
-import { sumOf } from './planner/layout.ts'
+import { formatBytes, partitionName, sumOf } from '@samsa/stdx'
 import type { PartitionModel } from './planner/model.ts'
 
 export interface HotPartition extends TopicPartition {

@@ -1,5 +1,6 @@
 import { isReassigning } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
+import { sumOf } from '@samsa/stdx'
 import type { BrokerParts } from './broker-parts.ts'
 import { addGroupGauges } from './coordinator/group-gauges.ts'
 import { addTransactionGauges } from './coordinator/transaction-gauges.ts'
@@ -65,10 +66,4 @@ export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, li
   addPartitionGauges(registry, partitions)
   addGroupGauges(registry, parts.groups)
   addTransactionGauges(registry, parts.transactions)
-}
-
-function sumOf<T>(items: Iterable<T>, count: (item: T) => number): number {
-  let sum = 0
-  for (const item of items) sum += count(item)
-  return sum
 }

@@ -12,6 +12,12 @@ export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, each) => total + each, 0)
 }
 
+export function sumOf<T>(items: Iterable<T>, valueOf: (item: T) => number): number {
+  let total = 0
+  for (const item of items) total += valueOf(item)
+  return total
+}
+
 /** Consecutive slices of at most `size` items. */
 export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> {
   for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)

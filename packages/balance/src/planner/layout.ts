@@ -1,4 +1,4 @@
-import { present } from '@samsa/stdx'
+import { present, sumOf } from '@samsa/stdx'
 import { GOALS, HARD_GOALS } from './goals.ts'
 import type { Goal } from './goals.ts'
 import type { BrokerModel, ClusterModel, PartitionModel, PlannerOptions, Reason } from './model.ts'
@@ -160,12 +160,6 @@ export class Layout {
   #pairs(replicas: readonly number[]): number {
     return sumOf(replicas, (broker) => this.inRackOf(broker, replicas) - 1) / 2
   }
-}
-
-export function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
-  let sum = 0
-  for (const item of items) sum += valueOf(item)
-  return sum
 }
 
 /** The same replicas with another leader. */

@@ -1,6 +1,6 @@
 // The hard goals that concern one partition: its number of replicas, leaving brokers, and racks.
-import { counted } from '@samsa/stdx'
-import { ledBy, sumOf } from './layout.ts'
+import { counted, sumOf } from '@samsa/stdx'
+import { ledBy } from './layout.ts'
 import type { Draft, Layout } from './layout.ts'
 import type { Reason } from './model.ts'
 

@@ -7,13 +7,6 @@ declare const JSON: Pick<typeof globalThis.JSON, 'stringify'> & {
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
-/** Integers beyond 2^53 become bigints. */
-export function parseJson(text: string): unknown {
-  return JSON.parse(text, (_key, value, { source }) =>
-    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value,
-  )
-}
-
 /** Numbers and booleans become the text that they were written with, so that `1.50` stays `1.50`. */
 export function parseJsonAsTexts(text: string): unknown {
   return JSON.parse(text, (_key, value, { source }) => (typeof value === 'number' || typeof value === 'boolean' ? source : value))

@@ -1,7 +1,7 @@
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaBucketCount, javaHashCode, parseJson } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
-import { jsonText, parseJson } from './json.ts'
+import { jsonText } from './json.ts'
 import { checkPosition, partitionIdentity } from './source-position.ts'
 import type { Entry, StateLog } from './state-log.ts'
 

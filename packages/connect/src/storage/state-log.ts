@@ -2,8 +2,8 @@ import { fsync } from 'node:fs'
 import { open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { Sequence } from '@samsa/stdx'
-import { isObject, jsonText, parseJson } from './json.ts'
+import { parseJson, Sequence } from '@samsa/stdx'
+import { isObject, jsonText } from './json.ts'
 import type { JsonObject } from './json.ts'
 
 /** A key with its new value; null removes the key. */

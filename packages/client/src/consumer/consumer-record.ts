@@ -1,3 +1,4 @@
+import { readRecordHeaders } from '@samsa/protocol'
 import type { RecordCursor, RecordHeader, TimestampType } from '@samsa/protocol'
 import { RecordDeserializationError } from './deserializer.ts'
 import type { Deserializer } from './deserializer.ts'
@@ -103,7 +104,7 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
   }
 
   get headers(): readonly RecordHeader[] {
-    return this.#headerCount === 0 ? NO_HEADERS : readHeaders(this.#origin.slice.buffer, this.#headersAt, this.#headerCount)
+    return readRecordHeaders(this.#origin.slice.buffer, this.#headersAt, this.#headerCount)
   }
 
   /** The value of the last header with this key; undefined if there is none. */
@@ -141,31 +142,6 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
   }
 }
 
-const NO_HEADERS: readonly RecordHeader[] = []
-
 export function headersOf({ buffer, headersAt, headerCount }: RecordCursor): readonly RecordHeader[] {
-  return headerCount === 0 ? NO_HEADERS : readHeaders(buffer, headersAt, headerCount)
-}
-
-/** Reads headers. The cursor has already validated their format. */
-function readHeaders(buffer: Buffer, at: number, count: number): readonly RecordHeader[] {
-  const headers: RecordHeader[] = []
-  const varint = (): number => {
-    let raw = 0
-    let byte = 0x80
-    for (let shift = 0; byte >= 0x80; shift += 7) {
-      byte = buffer[at++] ?? 0
-      raw |= (byte & 0x7f) << shift
-    }
-    return (raw >>> 1) ^ -(raw & 1)
-  }
-  for (let index = 0; index < count; index++) {
-    const keyLength = varint()
-    const key = buffer.toString('utf8', at, at + keyLength)
-    at += keyLength
-    const valueLength = varint()
-    headers.push({ key, value: valueLength < 0 ? null : buffer.subarray(at, at + valueLength) })
-    if (valueLength > 0) at += valueLength
-  }
-  return headers
+  return readRecordHeaders(buffer, headersAt, headerCount)
 }

@@ -59,7 +59,7 @@ export class Record {
 const NO_HEADERS: readonly RecordHeader[] = []
 
 /** Reads headers that a cursor has already validated. */
-function readRecordHeaders(buffer: Buffer, at: number, count: number): readonly RecordHeader[] {
+export function readRecordHeaders(buffer: Buffer, at: number, count: number): readonly RecordHeader[] {
   if (count === 0) return NO_HEADERS
   const headers: RecordHeader[] = []
   const varint = (): number => {

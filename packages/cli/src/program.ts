@@ -6,6 +6,7 @@ import { balance } from './balance/command-line.ts'
 import { backup } from './backup/command-line.ts'
 import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
+import type { ConsumeOptions } from './commands/consume.ts'
 import type { ConnectionOptions } from './connection.ts'
 import { webConsole } from './console/command-line.ts'
 import { deadLetters } from './dead-letters/command-line.ts'
@@ -247,18 +248,8 @@ function produce(root: Command, terminal: Terminal, exit: (code: number) => void
     })
 }
 
-interface ConsumeFlags extends ConnectionOptions {
+interface ConsumeFlags extends ConsumeOptions {
   readonly topic?: string
-  readonly partition: number[]
-  readonly fromBeginning: boolean
-  readonly from?: string
-  readonly maxMessages?: number
-  readonly untilEnd: boolean
-  readonly timeoutMs?: number
-  readonly format: string
-  readonly readCommitted: boolean
-  readonly group?: string
-  readonly quiet: boolean
   readonly output?: string
 }
 

@@ -35,7 +35,13 @@ export type { TopicChange } from './image/topics-delta.ts'
 export type { Manifest, MetadataPublisher } from './loader/publisher.ts'
 export { Controller } from './controller/controller.ts'
 export { featureOf, productionFeatures, supportedFeatures } from './features/feature.ts'
-export { LATEST_PRODUCTION_LEVEL, metadataVersionName, metadataVersionOf, metadataVersionSupports } from './features/metadata-version.ts'
+export {
+  LATEST_PRODUCTION_LEVEL,
+  metadataVersionName,
+  metadataVersionOf,
+  metadataVersionSupports,
+  parseMetadataVersion,
+} from './features/metadata-version.ts'
 export { DIRECTORY_LOST, DIRECTORY_UNASSIGNED } from './image/directory-id.ts'
 export { emptyImage } from './image/empty-image.ts'
 export { imageRecords } from './image/image-records.ts'

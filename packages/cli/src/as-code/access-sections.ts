@@ -1,6 +1,7 @@
 // The sections `acls` and `quotas` of a resource file.
 import { aclsOf, parsePattern, principalOf } from '@samsa/operations'
 import type { AclResource, QuotaResource } from '@samsa/resources'
+import { OPERATIONS } from '../tools/security/acl-rules.ts'
 import type { YamlValue } from './yaml-value.ts'
 
 export const RESOURCE_TYPES = {
@@ -15,22 +16,7 @@ export const ENTITY_TYPES = { user: 'user', clientId: 'client-id', ip: 'ip' } as
 export const DEFAULT_ENTITY = '<default>'
 
 const RESOURCE_KEYS = ['topic', 'group', 'transactionalId', 'delegationToken', 'user', 'cluster'] as const
-const OPERATIONS = [
-  'ALL',
-  'READ',
-  'WRITE',
-  'CREATE',
-  'DELETE',
-  'ALTER',
-  'DESCRIBE',
-  'CLUSTER_ACTION',
-  'DESCRIBE_CONFIGS',
-  'ALTER_CONFIGS',
-  'IDEMPOTENT_WRITE',
-  'CREATE_TOKENS',
-  'DESCRIBE_TOKENS',
-  'TWO_PHASE_COMMIT',
-] as const
+const ACL_OPERATIONS = OPERATIONS.filter((operation) => operation !== 'ANY')
 
 /** An entry has a role of `samsa access`, or operations that are allowed or denied. */
 export function readAcls(entry: YamlValue): AclResource[] {
@@ -46,7 +32,7 @@ export function readAcls(entry: YamlValue): AclResource[] {
   const fields = entry.fields(['principal', 'role', 'allow', 'deny', ...RESOURCE_KEYS, 'host', 'patternType'])
   const permissions = (['ALLOW', 'DENY'] as const).flatMap((permissionType) => {
     const operations = (permissionType === 'ALLOW' ? fields.allow : fields.deny)?.items() ?? []
-    return operations.map((each) => ({ permissionType, operation: each.oneOf(OPERATIONS) }))
+    return operations.map((each) => ({ permissionType, operation: each.oneOf(ACL_OPERATIONS) }))
   })
   const patternType = fields.patternType?.oneOf(['LITERAL', 'PREFIXED'])
   const patternOf = (name: YamlValue) => {

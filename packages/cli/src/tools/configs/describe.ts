@@ -1,6 +1,6 @@
+import { javaDouble } from '@samsa/config-value'
 import { compareText, invalidTopicName, javaHashCode, ownValue } from '@samsa/stdx'
 import type { ConfigResourceType, ConfigSource, QuotaEntityType } from '@samsa/client'
-import { doubleText } from '../java/number-text.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import type { Access } from '../cluster/cluster-access.ts'
@@ -157,6 +157,6 @@ async function printQuotas(io: ToolIo, access: Access, { types, names }: Entitie
       if (name === undefined) return []
       return [name === null ? `the default ${label}` : `${label} '${name}'`]
     })
-    io.out(`Quota configs for ${entity.join(', ')} are ${quota.values.map(([key, value]) => `${key}=${doubleText(value)}`).join(', ')}\n`)
+    io.out(`Quota configs for ${entity.join(', ')} are ${quota.values.map(([key, value]) => `${key}=${javaDouble(value)}`).join(', ')}\n`)
   }
 }

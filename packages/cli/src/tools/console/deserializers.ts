@@ -1,5 +1,5 @@
+import { javaDouble } from '@samsa/config-value'
 import { ownValue } from '@samsa/stdx'
-import { doubleText } from '../java/number-text.ts'
 import { JavaError } from '../java/java-error.ts'
 
 const PACKAGE = 'org.apache.kafka.common.serialization.'
@@ -24,7 +24,7 @@ const known: { readonly [name: string]: Deserializer } = {
   ShortDeserializer: sized('ShortDeserializer', 2, (bytes) => String(bytes.readInt16BE())),
   DoubleDeserializer: (bytes) => {
     if (bytes.length !== 8) throw serializationException('Size of data received by Deserializer is not 8')
-    return doubleText(bytes.readDoubleBE())
+    return javaDouble(bytes.readDoubleBE())
   },
   FloatDeserializer: (bytes) => {
     if (bytes.length !== 4) throw serializationException('Size of data received by Deserializer is not 4')
@@ -54,9 +54,9 @@ export function deserializerOf(className: string): Deserializer | undefined {
 function floatText(value: number): string {
   for (let digits = 1; digits < 10; digits++) {
     const short = Number(value.toPrecision(digits))
-    if (Math.fround(short) === value) return doubleText(short)
+    if (Math.fround(short) === value) return javaDouble(short)
   }
-  return doubleText(value)
+  return javaDouble(value)
 }
 
 /** As Kafka's Bytes prints: printable ASCII as it is, the rest as `\xNN`. */

@@ -77,7 +77,8 @@ export async function partitionsOfTopics(question: OffsetQuestion, topics: reado
   return [...named, ...whole.flatMap((topic) => topic.partitions.map(({ partition }) => ({ topic: topic.name, partition })))]
 }
 
-async function wrapped<T>(promise: Promise<T>): Promise<T> {
+/** Throws the error of a future as Java's code does. */
+export async function wrapped<T>(promise: Promise<T>): Promise<T> {
   try {
     return await javaFuture(promise)
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { GroupState, ShareGroupDescription } from '@samsa/client'
 import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
-import { asJavaError, java, javaFuture, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
+import { asJavaError, java, kafkaError } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
 import { ToolExit } from '../tool-failure.ts'
@@ -9,7 +9,7 @@ import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
 import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './new-positions.ts'
 import type { NewPosition } from './new-positions.ts'
-import { offsetsOf, partitionsOfTopics } from './offset-lookup.ts'
+import { offsetsOf, partitionsOfTopics, wrapped } from './offset-lookup.ts'
 import { exportCsv, readPlan } from './reset.ts'
 import { deletable, groupsOfType, listOfType } from './typed-listing.ts'
 import { printShareMembers, printShareOffsets, printShareState } from './share-group-tables.ts'
@@ -27,15 +27,6 @@ const STATES: readonly GroupState[] = ['Empty', 'Stable', 'Dead']
 
 async function list(tool: GroupTool): Promise<void> {
   await listOfType(tool, 'Share', STATES)
-}
-
-/** Throws the error of a future as Java's code does. */
-async function wrapped<T>(promise: Promise<T>): Promise<T> {
-  try {
-    return await javaFuture(promise)
-  } catch (error) {
-    throw runtimeException(asJavaError(error))
-  }
 }
 
 async function describe(tool: GroupTool): Promise<void> {

@@ -1,17 +1,8 @@
-/** `Double.toString`: `1024.0`, `1.0E7`, `1.0E-4`. */
-export function doubleText(value: number): string {
-  if (Number.isNaN(value)) return 'NaN'
-  if (!Number.isFinite(value)) return value < 0 ? '-Infinity' : 'Infinity'
-  if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
-  const size = Math.abs(value)
-  if (size >= 1e-3 && size < 1e7) return Number.isInteger(value) ? `${value}.0` : `${value}`
-  const [digits = '', exponent = '0'] = value.toExponential().split('e')
-  return `${digits.includes('.') ? digits : `${digits}.0`}E${Number(exponent)}`
-}
+import { javaDouble } from '@samsa/config-value'
 
 /** `String.format("%.<digits>f")`: halves are rounded up, as Java rounds the decimal text of a double. */
 export function fixed(value: number, digits: number): string {
-  if (!Number.isFinite(value)) return doubleText(value)
+  if (!Number.isFinite(value)) return javaDouble(value)
   const [whole = '0', fraction = ''] = plain(value).replace('-', '').split('.')
   if (fraction.length <= digits) return `${value < 0 ? '-' : ''}${whole}${digits > 0 ? `.${fraction.padEnd(digits, '0')}` : ''}`
   let scaled = BigInt(whole + fraction.slice(0, digits))

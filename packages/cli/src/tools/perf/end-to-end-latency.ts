@@ -1,9 +1,10 @@
 import type { Consumer, ConsumerRecord, Producer } from '@samsa/client'
+import { javaDouble } from '@samsa/config-value'
 import { withAccess } from '../cluster/access.ts'
 import { consumerOf, producerOf } from '../cluster/clients.ts'
 import { javaFuture, runtimeException, asJavaError } from '../cluster/kafka-error.ts'
 import { JavaError } from '../java/java-error.ts'
-import { doubleText, fixed } from '../java/number-text.ts'
+import { fixed } from '../java/number-text.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { plainTool, TERSE } from '../plain-tool.ts'
@@ -63,7 +64,7 @@ async function measure(io: ToolIo, consumer: Consumer, producer: Producer, optio
       await consumer.commitSync()
       throw runtime(fault)
     }
-    if (at % 1000 === 0) io.out(`${at}\t${doubleText(elapsedMs)}\n`)
+    if (at % 1000 === 0) io.out(`${at}\t${javaDouble(elapsedMs)}\n`)
     totalMs += elapsedMs
     latencies.push(Math.floor(elapsedMs))
   }

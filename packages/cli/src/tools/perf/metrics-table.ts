@@ -1,6 +1,7 @@
 import type { Metric } from '@samsa/client'
+import { javaDouble } from '@samsa/config-value'
 import { compareText } from '@samsa/stdx'
-import { doubleText, fixed } from '../java/number-text.ts'
+import { fixed } from '../java/number-text.ts'
 
 /** A client's metrics as Kafka's tools print them: sorted, names padded, values with three digits. */
 export function metricsTable(metrics: readonly Metric[]): string {
@@ -12,7 +13,7 @@ export function metricsTable(metrics: readonly Metric[]): string {
   rows.sort(([a], [b]) => compareText(a, b))
   const width = Math.max(...rows.map(([name]) => name.length))
   const lines = rows.map(([name, value]) => {
-    const text = Number.isFinite(value) ? fixed(value, 3) : doubleText(value)
+    const text = Number.isFinite(value) ? fixed(value, 3) : javaDouble(value)
     return `${name.padEnd(width)} : ${text}\n`
   })
   return `\n${'Metric Name'.padEnd(width)}   Value\n${lines.join('')}`

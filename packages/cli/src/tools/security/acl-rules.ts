@@ -27,7 +27,7 @@ export interface Rules {
 }
 
 /** By their codes, from 1 on. */
-export const OPERATIONS: readonly AclOperation[] = [
+export const OPERATIONS = [
   'ANY',
   'ALL',
   'READ',
@@ -43,7 +43,7 @@ export const OPERATIONS: readonly AclOperation[] = [
   'CREATE_TOKENS',
   'DESCRIBE_TOKENS',
   'TWO_PHASE_COMMIT',
-]
+] as const satisfies AclOperation[]
 
 /** The operations that each resource type supports, besides ALL. */
 const SUPPORTED: { readonly [type in AclResourceType]?: readonly AclOperation[] } = {

@@ -1,6 +1,6 @@
+import { javaDouble } from '@samsa/config-value'
 import { metadataVersionName, ResourceType, scramKey } from '@samsa/metadata'
 import type { MetadataImage, QuotaEntity, ResourceConfigs, TopicImage } from '@samsa/metadata'
-import { doubleText } from '../java/number-text.ts'
 import { KAFKA_COMMIT, KAFKA_VERSION } from '../options/jopt.ts'
 import { directory, entries, leaf } from './metadata-node.ts'
 import type { MetadataNode } from './metadata-node.ts'
@@ -92,7 +92,7 @@ function quotasNode({ clientQuotas }: MetadataImage): MetadataNode {
     names: () => all.map(({ entity }) => quotaName(entity)),
     child: (name) => {
       const found = all.find(({ entity }) => quotaName(entity) === name && ![...entity.values()].includes(null))
-      return found === undefined ? undefined : entries(new Map(found.quotas), String, (value) => leaf(doubleText(value)))
+      return found === undefined ? undefined : entries(new Map(found.quotas), String, (value) => leaf(javaDouble(value)))
     },
   }
 }

@@ -1,6 +1,6 @@
+import { javaDouble } from '@samsa/config-value'
 import { ZERO_UUID, inVersions } from '@samsa/protocol'
 import type { FieldSchema, FieldSchemas, MessageSchema, StructSchema } from '@samsa/protocol'
-import { doubleText } from '../java/number-text.ts'
 
 type Structs = { readonly [name: string]: StructSchema } | undefined
 
@@ -57,7 +57,7 @@ function fieldJson(writing: Writing, name: string, field: FieldSchema, value: un
   if (typeof value === 'bigint') return value.toString()
   // The only number that Kafka's tools write as a name (KAFKA-20712).
   if (name === 'transactionStatus') return JSON.stringify(transactionStates[Number(value)] ?? String(value))
-  if (field.type === 'float64' && typeof value === 'number') return doubleText(value)
+  if (field.type === 'float64' && typeof value === 'number') return javaDouble(value)
   return JSON.stringify(value)
 }
 

@@ -1,10 +1,10 @@
 import type { Producer } from '@samsa/client'
+import { javaDouble } from '@samsa/config-value'
 import { unlessAborted } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 import { producerOf } from '../cluster/clients.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { closingOf, roomUnlessInterrupted } from '../../interruption.ts'
-import { doubleText } from '../java/number-text.ts'
 import type { Arguments } from '../options/argparse.ts'
 import { Throttle } from '../perf/throttle.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
@@ -76,7 +76,7 @@ async function run(io: ToolIo, producer: Producer, given: Arguments): Promise<vo
     ['sent', String(sent)],
     ['acked', String(acked)],
     ['target_throughput', String(perSecond)],
-    ['avg_throughput', doubleText(1000 * (acked / (io.clock.nowMs() - startMs)))],
+    ['avg_throughput', javaDouble(1000 * (acked / (io.clock.nowMs() - startMs)))],
   ])
 }
 

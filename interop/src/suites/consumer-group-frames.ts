@@ -439,7 +439,7 @@ async function coordinatorKnows(speaker: Speaker, groupId: string, topic: string
 
 export async function ready(node: BrokerNode): Promise<void> {
   const speaker = new Speaker(node.port)
-  for (let attempt = 0; attempt < 200; attempt++) {
+  for (let attempt = 0; attempt < 300; attempt++) {
     const found = await speaker.text('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] })
     const listed = await speaker.text('ListGroups', 4, {})
     const described = await speaker.text('DescribeGroups', 5, { groups: Array.from({ length: 50 }, (_, index) => `g${index}`) })

@@ -8,6 +8,7 @@ import type { Target } from '../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../harness/suite.ts'
 import { GroupDialogue } from '../wire/consumer-groups.ts'
 import { Speaker } from '../wire/exchange.ts'
+import { ready } from './consumer-group-frames.ts'
 
 const settings = {
   'group.consumer.assignment.interval.ms': '0',
@@ -74,18 +75,6 @@ async function handOver(context: SuiteContext, targets: readonly Target[], isKil
     else await node.stop()
   }
   rmSync(dir, { recursive: true, force: true })
-}
-
-async function ready(node: BrokerNode): Promise<void> {
-  const speaker = new Speaker(node.port)
-  for (let attempt = 0; attempt < 300; attempt++) {
-    const found = await speaker.text('FindCoordinator', 4, { keyType: 0, coordinatorKeys: ['x'] })
-    const listed = await speaker.text('ListGroups', 4, {})
-    const described = await speaker.text('DescribeGroups', 5, { groups: Array.from({ length: 50 }, (_, index) => `g${index}`) })
-    if ([found, listed, described].every((text) => !/"errorCode": [1-9]/.test(text))) break
-    await sleep(100)
-  }
-  speaker.end()
 }
 
 export const consumerGroupHandover: Suite = {

@@ -22,19 +22,20 @@ export function javaBucketCount(size: number, capacity = 16): number {
 
 /**
  * The order in which a HashMap with this many buckets iterates over these keys, inserted one by one. Within a bucket, `put` appends and
- * `computeIfAbsent` puts in front.
+ * `computeIfAbsent` puts in front. By default the map has grown from 16 buckets.
  */
 export function inJavaOrder<Key>(
   keys: Iterable<Key>,
   hashOf: (key: Key) => number,
-  bucketCount: number,
+  bucketCount?: number,
   filledBy: 'put' | 'computeIfAbsent' = 'put',
 ): Key[] {
   const all = filledBy === 'put' ? [...keys] : [...keys].reverse()
+  const mask = (bucketCount ?? javaBucketCount(all.length)) - 1
   // Bucket and position in one number, because a typed array is sorted many times faster than objects.
   const places = Float64Array.from(all, (key, index) => {
     const hash = hashOf(key)
-    return ((hash ^ (hash >>> 16)) & (bucketCount - 1)) * all.length + index
+    return ((hash ^ (hash >>> 16)) & mask) * all.length + index
   }).sort()
   return all.map((key, at) => all[(places[at] ?? 0) % all.length] ?? key)
 }

@@ -1,7 +1,6 @@
-import { topicPartitionHashCode } from '@samsa/stdx'
+import { inJavaOrder, topicPartitionHashCode } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { inHashMapOrder } from './java-order.ts'
 
 interface Move {
   readonly from: string
@@ -31,7 +30,7 @@ export class PartitionMoves {
     const source = this.#moves.get(partitionKey(partition.topic, partition.partition))?.from ?? from
     const reverse = this.#byPair.get(pairKey(partition.topic, { from: to, to: source }))
     if (reverse === undefined || reverse.size === 0) return partition
-    const [first] = inHashMapOrder([...reverse.values()], (each) => topicPartitionHashCode(each.topic, each.partition))
+    const [first] = inJavaOrder([...reverse.values()], (each) => topicPartitionHashCode(each.topic, each.partition))
     return first ?? partition
   }
 

@@ -1,8 +1,7 @@
-import { javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AssignableTopics, Assignor, MemberSubscription } from './assignor.ts'
-import { inHashMapOrder } from './java-order.ts'
 import { assignConstrained } from './sticky-constrained.ts'
 import { GeneralStickyAssignment } from './sticky-general.ts'
 import type { StickyResult } from './sticky-input.ts'
@@ -53,7 +52,7 @@ function assignSticky(
   memoryOf: (member: MemberSubscription) => StickyMemory,
 ): StickyResult {
   const members = new Map<string, MemberSubscription>()
-  for (const memberId of inHashMapOrder([...unordered.keys()], javaHashCode)) {
+  for (const memberId of inJavaOrder([...unordered.keys()], javaHashCode)) {
     const member = unordered.get(memberId)
     if (member !== undefined) members.set(memberId, member)
   }

@@ -1,7 +1,6 @@
-import { asBuffer, int32Bytes, javaHashCode } from '@samsa/stdx'
+import { asBuffer, inJavaOrder, int32Bytes, javaBucketCount, javaHashCode } from '@samsa/stdx'
 import { byTopic } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { inHashMapOrder } from './java-order.ts'
 
 /** The earlier assignment in the user data of a member. */
 export interface StickyMemory {
@@ -13,7 +12,7 @@ export interface StickyMemory {
 /** Encodes the user data of `sticky` in version 1: the previous assignment and its generation. */
 export function encodeStickyMemory(partitions: readonly TopicPartition[], generation: number): Buffer {
   const topics = byTopic(partitions)
-  const names = inHashMapOrder([...topics.keys()], javaHashCode, 'computeIfAbsent')
+  const names = inJavaOrder([...topics.keys()], javaHashCode, javaBucketCount(topics.size), 'computeIfAbsent')
   const parts: Buffer[] = [int32Bytes(names.length)]
   for (const name of names) {
     const text = Buffer.from(name)

@@ -1,6 +1,6 @@
 // The records and blocks of `provide.transaction.metadata`.
 import { Schema, Struct } from '@samsa/connect'
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import { named } from '../types/scalars.ts'
 import { optionalInt64 } from './source.ts'
 
@@ -53,9 +53,7 @@ export class TransactionMetadata {
   }
 
   end(): Struct {
-    const counts = inJavaOrder(this.#counts, ([id]) => javaHashCode(id), javaBucketCount(this.#counts.size)).map(
-      (entry) => new Struct(countSchema, entry),
-    )
+    const counts = inJavaOrder(this.#counts, ([id]) => javaHashCode(id)).map((entry) => new Struct(countSchema, entry))
     return new Struct(valueSchema, ['END', this.#id, this.#total, counts, this.#timeMs])
   }
 }

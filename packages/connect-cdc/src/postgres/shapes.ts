@@ -1,7 +1,7 @@
 // The mappings of PostgreSQL's geometric types, and of those of PostGIS and pgvector.
 import { Schema, Struct } from '@samsa/connect'
 import type { StructSchema } from '@samsa/connect'
-import { inJavaOrder, javaBucketCount } from '@samsa/stdx'
+import { inJavaOrder } from '@samsa/stdx'
 import type { ColumnType } from '../table.ts'
 import { EMPTY_GEOMETRY, geographySchema, geometrySchema, pointOf, pointSchema, wkbOf } from '../types/geometry.ts'
 import { columnType, named } from '../types/scalars.ts'
@@ -42,7 +42,7 @@ const sparseVector = Schema.struct(
 /** `{1:0.5,7:2}/9`. The entries get the order in which Debezium writes them. */
 function parseSparseVector(text: string): Struct {
   const entries = Array.from(text.matchAll(/(\d+):([^,}]+)/g), ([, index, value]) => [Number(index), Number(value)] as const)
-  const vector = new Map(inJavaOrder(entries, ([index]) => index, javaBucketCount(entries.length)))
+  const vector = new Map(inJavaOrder(entries, ([index]) => index))
   return new Struct(sparseVector, [Number(text.split('/')[1]), vector])
 }
 

@@ -1,5 +1,5 @@
 // The text forms of PostgreSQL's rows and compound values.
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import type { Row } from '../table.ts'
 import { isoTime, microsOf } from '../types/calendar.ts'
 
@@ -40,7 +40,7 @@ export function parseHstore(text: string): [string, string | null][] {
     items[index * 2] ?? '',
     items[index * 2 + 1] ?? null,
   ])
-  return inJavaOrder(pairs, ([key]) => javaHashCode(key), javaBucketCount(pairs.length))
+  return inJavaOrder(pairs, ([key]) => javaHashCode(key))
 }
 
 /** `12:00:00+02` as a time in UTC. */

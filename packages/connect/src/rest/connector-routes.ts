@@ -145,7 +145,7 @@ async function restartOnOwner({ services, leader, membership, supervisor, report
 function topics({ services, name }: Call): Reply {
   if (!services.config.values['topic.tracking.enable']) throw new RestError(403, 'Topic tracking is disabled.')
   const used = services.stores.statuses.topics.get(name) ?? new Set()
-  return json({ [name]: { topics: inJavaOrder(used, javaHashCode, javaBucketCount(used.size)) } })
+  return json({ [name]: { topics: inJavaOrder(used, javaHashCode) } })
 }
 
 async function resetTopics({ services, reporter, name }: Call): Promise<Reply> {

@@ -1,4 +1,4 @@
-import { inJavaOrder, javaBucketCount, javaHashCode, parseJson } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode, parseJson } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
 import { jsonText } from './json.ts'
@@ -45,7 +45,7 @@ export class OffsetState {
 /** Apache Connect compares keys as bytes, and most of its connectors keep a partition in a HashMap. */
 function inHashOrder(partition: SourcePosition): SourcePosition {
   const fields = Object.entries(partition)
-  return Object.fromEntries(inJavaOrder(fields, ([name]) => javaHashCode(name), javaBucketCount(fields.length)))
+  return Object.fromEntries(inJavaOrder(fields, ([name]) => javaHashCode(name)))
 }
 
 export interface OffsetLog {

@@ -1,4 +1,4 @@
-import { asBuffer, inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
+import { asBuffer, inJavaOrder, javaHashCode } from '@samsa/stdx'
 import { DAY_MS, dayAndTime, epochMs } from '../data/dates.ts'
 import type { Schema } from '../data/schema.ts'
 import { asMap, isList, sized, Struct, typeOf, unsized } from '../data/value.ts'
@@ -24,7 +24,7 @@ export function displayText(value: Value, schema: Schema | null = null): string 
   }
   const map = asMap(value)
   if (map === undefined) return scalarText(value, schema)
-  const entries = inJavaOrder(map, ([key]) => (typeof key === 'string' ? javaHashCode(key) : 0), javaBucketCount(map.size))
+  const entries = inJavaOrder(map, ([key]) => (typeof key === 'string' ? javaHashCode(key) : 0))
   return `{${entries.map(([key, item]) => `${displayText(key, keysOf(schema))}=${displayText(item, itemsOf(schema))}`).join(', ')}}`
 }
 

@@ -1,18 +1,13 @@
 // Kafka's assignors iterate over Java's hash tables, and that order decides which member loses or gets a partition. These functions reproduce
 // the order, so the assignments are the same.
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 
 const LEAST_CAPACITY = 16
-
-/** The order of a map that was filled entry by entry. */
-export function inGrownMapOrder(keys: readonly string[]): string[] {
-  return inJavaOrder(keys, javaHashCode, javaBucketCount(keys.length))
-}
 
 /** Entries in the order of a map that was filled entry by entry. */
 export function inMapOrder<Value>(map: ReadonlyMap<string, Value>): Value[] {
   const values: Value[] = []
-  for (const key of inGrownMapOrder([...map.keys()])) {
+  for (const key of inJavaOrder(map.keys(), javaHashCode)) {
     const value = map.get(key)
     if (value !== undefined) values.push(value)
   }
@@ -31,7 +26,7 @@ export function inCopiedTopicSetOrder(topicIds: readonly string[]): string[] {
 
 /** The order of a map by topic id that was filled entry by entry. */
 export function inGrownTopicMapOrder(topicIds: readonly string[]): string[] {
-  return inJavaOrder(topicIds, uuidHashCode, javaBucketCount(topicIds.length))
+  return inJavaOrder(topicIds, uuidHashCode)
 }
 
 /** The order of a set of partitions that was made from a list. */

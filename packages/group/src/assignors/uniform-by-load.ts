@@ -1,6 +1,6 @@
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import type { Partitions } from '../consumer/partitions.ts'
 import type { AssignorInput } from './assignor.ts'
-import { inGrownMapOrder } from './java-order.ts'
 import { LoadRanges } from './load-ranges.ts'
 
 /** Balancing stops here: with overlapping subscriptions it converges slowly, and each round about halves what is left. */
@@ -29,7 +29,7 @@ class Balance {
   readonly #ranges: LoadRanges
 
   constructor(input: AssignorInput) {
-    this.#memberIds = inGrownMapOrder([...input.members.keys()])
+    this.#memberIds = inJavaOrder(input.members.keys(), javaHashCode)
     this.#loads = new Int32Array(this.#memberIds.length)
     this.#ranges = new LoadRanges(this.#loads)
     this.#memberIds.forEach((memberId, index) => {

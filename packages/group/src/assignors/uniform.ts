@@ -1,7 +1,7 @@
-import { assert } from '@samsa/stdx'
+import { assert, inJavaOrder, javaHashCode } from '@samsa/stdx'
 import type { Partitions } from '../consumer/partitions.ts'
 import type { Assignor, AssignorInput } from './assignor.ts'
-import { inCopiedTopicSetOrder, inGrownMapOrder, inGrownTopicMapOrder, inPartitionSetOrder } from './java-order.ts'
+import { inCopiedTopicSetOrder, inGrownTopicMapOrder, inPartitionSetOrder } from './java-order.ts'
 import { assignByLoad } from './uniform-by-load.ts'
 
 type Mutable = Map<string, Set<number>>
@@ -15,7 +15,7 @@ export const assignUniformly: Assignor = (input) => {
 
 /** All members have the same subscription: then counting is enough. */
 function assignAlike(input: AssignorInput): ReadonlyMap<string, Partitions> {
-  const memberIds = inGrownMapOrder([...input.members.keys()])
+  const memberIds = inJavaOrder(input.members.keys(), javaHashCode)
   const subscribed = input.members.get(memberIds[0] ?? '')?.topicIds ?? new Set()
   if (subscribed.size === 0) return new Map()
   const unassigned: TopicPartition[] = []

@@ -1,6 +1,6 @@
 import { ConsumerProtocolSubscription, decodeMessage, errors } from '@samsa/protocol'
 import type { GroupMetadataValue, Input, JoinGroupResponse } from '@samsa/protocol'
-import { assert, inJavaOrder, javaBucketCount, javaHashCode, present } from '@samsa/stdx'
+import { assert, inJavaOrder, javaHashCode, present } from '@samsa/stdx'
 import type { Answer } from '@samsa/coordinator'
 import type { Decision } from '../effect.ts'
 import type { CommitIdentity } from '../group.ts'
@@ -210,7 +210,7 @@ export class ClassicGroup {
     }
     let best: string | undefined
     let bestCount = 0
-    for (const [name, count] of inJavaOrder(votes, ([protocol]) => javaHashCode(protocol), javaBucketCount(votes.size))) {
+    for (const [name, count] of inJavaOrder(votes, ([protocol]) => javaHashCode(protocol))) {
       if (count <= bestCount) continue
       best = name
       bestCount = count

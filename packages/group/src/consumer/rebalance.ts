@@ -1,8 +1,9 @@
 import { Refusal } from '@samsa/protocol'
 import type { ConsumerGroupHeartbeatRequest } from '@samsa/protocol'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import { assignRanges } from '../assignors/range.ts'
 import type { Assignor, AssignorMember } from '../assignors/assignor.ts'
-import { inCopiedSetOrder, inGrownMapOrder } from '../assignors/java-order.ts'
+import { inCopiedSetOrder } from '../assignors/java-order.ts'
 import { assignUniformly } from '../assignors/uniform.ts'
 import type { GroupTopics } from '../metadata/group-topics.ts'
 import type { GroupRecord } from '../record.ts'
@@ -84,7 +85,7 @@ export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: num
     partitionCount: (topicId) => topics.topicById(topicId)?.partitionCount ?? 0,
     isAssigned: (topicId, partition) => target.isAssigned(topicId, partition),
   })
-  for (const memberId of inGrownMapOrder([...members.keys()])) {
+  for (const memberId of inJavaOrder(members.keys(), javaHashCode)) {
     const partitions = made.get(memberId) ?? NO_PARTITIONS
     // The target that a static member takes over was just written under its new id.
     const holder = memberId === after.memberId ? (group.staticMembers.get(after.instanceId ?? '') ?? memberId) : memberId

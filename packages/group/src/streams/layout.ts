@@ -1,6 +1,5 @@
 import type { Refusal } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
-import { inGrownMapOrder } from '../assignors/java-order.ts'
+import { inJavaOrder, javaHashCode, present } from '@samsa/stdx'
 import type { GroupTopics } from '../metadata/group-topics.ts'
 import { status } from './status.ts'
 import type { Status } from './status.ts'
@@ -54,7 +53,7 @@ export function layOut(topology: Topology, topics: GroupTopics): Layout | Refusa
     }
   }
   if (missing.size === 0) return { taskCounts, missingTopics: [] }
-  const detail = `Internal topics are missing: ${summary(inGrownMapOrder([...missing.keys()]))}`
+  const detail = `Internal topics are missing: ${summary(inJavaOrder(missing.keys(), javaHashCode))}`
   return blocked(status('MISSING_INTERNAL_TOPICS', detail), [...missing.values()])
 }
 

@@ -1,6 +1,7 @@
 import type { Digests } from '@samsa/auth'
 import type { Disk, Random } from '@samsa/ports'
 import type { Voter } from '@samsa/raft'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import {
   defaultLevel,
   featureOf,
@@ -24,7 +25,7 @@ import { randomUuid } from '../records/random-uuid.ts'
 import { writeBootstrapCheckpoint } from './bootstrap-file.ts'
 import { loadDirectories, verifyDirectories, writeDirectoryProperties } from './directory-properties.ts'
 import type { DirectoryProperties } from './directory-properties.ts'
-import { bootstrapText, javaCopyOrder, javaHashOrder } from './java-text.ts'
+import { bootstrapText, javaCopyOrder } from './java-text.ts'
 import { parseScramArgument } from './scram-argument.ts'
 import { illegalArgument, StorageFailure, terseFailure } from './storage-failure.ts'
 
@@ -86,7 +87,7 @@ export function formatDirectories(options: FormatOptions, world: FormatWorld): v
     return
   }
   world.print(`Bootstrap metadata: ${bootstrapText(records, metadataVersion.level)}`)
-  for (const directory of javaHashOrder(ensemble.empty)) {
+  for (const directory of inJavaOrder(ensemble.empty, javaHashCode)) {
     const isMetadataDirectory = directory === metadataLogDirectory
     const voters = isMetadataDirectory ? options.initialVoters : undefined
     const self = voters?.find(({ key }) => key.id === nodeId)

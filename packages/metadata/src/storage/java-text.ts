@@ -18,12 +18,6 @@ function valueText(value: unknown): string {
   return String(value)
 }
 
-/** The order of these keys in a new Java HashMap. Kafka prints several directories in this order. */
-export function javaHashOrder(keys: Iterable<string>): string[] {
-  const list = [...keys]
-  return inJavaOrder(list, javaHashCode, javaBucketCount(list.length))
-}
-
 /** The same for a HashMap that was created as a copy of another map, and so has the smallest possible table. */
 export function javaCopyOrder(keys: Iterable<string>): string[] {
   const list = [...keys]

@@ -1,5 +1,5 @@
 import type { Clock } from '@samsa/ports'
-import { Heap, inJavaOrder, javaBucketCount, messageOf, present, Ring, topicPartitionHashCode } from '@samsa/stdx'
+import { Heap, inJavaOrder, messageOf, present, Ring, topicPartitionHashCode } from '@samsa/stdx'
 
 import type { StreamsValues } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
@@ -96,7 +96,7 @@ export class LocalApplication {
     this.#clock = clock
     this.#maxIdleMs = config.maxTaskIdleMs
     const inputs = this.main.sources.flatMap(({ topics }) => (topics instanceof RegExp ? [] : topics.map((name) => this.#topic(name))))
-    this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0), javaBucketCount(inputs.length))
+    this.#inputs = inJavaOrder(inputs, ({ name }) => topicPartitionHashCode(name, 0))
   }
 
   output(topic: string): Ring<BytesRecord> {

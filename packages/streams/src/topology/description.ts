@@ -1,7 +1,7 @@
-import { present } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode, present } from '@samsa/stdx'
 
 import type { Blueprint, BlueprintNode } from './blueprint.ts'
-import { inHashSetOrder, TreeSet } from './java-order.ts'
+import { TreeSet } from './java-order.ts'
 import { nodeGroups } from './planning.ts'
 
 export type NodeDescription = {
@@ -45,7 +45,7 @@ function describeNodes(nodes: readonly BlueprintNode[]): NodeDescription[] {
   const entries = new Map(nodes.map((node) => [node.name, { node, paths: 1, above: new TreeSet(isBefore), below: new TreeSet(isBefore) }]))
   const upwards = [...entries.keys()].reverse()
 
-  for (const name of inHashSetOrder([...entries.keys()])) {
+  for (const name of inJavaOrder(entries.keys(), javaHashCode)) {
     for (const parent of entry(name).node.parents) {
       entry(name).above.add(parent)
       entry(parent).below.add(name)
@@ -66,7 +66,7 @@ function describeNodes(nodes: readonly BlueprintNode[]): NodeDescription[] {
 
 function describeNode(node: BlueprintNode, predecessors: string[], successors: string[]): NodeDescription {
   const place = { name: node.name, predecessors, successors }
-  if (node.kind === 'processor') return { kind: node.kind, ...place, stores: inHashSetOrder(node.stores) }
+  if (node.kind === 'processor') return { kind: node.kind, ...place, stores: inJavaOrder(node.stores, javaHashCode) }
   if (node.kind === 'sink')
     return {
       kind: node.kind,
@@ -76,7 +76,7 @@ function describeNode(node: BlueprintNode, predecessors: string[], successors: s
   return {
     kind: node.kind,
     ...place,
-    ...(node.topics instanceof RegExp ? { topics: [], pattern: node.topics.source } : { topics: inHashSetOrder(node.topics) }),
+    ...(node.topics instanceof RegExp ? { topics: [], pattern: node.topics.source } : { topics: inJavaOrder(node.topics, javaHashCode) }),
   }
 }
 

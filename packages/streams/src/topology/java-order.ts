@@ -1,9 +1,4 @@
 // Java's description of a topology lists names in the orders of its collections. Teams compare that text between releases, so ours has the same orders.
-import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
-
-export function inHashSetOrder(names: readonly string[]): string[] {
-  return inJavaOrder(names, javaHashCode, javaBucketCount(names.length))
-}
 
 interface Tree<T> {
   readonly item: T

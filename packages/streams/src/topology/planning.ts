@@ -1,9 +1,8 @@
-import { assert, present } from '@samsa/stdx'
+import { assert, inJavaOrder, javaHashCode, present } from '@samsa/stdx'
 
 import type { DslSettings } from '../config/dsl-keys.ts'
 import { TopologyError } from '../errors.ts'
 import type { Blueprint, BlueprintNode } from './blueprint.ts'
-import { inHashSetOrder } from './java-order.ts'
 import type { GlobalStore, PlannedStore, ProcessorNode, SourceNode, Subtopology, TopologyNode, TopologyPlan } from './plan.ts'
 
 /** The sub-topologies, by id: nodes belong together if an edge or a store connects them. */
@@ -49,7 +48,7 @@ export function planOf(blueprint: Blueprint, applicationId: string, settings: Ds
   const subtopology = (id: number, nodes: BlueprintNode[]): Subtopology => ({
     id,
     nodes: nodes.map(plannedNode),
-    stores: [...new Set(nodes.flatMap((node) => inHashSetOrder(node.stores)))].map(plannedStore),
+    stores: [...new Set(nodes.flatMap((node) => inJavaOrder(node.stores, javaHashCode)))].map(plannedStore),
   })
 
   const groups = nodeGroups(blueprint)

@@ -28,9 +28,6 @@ export interface HttpResponse {
 const MAX_RESPONSE_BYTES = 32 * 2 ** 20
 const MAX_BACKOFF_MS = 60_000
 
-export const basicAuthorization = (user: string, password: string): string =>
-  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`
-
 export const statusText = ({ target, status, text }: HttpResponse): string => `${target} returned ${status}: ${text.slice(0, 500)}`
 
 class BusyError extends RetriableError {

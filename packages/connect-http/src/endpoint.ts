@@ -1,6 +1,7 @@
 import { asMap, ConnectError, fromJsonText, setting, valid } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext, Value } from '@samsa/connect'
-import { basicAuthorization, HttpClient, retrying, retrySettings, statusText } from './client.ts'
+import { basicAuthorization } from '@samsa/stdx'
+import { HttpClient, retrying, retrySettings, statusText } from './client.ts'
 import type { HttpRequest, HttpResponse } from './client.ts'
 
 const HEADER = /^([\w-]+)\s*:\s*([ -~]*)$/

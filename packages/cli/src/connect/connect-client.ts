@@ -2,6 +2,7 @@ import { sslConfigOf, worldWithTls } from '@samsa/client'
 import type { ConnectorStatus, Diagnostics } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { ConnectClient, connectorPath } from '@samsa/resources'
+import { basicAuthorization, urlAuthorization } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { inheritedLogin } from '../http-login.ts'
 import { CommandError } from '../terminal.ts'
@@ -18,15 +19,12 @@ export class WorkerClient extends ConnectClient {
     if (url === null) throw new CommandError(`${given} is not a URL`)
     const world = createNodeWorld()
     const inherited = inheritedLogin(file, url.href, world)
-    const login =
-      url.username === ''
-        ? inherited && `${inherited.username}:${inherited.password}`
-        : decodeURIComponent(`${url.username}:${url.password}`)
+    const basic = url.username === '' ? inherited && basicAuthorization(inherited.username, inherited.password) : urlAuthorization(url)
     const bearer = file.has('bearer.auth.token') ? `Bearer ${file.get('bearer.auth.token')}` : undefined
     super({
       url,
       world: url.protocol === 'https:' ? worldWithTls(world, { ...sslConfigOf(file), ssl: true }) : world,
-      authorization: login === undefined ? bearer : `Basic ${Buffer.from(login).toString('base64')}`,
+      authorization: basic ?? bearer,
     })
   }
 

@@ -2,6 +2,7 @@ import { clusterOptionsOf } from '@samsa/client'
 import type { ConsoleCluster } from '@samsa/console'
 import { Monitor } from '@samsa/monitor'
 import type { Logger, Web, World } from '@samsa/ports'
+import { basicAuthorization } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { inheritedLogin, usesTls } from '../http-login.ts'
@@ -67,8 +68,7 @@ async function rolesOf(
     const request: Web['request'] = ({ headers, ...rest }) => {
       const login = inheritedLogin(client, new URL(rest.url).origin, world)
       const others = Object.entries(headers).filter(([header]) => header.toLowerCase() !== 'authorization')
-      if (login !== undefined)
-        others.push(['authorization', `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}`])
+      if (login !== undefined) others.push(['authorization', basicAuthorization(login.username, login.password)])
       return web.request({ ...rest, headers: Object.fromEntries(others) })
     }
     roles.set(name, { own: clusterOptionsOf(world, client), web: { request } })

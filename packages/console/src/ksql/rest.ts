@@ -1,10 +1,9 @@
 // The REST API of ksqlDB, version 1 over HTTP/1.1: `/ksql` for statements and `/query` for queries.
 import type { WebRequest } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, urlAuthorization } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { KsqlSource } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
-import { basic } from '../server/clients.ts'
 import { passedOn, refuse, statusOf } from '../server/failure.ts'
 
 const MEDIA_TYPE = 'application/vnd.ksql.v1+json'
@@ -31,7 +30,7 @@ export async function post(
   options: Partial<Pick<WebRequest, 'onBody' | 'signal' | 'timeoutMs'>> = {},
 ): Promise<string> {
   const { origin, pathname, username, password } = new URL(site.cluster.ksqlUrl ?? refuse(404, 'The console has no ksqlDB: set ksqldb.url'))
-  const login = username && { authorization: basic(decodeURIComponent(`${username}:${password}`)) }
+  const login = username && { authorization: urlAuthorization({ username, password }) }
   const reply = await clients.web
     .request({
       url: origin + pathname.replace(/\/$/, '') + path,

@@ -1,9 +1,9 @@
 import { toolkit } from '@samsa/client'
 import type { SaslOptions } from '@samsa/client'
 import type { Timer, World } from '@samsa/ports'
-import { present } from '@samsa/stdx'
+import { basicAuthorization, present } from '@samsa/stdx'
 import type { SessionInfo } from '../api/api.ts'
-import { basic, Clients } from '../server/clients.ts'
+import { Clients } from '../server/clients.ts'
 import type { Services } from '../server/clients.ts'
 import { refuse } from '../server/failure.ts'
 import type { LdapSettings, Settings } from '../server/settings.ts'
@@ -121,7 +121,9 @@ export class Sessions {
     if ('token' in credential)
       return [clients({ mechanism: 'OAUTHBEARER', token: credential.token }, async () => `Bearer ${await credential.token()}`)]
     const { user: username, password } = credential
-    return this.#mechanisms.map((mechanism) => clients({ mechanism, username, password }, async () => basic(`${username}:${password}`)))
+    return this.#mechanisms.map((mechanism) =>
+      clients({ mechanism, username, password }, async () => basicAuthorization(username, password)),
+    )
   }
 
   async #keep(session: Session): Promise<string> {

@@ -3,7 +3,7 @@ import type { ClusterOptions } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Web, WebRequest } from '@samsa/ports'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, urlAuthorization } from '@samsa/stdx'
 import { passedOn, refuse } from './failure.ts'
 import type { ConsoleCluster } from './options.ts'
 
@@ -62,7 +62,7 @@ export class Clients {
       method,
       headers: {
         'content-type': 'application/json',
-        ...(username && { authorization: basic(decodeURIComponent(`${username}:${password}`)) }),
+        ...(username && { authorization: urlAuthorization({ username, password }) }),
       },
       body: JSON.stringify(body),
       timeoutMs: 4 * TIMEOUT_MS,
@@ -88,10 +88,6 @@ export class Clients {
   close(): Promise<void> {
     return this.cluster.close()
   }
-}
-
-export function basic(userAndPassword: string): string {
-  return `Basic ${Buffer.from(userAndPassword).toString('base64')}`
 }
 
 function withAuthorization(web: Web, authorization: () => Promise<string>): Web {

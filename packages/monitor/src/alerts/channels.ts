@@ -1,5 +1,5 @@
 import type { World } from '@samsa/ports'
-import { present } from '@samsa/stdx'
+import { present, urlAuthorization } from '@samsa/stdx'
 import type { Settings } from '../settings.ts'
 import type { Incident } from './incidents.ts'
 import type { ChannelName } from './state-topic.ts'
@@ -23,8 +23,7 @@ export function channelsOf(world: World, settings: Settings): Channel[] {
 /** Chat services show the field `text`. */
 async function post({ web }: World, url: URL, { clusterName }: Settings, alerts: readonly Incident[]): Promise<void> {
   const headers: Record<string, string> = { 'content-type': 'application/json' }
-  const login = decodeURIComponent(`${url.username}:${url.password}`)
-  if (login !== ':') headers['authorization'] = `Basic ${Buffer.from(login).toString('base64')}`
+  if (url.username !== '' || url.password !== '') headers['authorization'] = urlAuthorization(url)
   const body = JSON.stringify({ cluster: clusterName, text: textOf(clusterName, alerts), alerts })
   const request = { url: url.origin + url.pathname + url.search, headers, body, timeoutMs: TIMEOUT_MS }
   const { status } = await present(web, 'the world can send web requests').request(request)

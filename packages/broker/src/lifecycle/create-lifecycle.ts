@@ -1,0 +1,49 @@
+import { securityProtocolId } from '@samsa/config'
+import type { LogStore } from '@samsa/log'
+import { randomUuid } from '@samsa/metadata'
+import { registeredFeatures } from '../authorization/token-groups.ts'
+import type { ControllerChannels } from '../controller/controller-channels.ts'
+import { BrokerLifecycle } from './broker-lifecycle.ts'
+import { cordonedDirectoryIds } from '../partitions/cordoned-directories.ts'
+import { previousBrokerEpoch } from '../open-logs.ts'
+import type { BrokerOptions, SharedParts } from '../shared-parts.ts'
+
+/** The lifecycle of this broker, with the listeners, features and directories that it registers. */
+export function createLifecycle(
+  options: BrokerOptions,
+  { metadata, advertise, fatal }: SharedParts,
+  store: LogStore,
+  channels: ControllerChannels,
+  clusterId: string,
+): BrokerLifecycle {
+  const { world, logging, config } = options
+  const { static: fixed } = config
+  const features = registeredFeatures(fixed)
+  return new BrokerLifecycle({
+    clock: world.clock,
+    log: logging.logger('kafka.server.BrokerLifecycleManager'),
+    controller: channels.heartbeat,
+    registration: {
+      brokerId: fixed.nodeId,
+      clusterId,
+      incarnationId: randomUuid(world.random),
+      listeners: fixed.advertisedListeners.map((endpoint) => ({
+        name: endpoint.listenerName,
+        ...advertise(endpoint),
+        securityProtocol: securityProtocolId(endpoint.securityProtocol),
+      })),
+      features: Array.from(features, ([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max })),
+      rack: fixed.get('broker.rack'),
+      isMigratingZkBroker: false,
+      logDirs: store.directories.filter((directory) => !directory.isOffline).map((directory) => directory.directoryId),
+      previousBrokerEpoch: previousBrokerEpoch(store),
+    },
+    heartbeatIntervalMs: fixed.get('broker.heartbeat.interval.ms'),
+    directoryFailureTimeoutMs: fixed.get('log.dir.failure.timeout.ms'),
+    retryBackoffMs: fixed.get('controller.quorum.retry.backoff.ms') * 5,
+    metadataOffset: () => metadata.image.provenance.lastContainedOffset,
+    offlineLogDirs: () => store.directories.filter((directory) => directory.isOffline).map((directory) => directory.directoryId),
+    cordonedLogDirs: () => cordonedDirectoryIds(config, store, metadata.image),
+    fatal: (message) => fatal(new Error(message)),
+  })
+}

@@ -1,0 +1,52 @@
+import type { DynamicBrokerConfig } from '@samsa/config'
+import type { MetricRegistry } from '@samsa/metrics'
+import type { Logger, LoggerLevels, World } from '@samsa/ports'
+import type { Disposables } from '@samsa/stdx'
+import type { BufferPool, ReplyTurn } from '@samsa/wire'
+import type { FairTurns } from '@samsa/wire'
+import type { AccessControl } from './access-control.ts'
+import type { NodeSasl } from './authentication/node-sasl.ts'
+import type { AwakeClock } from './awake-clock.ts'
+import type { BrokerParts } from './broker-parts.ts'
+import type { BrokerServers } from './broker-servers.ts'
+import type { QuorumSurroundings } from './controller/open-quorum.ts'
+import type { GroupCoordinatorOptions } from './coordinator/group-coordinator.ts'
+import type { MetadataView } from './metadata-view.ts'
+import type { NodeHooks } from './node-hooks.ts'
+import type { NodeTls } from './tls/node-tls.ts'
+
+export interface BrokerOptions extends AccessControl {
+  readonly world: World
+  readonly config: DynamicBrokerConfig
+  readonly logging: LoggerLevels
+  readonly registry: MetricRegistry
+  readonly hostName: string
+  /** The cluster id for a new cluster, if the directories are empty. */
+  readonly newClusterId?: string | undefined
+  readonly ownRegistryUrl?: (() => string | undefined) | undefined
+  readonly tracing: BrokerParts['tracing']
+  readonly taskAssignors: GroupCoordinatorOptions['taskAssignors']
+  readonly hooks: NodeHooks
+  readonly turns: FairTurns
+  readonly tls: NodeTls
+  readonly onFatal: (error: Error) => void
+}
+
+/** What the broker role and the controller role of one process share (Kafka's SharedServer). */
+export interface SharedParts {
+  readonly log: Logger
+  /** Everything that must be stopped, registered where it is made. */
+  readonly owned: Disposables
+  readonly turn: ReplyTurn
+  readonly pool: BufferPool
+  readonly metadata: MetadataView
+  readonly awake: AwakeClock
+  readonly sasl: NodeSasl
+  readonly servers: BrokerServers
+  readonly advertise: QuorumSurroundings['advertise']
+  /** Stops the node. */
+  readonly fatal: (error: Error) => void
+}
+
+/** How long a stop waits for open requests, and for another controller to take over. */
+export const STOP_GRACE_MS = 5000

@@ -1,11 +1,8 @@
 import { DiskError, incomplete, isPassing } from '@samsa/ports'
-import type { Logger, Timer } from '@samsa/ports'
+import type { Logger } from '@samsa/ports'
 import { Refusal, ZERO_UUID } from '@samsa/protocol'
 import { StoreCompaction } from '../cleaning/store-compaction.ts'
 import { DELETE_FOLDER_SUFFIX, folderName, FUTURE_FOLDER_SUFFIX, markedFolderName, STRAY_FOLDER_SUFFIX } from '../files/file-name.ts'
-import { REMOVAL_JOB } from '../files/file-removal.ts'
-import type { RemovalInput } from '../files/file-removal.ts'
-import { adviceOn } from '../files/meta-properties.ts'
 import { StoreIntegrity } from '../integrity/store-integrity.ts'
 import { FirstFiles } from './first-files.ts'
 import { LogDirectory } from './log-directory.ts'
@@ -15,18 +12,16 @@ import { openStoredLog } from '../partition/partition-opener.ts'
 import type { LogSurroundings } from '../partition/partition-opener.ts'
 import { OpenFiles } from '../files/segment-files.ts'
 import { sparingDisk } from '../files/sparing-disk.ts'
-import { oneByOne, runSliced } from './sliced-work.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { LogPlace } from '../partition/log-place.ts'
 import { runLoading } from '../recovery/loading.ts'
 import { StoreLoader } from './store-loader.ts'
 import { StoreTasks } from './store-tasks.ts'
+import { DeferredWork } from './deferred-work.ts'
+import { chooseDirectory, openDirectories } from './log-directories.ts'
+import { closeStore } from './store-shutdown.ts'
 
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
-/** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
-const MANY_LOGS = 64
-/** The retry delay if a worker had no free descriptors. */
-const REMOVED_AGAIN_MS = 1000
 
 /**
  * Makes the directories, takes their locks, reads `meta.properties` and the marks of a clean stop. A directory whose disk fails starts offline.
@@ -44,12 +39,11 @@ class DirectoryLogStore implements LogStore {
   readonly #around: LogSurroundings
   readonly #current = new Map<string, StoredLog>()
   readonly #future = new Map<string, StoredLog>()
-  readonly #timers = new Set<Timer>()
+  readonly #deferred: DeferredWork
   readonly #tasks: StoreTasks
   readonly compaction: StoreCompaction
   readonly integrity: StoreIntegrity
   readonly #firstFiles: FirstFiles
-  #closing = false
   #stopLoading: () => void = () => {}
 
   constructor(options: LogStoreOptions) {
@@ -61,8 +55,10 @@ class DirectoryLogStore implements LogStore {
     const disk = sparingDisk(options.world.disk, openFiles)
     this.#options = options
     this.#logger = options.logging.logger('kafka.log.LogManager')
-    this.directories = options.directories.map((path) => new LogDirectory(disk, path, this.#logger, (at, error) => this.#fail(at, error)))
-    this.#openDirectories()
+    const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
+    this.directories = options.directories.map((path) => new LogDirectory(disk, path, this.#logger, fail))
+    this.#deferred = new DeferredWork(options.world, this.directories, this.#logger, fail)
+    openDirectories(this.directories, fail)
     this.integrity = new StoreIntegrity({ clock, compute: options.world.compute, logger: this.#logger })
     this.#around = {
       integrity: options.checksReads === true ? this.integrity : undefined,
@@ -72,8 +68,8 @@ class DirectoryLogStore implements LogStore {
       openFiles,
       written: { total: 0 },
       randomBelow: (bound) => random.below(bound),
-      later: (delayMs, run) => this.#later(delayMs, run),
-      removeFiles: (files) => this.#remove({ files }),
+      later: (delayMs, run) => this.#deferred.later(delayMs, run),
+      removeFiles: (files) => this.#deferred.remove({ files }),
       producerIdExpirationMs: options.producerIdExpirationMs ?? (() => 86_400_000),
       maxTransactionTimeoutMs: options.maxTransactionTimeoutMs ?? 900_000,
       isVerificationEnabled: options.transactionVerificationEnabled ?? (() => true),
@@ -100,31 +96,8 @@ class DirectoryLogStore implements LogStore {
     this.#tasks = new StoreTasks(options, {
       logs: () => this.#storedLogs(),
       onlineLogsByDirectory: () => this.#onlineLogsByDirectory(),
-      later: (delayMs, run) => this.#later(delayMs, run),
+      later: (delayMs, run) => this.#deferred.later(delayMs, run),
     })
-  }
-
-  #openDirectories(): void {
-    for (const directory of this.directories) {
-      try {
-        if (directory.open() === 'opened') continue
-      } catch (error) {
-        if (!(error instanceof DiskError)) throw error
-        this.#fail(directory, incomplete('The start', error))
-        continue
-      }
-      for (const other of this.directories) other.release()
-      throw new Error(
-        `Failed to acquire lock on file .lock in ${directory.path}. A Kafka instance in another process or thread is using this directory.`,
-      )
-    }
-    if (this.directories.every(({ isOffline }) => isOffline)) {
-      const paths = this.directories.map(({ path }) => path).join(', ')
-      const reasons = this.directories.flatMap(({ error }) => (error === undefined ? [] : [`${error.message}. ${adviceOn(error)}`]))
-      throw new Error(
-        `Shutdown broker because none of the specified log dirs from ${paths} can be created or validated: ${reasons.join(' ')}`,
-      )
-    }
   }
 
   load(options: LoadOptions, done: () => void): void {
@@ -133,7 +106,7 @@ class DirectoryLogStore implements LogStore {
       has: (topic, partition) => this.#current.has(folderName(topic, partition)),
       // A log that is not loaded would be created again, over its records.
       failed: (directory, error) => this.#fail(directory, incomplete('The start', error)),
-      removeLater: (path, delayMs) => this.#removeTreeLater(path, delayMs),
+      removeLater: (path, delayMs) => this.#deferred.removeTreeLater(path, delayMs),
       unique: () => this.#options.world.random.bytes(16),
       defaultDeleteDelayMs: DEFAULT_FILE_DELETE_DELAY_MS,
     })
@@ -178,7 +151,7 @@ class DirectoryLogStore implements LogStore {
     const isFuture = options.future === true
     const existing = (isFuture ? this.#future : this.#current).get(name)
     if (existing !== undefined) return this.#checkExisting(existing, options)
-    const directory = this.#directoryFor(options, isFuture ? this.#current.get(name)?.directory : undefined)
+    const directory = chooseDirectory(this, options, isFuture ? this.#current.get(name)?.directory : undefined, this.#options.cordoned)
     if (directory instanceof Refusal) return directory
     const { disk } = this.#options.world
     const unique = isFuture ? markedFolderName(topic, partition, this.#options.world.random.bytes(16), FUTURE_FOLDER_SUFFIX) : name
@@ -230,25 +203,6 @@ class DirectoryLogStore implements LogStore {
     )
   }
 
-  /** The wanted directory, or the online one with the fewest logs. */
-  #directoryFor({ directoryId }: CreateLogOptions, except: string | undefined): LogDirectory | Refusal {
-    if (directoryId !== undefined && directoryId !== ZERO_UUID) {
-      const wanted = this.directories.find((directory) => directory.directoryId === directoryId)
-      if (wanted === undefined) return new Refusal('LOG_DIR_NOT_FOUND', `This broker has no log directory with the id ${directoryId}`)
-      return wanted.isOffline ? new Refusal('KAFKA_STORAGE_ERROR', `Log directory ${wanted.path} is offline`) : wanted
-    }
-    const online = this.directories.filter(({ isOffline, path }) => !isOffline && path !== except)
-    const [only] = online
-    if (only === undefined) return new Refusal('KAFKA_STORAGE_ERROR', 'No log directory is online')
-    if (online.length === 1) return only
-    const cordoned = this.#options.cordoned?.()
-    const free = online.filter(({ path }) => cordoned?.has(path) !== true)
-    if (free.length === 0) return only
-    const counts = new Map(free.map(({ path }) => [path, 0]))
-    for (const { directory } of this.#storedLogs()) if (counts.has(directory)) counts.set(directory, (counts.get(directory) ?? 0) + 1)
-    return free.reduce((least, candidate) => ((counts.get(candidate.path) ?? 0) < (counts.get(least.path) ?? 0) ? candidate : least))
-  }
-
   deleteLog(topic: string, partition: number, future = false): boolean {
     const name = folderName(topic, partition)
     const map = future ? this.#future : this.#current
@@ -257,7 +211,7 @@ class DirectoryLogStore implements LogStore {
     map.delete(name)
     this.compaction.forget(log)
     this.#retire(log, DELETE_FOLDER_SUFFIX)
-    this.#removeTreeLater(log.place.path, log.config.fileDeleteDelayMs)
+    this.#deferred.removeTreeLater(log.place.path, log.config.fileDeleteDelayMs)
     return true
   }
 
@@ -334,69 +288,16 @@ class DirectoryLogStore implements LogStore {
   }
 
   close(brokerEpoch: number, done: () => void): void {
-    this.#closing = true
+    this.#deferred.stop()
     this.#stopLoading()
-    for (const timer of this.#timers) timer.cancel()
-    this.#timers.clear()
+    const { clock, disk } = this.#around
     const logs = [...this.#storedLogs()].filter(({ isOffline }) => !isOffline)
-    const { clock } = this.#options.world
-    let flushing = logs.length + 2
-    const oneFlushed = (): void => {
-      if (--flushing === 0) runSliced(clock, this.#closeLogs(logs, brokerEpoch), done)
-    }
-    const flushAll = (): void => {
-      runSliced(
-        clock,
-        oneByOne(logs, (log) => log.flush(oneFlushed)),
-        () => {
-          this.compaction.whenIdle(oneFlushed)
-          oneFlushed()
-        },
-      )
-    }
-    runSliced(
-      clock,
-      oneByOne(logs, (log) => log.settle()),
-      () => this.#syncVolumes(logs, flushAll),
+    const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
+    closeStore(
+      { clock, disk, directories: this.directories, logs, compaction: this.compaction, wasLoaded: this.loaded, fail },
+      brokerEpoch,
+      done,
     )
-  }
-
-  /** Thousands of logs have several files each to sync, which took a minute for ten thousand: where there are many, their volume is synced at once. */
-  #syncVolumes(logs: readonly StoredLog[], done: () => void): void {
-    const many = this.directories
-      .map((directory) => ({ directory, own: logs.filter((log) => log.directory === directory.path) }))
-      .filter(({ directory, own }) => !directory.isOffline && own.length >= MANY_LOGS)
-    let syncing = many.length + 1
-    const oneSynced = (): void => {
-      if (--syncing === 0) done()
-    }
-    for (const { directory, own } of many) {
-      this.#around.disk.syncVolumeLater(directory.path, (error) => {
-        // After an error each log is flushed by itself, and it shows which file is concerned.
-        if (error === undefined) for (const log of own) log.flushQueue.volumeSynced()
-        oneSynced()
-      })
-    }
-    oneSynced()
-  }
-
-  *#closeLogs(logs: readonly StoredLog[], brokerEpoch: number): Generator<void, void> {
-    const unflushed = new Set<string>()
-    for (const log of logs) {
-      if (!log.close()) unflushed.add(log.directory)
-      yield
-    }
-    for (const directory of this.directories) {
-      try {
-        // Without having been loaded, the old marks and checkpoints are still right.
-        const own = logs.filter((log) => log.directory === directory.path && !log.isFuture)
-        if (!directory.isOffline && this.loaded && !unflushed.has(directory.path)) directory.finish(own, brokerEpoch)
-      } catch (error) {
-        if (!(error instanceof DiskError)) throw error
-        this.#fail(directory, error)
-      }
-      directory.release()
-    }
   }
 
   #lowerCheckpoints(log: StoredLog): void {
@@ -455,38 +356,6 @@ class DirectoryLogStore implements LogStore {
       if (directory !== undefined) this.#fail(directory, incomplete(`A change of ${nameOf(log)}`, error))
       return false
     }
-  }
-
-  #removeTreeLater(tree: string, delayMs: number): void {
-    this.#later(delayMs, () => this.#remove({ files: [], tree }))
-  }
-
-  #remove(input: RemovalInput): void {
-    this.#options.world.compute.submit(REMOVAL_JOB, input, (error, failure) => {
-      const path = input.tree ?? input.files[0] ?? ''
-      const directory = this.directories.find((each) => path.startsWith(`${each.path}/`))
-      if (directory === undefined || (failure === undefined && error === undefined)) return
-      if (failure?.failed === 'disk' && isPassing(failure)) this.#later(REMOVED_AGAIN_MS, () => this.#remove(input))
-      else if (failure?.failed === 'disk') this.#fail(directory, new DiskError(failure.code, failure.path, failure.message))
-      else this.#logger.error('Could not remove files', { path, reason: error?.message ?? failure?.message })
-    })
-  }
-
-  /** A timer that close cancels. A disk error in it takes the directory of the failing path offline. */
-  #later(delayMs: number, run: () => void): void {
-    if (this.#closing) return
-    const timer = this.#options.world.clock.after(delayMs, () => {
-      this.#timers.delete(timer)
-      try {
-        run()
-      } catch (error) {
-        if (!(error instanceof DiskError)) throw error
-        const directory = this.directories.find(({ path }) => error.path.startsWith(`${path}/`))
-        if (directory === undefined) throw error
-        this.#fail(directory, error)
-      }
-    })
-    this.#timers.add(timer)
   }
 }
 

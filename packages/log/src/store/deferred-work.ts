@@ -1,0 +1,69 @@
+import { DiskError, isPassing } from '@samsa/ports'
+import type { Logger, Timer } from '@samsa/ports'
+import { REMOVAL_JOB } from '../files/file-removal.ts'
+import type { RemovalInput } from '../files/file-removal.ts'
+import type { LogDirectory } from './log-directory.ts'
+import type { LogStoreOptions } from '../log-store-api.ts'
+
+/** The retry delay if a worker had no free descriptors. */
+const REMOVED_AGAIN_MS = 1000
+
+/** The timers of a store, and its removals of files in workers. */
+export class DeferredWork {
+  readonly #world: LogStoreOptions['world']
+  readonly #directories: readonly LogDirectory[]
+  readonly #logger: Logger
+  readonly #fail: (directory: LogDirectory, error: DiskError) => void
+  readonly #timers = new Set<Timer>()
+  #isStopped = false
+
+  constructor(
+    world: LogStoreOptions['world'],
+    directories: readonly LogDirectory[],
+    logger: Logger,
+    fail: (directory: LogDirectory, error: DiskError) => void,
+  ) {
+    this.#world = world
+    this.#directories = directories
+    this.#logger = logger
+    this.#fail = fail
+  }
+
+  removeTreeLater(tree: string, delayMs: number): void {
+    this.later(delayMs, () => this.remove({ files: [], tree }))
+  }
+
+  remove(input: RemovalInput): void {
+    this.#world.compute.submit(REMOVAL_JOB, input, (error, failure) => {
+      const path = input.tree ?? input.files[0] ?? ''
+      const directory = this.#directories.find((each) => path.startsWith(`${each.path}/`))
+      if (directory === undefined || (failure === undefined && error === undefined)) return
+      if (failure?.failed === 'disk' && isPassing(failure)) this.later(REMOVED_AGAIN_MS, () => this.remove(input))
+      else if (failure?.failed === 'disk') this.#fail(directory, new DiskError(failure.code, failure.path, failure.message))
+      else this.#logger.error('Could not remove files', { path, reason: error?.message ?? failure?.message })
+    })
+  }
+
+  /** A timer that `stop` cancels. A disk error in it takes the directory of the failing path offline. */
+  later(delayMs: number, run: () => void): void {
+    if (this.#isStopped) return
+    const timer = this.#world.clock.after(delayMs, () => {
+      this.#timers.delete(timer)
+      try {
+        run()
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error
+        const directory = this.#directories.find(({ path }) => error.path.startsWith(`${path}/`))
+        if (directory === undefined) throw error
+        this.#fail(directory, error)
+      }
+    })
+    this.#timers.add(timer)
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    for (const timer of this.#timers) timer.cancel()
+    this.#timers.clear()
+  }
+}

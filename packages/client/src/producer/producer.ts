@@ -6,12 +6,10 @@ import { readConfig } from '../configuration/reading.ts'
 import type { ConsumerGroupMetadata, TopicPartitionOffset } from '../consumer/offset-and-metadata.ts'
 import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
-import { isRetriable } from '../retry.ts'
 import type { OperationOptions } from '../retry.ts'
 import { loadTracing } from '../tracing.ts'
 import { TransactionStateError } from '../transaction/transaction-errors.ts'
-import { Transactions } from '../transaction/transactions.ts'
-import { BuilderPool } from './builder-pool.ts'
+import type { Transactions } from '../transaction/transactions.ts'
 import { PendingBatch, PendingCallback, PendingSend } from './delivery.ts'
 import type { Delivery, DeliveryCallback, WrittenRun } from './delivery.ts'
 import { IncompleteBatches } from './incomplete-batches.ts'
@@ -19,30 +17,26 @@ import { InterceptorChain } from './interceptor-chain.ts'
 import { bytesOf } from './outgoing-record.ts'
 import type { BatchRecord, Data, ProducerRecord } from './outgoing-record.ts'
 import type { QueueOptions } from './partition-queue.ts'
-import { CLOSED, RecordAppender } from './record-appender.ts'
+import { CLOSED } from './record-appender.ts'
+import type { RecordAppender } from './record-appender.ts'
 import { StickyPartitioner } from './partitioner.ts'
 import type { ProducerConfig } from './producer-config.ts'
-import { ProducerMeters } from './producer-meters.ts'
+import type { ProducerMeters } from './producer-meters.ts'
 import { producerMetrics } from './producer-metrics.ts'
 import type { Metric } from './producer-metrics.ts'
-import { compressionOf, preference, producerSettings } from './producer-settings.ts'
-import { IdempotentState, TransactionalState, anonymous } from './producer-state.ts'
-import type { ProducerState } from './producer-state.ts'
+import { preference, producerSettings } from './producer-settings.ts'
+import { createProducerParts } from './producer-parts.ts'
+import type { ProducerValues } from './producer-settings.ts'
 import type { RecordMetadata } from './record-metadata.ts'
 import { checkMany, checkPartition, checkRecord, checkRecords, checkSend, topicOf } from './record-checks.ts'
 import { RecordSerializers } from './record-serializers.ts'
 import { RoomQueue } from './room-queue.ts'
-import { Sender } from './sender.ts'
+import type { Sender } from './sender.ts'
 import { TopicOrder } from './topic-order.ts'
 import { TopicQueues } from './topic-queues.ts'
 import { TopicWriter } from './topic-writer.ts'
 import { runTransaction } from './transaction-run.ts'
 import type { Transaction } from './transaction-run.ts'
-
-/** If `batch.size` is not set, batches grow up to this size when their records do not have to wait longer for it. */
-const BULK_BYTES = 65_536
-/** Before compression, the records of a batch are at most this many times as large as `batch.size`. */
-const MOST_COMPRESSION = 16
 
 /** Kafka's KafkaProducer: sends records in batches per partition. Create it with `kafka.producer()`. `close()` waits for all records. */
 export class Producer<K = Data, V = Data> {
@@ -51,7 +45,6 @@ export class Producer<K = Data, V = Data> {
   readonly #topics = new Map<string, TopicQueues>()
   readonly #queueOptions: QueueOptions
   readonly #sender: Sender
-  readonly #state: ProducerState
   readonly #transactions: Transactions | undefined
   readonly #meters: ProducerMeters
   readonly #appender: RecordAppender
@@ -59,12 +52,12 @@ export class Producer<K = Data, V = Data> {
   readonly #serializers: RecordSerializers
   readonly #room: RoomQueue
   readonly #maxRequestBytes: number
-  readonly #values: ReturnType<typeof readConfig<typeof producerKeys>>['values']
+  readonly #values: ProducerValues
   readonly #order = new TopicOrder()
   readonly #incomplete = new IncompleteBatches()
   #firstError: Error | undefined
   /** While it is closing, new calls are refused, and the records of earlier calls are still sent. */
-  #life: 'open' | 'closing' | 'closed' = 'open'
+  #phase: 'open' | 'closing' | 'closed' = 'open'
   #flushing = 0
   #initialized: Promise<void> | undefined
   /** For records that were enqueued without a callback: the next `flush` reports a failure. */
@@ -87,74 +80,20 @@ export class Producer<K = Data, V = Data> {
     this.#room = new RoomQueue(cluster.world.clock, values.bufferMemory)
     this.#serializers = new RecordSerializers(values.keySerializer, values.valueSerializer)
     this.#interceptors = new InterceptorChain(values.interceptorClasses)
-    const isCompressed = values.compressionType !== 'none'
-    const bulkBytes = given.has('batch.size') ? 0 : BULK_BYTES
-    const builders = new BuilderPool(
-      compressionOf(values),
-      Math.max(bulkBytes, values.batchSize * (isCompressed ? MOST_COMPRESSION : 1)),
-      settings.acks !== 0,
-      values.bufferMemoryAllocationStrategy === 'full' ? values.batchSize : 0,
-    )
-    const { transactionalId } = values
-    this.#meters = new ProducerMeters(cluster.world.clock.monotonicMs(), transactionalId !== undefined)
-    if (transactionalId !== undefined) {
-      this.#transactions = new Transactions(
-        cluster,
-        { transactionalId, transactionTimeoutMs: values.transactionTimeoutMs, maxBlockMs: values.maxBlockMs },
-        {
-          hasBatches: () => this.#sender.hasBatches,
-          wake: () => this.#sender.wake(),
-          failWaiting: (error) => this.#sender.failWaiting(error),
-        },
-      )
-      this.#state = new TransactionalState(transactionalId, this.#transactions)
-    } else if (settings.isIdempotent) {
-      this.#state = new IdempotentState(cluster, (error) => {
-        // The brokers cannot be reached at the moment. The batches wait until `delivery.timeout.ms` has passed.
-        if (error !== undefined && !(error instanceof KafkaTimeoutError) && !isRetriable(error)) this.#sender.failWaiting(error)
-        this.#sender.wake()
-      })
-    } else this.#state = anonymous
-    this.#queueOptions = {
-      batchSizeBytes: values.batchSize,
-      bulkBytes,
-      deliveryTimeoutMs: settings.deliveryTimeoutMs,
-      builders,
-      isTransactional: transactionalId !== undefined,
-      isCompressed,
-      opened: (batch) => this.#incomplete.opened(batch),
-    }
-    this.#sender = new Sender(
+    const parts = createProducerParts({
       cluster,
-      this.#state,
-      {
-        acks: settings.acks,
-        maxInFlightPerNode: values.maxInFlightRequestsPerConnection,
-        maxRequestBytes: values.maxRequestSize,
-        batchSizeBytes: values.batchSize,
-        requestTimeoutMs: values.requestTimeoutMs,
-        lingerMs: values.lingerMs,
-        isFlushing: () => this.#flushing > 0 || this.#transactions?.core.isCompleting === true,
-        sendsWhenIdle: !given.has('linger.ms'),
-        retries: values.retries,
-        autoCreate: values.allowAutoCreateTopics,
-        isCompressed,
-        builders,
-        meters: this.#meters,
-        incomplete: this.#incomplete,
-      },
-      (batch) => {
-        this.#room.give(batch.sizeBytes)
-        if (this.#transactions !== undefined) this.#transactions.wake()
-      },
-    )
-    this.#appender = new RecordAppender(values, {
-      cluster,
-      sender: this.#sender,
+      values,
+      given,
+      settings,
       room: this.#room,
-      transactions: this.#transactions,
-      bulkBytes,
+      incomplete: this.#incomplete,
+      isFlushing: () => this.#flushing > 0,
     })
+    this.#meters = parts.meters
+    this.#transactions = parts.transactions
+    this.#queueOptions = parts.queueOptions
+    this.#sender = parts.sender
+    this.#appender = parts.appender
   }
 
   /**
@@ -162,7 +101,7 @@ export class Producer<K = Data, V = Data> {
    * to `max.block.ms` for metadata, and for free memory if the buffer is full.
    */
   send(record: ProducerRecord<K, V>, options?: OperationOptions): Promise<RecordMetadata> {
-    const topic = this.#life === 'open' && this.#order.isEmpty && this.#room.isFree ? this.#topics.get(topicOf(record)) : undefined
+    const topic = this.#phase === 'open' && this.#order.isEmpty && this.#room.isFree ? this.#topics.get(topicOf(record)) : undefined
     if (topic === undefined || this.#interceptors.isUsed || this.#serializers.isUsed || (record.partition ?? 0) >= topic.partitionCount)
       return this.#sendSlowly(record, options)
     return new Promise((resolve, reject) => {
@@ -219,14 +158,14 @@ export class Producer<K = Data, V = Data> {
     delivery: PendingBatch,
     options: OperationOptions,
   ): Promise<void> {
-    if (this.#life !== 'open') throw new Error(CLOSED)
+    if (this.#phase !== 'open') throw new Error(CLOSED)
     const isSerialized = this.#serializers.isUsed
     checkMany('sendBatch', records, topicName)
     const largest = Array.isArray(records) ? checkRecords(records, isSerialized ? Infinity : this.#maxRequestBytes) : undefined
     const before = this.#order.before(topicName)
     if (before !== undefined) await before
     const topic = this.#topics.get(topicName) ?? (await this.#topic(topicName, options))
-    if (largest !== undefined && largest >= topic.partitionCount) await this.#mustHave(topic, largest, options)
+    if (largest !== undefined && largest >= topic.partitionCount) await this.#requirePartition(topic, largest, options)
     const { clock } = this.#cluster.world
     let nowMs = clock.nowMs()
     let turn = this.#appender.turn(topic, true)
@@ -257,7 +196,7 @@ export class Producer<K = Data, V = Data> {
    */
   enqueue(record: ProducerRecord<K, V>, callback?: DeliveryCallback): boolean {
     try {
-      if (this.#life !== 'open') throw new Error(CLOSED)
+      if (this.#phase !== 'open') throw new Error(CLOSED)
       checkSend('enqueue', record, Infinity)
       const topic = this.#topics.get(record.topic)
       if (topic === undefined)
@@ -279,7 +218,7 @@ export class Producer<K = Data, V = Data> {
   }
 
   /** Throws if the topic does not have this partition. Refreshes the metadata first, because partitions may have been added. */
-  async #mustHave(topic: TopicQueues, partition: number, options: OperationOptions): Promise<void> {
+  async #requirePartition(topic: TopicQueues, partition: number, options: OperationOptions): Promise<void> {
     this.#cluster.forget(topic.name)
     await this.partitionsFor(topic.name, options)
     topic.refresh()
@@ -388,8 +327,8 @@ export class Producer<K = Data, V = Data> {
 
   /** Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open transaction is aborted. */
   async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
-    if (this.#life !== 'open') return
-    this.#life = 'closing'
+    if (this.#phase !== 'open') return
+    this.#phase = 'closing'
     const { clock } = this.#cluster.world
     const timeout = Promise.withResolvers<'late'>()
     const timer = options.timeoutMs === undefined ? undefined : clock.after(options.timeoutMs, () => timeout.resolve('late'))
@@ -397,7 +336,7 @@ export class Producer<K = Data, V = Data> {
       const end = await Promise.race([this.#finish(), timeout.promise])
       if (end === 'late') this.#sender.failWaiting(new KafkaTimeoutError('The producer was closed before the record could be sent'))
     } finally {
-      this.#life = 'closed'
+      this.#phase = 'closed'
       this.#appender.isClosed = true
       timer?.cancel()
       this.#transactions?.close()
@@ -444,13 +383,14 @@ export class Producer<K = Data, V = Data> {
 
   /** Sends a record that has to wait for something. Later records of the topic wait behind it. */
   async #sendSlowly(given: ProducerRecord<K, V>, options: OperationOptions = {}): Promise<RecordMetadata> {
-    if (this.#life !== 'open') throw new Error(CLOSED)
+    if (this.#phase !== 'open') throw new Error(CLOSED)
     const record = this.#interceptors.onSend(given)
     const work = async (before: Promise<unknown> | undefined): Promise<{ acknowledged: Promise<RecordMetadata> }> => {
       const serialized = this.#serializers.begin(record.topic, record)
       if (before !== undefined) await before
       const topic = await this.#topic(record.topic, options)
-      if (record.partition !== undefined && record.partition >= topic.partitionCount) await this.#mustHave(topic, record.partition, options)
+      if (record.partition !== undefined && record.partition >= topic.partitionCount)
+        await this.#requirePartition(topic, record.partition, options)
       const [key, value, headers] = await (serialized ?? this.#serializers.serialize(record.topic, record))
       if (!this.#room.isFree) await this.#room.wait(this.#blockMs(options), options.signal)
       const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()

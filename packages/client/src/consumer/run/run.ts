@@ -1,7 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { sleep, unlessAborted } from '@samsa/ports'
-import { isThenable, messageOf } from '@samsa/stdx'
-import { backoffMs } from '../../backoff.ts'
+import { messageOf } from '@samsa/stdx'
 import { checkOptions } from '../../configuration/other-names.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
@@ -14,13 +13,10 @@ import type { TakenRecords } from '../fetcher.ts'
 import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { RunningRecords } from '../running-records.ts'
 import { isTracingPending, loadTracing } from '../../tracing.ts'
-import { isProcessWatched, traceProcess } from '../receive-tracing.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
-import { RecordDeserializationError } from '../deserializer.ts'
-import { FailedRecords } from './failed-records.ts'
+import { HandlerCalls, hasLeft } from './handler-calls.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane } from './lane.ts'
-import { causeOf, isWorthRetry } from './retriable.ts'
 import { runOptionNames } from './run-options.ts'
 import type { ConsumerRun, RecordContext, RunOptions } from './run-options.ts'
 
@@ -29,8 +25,7 @@ export type { ConsumerRun, RunOptions } from './run-options.ts'
 const WAIT_MS = 1000
 const LANES_PER_PARTITION = 64
 /** If a handler never waits, the run checks after this many records whether timers, sockets and other handlers must run. */
-const RECORDS_PER_LOOK = 64
-const DEFAULT_BACKOFF = { firstMs: 100, largestMs: 10_000 }
+const RECORDS_PER_CHECK = 64
 
 export function runConsumer<K, V>(
   engine: ConsumerEngine,
@@ -65,7 +60,7 @@ class Runner<K, V> implements RunningRecords {
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
   readonly #limit: number
   readonly #options: RunOptions<K, V>
-  readonly #failed: FailedRecords
+  readonly #calls: HandlerCalls<K, V>
   readonly #concurrency: number
   readonly #maxOpen: number
   readonly #sources = new Map<string, WorkSource<K, V>>()
@@ -73,7 +68,7 @@ class Runner<K, V> implements RunningRecords {
   readonly #runnable: Lane<K, V>[] = []
   /** Handlers whose `wait` is over. They get a free place before any lane does. */
   readonly #resuming: (() => void)[] = []
-  #atWork = 0
+  #busyHandlers = 0
   #sinceCommit = 0
   #isStopping = false
   #isEnding = false
@@ -87,13 +82,9 @@ class Runner<K, V> implements RunningRecords {
     this.#options = options
     this.#concurrency = Math.max(1, options.concurrency ?? 1)
     this.#maxOpen = Math.max(1, options.maxOpenRecords ?? 5000)
-    this.#failed = new FailedRecords({
-      retryTopic: options.retryTopic,
-      retryTopicAttempts: options.retryTopicAttempts ?? 3,
-      retryTopicDelayMs: options.retryTopicDelayMs ?? 1000,
-      deadLetterTopic: options.deadLetterTopic,
-      producer: options.producer,
-      groupId: engine.settings.groupId,
+    this.#calls = new HandlerCalls(engine, options, {
+      contextOf: (lane, attempt) => this.#contextOf(lane, attempt),
+      wait: (lane, delayMs) => this.#wait(lane, delayMs),
     })
   }
 
@@ -187,10 +178,10 @@ class Runner<K, V> implements RunningRecords {
   }
 
   #dispatch(): void {
-    while (this.#atWork < this.#concurrency) {
+    while (this.#busyHandlers < this.#concurrency) {
       const resume = this.#resuming.shift()
       if (resume !== undefined) {
-        this.#atWork++
+        this.#busyHandlers++
         resume()
         continue
       }
@@ -198,7 +189,7 @@ class Runner<K, V> implements RunningRecords {
       if (lane === undefined) return
       if (lane.isEmpty || lane.isBusy) continue
       lane.isBusy = true
-      this.#atWork++
+      this.#busyHandlers++
       void insideOf.run(this.#engine, () => this.#work(lane))
     }
   }
@@ -212,7 +203,7 @@ class Runner<K, V> implements RunningRecords {
     try {
       for (let work = lane.shift(); work !== undefined; work = lane.shift()) {
         lane.current = work
-        const outcome = this.#handle(work, lane)
+        const outcome = this.#calls.handle(work, lane)
         if (outcome !== true) {
           if (!(await outcome)) break
           source.busySince.set(lane, clock.monotonicMs())
@@ -220,7 +211,7 @@ class Runner<K, V> implements RunningRecords {
         if (source.state.isHeld) this.#fetchIfRoom(source)
         if (this.#options.commitAfter !== undefined && this.#isCommitDue(work, source)) await this.#commit()
         if (this.#isStopping || this.#failure !== undefined) break
-        if (++handled % RECORDS_PER_LOOK !== 0) continue
+        if (++handled % RECORDS_PER_CHECK !== 0) continue
         if (this.#engine.isTurnDue) {
           await this.#engine.turn()
           source.busySince.set(lane, clock.monotonicMs())
@@ -234,7 +225,7 @@ class Runner<K, V> implements RunningRecords {
       source.busySince.delete(lane)
       lane.current = undefined
       lane.isBusy = false
-      this.#atWork--
+      this.#busyHandlers--
       if (!lane.isEmpty) this.#runnable.push(lane)
       this.#dispatch()
       const waiters = this.#idleWaiters
@@ -282,7 +273,7 @@ class Runner<K, V> implements RunningRecords {
     const { busySince, leaving } = lane.source
     const { clock } = this.#engine.cluster.world
     if (lane.isBusy) busySince.set(lane, Infinity)
-    this.#atWork--
+    this.#busyHandlers--
     this.#dispatch()
     try {
       await (typeof until === 'number' ? sleep(clock, until, leaving.signal) : unlessAborted(until, leaving.signal))
@@ -294,95 +285,6 @@ class Runner<K, V> implements RunningRecords {
       if (lane.isBusy) busySince.set(lane, clock.monotonicMs())
     }
     leaving.signal.throwIfAborted()
-  }
-
-  /** Returns true if the handler has finished without waiting. */
-  #handle(work: Work<K, V>, lane: Lane<K, V>): true | Promise<boolean> {
-    const { retryTopic } = this.#options
-    if (retryTopic !== undefined && work.topic === retryTopic && !(work instanceof PartitionRecords)) return this.#handleLater(work, lane)
-    return this.#attempt(work, lane, 0)
-  }
-
-  #attempt(work: Work<K, V>, lane: Lane<K, V>, attempt: number): true | Promise<boolean> {
-    const { source } = lane
-    const context = attempt === 0 ? (lane.context ??= this.#contextOf(lane, 0)) : this.#contextOf(lane, attempt)
-    let result: unknown
-    try {
-      if (work instanceof PartitionRecords) result = this.#options.eachBatch?.(work, context)
-      else if (!isProcessWatched()) result = this.#options.eachRecord?.(work, context)
-      else result = traceProcess(work, this.#engine.settings.groupId, () => this.#options.eachRecord?.(work, context))
-    } catch (error) {
-      return this.#recover(work, lane, attempt, error)
-    }
-    if (!isThenable(result)) {
-      this.#complete(work, source)
-      return true
-    }
-    return Promise.resolve(result).then(
-      () => {
-        this.#complete(work, source)
-        return true
-      },
-      (error: unknown) => this.#recover(work, lane, attempt, error),
-    )
-  }
-
-  async #handleLater(work: ConsumerRecord<K, V>, lane: Lane<K, V>): Promise<boolean> {
-    const { clock } = this.#engine.cluster.world
-    const waitMs = FailedRecords.notBeforeMs(work) - clock.nowMs()
-    if (waitMs > 0) await this.#wait(lane, waitMs)
-    return await this.#attempt(work, lane, 0)
-  }
-
-  /** Returns false if the record was not handled and its lane must stop. */
-  async #recover(work: Work<K, V>, lane: Lane<K, V>, attempt: number, error: unknown): Promise<boolean> {
-    const { source } = lane
-    if (source.abort.signal.aborted || hasLeft(source, error)) return false
-    if (this.#options.recover !== undefined) {
-      await this.#options.recover(error, work, this.#contextOf(lane, attempt))
-      this.#complete(work, source)
-      return true
-    }
-    const { clock, random } = this.#engine.cluster.world
-    const record = work instanceof PartitionRecords ? undefined : work
-    const mayHelp = isWorthRetry(error, this.#options.isRetriable)
-    if (mayHelp && attempt < (this.#options.retries ?? 0)) {
-      this.#options.onError?.(error, record, 'retry')
-      const delayMs = backoffMs(attempt, random, this.#options.retryBackoff ?? DEFAULT_BACKOFF)
-      await this.#wait(lane, delayMs)
-      return await this.#attempt(work, lane, attempt + 1)
-    }
-    const unreadable = work instanceof PartitionRecords ? causeOf(error, RecordDeserializationError)?.offset : undefined
-    if (work instanceof PartitionRecords && unreadable !== undefined && this.#options.deadLetterTopic !== undefined)
-      return await this.#without(work, unreadable, lane, error)
-    // It is not known which record of the batch has failed, so all of them are sent on.
-    const records = work instanceof PartitionRecords ? work.toArray() : [work]
-    const first = records[0]
-    const will = first === undefined ? 'stop' : this.#failed.next(first, mayHelp)
-    this.#options.onError?.(error, record, will)
-    if (will === 'stop') throw error
-    for (const each of records)
-      await this.#failed.hand(each, this.#failed.next(each, mayHelp) === 'stop' ? 'dead-letter' : will, error, clock.nowMs())
-    this.#complete(work, source)
-    return true
-  }
-
-  /** One record of a batch cannot be deserialized: sends it to the dead letter topic and calls the handler with the others. */
-  async #without(work: PartitionRecords<K, V>, offset: number, lane: Lane<K, V>, error: unknown): Promise<boolean> {
-    const record = work.toArray().find((each) => each.offset === offset)
-    if (record === undefined) throw error
-    this.#options.onError?.(error, record, 'dead-letter')
-    await this.#failed.hand(record, 'dead-letter', error, this.#engine.cluster.world.clock.nowMs())
-    const rest = work.without(offset)
-    if (!rest.isEmpty) return await this.#attempt(rest, lane, 0)
-    this.#complete(rest, lane.source)
-    return true
-  }
-
-  #complete(work: Work<K, V>, source: WorkSource<K, V>): void {
-    if (work instanceof PartitionRecords) source.done.complete(work.nextOffset - 1)
-    else if (this.#options.orderedBy === 'key') source.done.complete(work.offset)
-    else source.done.completeNext(work.offset)
   }
 
   committable(): TopicPartitionOffset[] {
@@ -443,11 +345,6 @@ class Runner<K, V> implements RunningRecords {
     }
     this.#sources.clear()
   }
-}
-
-/** Whether this is the error with which a `wait` has ended. */
-function hasLeft({ leaving }: Pick<WorkSource<unknown, unknown>, 'leaving'>, error: unknown): boolean {
-  return leaving.signal.aborted && error === leaving.signal.reason
 }
 
 /** Records with the same key have the same lane. Records without a key are distributed over all lanes. */

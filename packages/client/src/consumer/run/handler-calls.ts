@@ -1,0 +1,137 @@
+import { isThenable } from '@samsa/stdx'
+import { backoffMs } from '../../backoff.ts'
+import type { ConsumerEngine } from '../consumer-engine.ts'
+import type { ConsumerRecord } from '../consumer-record.ts'
+import { PartitionRecords } from '../consumer-records.ts'
+import { isProcessWatched, traceProcess } from '../receive-tracing.ts'
+import { RecordDeserializationError } from '../deserializer.ts'
+import { FailedRecords } from './failed-records.ts'
+import type { WorkSource } from './lane.ts'
+import type { Work, Lane } from './lane.ts'
+import { causeOf, isWorthRetry } from './retriable.ts'
+import type { RecordContext, RunOptions } from './run-options.ts'
+
+const DEFAULT_BACKOFF = { firstMs: 100, largestMs: 10_000 }
+
+/** What the calls need from the run that schedules them. */
+export interface CallHost<K, V> {
+  contextOf(lane: Lane<K, V>, attempt: number): RecordContext
+  /** Waits without counting against the concurrency. */
+  wait(lane: Lane<K, V>, delayMs: number): Promise<void>
+}
+
+/** Calls the handler of a run for a record or a batch until it is settled: retries it in place, or sends it to the retry or dead letter topic. */
+export class HandlerCalls<K, V> {
+  readonly #engine: ConsumerEngine
+  readonly #options: RunOptions<K, V>
+  readonly #host: CallHost<K, V>
+  readonly #failed: FailedRecords
+
+  constructor(engine: ConsumerEngine, options: RunOptions<K, V>, host: CallHost<K, V>) {
+    this.#engine = engine
+    this.#options = options
+    this.#host = host
+    this.#failed = new FailedRecords({
+      retryTopic: options.retryTopic,
+      retryTopicAttempts: options.retryTopicAttempts ?? 3,
+      retryTopicDelayMs: options.retryTopicDelayMs ?? 1000,
+      deadLetterTopic: options.deadLetterTopic,
+      producer: options.producer,
+      groupId: engine.settings.groupId,
+    })
+  }
+
+  /** Returns true if the handler has finished without waiting. */
+  handle(work: Work<K, V>, lane: Lane<K, V>): true | Promise<boolean> {
+    const { retryTopic } = this.#options
+    if (retryTopic !== undefined && work.topic === retryTopic && !(work instanceof PartitionRecords)) return this.#handleLater(work, lane)
+    return this.#attempt(work, lane, 0)
+  }
+
+  #attempt(work: Work<K, V>, lane: Lane<K, V>, attempt: number): true | Promise<boolean> {
+    const { source } = lane
+    const context = attempt === 0 ? (lane.context ??= this.#host.contextOf(lane, 0)) : this.#host.contextOf(lane, attempt)
+    let result: unknown
+    try {
+      if (work instanceof PartitionRecords) result = this.#options.eachBatch?.(work, context)
+      else if (!isProcessWatched()) result = this.#options.eachRecord?.(work, context)
+      else result = traceProcess(work, this.#engine.settings.groupId, () => this.#options.eachRecord?.(work, context))
+    } catch (error) {
+      return this.#recover(work, lane, attempt, error)
+    }
+    if (!isThenable(result)) {
+      this.#complete(work, source)
+      return true
+    }
+    return Promise.resolve(result).then(
+      () => {
+        this.#complete(work, source)
+        return true
+      },
+      (error: unknown) => this.#recover(work, lane, attempt, error),
+    )
+  }
+
+  async #handleLater(work: ConsumerRecord<K, V>, lane: Lane<K, V>): Promise<boolean> {
+    const { clock } = this.#engine.cluster.world
+    const waitMs = FailedRecords.notBeforeMs(work) - clock.nowMs()
+    if (waitMs > 0) await this.#host.wait(lane, waitMs)
+    return await this.#attempt(work, lane, 0)
+  }
+
+  /** Returns false if the record was not handled and its lane must stop. */
+  async #recover(work: Work<K, V>, lane: Lane<K, V>, attempt: number, error: unknown): Promise<boolean> {
+    const { source } = lane
+    if (source.abort.signal.aborted || hasLeft(source, error)) return false
+    if (this.#options.recover !== undefined) {
+      await this.#options.recover(error, work, this.#host.contextOf(lane, attempt))
+      this.#complete(work, source)
+      return true
+    }
+    const { clock, random } = this.#engine.cluster.world
+    const record = work instanceof PartitionRecords ? undefined : work
+    const isRetriable = isWorthRetry(error, this.#options.isRetriable)
+    if (isRetriable && attempt < (this.#options.retries ?? 0)) {
+      this.#options.onError?.(error, record, 'retry')
+      const delayMs = backoffMs(attempt, random, this.#options.retryBackoff ?? DEFAULT_BACKOFF)
+      await this.#host.wait(lane, delayMs)
+      return await this.#attempt(work, lane, attempt + 1)
+    }
+    const unreadable = work instanceof PartitionRecords ? causeOf(error, RecordDeserializationError)?.offset : undefined
+    if (work instanceof PartitionRecords && unreadable !== undefined && this.#options.deadLetterTopic !== undefined)
+      return await this.#handleWithout(work, unreadable, lane, error)
+    // It is not known which record of the batch has failed, so all of them are sent on.
+    const records = work instanceof PartitionRecords ? work.toArray() : [work]
+    const first = records[0]
+    const outcome = first === undefined ? 'stop' : this.#failed.next(first, isRetriable)
+    this.#options.onError?.(error, record, outcome)
+    if (outcome === 'stop') throw error
+    for (const each of records)
+      await this.#failed.hand(each, this.#failed.next(each, isRetriable) === 'stop' ? 'dead-letter' : outcome, error, clock.nowMs())
+    this.#complete(work, source)
+    return true
+  }
+
+  /** One record of a batch cannot be deserialized: sends it to the dead letter topic and calls the handler with the others. */
+  async #handleWithout(work: PartitionRecords<K, V>, offset: number, lane: Lane<K, V>, error: unknown): Promise<boolean> {
+    const record = work.toArray().find((each) => each.offset === offset)
+    if (record === undefined) throw error
+    this.#options.onError?.(error, record, 'dead-letter')
+    await this.#failed.hand(record, 'dead-letter', error, this.#engine.cluster.world.clock.nowMs())
+    const rest = work.without(offset)
+    if (!rest.isEmpty) return await this.#attempt(rest, lane, 0)
+    this.#complete(rest, lane.source)
+    return true
+  }
+
+  #complete(work: Work<K, V>, source: WorkSource<K, V>): void {
+    if (work instanceof PartitionRecords) source.done.complete(work.nextOffset - 1)
+    else if (this.#options.orderedBy === 'key') source.done.complete(work.offset)
+    else source.done.completeNext(work.offset)
+  }
+}
+
+/** Whether this is the error with which a `wait` has ended. */
+export function hasLeft({ leaving }: Pick<WorkSource<unknown, unknown>, 'leaving'>, error: unknown): boolean {
+  return leaving.signal.aborted && error === leaving.signal.reason
+}

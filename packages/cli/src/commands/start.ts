@@ -3,6 +3,7 @@ import { hasLogins, httpSecurityListener, serviceListener, startNode } from '@sa
 import type { Node } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, createNodeWorld, limitYoungGeneration, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
+import type { LoggerLevels } from '@samsa/ports'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { addressText } from '@samsa/stdx'
 import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
@@ -52,10 +53,8 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const { env } = process
   // With a log format or log levels in the environment, the terminal shows Kafka's log lines.
   const isTerminal = process.stdout.isTTY && env['SAMSA_LOG_FORMAT'] === undefined && !hasLogLevels(env)
-  const logging = createLogging(isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : {})
+  const logging = openLogging(terminal, isTerminal, loaded, options)
   const log = logging.logger('samsa')
-  for (const warning of [...loaded.warnings, ...variablesWithoutEffect(env), ...applyLogLevels(logging, env)]) log.warn(warning)
-  if (options.config !== undefined) for (const note of loaded.notes) log.info(note)
   const world = createNodeWorld()
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
@@ -88,10 +87,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     log.info('Stopped before the node was ready')
     return 0
   }
-  // Loaded after the start, because loading takes a few milliseconds.
-  const crc32c = loadIsalCrc32c()
-  if (crc32c !== undefined) useCrc32c(crc32c)
-  offerSystemCodecs(loadSystemCodec)
+  useNativeLibraries()
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
@@ -115,6 +111,23 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   await world.close()
   if (isTerminal && fatal === undefined) await terminal.out('\nSamsa has stopped.\n')
   return fatal === undefined ? 0 : 1
+}
+
+/** Creates the loggers, and logs the warnings about the configuration. */
+function openLogging(terminal: Terminal, isTerminal: boolean, loaded: LoadedConfig, options: StartOptions): LoggerLevels {
+  const { env } = process
+  const logging = createLogging(isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : {})
+  const log = logging.logger('samsa')
+  for (const warning of [...loaded.warnings, ...variablesWithoutEffect(env), ...applyLogLevels(logging, env)]) log.warn(warning)
+  if (options.config !== undefined) for (const note of loaded.notes) log.info(note)
+  return logging
+}
+
+/** Called after the start, because loading takes a few milliseconds. */
+function useNativeLibraries(): void {
+  const crc32c = loadIsalCrc32c()
+  if (crc32c !== undefined) useCrc32c(crc32c)
+  offerSystemCodecs(loadSystemCodec)
 }
 
 function exportsSpans(env: NodeJS.ProcessEnv): boolean {

@@ -1,7 +1,60 @@
 import type { AclBinding, AclBindingFilter, AclOperation, AclPatternType, AclPermissionType, AclResourceType } from '@samsa/client'
-import type { AclEntry, AclFilter } from './admin-types.ts'
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from './enums.ts'
+import { checkAclFilter, checkAclFilters, checkAcls } from './acl-checks.ts'
+import type { AclEntry, AclFilter, DeleteAclResponse, DescribeAclResponse } from './admin-types.ts'
 import { KafkaJSNonRetriableError } from './errors.ts'
+import { translate } from './translation.ts'
+import type { AdminContext } from './admin-context.ts'
+
+export async function createAcls({ ask }: AdminContext, { acl }: { readonly acl: readonly AclEntry[] }): Promise<boolean> {
+  checkAcls(acl)
+  const errors = await ask(async (admin) => await admin.createAcls(acl.map(bindingOf)))
+  const [failure] = errors.filter((error) => error !== undefined)
+  if (failure !== undefined) throw translate(failure)
+  return true
+}
+
+export async function describeAcls({ ask }: AdminContext, filter: AclFilter): Promise<DescribeAclResponse> {
+  checkAclFilter(filter)
+  const bindings = await ask(async (admin) => await admin.describeAcls(filterOf(filter)))
+  const byResource = Map.groupBy(bindings.map(entryOf), (each) => `${each.resourceType} ${each.resourcePatternType} ${each.resourceName}`)
+  return {
+    throttleTime: 0,
+    errorCode: 0,
+    resources: [...byResource.values()].flatMap((entries) => {
+      const [first] = entries
+      if (first === undefined) return []
+      const { resourceType, resourceName, resourcePatternType } = first
+      const acls = entries.map(({ principal, host, operation, permissionType }) => ({ principal, host, operation, permissionType }))
+      return [{ resourceType, resourceName, resourcePatternType, acls }]
+    }),
+  }
+}
+
+export async function deleteAcls(
+  { ask }: AdminContext,
+  { filters }: { readonly filters: readonly AclFilter[] },
+): Promise<DeleteAclResponse> {
+  checkAclFilters(filters)
+  const outcomes = await ask(async (admin) => await admin.deleteAcls(filters.map(filterOf)))
+  // kafkajs returns null here, although its types allow only a string.
+  const noMessage: object = { errorMessage: null }
+  return {
+    throttleTime: 0,
+    filterResponses: outcomes.map((outcome) => {
+      if (outcome instanceof Error) throw translate(outcome)
+      return {
+        errorCode: 0,
+        ...noMessage,
+        matchingAcls: outcome.matching.map(({ binding, error }) => ({
+          ...entryOf(binding),
+          errorCode: error?.code ?? 0,
+          ...(error ? { errorMessage: error.message } : noMessage),
+        })),
+      }
+    }),
+  }
+}
 
 /** The name of a number in one of the enums of kafkajs. Throws if the number is UNKNOWN or not in the enum. */
 function nameIn<Name extends string>(table: Readonly<Record<Name | 'UNKNOWN', number>>, code: number, what: string): Name {
@@ -11,7 +64,7 @@ function nameIn<Name extends string>(table: Readonly<Record<Name | 'UNKNOWN', nu
   return found
 }
 
-export function bindingOf(entry: AclEntry): AclBinding {
+function bindingOf(entry: AclEntry): AclBinding {
   return {
     resourceType: nameIn<AclResourceType>({ ...AclResourceTypes, USER: 7 }, entry.resourceType, 'resource type'),
     resourceName: entry.resourceName,
@@ -23,7 +76,7 @@ export function bindingOf(entry: AclEntry): AclBinding {
   }
 }
 
-export function filterOf(filter: AclFilter): AclBindingFilter {
+function filterOf(filter: AclFilter): AclBindingFilter {
   return {
     resourceType: nameIn<AclResourceType>({ ...AclResourceTypes, USER: 7 }, filter.resourceType, 'resource type'),
     patternType: nameIn<AclPatternType>(ResourcePatternTypes, filter.resourcePatternType, 'resource pattern type'),
@@ -35,7 +88,7 @@ export function filterOf(filter: AclFilter): AclBindingFilter {
   }
 }
 
-export function entryOf(binding: AclBinding): AclEntry {
+function entryOf(binding: AclBinding): AclEntry {
   const code = <Code extends number>(table: Readonly<Record<string, Code>>, name: string): Code => table[name] ?? (0 as Code)
   return {
     resourceType: code(AclResourceTypes, binding.resourceType),

@@ -49,7 +49,7 @@ export class BatchOffsets {
 }
 
 /** The batch that a handler receives: messages of one partition. */
-export class BatchFace extends BatchOffsets implements Batch {
+export class KafkaJsBatch extends BatchOffsets implements Batch {
   readonly messages: KafkaMessage[]
 
   constructor(records: PartitionRecords) {

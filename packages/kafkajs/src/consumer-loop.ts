@@ -2,7 +2,7 @@ import type { Consumer as NativeConsumer, PartitionRecords, TopicPartition, Topi
 import { sleep } from '@samsa/ports'
 import type { Timer } from '@samsa/ports'
 import { partitionName } from '@samsa/stdx'
-import { BatchFace, BatchOffsets, messageOf } from './batch.ts'
+import { KafkaJsBatch, BatchOffsets, messageOf } from './batch.ts'
 import { consumerEvents } from './consumer-types.ts'
 import type { RunSettings } from './consumer-settings.ts'
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts'
@@ -301,7 +301,7 @@ export class ConsumerLoop {
 
   async #handle(records: PartitionRecords): Promise<void> {
     const { config, instrumentation } = this.#options
-    const batch = config.eachMessage === undefined ? new BatchFace(records) : new BatchOffsets(records)
+    const batch = config.eachMessage === undefined ? new KafkaJsBatch(records) : new BatchOffsets(records)
     const { topic, partition } = batch
     const key = partitionName(batch)
     const seeks = this.#seeksOf(key)
@@ -324,7 +324,7 @@ export class ConsumerLoop {
     try {
       if (batch.isEmpty()) this.offsets.resolve(topic, partition, batch.nextOffset - 1)
       else if (config.eachMessage !== undefined) await this.#eachMessage(records, isStale)
-      else if (config.eachBatch !== undefined && batch instanceof BatchFace) await this.#eachBatch(batch, isStale)
+      else if (config.eachBatch !== undefined && batch instanceof KafkaJsBatch) await this.#eachBatch(batch, isStale)
     } catch (error) {
       // This is also needed if no message was handled yet: a group without an offset would start at the end and miss the message that failed.
       if (!isStale() && first !== null && this.offsets.next(topic, partition) === undefined)
@@ -365,7 +365,7 @@ export class ConsumerLoop {
     }
   }
 
-  async #eachBatch(batch: BatchFace, isStale: () => boolean): Promise<void> {
+  async #eachBatch(batch: KafkaJsBatch, isStale: () => boolean): Promise<void> {
     const { config, logger } = this.#options
     const { topic, partition } = batch
     const last = batch.messages.at(-1)?.offset

@@ -5,6 +5,11 @@ import { KafkaJSNonRetriableError } from './errors.ts'
 import { givenBoolean, givenNumber, givenText, shown } from './given-values.ts'
 import type { RetryOptions } from './retry.ts'
 
+/** How long a handler may run without calling `heartbeat()`. The heartbeats of the native client do not depend on it. */
+const LONGEST_HANDLER_MS = 300_000
+/** The largest wait of a fetch. There is always a fetch in flight, also while a handler runs, and a seek has to wait for its response. */
+const LONGEST_FETCH_MS = 500
+
 /** The validated configuration of a consumer, with the defaults of kafkajs. */
 export interface ConsumerSettings {
   readonly groupId: string
@@ -41,7 +46,7 @@ export function consumerSettings(config: Partial<ConsumerConfig>, retry: RetryOp
   // There is always one fetch in flight per broker, regardless of this limit.
   givenNumber('maxInFlightRequests', config.maxInFlightRequests)
   return {
-    groupId: groupId,
+    groupId,
     retry,
     assigners,
     sessionTimeoutMs,
@@ -56,6 +61,25 @@ export function consumerSettings(config: Partial<ConsumerConfig>, retry: RetryOp
     readUncommitted: givenBoolean(config.readUncommitted, false),
     rackId: givenText('rackId', config.rackId) ?? '',
   }
+}
+
+/** The configuration of the native consumer, without the keys that depend on the subscription. */
+export function nativeConfig(settings: ConsumerSettings) {
+  return {
+    groupId: settings.groupId,
+    enableAutoCommit: false,
+    sessionTimeoutMs: settings.sessionTimeoutMs,
+    heartbeatIntervalMs: settings.heartbeatIntervalMs,
+    maxPollIntervalMs: Math.max(settings.rebalanceTimeoutMs, LONGEST_HANDLER_MS),
+    maxPartitionFetchBytes: settings.maxBytesPerPartition,
+    fetchMinBytes: settings.minBytes,
+    fetchMaxBytes: settings.maxBytes,
+    fetchMaxWaitMs: Math.min(settings.maxWaitMs, LONGEST_FETCH_MS),
+    isolationLevel: settings.readUncommitted ? 'read_uncommitted' : 'read_committed',
+    allowAutoCreateTopics: settings.allowAutoTopicCreation,
+    ...(settings.rackId === '' ? {} : { clientRack: settings.rackId }),
+    ...(settings.metadataMaxAgeMs === undefined ? {} : { metadataMaxAgeMs: settings.metadataMaxAgeMs }),
+  } as const
 }
 
 /** The validated configuration of `run`. */

@@ -4,8 +4,9 @@ import { partitionName } from '@samsa/stdx'
 import { AdminWire } from './admin-wire.ts'
 import { nativeAssignor } from './assigners.ts'
 import type { ClientEnvironment } from './client-environment.ts'
+import { checkSelection, offsetsToCommit, placeOf, subscribedTopics } from './consumer-checks.ts'
 import { ConsumerLoop } from './consumer-loop.ts'
-import { consumerSettings, runSettings } from './consumer-settings.ts'
+import { consumerSettings, nativeConfig, runSettings } from './consumer-settings.ts'
 import type { ConsumerSettings, RunSettings } from './consumer-settings.ts'
 import { consumerEvents } from './consumer-types.ts'
 import type {
@@ -20,7 +21,7 @@ import type {
 } from './consumer-types.ts'
 import { ConsumerWire } from './consumer-wire.ts'
 import { KafkaJSNonRetriableError } from './errors.ts'
-import { givenOffset, partitionNumber } from './given-values.ts'
+import { givenOffset } from './given-values.ts'
 import { describeGroups } from './group-description.ts'
 import { Instrumentation } from './instrumentation.ts'
 import type { RemoveInstrumentationEventListener } from './instrumentation.ts'
@@ -32,13 +33,9 @@ import type { RetryOptions } from './retry.ts'
 import { afterRetries, translateKnown, translating } from './translation.ts'
 import { clock } from './world.ts'
 
-/** How long a handler may run without calling `heartbeat()`. The heartbeats of the native client do not depend on it. */
-const LONGEST_HANDLER_MS = 300_000
-/** The largest wait of a fetch. There is always a fetch in flight, also while a handler runs, and a seek has to wait for its response. */
-const LONGEST_FETCH_MS = 500
 const RESTART_MS = 300
 
-interface Life {
+interface ActiveRun {
   readonly native: NativeConsumer
   readonly loop: ConsumerLoop
   readonly over: Promise<void>
@@ -64,10 +61,10 @@ const FUNCTIONS = [
 ] as const
 
 export function createConsumer(environment: ClientEnvironment, config: Partial<ConsumerConfig>, retry: RetryOptions): Consumer {
-  return plainClient<Consumer>(new ConsumerFace(environment, config, retry), FUNCTIONS)
+  return plainClient<Consumer>(new KafkaJsConsumer(environment, config, retry), FUNCTIONS)
 }
 
-class ConsumerFace implements Consumer {
+class KafkaJsConsumer implements Consumer {
   readonly events = consumerEvents
   readonly #environment: ClientEnvironment
   readonly #settings: ConsumerSettings
@@ -77,7 +74,7 @@ class ConsumerFace implements Consumer {
   readonly #adminWire: AdminWire
   readonly #topics = new Map<string, { readonly fromBeginning: boolean }>()
   readonly #paused = new PausedPartitions()
-  #life: Life | undefined
+  #run: ActiveRun | undefined
   /** The loop of the current run, or of the last one. */
   #currentLoop: ConsumerLoop | undefined
   #isStarted = false
@@ -121,12 +118,12 @@ class ConsumerFace implements Consumer {
     this.#restartTimer?.cancel()
     this.#isStarted = false
     await this.#beginning
-    const life = this.#life
-    this.#life = undefined
-    if (life === undefined) return
-    life.loop.end()
-    await life.over
-    await life.native
+    const run = this.#run
+    this.#run = undefined
+    if (run === undefined) return
+    run.loop.end()
+    await run.over
+    await run.native
       .close()
       .catch((error: unknown) => this.#logger.warn('The consumer could not leave its group', { error: String(error) }))
     this.#instrumentation.emit(consumerEvents.STOP)
@@ -136,23 +133,7 @@ class ConsumerFace implements Consumer {
   async subscribe(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void> {
     if (this.#isStarted) throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running')
     const { fromBeginning = false } = subscription
-    const given: unknown = 'topics' in subscription ? subscription.topics : 'topic' in subscription ? [subscription.topic] : undefined
-    if (
-      given === undefined ||
-      given === null ||
-      ('topic' in subscription && !('topics' in subscription) && (subscription.topic === null || subscription.topic === undefined))
-    ) {
-      throw new KafkaJSNonRetriableError('Missing required argument "topics"')
-    }
-    if (!Array.isArray(given)) throw new KafkaJSNonRetriableError('Argument "topics" must be an array')
-    const wanted: unknown[] = given
-    for (const topic of wanted) {
-      if (typeof topic !== 'string' && !(topic instanceof RegExp)) {
-        throw new KafkaJSNonRetriableError(
-          `Invalid topic ${String(topic)} (${typeof topic}), the topic name has to be a String or a RegExp`,
-        )
-      }
-    }
+    const wanted = subscribedTopics(subscription)
     const all = wanted.some((topic) => topic instanceof RegExp)
       ? await this.#withAdmin(async (admin) => (await admin.listTopics()).map(({ name }) => name))
       : []
@@ -177,18 +158,10 @@ class ConsumerFace implements Consumer {
   }
 
   async commitOffsets(topicPartitions: readonly TopicPartitionOffsetAndMetadata[] = []): Promise<void> {
-    const list = topicPartitions.map(({ topic, partition, offset, metadata = null }) => {
-      const place = placeOf(topic, partition)
-      const value = givenOffset(offset)
-      if (value < 0) throw new KafkaJSNonRetriableError('Offset must not be a negative number')
-      if (metadata !== null && typeof metadata !== 'string') {
-        throw new KafkaJSNonRetriableError(`Invalid offset metadata, expected string or null, received ${String(metadata)}`)
-      }
-      return { ...place, offset: value, ...(metadata === null ? {} : { metadata }) }
-    })
-    this.#mustRun()
+    const list = offsetsToCommit(topicPartitions)
+    this.#requireRun()
     await this.#beginning
-    const { loop } = this.#life ?? {}
+    const { loop } = this.#run ?? {}
     try {
       await translating(async () => await loop?.commitOffsets(list))
     } catch (error) {
@@ -201,7 +174,7 @@ class ConsumerFace implements Consumer {
     const value = givenOffset(offset)
     // -1 stands for the end, -2 for the beginning.
     if (value < -2) throw new KafkaJSNonRetriableError('Offset must not be a negative number')
-    const { loop } = this.#mustRun() ?? {}
+    const { loop } = this.#requireRun() ?? {}
     if (loop === undefined) this.#earlySeeks.push({ place, offset: value })
     else loop.seek(place, value)
   }
@@ -215,21 +188,21 @@ class ConsumerFace implements Consumer {
 
   pause(topics: readonly { readonly topic: string; readonly partitions?: number[] }[] = []): void {
     checkSelection(topics, 'pause')
-    const { native } = this.#mustRun() ?? {}
+    const { native } = this.#requireRun() ?? {}
     this.#paused.pause(topics)
     native?.pause(this.#paused.of(native.assignment()))
   }
 
   resume(topics: readonly { readonly topic: string; readonly partitions?: number[] }[] = []): void {
     checkSelection(topics, 'resume')
-    const { native } = this.#mustRun() ?? {}
+    const { native } = this.#requireRun() ?? {}
     const before = this.#paused.of(native?.assignment() ?? [])
     this.#paused.resume(topics)
     native?.resume(before.filter(({ topic, partition }) => !this.#paused.has(topic, partition)))
   }
 
   paused(): TopicPartitions[] {
-    const { native } = this.#life ?? {}
+    const { native } = this.#run ?? {}
     if (native === undefined) return []
     const byTopic = Map.groupBy(this.#paused.of(native.assignment()), ({ topic }) => topic)
     return [...byTopic].map(([topic, partitions]) => ({ topic, partitions: partitions.map(({ partition }) => partition) }))
@@ -244,7 +217,7 @@ class ConsumerFace implements Consumer {
   }
 
   /** Starts a run. Calls that need it wait for this promise. */
-  async #begin(config: RunSettings): Promise<Life> {
+  async #begin(config: RunSettings): Promise<ActiveRun> {
     const beginning = this.#start(config)
     this.#beginning = beginning.then(
       () => undefined,
@@ -253,7 +226,7 @@ class ConsumerFace implements Consumer {
     return await beginning
   }
 
-  async #start(config: RunSettings): Promise<Life> {
+  async #start(config: RunSettings): Promise<ActiveRun> {
     const { groupId } = this.#settings
     this.#logger.info('Starting', { groupId })
     const joined = Promise.withResolvers<void>()
@@ -278,11 +251,11 @@ class ConsumerFace implements Consumer {
     } else {
       native.subscribe([...this.#topics.keys()], {
         assigned: async (partitions) => {
-          await this.#place(native, partitions)
+          await this.#setPositions(native, partitions)
           loop.assigned(partitions)
           native.pause(this.#paused.of(partitions))
           connected()
-          this.#joined(native, clock.nowMs() - startedMs)
+          this.#reportJoin(native, clock.nowMs() - startedMs)
           joined.resolve()
         },
         revoked: async (partitions) => {
@@ -305,8 +278,8 @@ class ConsumerFace implements Consumer {
         await this.#crashed(translateKnown(error), config, native, loop)
       },
     )
-    this.#life = { native, loop, over, joined: joined.promise }
-    return this.#life
+    this.#run = { native, loop, over, joined: joined.promise }
+    return this.#run
   }
 
   #loop(native: NativeConsumer, config: RunSettings): ConsumerLoop {
@@ -329,26 +302,14 @@ class ConsumerFace implements Consumer {
   }
 
   async #native(): Promise<NativeConsumer> {
-    const { groupId, assigners, ...settings } = this.#settings
+    const { groupId, assigners } = this.#settings
     const kafka = await this.#environment.native(this.#wire)
     const topics = (): string[] => [...this.#topics.keys()]
     const known = (topic: string) => this.#wire.partitionsOf(topic)
     return kafka.consumer({
-      groupId,
-      enableAutoCommit: false,
-      partitionAssignmentStrategy: assigners.map((create) => nativeAssignor(create, { groupId, logger: this.#logger, topics, known })),
-      sessionTimeoutMs: settings.sessionTimeoutMs,
-      heartbeatIntervalMs: settings.heartbeatIntervalMs,
-      maxPollIntervalMs: Math.max(settings.rebalanceTimeoutMs, LONGEST_HANDLER_MS),
-      maxPartitionFetchBytes: settings.maxBytesPerPartition,
-      fetchMinBytes: settings.minBytes,
-      fetchMaxBytes: settings.maxBytes,
-      fetchMaxWaitMs: Math.min(settings.maxWaitMs, LONGEST_FETCH_MS),
-      isolationLevel: settings.readUncommitted ? 'read_uncommitted' : 'read_committed',
+      ...nativeConfig(this.#settings),
       autoOffsetReset: topics().some((topic) => this.#topics.get(topic)?.fromBeginning === true) ? 'earliest' : 'latest',
-      allowAutoCreateTopics: settings.allowAutoTopicCreation,
-      ...(settings.rackId === '' ? {} : { clientRack: settings.rackId }),
-      ...(settings.metadataMaxAgeMs === undefined ? {} : { metadataMaxAgeMs: settings.metadataMaxAgeMs }),
+      partitionAssignmentStrategy: assigners.map((create) => nativeAssignor(create, { groupId, logger: this.#logger, topics, known })),
     })
   }
 
@@ -356,7 +317,7 @@ class ConsumerFace implements Consumer {
    * Sets the positions of partitions without a committed offset. After a crash, reading continues at the earlier position, so that the first message is not
    * lost if its handler failed. If topics have different values of `fromBeginning`, those without it start at the end.
    */
-  async #place(native: NativeConsumer, partitions: readonly TopicPartition[]): Promise<void> {
+  async #setPositions(native: NativeConsumer, partitions: readonly TopicPartition[]): Promise<void> {
     const kinds = new Set([...this.#topics.values()].map(({ fromBeginning }) => fromBeginning))
     const isAtEnd = ({ topic }: TopicPartition): boolean => kinds.size > 1 && this.#topics.get(topic)?.fromBeginning === false
     const unsure = partitions.filter((place) => isAtEnd(place) || this.#unread.has(partitionName(place)))
@@ -370,7 +331,7 @@ class ConsumerFace implements Consumer {
     for (const place of partitions) this.#unread.delete(partitionName(place))
   }
 
-  #joined(native: NativeConsumer, duration: number): void {
+  #reportJoin(native: NativeConsumer, duration: number): void {
     const { memberId } = native.groupMetadata()
     const groups = Map.groupBy(native.assignment(), ({ topic }) => topic)
     const inOrder = [...this.#topics.keys()].filter((topic) => groups.has(topic))
@@ -399,7 +360,7 @@ class ConsumerFace implements Consumer {
     this.#logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, stack: error.stack })
     for (const place of await loop.unread()) this.#unread.set(partitionName(place), place)
     await native.close().catch(() => undefined)
-    this.#life = undefined
+    this.#run = undefined
     this.#instrumentation.emit(consumerEvents.STOP)
     this.#instrumentation.emit(consumerEvents.DISCONNECT)
     const isRetriable = error.name === 'KafkaJSNumberOfRetriesExceeded' || isRetriableCause(error)
@@ -425,9 +386,9 @@ class ConsumerFace implements Consumer {
   }
 
   /** The current run, if it has started. Throws if `run` was not called. */
-  #mustRun(): Life | undefined {
+  #requireRun(): ActiveRun | undefined {
     if (!this.#isStarted) throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first')
-    return this.#life
+    return this.#run
   }
 
   async #withAdmin<T>(use: (admin: NativeAdmin) => Promise<T>): Promise<T> {
@@ -445,25 +406,4 @@ class ConsumerFace implements Consumer {
 function isRetriableCause(error: unknown): boolean {
   if (!(error instanceof Error)) return false
   return error.cause === undefined ? 'retriable' in error && error.retriable === true : isRetriableCause(error.cause)
-}
-
-function placeOf(topic: string, partition: unknown): TopicPartition {
-  const given: unknown = topic
-  if (given === undefined || given === null || given === '') throw new KafkaJSNonRetriableError(`Invalid topic ${String(given)}`)
-  return { topic, partition: partitionNumber(partition) }
-}
-
-function checkSelection(topics: readonly { readonly topic: unknown; readonly partitions?: unknown }[], verb: 'pause' | 'resume'): void {
-  for (const selection of topics as readonly ({ readonly topic: unknown; readonly partitions?: unknown } | undefined)[]) {
-    if (selection?.topic === undefined || selection.topic === null || selection.topic === '') {
-      // kafkajs prints the whole argument in this error.
-      throw new KafkaJSNonRetriableError(`Invalid topic ${String(selection)}`)
-    }
-    const { partitions } = selection
-    if (partitions !== undefined && (!Array.isArray(partitions) || partitions.some((each) => Number.isNaN(Number(each))))) {
-      throw new KafkaJSNonRetriableError(
-        `Array of valid partitions required to ${verb} specific partitions instead of ${String(partitions)}`,
-      )
-    }
-  }
 }

@@ -34,8 +34,8 @@ import { retriesExceeded, translate, translating } from './translation.ts'
 import { clock } from './world.ts'
 
 export function createProducer(environment: ClientEnvironment, config: ProducerConfig, retry: RetryOptions): Producer {
-  const face = new ProducerFace(environment, config, retry)
-  return plainClient<Producer>(face, [
+  const producer = new KafkaJsProducer(environment, config, retry)
+  return plainClient<Producer>(producer, [
     'connect',
     'disconnect',
     'isIdempotent',
@@ -48,7 +48,7 @@ export function createProducer(environment: ClientEnvironment, config: ProducerC
   ])
 }
 
-class ProducerFace implements Producer {
+class KafkaJsProducer implements Producer {
   readonly events = producerEvents
   readonly #environment: ClientEnvironment
   readonly #settings: ProducerSettings

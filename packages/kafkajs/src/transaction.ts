@@ -13,10 +13,10 @@ export interface TransactionOptions {
 }
 
 export function createTransaction(options: TransactionOptions): Transaction {
-  return plainClient<Transaction>(new TransactionFace(options), ['sendBatch', 'send', 'abort', 'commit', 'sendOffsets', 'isActive'])
+  return plainClient<Transaction>(new KafkaJsTransaction(options), ['sendBatch', 'send', 'abort', 'commit', 'sendOffsets', 'isActive'])
 }
 
-class TransactionFace implements Transaction {
+class KafkaJsTransaction implements Transaction {
   readonly #options: TransactionOptions
   #hasEnded = false
 

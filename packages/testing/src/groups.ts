@@ -12,7 +12,7 @@ import {
 import { comparePartitions } from '@samsa/stdx'
 import { checkOptions, nameHint } from './names.ts'
 import type { Rpc } from './rpc.ts'
-import { refuse } from './topics.ts'
+import { throwIfError } from './rpc.ts'
 import type { Topics } from './topics.ts'
 
 export interface ListedGroup {
@@ -70,7 +70,7 @@ export class Groups {
 
   async list(): Promise<ListedGroup[]> {
     const responses = (await this.#rpc.requestAll({ request: ListGroupsRequest, response: ListGroupsResponse }, {})).filter(isOfCoordinator)
-    for (const { errorCode } of responses) refuse(errorCode, 'the list of groups')
+    for (const { errorCode } of responses) throwIfError(errorCode, 'the list of groups')
     return responses
       .flatMap(({ groups }) => groups)
       .map(({ groupId, groupType, groupState, protocolType }) => {
@@ -99,7 +99,7 @@ export class Groups {
     )
     const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
     if (group === undefined) return []
-    refuse(group.errorCode, `the offsets of ${groupId}`)
+    throwIfError(group.errorCode, `the offsets of ${groupId}`)
     const found: CommittedOffset[] = []
     for (const { name: topic, partitions } of group.topics) {
       for (const { partitionIndex, committedOffset, metadata } of partitions) {

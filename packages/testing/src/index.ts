@@ -7,6 +7,7 @@ export type { KafkaLogLine, KafkaOptions, TopicOptions } from './kafka-options.t
 export { startKafka } from './start-kafka.ts'
 export type { TestBroker } from './test-broker.ts'
 export type { KafkaClock, TestKafka } from './test-kafka.ts'
-export type { OutgoingRecord, PartitionReplicas, RecordsOptions, StoredRecord } from './topics.ts'
+export type { OutgoingRecord, StoredRecord } from './records.ts'
+export type { PartitionReplicas, RecordsOptions } from './topics.ts'
 export type { ApiName, ErrorName } from '@samsa/protocol'
 export type { LogLevel } from '@samsa/ports'

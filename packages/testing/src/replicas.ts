@@ -10,7 +10,7 @@ import type { WaitOptions } from './groups.ts'
 import { checkOptions } from './names.ts'
 import type { Rpc } from './rpc.ts'
 import type { TestNodes } from './test-nodes.ts'
-import { refuse } from './topics.ts'
+import { throwIfError } from './rpc.ts'
 import type { Topics } from './topics.ts'
 
 const WAIT_MS = 10_000
@@ -56,7 +56,7 @@ export class Replicas {
       { request: AlterPartitionReassignmentsRequest, response: AlterPartitionReassignmentsResponse },
       { topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas: [next, ...replicas.filter((id) => id !== next)] }] }] },
     )
-    refuse(reordered.responses[0]?.partitions[0]?.errorCode ?? reordered.errorCode, problem)
+    throwIfError(reordered.responses[0]?.partitions[0]?.errorCode ?? reordered.errorCode, problem)
     await this.#rpc.request(
       { request: ElectLeadersRequest, response: ElectLeadersResponse },
       { electionType: PREFERRED, topicPartitions: [{ topic, partitions: [partition] }] },

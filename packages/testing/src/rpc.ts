@@ -1,6 +1,6 @@
 import { sleep } from '@samsa/ports'
 import type { Clock, Network } from '@samsa/ports'
-import { parseVersions } from '@samsa/protocol'
+import { parseVersions, errorByCode } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { exponentialDelayMs, present } from '@samsa/stdx'
 import { RpcClient } from '@samsa/wire'
@@ -87,4 +87,11 @@ export async function poll<T>(
 function latestVersion(request: MessageSchema): number {
   const { highest } = parseVersions(request.validVersions)
   return request.latestVersionUnstable === true ? highest - 1 : highest
+}
+
+/** Throws an error that begins with `what` if the code is not 0. */
+export function throwIfError(errorCode: number, what: string, message?: string | null): void {
+  if (errorCode === 0) return
+  const { name } = errorByCode(errorCode)
+  throw new Error(`${what}: ${name}${message === undefined || message === null ? '' : ` (${message})`}`)
 }

@@ -20,7 +20,8 @@ import { TestDelays } from './test-delays.ts'
 import { TestNodes } from './test-nodes.ts'
 import { startTestRegistry } from './test-registry.ts'
 import { Topics } from './topics.ts'
-import type { OutgoingRecord, PartitionReplicas, RecordsOptions, StoredRecord } from './topics.ts'
+import type { OutgoingRecord, StoredRecord } from './records.ts'
+import type { PartitionReplicas, RecordsOptions } from './topics.ts'
 import { AdvanceableClock } from './world/advanceable-clock.ts'
 
 /** The clock of the broker. It follows real time and can be moved forward. */

@@ -18,40 +18,14 @@ import {
   ZERO_UUID,
 } from '@samsa/protocol'
 import type { RecordInput } from '@samsa/protocol'
-import { asBuffer, present } from '@samsa/stdx'
+import { present } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
 import { checkName, checkOptions, nameHint } from './names.ts'
+import { bytesOf, storedRecord, valueOf } from './records.ts'
+import type { OutgoingRecord, StoredRecord } from './records.ts'
+import { throwIfError } from './rpc.ts'
 import type { Rpc } from './rpc.ts'
-
-/** A record to produce. Text is a record with this value. An absent key or value is null. */
-export type OutgoingRecord =
-  | string
-  | Uint8Array
-  | {
-      readonly key?: string | Uint8Array | null
-      /** A plain object or an array is written as JSON. */
-      readonly value?: string | Uint8Array | object | null
-      readonly headers?: Readonly<Record<string, string | Uint8Array>>
-      /** By default the partition is chosen by key as in Kafka's clients; records without a key go to the partitions in turn. */
-      readonly partition?: number
-      /** The default is the current time of the broker. */
-      readonly timestampMs?: number
-    }
-
-/** A record in a form that tests can easily compare. */
-export interface StoredRecord {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-  readonly timestampMs: number
-  /** Decoded as UTF-8. `keyBytes` has the bytes. */
-  readonly key: string | null
-  readonly value: string | null
-  readonly keyBytes: Uint8Array | null
-  readonly valueBytes: Uint8Array | null
-  readonly headers: Readonly<Record<string, string | null>>
-}
 
 export interface RecordsOptions {
   /** By default all partitions, one after another. */
@@ -128,7 +102,7 @@ export class Topics {
         timeoutMs: 30_000,
       },
     )
-    for (const { name, errorCode, errorMessage } of response.topics) refuse(errorCode, `topic ${name} was not created`, errorMessage)
+    for (const { name, errorCode, errorMessage } of response.topics) throwIfError(errorCode, `topic ${name} was not created`, errorMessage)
     // The broker learns about new topics slightly later than the controller.
     for (const { name } of wanted) await this.facts(name, { timeoutMs: CREATED_MS })
   }
@@ -140,7 +114,7 @@ export class Topics {
     )
     for (const { errorCode, errorMessage } of response.responses) {
       if (errorByCode(errorCode).name === 'UNKNOWN_TOPIC_OR_PARTITION') throw new Error(await this.#missing(name))
-      refuse(errorCode, `topic ${name} was not deleted`, errorMessage)
+      throwIfError(errorCode, `topic ${name} was not deleted`, errorMessage)
     }
   }
 
@@ -220,7 +194,7 @@ export class Topics {
         const [response] = await this.#rpc.requestAll(PRODUCE, body, to)
         return response?.responses[0]?.partitionResponses[0]
       })
-      refuse(errorCode, `no records were written to ${topic}-${index}`, errorMessage)
+      throwIfError(errorCode, `no records were written to ${topic}-${index}`, errorMessage)
       batch.forEach(({ at }, i) => (places[at] = { partition: index, offset: baseOffset + i }))
     }
     return places
@@ -263,7 +237,7 @@ export class Topics {
       const [response] = await this.#rpc.requestAll(LIST_OFFSETS, { replicaId: -1, isolationLevel: committed ? 1 : 0, topics }, to)
       return response?.topics[0]?.partitions[0]
     })
-    refuse(errorCode, `an offset of ${topic}-${partition}`)
+    throwIfError(errorCode, `an offset of ${topic}-${partition}`)
     return offset
   }
 
@@ -284,7 +258,7 @@ export class Topics {
         const [response] = await this.#rpc.requestAll(FETCH, body, to)
         return response?.responses[0]?.partitions[0]
       })
-      refuse(answer.errorCode, `reading ${facts.name}-${partition} at ${next}`)
+      throwIfError(answer.errorCode, `reading ${facts.name}-${partition} at ${next}`)
       const before: number = next
       const aborted = [...(answer.abortedTransactions ?? [])].sort((a, b) => a.firstOffset - b.firstOffset)
       const dropped = new Set<number>()
@@ -292,7 +266,8 @@ export class Topics {
         while (aborted[0] !== undefined && aborted[0].firstOffset <= batch.lastOffset) dropped.add(aborted.shift()?.producerId ?? -1)
         if (batch.isControlBatch) dropped.delete(batch.producerId)
         const isWanted = !batch.isControlBatch && !(batch.isTransactional && dropped.has(batch.producerId))
-        if (isWanted) for (const record of batch.records()) if (record.offset >= before) found.push(stored(facts.name, partition, record))
+        if (isWanted)
+          for (const record of batch.records()) if (record.offset >= before) found.push(storedRecord(facts.name, partition, record))
         next = batch.nextOffset
       }
       if (next === before) break
@@ -311,52 +286,7 @@ export class Topics {
   }
 }
 
-interface ReadRecord {
-  readonly offset: number
-  readonly timestamp: number
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
-}
-
-function stored(topic: string, partition: number, record: ReadRecord): StoredRecord {
-  return {
-    topic,
-    partition,
-    offset: record.offset,
-    timestampMs: record.timestamp,
-    key: textOf(record.key),
-    value: textOf(record.value),
-    keyBytes: record.key,
-    valueBytes: record.value,
-    headers: Object.fromEntries(record.headers.map(({ key, value }) => [key, textOf(value)])),
-  }
-}
-
-function textOf(bytes: Uint8Array | null): string | null {
-  return bytes === null ? null : asBuffer(bytes).toString()
-}
-
 function checkPartition({ name, partitions }: TopicFacts, partition: number): void {
   if (Number.isInteger(partition) && partition >= 0 && partition < partitions) return
   throw new RangeError(`There is no partition ${partition} of ${name}: it has ${partitions} partitions, starting with 0`)
-}
-
-function valueOf(value: string | object | null | undefined): Uint8Array | null {
-  const isJson =
-    typeof value === 'object' && value !== null && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')
-  return bytesOf(isJson ? JSON.stringify(value) : value)
-}
-
-function bytesOf(value: unknown): Uint8Array | null {
-  if (value === undefined || value === null) return null
-  if (typeof value === 'string') return Buffer.from(value)
-  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-  throw new TypeError(`Keys, values and headers must be text or bytes, not ${JSON.stringify(value)}. A value may also be an object`)
-}
-
-export function refuse(errorCode: number, what: string, message?: string | null): void {
-  if (errorCode === 0) return
-  const { name } = errorByCode(errorCode)
-  throw new Error(`${what}: ${name}${message === undefined || message === null ? '' : ` (${message})`}`)
 }

@@ -6,7 +6,7 @@ import type { Replicas } from '../replicas.ts'
 import type { TestNodes } from '../test-nodes.ts'
 import type { Rpc } from '../rpc.ts'
 import { checkName, checkOptions } from '../names.ts'
-import { refuse } from '../topics.ts'
+import { throwIfError } from '../rpc.ts'
 import type { Fault } from './fault.ts'
 import { RequestFaults } from './faults.ts'
 
@@ -114,7 +114,7 @@ export class KafkaFaults extends RequestFaults {
       10_000,
       () => `The producer of ${transactionalId} could not be fenced`,
     )
-    refuse(errorCode, `The producer of ${transactionalId} could not be fenced`)
+    throwIfError(errorCode, `The producer of ${transactionalId} could not be fenced`)
   }
 }
 

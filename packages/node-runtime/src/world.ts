@@ -1,4 +1,5 @@
-import type { World } from '@samsa/ports'
+import { randomBytes, randomInt } from 'node:crypto'
+import type { Random, World } from '@samsa/ports'
 
 import { nodeClock } from './clock.ts'
 import { NodeCompute } from './compute.ts'
@@ -7,8 +8,13 @@ import { systemKerberos } from './kerberos/kerberos.ts'
 import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'
 import type { ReadMode } from './network.ts'
-import { nodeRandom } from './random.ts'
 import { nodeWeb } from './web.ts'
+
+/** Random numbers of the operating system, which are suitable for keys and ids. */
+const nodeRandom: Random = {
+  bytes: (length) => randomBytes(length),
+  below: (bound) => randomInt(bound),
+}
 
 export interface NodeWorldOptions {
   /** The maximum number of worker threads; 16 by default. They are started when they are needed, so the callers determine how many run. */

@@ -21,10 +21,28 @@ import { describeProducers } from './061-describe-producers.ts'
 import { getTelemetrySubscriptions, pushTelemetry } from './071-get-telemetry-subscriptions.ts'
 import { listConfigResources } from './074-list-config-resources.ts'
 import { describeTopicPartitions } from './075-describe-topic-partitions.ts'
+import { shareGroupHeartbeat } from './076-share-group-heartbeat.ts'
+import { shareGroupDescribe } from './077-share-group-describe.ts'
+import { shareFetch } from './078-share-fetch.ts'
+import { shareAcknowledge } from './079-share-acknowledge.ts'
+import { shareGroupStateHandlers } from './083-share-group-state.ts'
+import { describeShareGroupOffsets } from './090-describe-share-group-offsets.ts'
+import { alterShareGroupOffsets } from './091-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsets } from './092-delete-share-group-offsets.ts'
 import { coordinatorHandlers } from './coordinators.ts'
 import { forwardedHandlers } from './forwarded.ts'
 import { saslHandlers } from './sasl.ts'
-import { shareHandlers } from './share-handlers.ts'
+
+const shareHandlers: readonly ApiHandler<BrokerParts>[] = [
+  shareGroupHeartbeat,
+  shareGroupDescribe,
+  shareFetch,
+  shareAcknowledge,
+  ...shareGroupStateHandlers,
+  describeShareGroupOffsets,
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+]
 
 const own: readonly ApiHandler<BrokerParts>[] = [
   produce,

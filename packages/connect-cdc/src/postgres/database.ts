@@ -3,13 +3,14 @@ import { present } from '@samsa/stdx'
 import type { CaptureContext, ChangeLog, Database, Position, Selection, View } from '../capture/database.ts'
 import { quotedTable, signalStatements } from '../capture/sql.ts'
 import { instantOf } from '../events/source.ts'
-import type { Row, Table } from '../table.ts'
+import type { Row, Table, TableName } from '../table.ts'
+import { idOf } from '../table.ts'
 import { Catalog } from './catalog.ts'
 import { Connection, dialect } from './connection.ts'
 import { formatLsn, lsnOf, parseLsn } from './lsn.ts'
 import { preparePublication, readPublication, unpublishedWarning } from './publication.ts'
-import { setReplicaIdentities } from './replica-identity.ts'
 import type { PostgresConfig } from './settings.ts'
+import { identityRules } from './settings.ts'
 import { gapOf, readIdleSlot, readSlot } from './slot.ts'
 import { sourceOf } from './source.ts'
 import type { TypeConfig } from './types.ts'
@@ -147,4 +148,20 @@ async function lockUnchanged(connection: Connection, table: string): Promise<voi
   const sql = `SELECT FROM (SELECT $1::regclass UNION SELECT relid FROM pg_partition_tree($1::regclass)) tree (id)
     LEFT JOIN pg_class ON oid = id WHERE relfilenode IS DISTINCT FROM coalesce(pg_relation_filenode(id), 0)`
   if ((await connection.query(sql, table)).length > 0) throw new RetriableError(`the table ${table} was rewritten during the snapshot`)
+}
+
+const IDENTITY = `SELECT FROM pg_class t WHERE oid = $1::regclass AND relreplident::text = lower(left($2, 1))
+  AND ($3::text IS NULL OR EXISTS (SELECT FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = t.oid AND indisreplident AND i.relname = $3))`
+
+/** Applies `replica.identity.autoset.values`. ALTER TABLE blocks all queries of a table, so it only runs for a change. */
+async function setReplicaIdentities(connection: Connection, list: string, tables: readonly TableName[]): Promise<void> {
+  const rules = identityRules(list)
+  for (const table of tables) {
+    const rule = rules.find(({ pattern }) => pattern.test(idOf(table)))
+    const name = quotedTable(dialect, table)
+    if (!rule || (await connection.query(IDENTITY, name, rule.identity, rule.index)).length > 0) continue
+    await connection.query(
+      `ALTER TABLE ${name} REPLICA IDENTITY ${rule.index ? `USING INDEX ${dialect.quote(rule.index)}` : rule.identity}`,
+    )
+  }
 }

@@ -9,7 +9,6 @@ import { idOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
 import type { Catalog } from './catalog.ts'
 import type { Connection } from './connection.ts'
-import { newLabelDetector } from './enum-labels.ts'
 import { messageFormat } from './logical-messages.ts'
 import type { MessageFormat } from './logical-messages.ts'
 import { lsnOf } from './lsn.ts'
@@ -186,4 +185,13 @@ export class WalReader implements ChangeLog {
   #noTransaction(): Transaction {
     return { time: instantOf(this.#options.context.world.clock.nowMs() * 1000), xid: null, previousLsn: this.#lsn }
   }
+}
+
+/** Returns a function that is true for the first row with each label that the table's enums lack. The log does not announce ALTER TYPE. */
+function newLabelDetector({ columns }: Table): (row: Row) => boolean {
+  const enums = columns.flatMap(({ type }, index) => {
+    const allowed = type?.schema.parameters?.['allowed']
+    return allowed === undefined ? [] : [{ index, known: new Set<Row[number]>([null, ...allowed.split(',')]) }]
+  })
+  return (row) => enums.some(({ index, known }) => known.size < known.add(row[index]).size)
 }

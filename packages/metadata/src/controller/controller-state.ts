@@ -9,7 +9,6 @@ import type { BrokerRegistration, MetadataImage, TopicImage } from '../image/met
 import type { UsableBroker } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { BrokerHeartbeats } from './broker-heartbeats.ts'
-import { hasCollisionCharacters, unifyCollisionCharacters } from './topic-name.ts'
 import type { ControllerOptions } from './types.ts'
 
 const noConfigs: ReadonlyMap<string, string> = new Map()
@@ -184,4 +183,13 @@ function newHeartbeats({ brokerSessionTimeoutMs, localBrokerId }: ControllerOpti
 export function isCordoned({ cordonedDirectories, directories }: BrokerRegistration): boolean {
   if (cordonedDirectories === null || directories.length === 0) return false
   return directories.every((directory) => cordonedDirectories.includes(directory))
+}
+
+function hasCollisionCharacters(name: string): boolean {
+  return name.includes('_') || name.includes('.')
+}
+
+/** Topics with the same result have metrics with the same names. */
+function unifyCollisionCharacters(name: string): string {
+  return name.replaceAll('.', '_')
 }

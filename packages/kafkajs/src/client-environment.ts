@@ -1,9 +1,9 @@
 import type { Kafka as NativeKafka } from '@samsa/client'
-import type { CommitMarks } from './commit-marks.ts'
+import type { CommitMarks } from './consumer/commit-marks.ts'
 import type { ClusterFacts } from './instrumented-package.ts'
 import type { Logger } from './logger.ts'
 import type { RetryOptions } from './retry.ts'
-import type { WireListener } from './wire-tap.ts'
+import type { WireListener } from './wire/wire-tap.ts'
 
 /** Creates the native client for a kafkajs client, with a listener for its connections. It does not connect. */
 export type NativeFactory = (listener: WireListener) => Promise<NativeKafka>

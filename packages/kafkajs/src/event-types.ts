@@ -1,5 +1,5 @@
 import type { InstrumentationEvent } from './instrumentation.ts'
-import type { TopicOffsets } from './producer-types.ts'
+import type { TopicOffsets } from './producer/types.ts'
 
 // The arguments of event listeners, by the name of the event.
 

@@ -1,4 +1,4 @@
-import { KafkaJSNonRetriableError } from './errors.ts'
+import { KafkaJSNonRetriableError } from './errors/errors.ts'
 
 // Parses settings like kafkajs: null, undefined and '' stand for a missing value, and numbers may be text, for example from environment variables.
 

@@ -1,6 +1,6 @@
-import * as everything from './everything.ts'
+import * as everything from './public-api.ts'
 
-export * from './everything.ts'
+export * from './public-api.ts'
 
 /** For `import kafkajs from 'kafkajs'`, which ES modules use for CommonJS packages, and TypeScript with `esModuleInterop` for all packages. */
 export default { ...everything }

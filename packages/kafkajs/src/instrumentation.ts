@@ -1,6 +1,6 @@
 import { messageOf } from '@samsa/stdx'
 import type { Logger } from './logger.ts'
-import { KafkaJSNonRetriableError } from './errors.ts'
+import { KafkaJSNonRetriableError } from './errors/errors.ts'
 import { clock } from './world.ts'
 
 export interface InstrumentationEvent<T> {

@@ -1,5 +1,5 @@
 import type { KafkaConfig as NativeConfig } from '@samsa/client'
-import { KafkaJSNonRetriableError } from './errors.ts'
+import { KafkaJSNonRetriableError } from './errors/errors.ts'
 import { givenNumber, shown } from './given-values.ts'
 import { random } from './world.ts'
 

@@ -1,7 +1,7 @@
 import { oauthBearerMessage, plainMessage } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { SaslClient, SaslExchange, SaslOptions } from '@samsa/client'
-import { KafkaJSSASLAuthenticationError } from './errors.ts'
+import { KafkaJSSASLAuthenticationError } from './errors/errors.ts'
 import type { Logger } from './logger.ts'
 import type { AuthenticationProviderArgs, Mechanism, SASLOptions } from './security-types.ts'
 

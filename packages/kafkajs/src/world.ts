@@ -1,7 +1,7 @@
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { World } from '@samsa/ports'
-import { tappedNetwork } from './wire-tap.ts'
-import type { WireListener } from './wire-tap.ts'
+import { tappedNetwork } from './wire/wire-tap.ts'
+import type { WireListener } from './wire/wire-tap.ts'
 
 const world = createNodeWorld()
 

@@ -1,0 +1,443 @@
+import type { Consumer as NativeConsumer, PartitionRecords, TopicPartition, TopicPartitionOffset } from '@samsa/client'
+import { sleep } from '@samsa/ports'
+import type { Timer } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
+import { KafkaJsBatch, BatchOffsets, messageOf } from './batch.ts'
+import { consumerEvents } from './types.ts'
+import type { RunSettings } from './settings.ts'
+import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors/errors.ts'
+import type { Instrumentation } from '../instrumentation.ts'
+import type { Logger } from '../logger.ts'
+import { ResolvedOffsets, offsetsFrom, offsetsOf } from './resolved-offsets.ts'
+import { RetryTimes } from '../retry.ts'
+import type { RetryOptions } from '../retry.ts'
+import { translateKnown } from '../errors/translation.ts'
+import { clock } from '../world.ts'
+
+export interface LoopOptions {
+  readonly native: NativeConsumer
+  readonly config: RunSettings
+  readonly groupId: string
+  readonly retry: RetryOptions
+  readonly heartbeatIntervalMs: number
+  readonly maxWaitMs: number
+  readonly instrumentation: Instrumentation
+  readonly logger: Logger
+  readonly isPaused: (topic: string, partition: number) => boolean
+  readonly pause: (topic: string, partition: number) => () => void
+}
+
+const LEAST_IDLE_MS = 50
+const NO_NODE = '-1'
+/** Errors that a retry of the handler cannot fix. */
+const UNRECOVERABLE: readonly string[] = ['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError']
+const EARLIEST = -2
+const LATEST = -1
+
+/** One run of a consumer, from joining the group until it stops or crashes: reads records, calls the handlers, and commits the resolved offsets. */
+export class ConsumerLoop {
+  readonly offsets: ResolvedOffsets
+  readonly #options: LoopOptions
+  readonly #end = new AbortController()
+  /** The partitions with a running handler. */
+  readonly #busy = new Map<string, Promise<void>>()
+  /** The number of seeks per partition. A running handler uses it to detect that its batch is stale. */
+  readonly #seeks = new Map<string, { count: number }>()
+  readonly #pendingSeeks = new Map<string, { readonly place: TopicPartition; readonly offset: number }>()
+  #failure: Error | undefined
+  #retryTimes: RetryTimes
+  #heartbeatMs = clock.monotonicMs()
+  /** The first position of each partition, before any offset was resolved. */
+  readonly #starts = new Map<string, number>()
+  /** The first message of each partition that a handler received in this run. */
+  readonly #first = new Map<string, number>()
+  #filteredTimer: Timer | undefined
+  #isAtWork = false
+  #isFiltering = false
+  #idleTimer: Timer | undefined
+
+  constructor(options: LoopOptions) {
+    this.#options = options
+    this.offsets = new ResolvedOffsets(options.config.autoCommitInterval, options.config.autoCommitThreshold)
+    this.#retryTimes = new RetryTimes(options.retry)
+  }
+
+  get isRunning(): boolean {
+    return !this.#end.signal.aborted
+  }
+
+  /** Resolves when the loop was stopped. Rejects with a permanent error of a handler or of the group. */
+  async run(): Promise<void> {
+    const { native, config } = this.#options
+    const { concurrency } = config
+    while (this.isRunning) {
+      try {
+        const batches = native.batches({ signal: this.#end.signal })
+        for (;;) {
+          const { value: records } = await batches.next()
+          if (records === undefined || !this.isRunning) break
+          if (concurrency <= 1) await this.#handleAlone(records)
+          else await this.#handleBeside(records, concurrency)
+          if (this.#failure !== undefined) throw this.#failure
+        }
+      } catch (error) {
+        await Promise.allSettled(this.#busy.values())
+        if (!this.isRunning) break
+        await this.#retry(this.#failure ?? translateKnown(error))
+      }
+    }
+    await Promise.allSettled(this.#busy.values())
+  }
+
+  /** For partitions without a committed offset, the offset from which they must be read again: that of the first message, or the current position. */
+  async unread(): Promise<TopicPartitionOffset[]> {
+    const { native } = this.#options
+    const places = await Promise.all(
+      native.assignment().map(async (place) => {
+        const first = this.#first.get(partitionName(place))
+        return { ...place, offset: first ?? (await native.position(place, { timeoutMs: 0 }).catch(() => -1)) }
+      }),
+    )
+    return places.filter(({ offset }) => offset >= 0)
+  }
+
+  /** Stops reading records. Running handlers continue. */
+  end(): void {
+    this.#filteredTimer?.cancel()
+    this.#idleTimer?.cancel()
+    this.#end.abort(new KafkaJSError('The consumer was stopped'))
+  }
+
+  /** Commits all resolved offsets. */
+  async commit(): Promise<void> {
+    await this.commitOffsets(this.offsets.uncommitted())
+  }
+
+  async commitOffsets(
+    list: readonly { readonly topic: string; readonly partition: number; readonly offset: number; readonly metadata?: string }[],
+  ): Promise<void> {
+    if (list.length === 0) return
+    const { native, instrumentation, groupId } = this.#options
+    await native.commitSync(list)
+    this.offsets.committed(list)
+    instrumentation.emit(consumerEvents.COMMIT_OFFSETS, { ...this.#member(), groupId, ...offsetsOf(list) })
+  }
+
+  seek(place: TopicPartition, offset: number): void {
+    const key = partitionName(place)
+    this.#seeksOf(key).count++
+    this.#starts.delete(key)
+    this.#first.delete(key)
+    this.offsets.forget(place.topic, place.partition)
+    if (!this.#owns(place)) this.#pendingSeeks.set(key, { place, offset })
+    else {
+      this.#settle(place, offset)
+      void this.#commitSought()
+    }
+  }
+
+  /** Commits the new position after a seek, so that the group continues there too. */
+  #settle(place: TopicPartition, offset: number): void {
+    this.#seekNow(place, offset)
+    if (offset >= 0) this.offsets.resolve(place.topic, place.partition, offset - 1)
+  }
+
+  /**
+   * Called when a fetch is sent or has returned. The previous response may have contained only transaction markers and aborted messages, which the native client
+   * skips. They count as an empty batch, so that the committed offset of the group advances.
+   */
+  fetching(): void {
+    if (this.isRunning && !this.#isFiltering && !this.#isHandling) void this.#resolveFiltered()
+  }
+
+  fetched(): void {
+    this.#filteredTimer ??= clock.after(0, () => {
+      this.#filteredTimer = undefined
+      this.fetching()
+    })
+  }
+
+  get #isHandling(): boolean {
+    return this.#isAtWork || this.#busy.size > 0
+  }
+
+  async #resolveFiltered(): Promise<void> {
+    const { native, logger } = this.#options
+    this.#isFiltering = true
+    try {
+      for (const place of native.assignment()) {
+        const key = partitionName(place)
+        const position = await native.position(place, { timeoutMs: 0 }).catch(() => -1)
+        if (!this.isRunning || this.#isHandling) return
+        const from = this.offsets.next(place.topic, place.partition) ?? this.#starts.get(key)
+        if (from === undefined && position >= 0) this.#starts.set(key, position)
+        else if (from !== undefined && position > from) await this.#handleFiltered(place, from, position)
+      }
+      this.#heartbeat()
+    } catch (error) {
+      logger.debug('Could not resolve the offsets of an empty batch', { error: String(error) })
+    } finally {
+      this.#isFiltering = false
+    }
+  }
+
+  /** A member without partitions, or with only paused ones, does not fetch. kafkajs emits events for empty fetches and heartbeats in this case. */
+  #idle(): void {
+    const { native, instrumentation, maxWaitMs, isPaused } = this.#options
+    this.#idleTimer?.cancel()
+    if (!this.isRunning) return
+    this.#idleTimer = clock.after(Math.max(maxWaitMs, LEAST_IDLE_MS), () => {
+      if (native.assignment().every(({ topic, partition }) => isPaused(topic, partition))) {
+        instrumentation.emit(consumerEvents.FETCH_START, { nodeId: NO_NODE })
+        instrumentation.emit(consumerEvents.FETCH, { numberOfBatches: 0, duration: maxWaitMs, nodeId: NO_NODE })
+        this.#heartbeat()
+      }
+      this.#idle()
+    })
+  }
+
+  async #handleFiltered({ topic, partition }: TopicPartition, from: number, next: number): Promise<void> {
+    const { native, instrumentation } = this.#options
+    const startedMs = clock.nowMs()
+    const end = next + (native.currentLag({ topic, partition }) ?? 0)
+    const facts = {
+      topic,
+      partition,
+      highWatermark: String(end),
+      offsetLag: String(end - next),
+      offsetLagLow: String(Math.max(0, end - 1 - from)),
+      batchSize: 0,
+      firstOffset: String(from),
+      lastOffset: String(next - 1),
+    }
+    instrumentation.emit(consumerEvents.START_BATCH_PROCESS, facts)
+    this.offsets.resolve(topic, partition, next - 1)
+    await this.#commitIfDue()
+    instrumentation.emit(consumerEvents.END_BATCH_PROCESS, { ...facts, duration: clock.nowMs() - startedMs })
+  }
+
+  /** Partitions were assigned: earlier seeks are applied now. */
+  assigned(partitions: readonly TopicPartition[]): void {
+    for (const place of partitions) {
+      const pending = this.#pendingSeeks.get(partitionName(place))
+      if (pending !== undefined) this.#settle(place, pending.offset)
+      this.#pendingSeeks.delete(partitionName(place))
+    }
+    this.#heartbeatMs = clock.monotonicMs()
+    this.#idle()
+  }
+
+  async revoked(partitions: readonly TopicPartition[]): Promise<void> {
+    if (this.#options.config.autoCommit) {
+      if (this.isRunning) await this.#resolvePositions(partitions)
+      await this.commit().catch((error: unknown) => {
+        this.#options.logger.warn('Could not commit offsets before a rebalance', { error: String(error) })
+      })
+    }
+    this.lost(partitions)
+  }
+
+  /** Commits the positions of revoked partitions, also of those without messages. Otherwise the next member could start at the end and miss messages that are written meanwhile. */
+  async #resolvePositions(partitions: readonly TopicPartition[]): Promise<void> {
+    for (const place of partitions) {
+      const isAtWork = this.#isAtWork || this.#busy.has(partitionName(place))
+      if (isAtWork || this.offsets.next(place.topic, place.partition) !== undefined) continue
+      const position = await this.#options.native.position(place, { timeoutMs: 0 }).catch(() => -1)
+      if (position >= 0) this.offsets.resolve(place.topic, place.partition, position - 1)
+    }
+  }
+
+  lost(partitions: readonly TopicPartition[]): void {
+    for (const place of partitions) {
+      this.#seeksOf(partitionName(place)).count++
+      this.#starts.delete(partitionName(place))
+      this.#first.delete(partitionName(place))
+      this.offsets.forget(place.topic, place.partition)
+    }
+  }
+
+  #seeksOf(key: string): { count: number } {
+    const seeks = this.#seeks.get(key) ?? { count: 0 }
+    this.#seeks.set(key, seeks)
+    return seeks
+  }
+
+  #owns({ topic, partition }: TopicPartition): boolean {
+    return this.#options.native.assignment().some((each) => each.topic === topic && each.partition === partition)
+  }
+
+  #seekNow(place: TopicPartition, offset: number): void {
+    const { native } = this.#options
+    if (offset === EARLIEST) native.seekToBeginning([place])
+    else if (offset === LATEST) native.seekToEnd([place])
+    else native.seek(place, offset)
+  }
+
+  async #handleAlone(records: PartitionRecords): Promise<void> {
+    this.#isAtWork = true
+    try {
+      await this.#handle(records)
+    } finally {
+      this.#isAtWork = false
+    }
+  }
+
+  /** Handles the records concurrently with other partitions, up to the allowed concurrency. The partition is paused meanwhile. */
+  async #handleBeside(records: PartitionRecords, concurrency: number): Promise<void> {
+    const { native, isPaused } = this.#options
+    const place = { topic: records.topic, partition: records.partition }
+    native.pause([place])
+    const work = this.#handle(records)
+      .catch((error: unknown) => {
+        this.#failure ??= translateKnown(error)
+      })
+      .finally(() => {
+        this.#busy.delete(partitionName(place))
+        if (this.#owns(place) && !isPaused(place.topic, place.partition)) native.resume([place])
+      })
+    this.#busy.set(partitionName(place), work)
+    if (this.#busy.size >= concurrency) await Promise.race(this.#busy.values())
+  }
+
+  async #handle(records: PartitionRecords): Promise<void> {
+    const { config, instrumentation } = this.#options
+    const batch = config.eachMessage === undefined ? new KafkaJsBatch(records) : new BatchOffsets(records)
+    const { topic, partition } = batch
+    const key = partitionName(batch)
+    const seeks = this.#seeksOf(key)
+    const seeksBefore = seeks.count
+    const first = batch.firstOffset()
+    if (first !== null && !this.#first.has(key)) this.#first.set(key, Number(first))
+    const isStale = (): boolean => seeks.count !== seeksBefore
+    const facts = {
+      topic,
+      partition,
+      highWatermark: batch.highWatermark,
+      offsetLag: batch.offsetLag(),
+      offsetLagLow: batch.offsetLagLow(),
+      batchSize: records.count,
+      firstOffset: batch.firstOffset(),
+      lastOffset: batch.lastOffset(),
+    }
+    const startedMs = clock.nowMs()
+    instrumentation.emit(consumerEvents.START_BATCH_PROCESS, facts)
+    try {
+      if (batch.isEmpty()) this.offsets.resolve(topic, partition, batch.nextOffset - 1)
+      else if (config.eachMessage !== undefined) await this.#eachMessage(records, isStale)
+      else if (config.eachBatch !== undefined && batch instanceof KafkaJsBatch) await this.#eachBatch(batch, isStale)
+    } catch (error) {
+      // This is also needed if no message was handled yet: a group without an offset would start at the end and miss the message that failed.
+      if (!isStale() && first !== null && this.offsets.next(topic, partition) === undefined)
+        this.offsets.resolve(topic, partition, Number(first) - 1)
+      await this.#commitIfAuto()
+      if (!isStale()) this.#seekNow(batch, this.offsets.next(topic, partition) ?? Number(batch.firstOffset()))
+      throw error
+    }
+    instrumentation.emit(consumerEvents.END_BATCH_PROCESS, { ...facts, duration: clock.nowMs() - startedMs })
+    // Messages that were not handled are read again.
+    const next = this.offsets.next(topic, partition) ?? Number(batch.firstOffset() ?? batch.nextOffset)
+    if (!isStale() && this.#owns(batch) && next !== batch.nextOffset) this.#seekNow(batch, next)
+    await this.#commitIfAuto()
+    this.#heartbeat()
+    this.#retryTimes = new RetryTimes(this.#options.retry)
+  }
+
+  async #eachMessage(records: PartitionRecords, isStale: () => boolean): Promise<void> {
+    const { config, logger, isPaused } = this.#options
+    const { topic, partition } = records
+    const pause = (): (() => void) => this.#options.pause(topic, partition)
+    const iterator = records[Symbol.iterator]()
+    let left = records.count
+    for (let record = iterator.take(); record !== undefined; record = iterator.take()) {
+      if (!this.isRunning || isStale()) return
+      const message = messageOf(record)
+      try {
+        await config.eachMessage?.({ topic, partition, message, heartbeat: this.#heartbeatOf, pause })
+      } catch (error) {
+        this.#report(logger, 'eachMessage', { topic, partition, offset: message.offset }, error)
+        throw error
+      }
+      if (isStale()) return
+      this.offsets.resolve(topic, partition, --left === 0 ? records.nextOffset - 1 : record.offset)
+      this.#heartbeat()
+      if (config.autoCommit && this.offsets.isDue()) await this.commit()
+      if (isPaused(topic, partition)) return
+    }
+  }
+
+  async #eachBatch(batch: KafkaJsBatch, isStale: () => boolean): Promise<void> {
+    const { config, logger } = this.#options
+    const { topic, partition } = batch
+    const last = batch.messages.at(-1)?.offset
+    try {
+      await config.eachBatch?.({
+        batch,
+        // Transaction markers after the last message are resolved together with it.
+        resolveOffset: (offset) => {
+          if (!isStale()) this.offsets.resolve(topic, partition, offset === last ? batch.nextOffset - 1 : Number(offset))
+        },
+        heartbeat: this.#heartbeatOf,
+        pause: () => this.#options.pause(topic, partition),
+        commitOffsetsIfNecessary: async (offsets) => {
+          if (offsets !== undefined && offsets !== null) await this.commitOffsets(offsetsFrom(offsets))
+          else await this.#commitIfDue()
+        },
+        uncommittedOffsets: () => offsetsOf(this.offsets.uncommitted()),
+        isRunning: () => this.isRunning,
+        isStale,
+      })
+    } catch (error) {
+      this.#report(logger, 'eachBatch', { topic, partition, offset: batch.firstOffset() }, error)
+      throw error
+    }
+    if (config.eachBatchAutoResolve && !isStale()) this.offsets.resolve(topic, partition, batch.nextOffset - 1)
+  }
+
+  #report(logger: Logger, handler: string, place: object, error: unknown): void {
+    if (error instanceof KafkaJSError) return
+    logger.error(`Error when calling ${handler}`, { ...place, stack: error instanceof Error ? error.stack : undefined, error })
+  }
+
+  async #commitIfAuto(): Promise<void> {
+    if (this.#options.config.autoCommit) await this.commit()
+  }
+
+  async #commitIfDue(): Promise<void> {
+    if (this.#options.config.autoCommit && this.offsets.isDue()) await this.commit()
+  }
+
+  async #commitSought(): Promise<void> {
+    await this.#commitIfAuto().catch((error: unknown) => {
+      this.#options.logger.debug('Could not commit the offset of a seek yet', { error: String(error) })
+    })
+  }
+
+  readonly #heartbeatOf = async (): Promise<void> => this.#heartbeat()
+
+  /** The native client sends heartbeats itself. This emits the HEARTBEAT event as often as kafkajs would send one. */
+  #heartbeat(): void {
+    if (!this.#options.instrumentation.hears(consumerEvents.HEARTBEAT)) return
+    const now = clock.monotonicMs()
+    if (now - this.#heartbeatMs < this.#options.heartbeatIntervalMs) return
+    this.#heartbeatMs = now
+    this.#options.instrumentation.emit(consumerEvents.HEARTBEAT, { groupId: this.#options.groupId, ...this.#member() })
+  }
+
+  #member(): { readonly memberId: string; readonly groupGenerationId: number } {
+    const { memberId, generationId } = this.#options.native.groupMetadata()
+    return { memberId, groupGenerationId: generationId }
+  }
+
+  async #retry(error: Error): Promise<void> {
+    this.#failure = undefined
+    if (error.name === 'KafkaJSNotImplemented') throw error
+    if (UNRECOVERABLE.includes(error.name) || ('retriable' in error && error.retriable === false)) {
+      throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
+    }
+    const waitMs = this.#retryTimes.next()
+    if (waitMs === undefined) {
+      throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount: this.#retryTimes.count, retryTime: this.#retryTimes.currentMs })
+    }
+    await sleep(clock, waitMs, this.#end.signal).catch(() => undefined)
+  }
+}

@@ -1,0 +1,253 @@
+import { KafkaClientError } from '@samsa/client'
+import type { Kafka as NativeKafka, PartitionMetadata as NativePartition, Producer as NativeProducer, WrittenRun } from '@samsa/client'
+import { sleep } from '@samsa/ports'
+import type { ClientEnvironment } from '../client-environment.ts'
+import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors/errors.ts'
+import { shown } from '../given-values.ts'
+import { Instrumentation } from '../instrumentation.ts'
+import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
+import type { Logger } from '../logger.ts'
+import { NativeProducers, acksOf } from './native-producers.ts'
+import { NetworkEvents } from '../wire/network-events.ts'
+import { outgoingMessage, partitionOf } from './outgoing-message.ts'
+import { Partitioners } from './partitioners.ts'
+import { plainClient } from '../plain-client.ts'
+import { producerSettings } from './settings.ts'
+import type { ProducerSettings } from './settings.ts'
+import { producerEvents } from './types.ts'
+import type {
+  Message,
+  PartitionMetadata,
+  Producer,
+  ProducerBatch,
+  ProducerConfig,
+  ProducerRecord,
+  RecordMetadata,
+  TopicMessages,
+  Transaction,
+} from './types.ts'
+import { reach } from '../connect.ts'
+import { RetryTimes, patienceMs } from '../retry.ts'
+import type { RetryOptions } from '../retry.ts'
+import { createTransaction } from './transaction.ts'
+import { retriesExceeded, translate, translating } from '../errors/translation.ts'
+import { clock } from '../world.ts'
+
+export function createProducer(environment: ClientEnvironment, config: ProducerConfig, retry: RetryOptions): Producer {
+  const producer = new KafkaJsProducer(environment, config, retry)
+  return plainClient<Producer>(producer, [
+    'connect',
+    'disconnect',
+    'isIdempotent',
+    'events',
+    'on',
+    'send',
+    'sendBatch',
+    'transaction',
+    'logger',
+  ])
+}
+
+class KafkaJsProducer implements Producer {
+  readonly events = producerEvents
+  readonly #environment: ClientEnvironment
+  readonly #settings: ProducerSettings
+  readonly #logger: Logger
+  readonly #instrumentation: Instrumentation
+  readonly #network: NetworkEvents
+  readonly #place: (args: Parameters<ReturnType<NonNullable<ProducerConfig['createPartitioner']>>>[0]) => unknown
+  readonly #producers: NativeProducers
+  #transaction: Transaction | undefined
+  #state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected'
+
+  constructor(environment: ClientEnvironment, config: ProducerConfig, retry: RetryOptions) {
+    this.#environment = environment
+    this.#settings = producerSettings(config, retry)
+    this.#logger = environment.logger.namespace('Producer')
+    this.#instrumentation = new Instrumentation('producer', producerEvents, this.#logger)
+    this.#network = new NetworkEvents({ ...environment, instrumentation: this.#instrumentation, names: producerEvents })
+    this.#place = (config.createPartitioner ?? Partitioners.DefaultPartitioner)()
+    this.#producers = new NativeProducers(async () => await this.#kafka(), this.#settings, environment.requestTimeoutMs)
+    if (this.#settings.isIdempotent && retry.retries !== undefined && retry.retries < Number.MAX_SAFE_INTEGER)
+      this.#logger.warn('Limiting retries for the idempotent producer may invalidate EoS guarantees')
+  }
+
+  async connect(): Promise<void> {
+    await translating(async () => await reach(await this.#kafka(), this.#environment))
+    this.#state = 'connected'
+    this.#instrumentation.emit(producerEvents.CONNECT)
+  }
+
+  async disconnect(): Promise<void> {
+    this.#state = 'disconnecting'
+    await this.#producers.close()
+    this.#state = 'disconnected'
+    this.#instrumentation.emit(producerEvents.DISCONNECT)
+  }
+
+  isIdempotent(): boolean {
+    return this.#settings.isIdempotent
+  }
+
+  on(eventName: string, listener: (event: never) => void): RemoveInstrumentationEventListener {
+    return this.#instrumentation.on(eventName, listener)
+  }
+
+  logger(): Logger {
+    return this.#logger
+  }
+
+  async #kafka(): Promise<NativeKafka> {
+    return await this.#environment.native(this.#network)
+  }
+
+  async send(record: ProducerRecord): Promise<RecordMetadata[]> {
+    const given: unknown = record
+    if (typeof given !== 'object' || given === null)
+      throw new KafkaJSNonRetriableError(`Invalid record ${shown(given)}: send() expects { topic, messages }`)
+    const { topic, messages, acks, timeout, compression } = record
+    return await this.sendBatch({ acks, timeout, compression, topicMessages: [{ topic, messages }] } as ProducerBatch)
+  }
+
+  async sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]> {
+    const topicMessages = this.#checked(batch)
+    return await this.#sending(async () => {
+      const written = await this.#write(await this.#producers.for(batch), topicMessages)
+      // With acks=0 the offsets are not known.
+      return acksOf(batch.acks) === 0 ? [] : written
+    })
+  }
+
+  async transaction(): Promise<Transaction> {
+    const { transactionalId } = this.#settings
+    if (transactionalId === undefined) throw new KafkaJSNonRetriableError('Must provide transactional id for transactional producer')
+    if (this.#transaction?.isActive() === true) {
+      throw new KafkaJSNonRetriableError(
+        'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
+      )
+    }
+    const producer = await translating(async () => {
+      const native = await this.#producers.transactional(transactionalId)
+      native.beginTransaction()
+      return native
+    })
+    this.#transaction = createTransaction({
+      producer,
+      marks: this.#environment.marks,
+      write: async (batch) => {
+        const topicMessages = this.#checked(batch)
+        return await this.#sending(async () => await this.#write(producer, topicMessages))
+      },
+    })
+    return this.#transaction
+  }
+
+  /** Converts errors of the native client. It has already retried retriable errors. */
+  async #sending<T>(call: () => Promise<T>): Promise<T> {
+    try {
+      return await call()
+    } catch (thrown) {
+      if (thrown instanceof PartitionerFailure) throw thrown.cause
+      const error = translate(thrown)
+      if (error instanceof KafkaJSProtocolError && error.retriable) throw retriesExceeded(error, this.#settings.retry)
+      throw error
+    }
+  }
+
+  /** Validates the messages of a batch. Throws the same errors as kafkajs. */
+  #checked(batch: ProducerBatch): readonly TopicMessages[] {
+    const given: unknown = batch
+    if (typeof given !== 'object' || given === null)
+      throw new KafkaJSNonRetriableError(`Invalid batch ${shown(given)}: sendBatch() expects { topicMessages }`)
+    const { acks, topicMessages: list } = batch
+    const topicMessages: unknown = list ?? []
+    if (!Array.isArray(topicMessages))
+      throw new KafkaJSNonRetriableError(`Invalid topicMessages ${shown(topicMessages)}: it must be an array`)
+    const all: readonly { readonly topic: unknown; readonly messages: unknown }[] = topicMessages
+    if (all.some((each) => typeof each?.topic !== 'string' || each.topic === '')) throw new KafkaJSNonRetriableError('Invalid topic')
+    if (this.#settings.isIdempotent && acksOf(acks) !== -1) {
+      throw new KafkaJSNonRetriableError("Not requiring ack for all messages invalidates the idempotent producer's EoS guarantees")
+    }
+    for (const { topic, messages } of all) {
+      if (!Array.isArray(messages))
+        throw new KafkaJSNonRetriableError(`Invalid messages array [${String(messages)}] for topic "${String(topic)}"`)
+      const without: unknown = messages.find((message: Partial<Message> | null) => message !== null && message?.value === undefined)
+      if (without !== undefined)
+        throw new KafkaJSNonRetriableError(`Invalid message without value for topic "${String(topic)}": ${JSON.stringify(without)}`)
+    }
+    if (this.#state === 'disconnecting') {
+      throw new KafkaJSNonRetriableError("The producer is disconnecting; therefore, it can't safely accept messages anymore")
+    }
+    if (this.#state === 'disconnected') throw new KafkaJSError('The producer is disconnected')
+    return topicMessages
+  }
+
+  /** Retries as often as kafkajs, because not every broker knows a topic that was just created. */
+  async #partitionsOf(producer: NativeProducer, topic: string): Promise<PartitionMetadata[]> {
+    const times = new RetryTimes(this.#settings.retry)
+    for (;;) {
+      try {
+        return (await producer.partitionsFor(topic, { timeoutMs: patienceMs(this.#settings.retry) })).map(partitionMetadata)
+      } catch (error) {
+        const waitMs = error instanceof KafkaClientError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? times.next() : undefined
+        if (waitMs === undefined) throw error
+        await sleep(clock, waitMs)
+      }
+    }
+  }
+
+  /** Validates all messages of the call before it sends the first one. */
+  async #write(producer: NativeProducer, topicMessages: readonly TopicMessages[]): Promise<RecordMetadata[]> {
+    const merged = Map.groupBy(topicMessages, ({ topic }) => topic)
+    const outgoing = Array.from(merged, ([topic, parts]) => {
+      const messages = parts.flatMap((part) => part.messages)
+      return {
+        topic,
+        messages: messages.map((message, index) => {
+          const at = `message ${index} for topic "${topic}"`
+          return { message, at, record: outgoingMessage(message, at) }
+        }),
+      }
+    })
+    const placed = await Promise.all(
+      outgoing.map(async ({ topic, messages }) => {
+        const partitions = messages.length === 0 ? [] : await this.#partitionsOf(producer, topic)
+        const place = (message: Message): unknown => {
+          try {
+            return this.#place({ topic, partitionMetadata: partitions, message })
+          } catch (error) {
+            throw new PartitionerFailure('the partitioner failed', { cause: error })
+          }
+        }
+        return { topic, records: messages.map(({ message, at, record }) => ({ ...record, partition: partitionOf(place(message), at) })) }
+      }),
+    )
+    const written = await Promise.all(
+      placed.map(async ({ topic, records }) => (records.length === 0 ? [] : await producer.sendBatch(topic, records))),
+    )
+    return written.flatMap(recordMetadata)
+  }
+}
+
+/** Carries an error of the program's own partitioner past the conversion of errors, so that the program gets the same object. */
+class PartitionerFailure extends Error {}
+
+/** Returns one entry per partition, with the offset of the first message. */
+function recordMetadata(runs: readonly WrittenRun[]): RecordMetadata[] {
+  const first = new Map<number, WrittenRun>()
+  for (const run of runs) {
+    if (run.baseOffset < (first.get(run.partition)?.baseOffset ?? Infinity)) first.set(run.partition, run)
+  }
+  return [...first.values()].map(({ topic, partition, baseOffset }) => ({
+    topicName: topic,
+    partition,
+    errorCode: 0,
+    baseOffset: String(baseOffset),
+    logAppendTime: '-1',
+    logStartOffset: '0',
+  }))
+}
+
+function partitionMetadata({ partition, leaderId, replicas, isr }: NativePartition): PartitionMetadata {
+  return { partitionErrorCode: 0, partitionId: partition, leader: leaderId, replicas: [...replicas], isr: [...isr], offlineReplicas: [] }
+}

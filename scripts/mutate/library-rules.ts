@@ -318,20 +318,20 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'An invalid record is never',
       faults: [
-        { file: 'producer/record-checks.ts', code: 'if (headers !== undefined && headers !== null) checkHeaders(headers)', broken: '' },
+        { file: 'producer/records/record-checks.ts', code: 'if (headers !== undefined && headers !== null) checkHeaders(headers)', broken: '' },
       ],
     },
     {
       line: 'keep their order',
       faults: [
-        { file: 'producer/partition-queue.ts', code: 'this.inFlight > 0 ? Infinity : this.notBeforeMs', broken: 'this.notBeforeMs' },
+        { file: 'producer/batches/partition-queue.ts', code: 'this.inFlight > 0 ? Infinity : this.notBeforeMs', broken: 'this.notBeforeMs' },
       ],
     },
     {
       line: 'no record is written twice',
-      faults: [{ file: 'producer/partition-queue.ts', code: 'if (batch.identity !== undefined) return', broken: '' }],
+      faults: [{ file: 'producer/batches/partition-queue.ts', code: 'if (batch.identity !== undefined) return', broken: '' }],
     },
-    { line: '`buffer.memory`', faults: [{ file: 'producer/room-queue.ts', code: 'this.#usedBytes += bytes', broken: '' }] },
+    { line: '`buffer.memory`', faults: [{ file: 'producer/batches/room-queue.ts', code: 'this.#usedBytes += bytes', broken: '' }] },
     { line: '`TransactionCore`', heldBy: 'transaction/transaction-script.test.ts' },
     { line: 'reads the system clock', heldBy: NO_CLOCK },
     { line: 'has its own connections', heldBy: 'test/consuming.test.ts' },
@@ -349,15 +349,15 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'After a revocation',
       faults: [
-        { file: 'consumer/fetcher.ts', code: 'fetched.version !== state.version', broken: 'false' },
-        { file: 'consumer/fetcher.ts', code: '!state.isReadable', broken: 'false' },
+        { file: 'consumer/fetch/fetcher.ts', code: 'fetched.version !== state.version', broken: 'false' },
+        { file: 'consumer/fetch/fetcher.ts', code: '!state.isReadable', broken: 'false' },
       ],
     },
     {
       line: 'The commits of one consumer',
-      faults: [{ file: 'consumer/commits.ts', code: 'this.#queue.run(', broken: 'new Sequence().run(' }],
+      faults: [{ file: 'consumer/positions/commits.ts', code: 'this.#queue.run(', broken: 'new Sequence().run(' }],
     },
-    { line: 'Memory for fetched', faults: [{ file: 'consumer/fetcher.ts', code: 'if (freeBytes <= 0) return', broken: '' }] },
+    { line: 'Memory for fetched', faults: [{ file: 'consumer/fetch/fetcher.ts', code: 'if (freeBytes <= 0) return', broken: '' }] },
     { line: 'only accessed through', heldBy: NO_CLOCK },
   ],
   kafkajs: [

@@ -16,7 +16,7 @@ import type { ConnectionSettings } from './configuration/settings/connection-set
 import type { SecuritySettings } from './configuration/settings/security-settings.ts'
 import type { ConsumerConfig, DeserializerInput, InferredConsumerConfig, OutputOf } from './consumer/consumer-config.ts'
 import { Consumer } from './consumer/consumer.ts'
-import type { Data } from './producer/outgoing-record.ts'
+import type { Data } from './producer/records/outgoing-record.ts'
 import { Producer } from './producer/producer.ts'
 import type { ProducerConfig } from './producer/producer-config.ts'
 import { refuseGroupKeys, shareKeys } from './configuration/share-keys.ts'

@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import type { Span } from '@opentelemetry/api'
-import type { OutgoingHeader } from './producer/outgoing-record.ts'
+import type { OutgoingHeader } from './producer/records/outgoing-record.ts'
 
 /** The message that the diagnostics channel `samsa:client:send` publishes when a record has been acknowledged or has failed. */
 export interface ClientSendMessage {

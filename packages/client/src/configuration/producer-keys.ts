@@ -1,8 +1,8 @@
 import { compressionTypes } from '@samsa/protocol'
 import type { Partitioner, PartitionerName } from '../producer/partitioner.ts'
 import type { ProducerInterceptor } from '../producer/interceptor.ts'
-import { serializers } from '../producer/serializer.ts'
-import type { Serializer, SerializerName } from '../producer/serializer.ts'
+import { serializers } from '../producer/records/serializer.ts'
+import type { Serializer, SerializerName } from '../producer/records/serializer.ts'
 import { connectionKeys, interceptors, retriesKey, securityKeys } from './common-keys.ts'
 import { boolean, int, intOr, nonEmpty, oneOf, custom, serializationName, string } from './key.ts'
 

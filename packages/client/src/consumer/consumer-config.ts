@@ -3,7 +3,7 @@ import type { ValuesOf } from '../configuration/key.ts'
 import type { ConnectionSettings } from '../configuration/settings/connection-settings.ts'
 import type { ConsumerSettings } from '../configuration/settings/consumer-settings.ts'
 import type { SecuritySettings } from '../configuration/settings/security-settings.ts'
-import type { Deserializer, DeserializerName, deserializers } from './deserializer.ts'
+import type { Deserializer, DeserializerName, deserializers } from './records/deserializer.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
 
 /** The keys whose types do not depend on the types of the records. */

@@ -1,5 +1,5 @@
 import type { ConsumerEngine } from './consumer-engine.ts'
-import type { PartitionState } from './partition-state.ts'
+import type { PartitionState } from './positions/partition-state.ts'
 
 export interface PartitionStatus {
   readonly topic: string

@@ -1,5 +1,5 @@
 import { messageOf } from '@samsa/stdx'
-import type { ConsumerRecords } from './consumer-records.ts'
+import type { ConsumerRecords } from './records/consumer-records.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
 import type { TopicPartitionOffset } from './offset-and-metadata.ts'

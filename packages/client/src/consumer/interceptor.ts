@@ -1,4 +1,4 @@
-import type { ConsumerRecords } from './consumer-records.ts'
+import type { ConsumerRecords } from './records/consumer-records.ts'
 import type { TopicPartitionOffset } from './offset-and-metadata.ts'
 
 /** Is called with the records that `poll` returns, and with committed offsets. Errors that it throws are emitted as warnings and otherwise ignored. */

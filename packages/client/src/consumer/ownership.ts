@@ -2,10 +2,10 @@ import type { Clock } from '@samsa/ports'
 import type { PartitionHost } from '../group/group-member.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import type { Commits } from './commits.ts'
+import type { Commits } from './positions/commits.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { CurrentRun } from './running-records.ts'
-import type { SubscriptionState } from './subscription-state.ts'
+import type { SubscriptionState } from './positions/subscription-state.ts'
 import type { Wakeup } from './wakeup.ts'
 
 /** Assigns and revokes the partitions of a consumer: commits, calls the rebalance listener and changes the subscription state, in Kafka's order. */

@@ -3,10 +3,10 @@ import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, Reco
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
-import { AbortedTransactions } from './aborted-transactions.ts'
-import { FetchedRecords } from './fetched-batch.ts'
-import { offsetsFor } from './offsets.ts'
-import type { OffsetPosition } from './offsets.ts'
+import { AbortedTransactions } from './fetch/aborted-transactions.ts'
+import { FetchedRecords } from './fetch/fetched-batch.ts'
+import { offsetsFor } from './positions/offsets.ts'
+import type { OffsetPosition } from './positions/offsets.ts'
 
 export interface PartitionReaderOptions {
   /** `fetch.min.bytes`, 1. */

@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
-import type { ConsumerRecord } from './consumer-record.ts'
-import type { ConsumerRecords } from './consumer-records.ts'
+import type { ConsumerRecord } from './records/consumer-record.ts'
+import type { ConsumerRecords } from './records/consumer-records.ts'
 import { tracingApi } from '../tracing.ts'
 
 /** The message that the diagnostics channel `samsa:client:receive` publishes when records are returned. */

@@ -1,6 +1,6 @@
 import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import type { ConsumerRecord } from './consumer-record.ts'
+import type { ConsumerRecord } from './records/consumer-record.ts'
 import type { Consumer } from './consumer.ts'
 
 /** The offsets of a partition from `start` up to, but without, `end`. */

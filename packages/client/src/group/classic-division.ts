@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster.ts'
 import { isRetriable } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { backoffMs } from '../backoff.ts'
-import type { AssignablePartition, Assignor } from './assignor.ts'
+import type { AssignablePartition, Assignor } from './assignors/assignor.ts'
 import type { JoinedMember, MemberAssignment } from './classic-effect.ts'
 import { decodeAssignment, decodeSubscription, encodeAssignment } from './consumer-protocol.ts'
 

@@ -3,7 +3,7 @@ import type { Input, MessageSchema } from '@samsa/protocol'
 import { comparePartitions } from '@samsa/stdx'
 import { byTopic } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import type { MemberSubscription } from './assignor.ts'
+import type { MemberSubscription } from './assignors/assignor.ts'
 
 /** The protocol type of classic consumer groups. */
 export const PROTOCOL_TYPE = 'consumer'

@@ -1,5 +1,5 @@
 import type { Record } from '@samsa/protocol'
-import type { RecordMetadata } from './record-metadata.ts'
+import type { RecordMetadata } from './records/record-metadata.ts'
 
 /** Receives the outcome of records. Consecutive records of a batch that were added with the same delivery are reported together. */
 export interface Delivery {

@@ -1,7 +1,7 @@
 import { messageOf } from '@samsa/stdx'
 import type { ProducerInterceptor } from './interceptor.ts'
-import type { ProducerRecord } from './outgoing-record.ts'
-import type { RecordMetadata } from './record-metadata.ts'
+import type { ProducerRecord } from './records/outgoing-record.ts'
+import type { RecordMetadata } from './records/record-metadata.ts'
 
 /** An interceptor for records of these types. The configuration does not contain their types. */
 interface SendInterceptor<K, V> {

@@ -1,5 +1,5 @@
-import type { ProducerRecord } from './outgoing-record.ts'
-import type { RecordMetadata } from './record-metadata.ts'
+import type { ProducerRecord } from './records/outgoing-record.ts'
+import type { RecordMetadata } from './records/record-metadata.ts'
 
 /** Is called before a record is sent and when its outcome is known (KIP-42). Errors that it throws are emitted as warnings and otherwise ignored. */
 export interface ProducerInterceptor {

@@ -2,7 +2,7 @@ import { ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { isTopicId } from '../cluster.ts'
-import type { ProducerBatch } from './producer-batch.ts'
+import type { ProducerBatch } from './batches/producer-batch.ts'
 import type { ProducerState } from './producer-state.ts'
 
 export interface BatchAnswer {

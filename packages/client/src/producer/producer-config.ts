@@ -1,8 +1,8 @@
 import type { ConnectionSettings } from '../configuration/settings/connection-settings.ts'
 import type { ProducerSettings } from '../configuration/settings/producer-settings.ts'
 import type { SecuritySettings } from '../configuration/settings/security-settings.ts'
-import type { Data } from './outgoing-record.ts'
-import type { Serializer, SerializerName } from './serializer.ts'
+import type { Data } from './records/outgoing-record.ts'
+import type { Serializer, SerializerName } from './records/serializer.ts'
 
 /** The configuration of a producer: the keys of Kafka's ProducerConfig, in camelCase or with Kafka's names. */
 export interface ProducerConfig<K = Data, V = Data> extends ConnectionSettings, SecuritySettings, ProducerSettings {

@@ -1,4 +1,4 @@
-import type { ProducerBatch } from './producer-batch.ts'
+import type { ProducerBatch } from './batches/producer-batch.ts'
 
 /** Counts of what was sent, for `metrics()`. */
 export class ProducerMeters {

@@ -2,7 +2,7 @@ import type { BatchOptions } from '@samsa/protocol'
 import { ConfigError } from '../configuration/key.ts'
 import type { ValuesOf } from '../configuration/key.ts'
 import type { producerKeys } from '../configuration/producer-keys.ts'
-import type { PartitionPreference } from './topic-queues.ts'
+import type { PartitionPreference } from './batches/topic-queues.ts'
 
 export type ProducerValues = ValuesOf<typeof producerKeys>
 

@@ -3,8 +3,8 @@ import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { Transactions } from '../transaction/transactions.ts'
-import type { PartitionQueue } from './partition-queue.ts'
-import type { ProducerIdentity } from './producer-batch.ts'
+import type { PartitionQueue } from './batches/partition-queue.ts'
+import type { ProducerIdentity } from './batches/producer-batch.ts'
 import { partitionKey } from '../topic-partition.ts'
 
 const INIT_PRODUCER_ID = { request: InitProducerIdRequest, response: InitProducerIdResponse }

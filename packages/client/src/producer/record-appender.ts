@@ -2,13 +2,13 @@ import type { Cluster } from '../cluster.ts'
 import { traceSend, watchesSends } from '../tracing.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import type { Delivery } from './delivery.ts'
-import type { BatchRecord, OutgoingHeader } from './outgoing-record.ts'
+import type { BatchRecord, OutgoingHeader } from './records/outgoing-record.ts'
 import type { ProducerValues } from './producer-settings.ts'
-import { checkSize } from './record-checks.ts'
+import { checkSize } from './records/record-checks.ts'
 import { RecordPlacement } from './record-placement.ts'
-import type { RoomQueue } from './room-queue.ts'
+import type { RoomQueue } from './batches/room-queue.ts'
 import type { Sender } from './sender.ts'
-import type { TopicQueues } from './topic-queues.ts'
+import type { TopicQueues } from './batches/topic-queues.ts'
 
 /** Values that are looked up once for all records that are added in the same turn. */
 export interface Turn {

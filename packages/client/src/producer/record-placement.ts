@@ -1,11 +1,11 @@
 import { partitionForKey } from './murmur2.ts'
-import type { BatchRecord } from './outgoing-record.ts'
-import type { PartitionQueue } from './partition-queue.ts'
+import type { BatchRecord } from './records/outgoing-record.ts'
+import type { PartitionQueue } from './batches/partition-queue.ts'
 import { RoundRobin, availablePartitions } from './partitioner.ts'
 import type { Partitioner } from './partitioner.ts'
 import type { ProducerValues } from './producer-settings.ts'
-import { checkPartition } from './record-checks.ts'
-import type { TopicQueues } from './topic-queues.ts'
+import { checkPartition } from './records/record-checks.ts'
+import type { TopicQueues } from './batches/topic-queues.ts'
 
 /** Determines the partition of a record: the one that the record specifies, otherwise the choice of `partitioner.class`. */
 export class RecordPlacement {

@@ -2,7 +2,7 @@ import { errorByCode } from '@samsa/protocol'
 import { BatchRefusedError, KafkaClientError } from '../kafka-client-error.ts'
 import type { Delivery } from './delivery.ts'
 import type { BatchAnswer } from './produce-exchange.ts'
-import type { ProducerBatch } from './producer-batch.ts'
+import type { ProducerBatch } from './batches/producer-batch.ts'
 
 /** The records that the broker rejected, with the reasons (KIP-467); undefined if the response contains none. The broker has then written none of the batch. */
 export function refusedRecords(answer: BatchAnswer): ReadonlyMap<number, Error> | undefined {

@@ -1,8 +1,8 @@
 import { inMicrotask } from '@samsa/stdx'
 import type { Delivery } from './delivery.ts'
-import type { OutgoingHeader } from './outgoing-record.ts'
+import type { OutgoingHeader } from './records/outgoing-record.ts'
 import type { RecordAppender, Turn } from './record-appender.ts'
-import type { TopicQueues } from './topic-queues.ts'
+import type { TopicQueues } from './batches/topic-queues.ts'
 
 /**
  * Writes bytes to one topic without a promise or a callback for each record, for frameworks such as Streams. Serializers and interceptors are not called.

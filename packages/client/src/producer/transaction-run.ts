@@ -3,8 +3,8 @@ import type { ConsumerGroupMetadata, TopicPartitionOffset } from '../consumer/of
 import type { OperationOptions } from '../retry.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import type { WrittenRun } from './delivery.ts'
-import type { BatchRecord, Data, ProducerRecord } from './outgoing-record.ts'
-import type { RecordMetadata } from './record-metadata.ts'
+import type { BatchRecord, Data, ProducerRecord } from './records/outgoing-record.ts'
+import type { RecordMetadata } from './records/record-metadata.ts'
 
 /** The transaction that `transaction()` passes to its function. */
 export interface Transaction<K = Data, V = Data> {

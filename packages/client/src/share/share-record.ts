@@ -1,7 +1,7 @@
 import type { RecordCursor } from '@samsa/protocol'
 import { ConsumerStateError } from '../consumer/consumer-errors.ts'
-import { ConsumerRecord } from '../consumer/consumer-record.ts'
-import type { RecordOrigin } from '../consumer/consumer-record.ts'
+import { ConsumerRecord } from '../consumer/records/consumer-record.ts'
+import type { RecordOrigin } from '../consumer/records/consumer-record.ts'
 
 export type AcknowledgeType = 'accept' | 'release' | 'reject'
 

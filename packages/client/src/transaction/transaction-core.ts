@@ -1,7 +1,7 @@
 import { errorByCode, errors } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 import { KafkaClientError } from '../kafka-client-error.ts'
-import type { ProducerIdentity } from '../producer/producer-batch.ts'
+import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { AbortableTransactionError, FatalTransactionError, ProducerFencedError, TransactionStateError } from './transaction-errors.ts'
 import type { AnswerVerdict, OffsetsToCommit, TransactionAnswer, TransactionRequest } from './transaction-request.ts'

@@ -1,5 +1,5 @@
 import type { ConsumerGroupMetadata, TopicPartitionOffset } from '../consumer/offset-and-metadata.ts'
-import type { ProducerIdentity } from '../producer/producer-batch.ts'
+import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
 
 /** The offsets of a group that are committed with the transaction. */
 export interface OffsetsToCommit {

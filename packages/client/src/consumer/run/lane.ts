@@ -1,7 +1,7 @@
-import type { ConsumerRecord } from '../consumer-record.ts'
-import { RecordIterator } from '../consumer-records.ts'
-import type { PartitionRecords } from '../consumer-records.ts'
-import type { PartitionState } from '../partition-state.ts'
+import type { ConsumerRecord } from '../records/consumer-record.ts'
+import { RecordIterator } from '../records/consumer-records.ts'
+import type { PartitionRecords } from '../records/consumer-records.ts'
+import type { PartitionState } from '../positions/partition-state.ts'
 import { DoneOffsets } from './done-offsets.ts'
 import type { RecordContext } from './run-options.ts'
 

@@ -1,4 +1,4 @@
-import { RecordDeserializationError } from '../deserializer.ts'
+import { RecordDeserializationError } from '../records/deserializer.ts'
 
 /** A handler throws this error if a retry cannot succeed. The record then goes to the dead letter topic at once. */
 export class NotRetriableError extends Error {

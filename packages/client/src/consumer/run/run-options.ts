@@ -1,5 +1,5 @@
-import type { ConsumerRecord } from '../consumer-record.ts'
-import type { PartitionRecords } from '../consumer-records.ts'
+import type { ConsumerRecord } from '../records/consumer-record.ts'
+import type { PartitionRecords } from '../records/consumer-records.ts'
 
 /** The second argument of a handler. */
 export interface RecordContext {

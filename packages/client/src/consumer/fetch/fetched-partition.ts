@@ -1,0 +1,208 @@
+import { BatchReader, CorruptBatchError, RecordBatch, RecordCursor, decompress, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import type { FetchResponse } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
+import { AbortedTransactions } from './aborted-transactions.ts'
+import type { DeserializerGate } from '../records/deserializer-gate.ts'
+import { modernRecords } from './legacy-records.ts'
+import { RecordSlice } from './record-slice.ts'
+import type { PartitionState } from '../positions/partition-state.ts'
+
+export type FetchAnswer = FetchResponse['responses'][number]['partitions'][number]
+
+export interface ReadOptions {
+  readonly readCommitted: boolean
+  readonly checkCrcs: boolean
+  /** Only if a deserializer has `prepare`. */
+  readonly gate?: DeserializerGate | undefined
+}
+
+interface OpenBatch {
+  readonly batch: RecordBatch
+  readonly buffer: Buffer
+  readonly end: number
+  at: number
+  remaining: number
+}
+
+/** Kafka's CompletedFetch: the response of one fetch for one partition. Its batches are decompressed one after another, when records are taken. */
+export class FetchedPartition {
+  readonly state: PartitionState
+  /** The `version` of the partition at the time of the request. */
+  readonly version: number
+  readonly bytes: number
+  /** That of the whole response. */
+  readonly memory: ArrayBufferLike
+  /** The offset after the last complete batch, which is the offset of the next fetch. */
+  readonly endOffset: number
+  /** The offset after the records that were taken. */
+  nextOffset: number
+  /** The leader epoch of the batch before `nextOffset`, which may be one that the caller does not see; -1 before the first. */
+  leaderEpoch = -1
+  readonly #reader: BatchReader
+  readonly #options: ReadOptions
+  readonly #aborted: AbortedTransactions
+  #open: OpenBatch | undefined
+  readonly #batchCount: number
+  #failure: unknown
+  isExhausted = false
+
+  constructor(state: PartitionState, fetchOffset: number, answer: FetchAnswer, options: ReadOptions) {
+    const records = modernRecords(answer.records ?? new Uint8Array(0))
+    this.state = state
+    this.version = state.version
+    this.nextOffset = fetchOffset
+    this.bytes = records.length
+    this.memory = records.buffer
+    this.#reader = new BatchReader(records)
+    const headers = new BatchReader(records)
+    let endOffset = fetchOffset
+    let batchCount = 0
+    for (let batch = headers.next(); batch !== undefined; batch = headers.next()) {
+      endOffset = batch.nextOffset
+      batchCount++
+    }
+    this.endOffset = Math.max(endOffset, fetchOffset)
+    this.#batchCount = batchCount
+    this.#options = options
+    this.#aborted = new AbortedTransactions(answer.abortedTransactions)
+  }
+
+  /**
+   * Adds up to `limit` records to `slices` and returns their number. Throws if a batch is corrupt; `nextOffset` is then the offset of this batch.
+   */
+  take(limit: number, slices: RecordSlice[]): number {
+    let taken = 0
+    if (this.#failure !== undefined) throw this.#failure
+    try {
+      while (taken < limit) {
+        const open = this.#open ?? this.#nextBatch()
+        if (open === undefined) break
+        this.#open = open
+        const wanted = Math.min(open.remaining, limit - taken)
+        const count =
+          this.#options.gate?.admit(this.state, new RecordCursor(open.buffer, open.at, open.end, open.remaining), wanted) ?? wanted
+        if (count === 0) break
+        slices.push(this.#slice(open, count))
+        taken += count
+        if (open.remaining === 0) this.#open = undefined
+      }
+    } catch (error) {
+      // Records before the corrupt batch are returned first. Then every call fails until the caller seeks past the batch.
+      this.#failure = error
+      if (taken === 0) throw error
+      return taken
+    }
+    if (this.#open === undefined && this.#batchCount > 0 && this.nextOffset >= this.endOffset) this.isExhausted = true
+    return taken
+  }
+
+  #slice(open: OpenBatch, count: number): RecordSlice {
+    const { batch, buffer, at } = open
+    const isWhole = count === open.remaining
+    let end = open.end
+    let lastOffset = batch.lastOffset
+    if (!isWhole) {
+      const cursor = new RecordCursor(buffer, at, open.end, open.remaining)
+      for (let read = 0; read < count; read++) if (!cursor.next()) throw this.#corrupt(batch, cursor.error)
+      end = cursor.end
+      lastOffset = batch.baseOffset + cursor.offsetDelta
+    }
+    open.at = end
+    open.remaining -= count
+    this.nextOffset = lastOffset + 1
+    this.leaderEpoch = batch.partitionLeaderEpoch
+    const { timestampType } = batch
+    return new RecordSlice(
+      { buffer, start: at, end, count },
+      {
+        baseOffset: batch.baseOffset,
+        baseTimestamp: batch.baseTimestamp,
+        timestampType,
+        logAppendTime: timestampType === 'LogAppendTime' ? batch.maxTimestamp : -1,
+        leaderEpoch: batch.partitionLeaderEpoch,
+      },
+    )
+  }
+
+  /** Decompresses and returns the next batch that has records for the caller; undefined at the end. */
+  #nextBatch(): OpenBatch | undefined {
+    for (;;) {
+      const batch = this.#reader.next()
+      if (batch === undefined) {
+        this.#finish()
+        return undefined
+      }
+      if (batch.lastOffset < this.nextOffset) continue
+      if (this.#options.checkCrcs && !batch.isCrcValid) {
+        throw new CorruptBatchError(
+          `Record batch for partition ${this.state.key} at offset ${batch.baseOffset} is invalid, cause: Record is corrupt (stored crc = ${batch.crc}, computed crc = ${batch.computeCrc()})`,
+        )
+      }
+      if (!this.#isHidden(batch) && batch.recordCount !== 0) {
+        const open = this.#openBatch(batch)
+        if (open.remaining > 0) return open
+      }
+      this.nextOffset = batch.nextOffset
+      this.leaderEpoch = batch.partitionLeaderEpoch
+    }
+  }
+
+  #openBatch(view: RecordBatch): OpenBatch {
+    const batch = new RecordBatch(view.buffer, view.start)
+    const type = batch.compressionType
+    const bodyAt = batch.start + RECORD_BATCH_OVERHEAD
+    if (type === undefined) throw this.#corrupt(batch, `unknown compression type id: ${batch.compressionId}`)
+    let open: OpenBatch
+    if (type === 'none') open = { batch, buffer: batch.buffer, at: bodyAt, end: batch.end, remaining: batch.recordCount }
+    else {
+      let records: Buffer
+      try {
+        records = decompress(type, batch.buffer.subarray(bodyAt, batch.end), { maxBytes: MAX_BATCH_BYTES })
+      } catch (error) {
+        throw this.#corrupt(batch, messageOf(error))
+      }
+      open = { batch, buffer: records, at: 0, end: records.length, remaining: batch.recordCount }
+    }
+    if (batch.baseOffset < this.nextOffset) this.#skipTo(open)
+    return open
+  }
+
+  /** The broker returns a whole batch even if the requested offset is in the middle of it. Skips the records before that offset. */
+  #skipTo(open: OpenBatch): void {
+    const { batch } = open
+    const cursor = new RecordCursor(open.buffer, open.at, open.end, open.remaining)
+    while (cursor.next()) {
+      if (batch.baseOffset + cursor.offsetDelta >= this.nextOffset) {
+        open.at = cursor.start
+        open.remaining -= cursor.read - 1
+        return
+      }
+    }
+    if (cursor.error !== undefined) throw this.#corrupt(batch, cursor.error)
+    open.remaining = 0
+  }
+
+  /** Whether the caller must not see the batch: control batches, and with `read_committed` batches of aborted transactions. */
+  #isHidden(batch: RecordBatch): boolean {
+    return (this.#options.readCommitted && this.#aborted.includes(batch)) || batch.isControlBatch
+  }
+
+  #finish(): void {
+    this.isExhausted = true
+    const { error } = this.#reader
+    if (error !== undefined) throw new CorruptBatchError(`Partition ${this.state.key} at offset ${this.nextOffset}: ${error}`)
+    if (this.#batchCount === 0 && this.bytes > 0) {
+      throw new CorruptBatchError(
+        `Partition ${this.state.key} at offset ${this.nextOffset}: the response has ${this.bytes} bytes but no complete record batch: increase max.partition.fetch.bytes`,
+      )
+    }
+  }
+
+  #corrupt(batch: RecordBatch, reason: string | undefined): CorruptBatchError {
+    return new CorruptBatchError(
+      `Received exception when fetching the next record from ${this.state.key}. If needed, please seek past the record to continue consumption. (batch at offset ${batch.baseOffset}: ${reason})`,
+    )
+  }
+}
+
+const MAX_BATCH_BYTES = 256 * 1024 * 1024

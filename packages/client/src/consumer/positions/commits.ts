@@ -1,0 +1,187 @@
+import type { Clock, Timer } from '@samsa/ports'
+import { messageOf, Sequence } from '@samsa/stdx'
+import type { GroupOffsets } from '../../group/group-offsets.ts'
+import { isRetriable } from '../../retry.ts'
+import type { OperationOptions } from '../../retry.ts'
+import { RebalanceInProgressError } from '../consumer-errors.ts'
+import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
+import type { CurrentRun } from '../running-records.ts'
+import type { SubscriptionState } from './subscription-state.ts'
+import type { Wakeup } from '../wakeup.ts'
+
+export interface CommitSettings {
+  readonly isAutomatic: boolean
+  readonly intervalMs: number
+}
+
+export type CommitCallback = (error: unknown, offsets: readonly TopicPartitionOffset[]) => void
+
+/** Counts of commits, for `metrics()`. */
+export interface CommitMeters {
+  commits: number
+  failures: number
+  latencyMs: number
+  latencyMaxMs: number
+}
+
+/** The commits of Kafka's ConsumerCoordinator. They run one after another, so that an earlier commit cannot overwrite a later one. */
+export class Commits {
+  readonly #offsets: GroupOffsets
+  readonly #subscription: SubscriptionState
+  readonly #currentRun: CurrentRun
+  readonly #settings: CommitSettings
+  readonly #clock: Clock
+  readonly #wakeup: Wakeup
+  readonly #committed: (offsets: readonly TopicPartitionOffset[]) => void
+  readonly #warn: (message: string) => void
+  readonly #queue = new Sequence()
+  #timer: Timer | undefined
+  #isDue = false
+  #isBusy = false
+  /** The last committed offset of each partition. Auto commit skips partitions whose position has not changed. */
+  readonly #last = new Map<string, number>()
+  readonly meters: CommitMeters = { commits: 0, failures: 0, latencyMs: 0, latencyMaxMs: 0 }
+
+  constructor(
+    offsets: GroupOffsets,
+    subscription: SubscriptionState,
+    currentRun: CurrentRun,
+    settings: CommitSettings,
+    clock: Clock,
+    wakeup: Wakeup,
+    report: { committed(offsets: readonly TopicPartitionOffset[]): void; warn(message: string): void },
+  ) {
+    this.#offsets = offsets
+    this.#subscription = subscription
+    this.#currentRun = currentRun
+    this.#settings = settings
+    this.#clock = clock
+    this.#wakeup = wakeup
+    this.#committed = (all) => report.committed(all)
+    this.#warn = (message) => report.warn(message)
+  }
+
+  /** The offsets that are committed if the caller does not specify any: during a run those of the handled records, otherwise the positions. */
+  committable(): TopicPartitionOffset[] {
+    const { records } = this.#currentRun
+    if (records !== undefined) return records.committable()
+    const all: TopicPartitionOffset[] = []
+    for (const { topic, partition, position, positionEpoch, hasPosition } of this.#subscription.assigned.values()) {
+      if (hasPosition && position >= 0)
+        all.push({ topic, partition, offset: position, ...(positionEpoch >= 0 ? { leaderEpoch: positionEpoch } : {}) })
+    }
+    return all
+  }
+
+  async sync(offsets: readonly TopicPartitionOffset[], options: OperationOptions): Promise<void> {
+    await this.#queue.run(async () => await this.#measured(async () => await this.#offsets.commit(offsets, options)))
+    this.#done(offsets)
+  }
+
+  /** Commits in the background, without retries. The callback receives the outcome. */
+  async(offsets: readonly TopicPartitionOffset[], callback?: CommitCallback): void {
+    this.#queue
+      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
+      .then(
+        () => {
+          this.#done(offsets)
+          callback?.(undefined, offsets)
+        },
+        (error: unknown) => {
+          const reason = unwrapped(error)
+          if (callback === undefined) this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(reason)}`)
+          else callback(reason, offsets)
+        },
+      )
+  }
+
+  /** Starts the timer of auto commit. */
+  start(): void {
+    if (!this.#settings.isAutomatic) return
+    this.#timer?.cancel()
+    this.#timer = this.#clock.after(this.#settings.intervalMs, () => {
+      this.#isDue = true
+      this.#wakeup.ring()
+      this.start()
+    })
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#isDue = false
+  }
+
+  /** Commits if auto commit is due. Called by a poll: all records that earlier polls returned have been processed then. */
+  automatic(): void {
+    if (!this.#isDue || this.#isBusy) return
+    this.#isDue = false
+    const offsets = this.#news()
+    if (offsets.length === 0) return
+    this.#isBusy = true
+    this.#queue
+      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
+      .then(
+        () => this.#done(offsets),
+        (error: unknown) => {
+          const reason = unwrapped(error)
+          // During a rebalance commits fail. Revoked partitions have already been committed.
+          if (isRetriable(reason) || reason instanceof RebalanceInProgressError) this.#isDue = true
+          else this.#warn(`Auto commit failed: ${messageOf(reason)}`)
+        },
+      )
+      .finally(() => {
+        this.#isBusy = false
+      })
+  }
+
+  /** Commits before partitions are revoked and when the consumer closes, if auto commit is on. Never rejects. */
+  async beforeLeaving(timeoutMs: number): Promise<void> {
+    if (!this.#settings.isAutomatic) return
+    const offsets = this.#news()
+    if (offsets.length === 0) return
+    try {
+      await this.sync(offsets, { timeoutMs })
+    } catch (error) {
+      this.#warn(`Auto commit before the revocation of partitions failed: ${messageOf(unwrapped(error))}`)
+    }
+  }
+
+  forget(keys: Iterable<string>): void {
+    for (const key of keys) this.#last.delete(key)
+  }
+
+  /** Resolves when all commits have finished. */
+  async settled(): Promise<void> {
+    await this.#queue.idle()
+  }
+
+  #news(): TopicPartitionOffset[] {
+    return this.committable().filter((each) => this.#last.get(`${each.topic}-${each.partition}`) !== each.offset)
+  }
+
+  #done(offsets: readonly TopicPartitionOffset[]): void {
+    for (const each of offsets) this.#last.set(`${each.topic}-${each.partition}`, each.offset)
+    this.#committed(offsets)
+  }
+
+  async #measured(commit: () => Promise<void>): Promise<void> {
+    const startedAtMs = this.#clock.monotonicMs()
+    try {
+      await commit()
+      this.meters.commits++
+    } catch (error) {
+      this.meters.failures++
+      throw error
+    } finally {
+      const latencyMs = this.#clock.monotonicMs() - startedAtMs
+      this.meters.latencyMs += latencyMs
+      this.meters.latencyMaxMs = Math.max(this.meters.latencyMaxMs, latencyMs)
+    }
+  }
+}
+
+/** A PermanentError only wraps the error for the caller. */
+function unwrapped(error: unknown): unknown {
+  return error instanceof Error && 'reason' in error && error.reason instanceof Error ? error.reason : error
+}

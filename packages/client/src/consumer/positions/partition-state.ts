@@ -1,0 +1,153 @@
+import { partitionKey } from '../../topic-partition.ts'
+import type { FetchedPartition } from '../fetch/fetched-partition.ts'
+import type { ResetStrategy } from './offset-reset.ts'
+
+/**
+ * The stages of an assigned partition, before it can be fetched:
+ * `initializing` needs a position, `resetting` looks up an offset, `validating` compares epochs with the leader (KIP-320), `ready` can be fetched.
+ */
+export type PartitionStage = 'initializing' | 'resetting' | 'validating' | 'ready'
+
+/** A partition waits for the `prepare` of a deserializer. */
+export interface Preparation {
+  /** On the monotonic clock. */
+  readonly sinceMs: number
+  /** False when it is time to try again after a failure. */
+  isPending: boolean
+  failure: unknown
+}
+
+/** Kafka's TopicPartitionState: the state of one assigned partition. */
+export class PartitionState {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  stage: PartitionStage = 'initializing'
+  /** The offset that the stage `resetting` looks up. */
+  resetTo: ResetStrategy | undefined
+  /** The offset of the next record for the caller; -1 until it is known. */
+  position = -1
+  /** The leader epoch of the record before the position; -1 if it is not known. */
+  positionEpoch = -1
+  /** The epoch of the leader with which the position was validated; -1 if it is not known. */
+  leaderEpoch = -1
+  /** The offset of the next fetch, after all buffered records. */
+  fetchOffset = -1
+  /** Increases with each seek, reset and revocation. Records and responses of an older version are discarded. */
+  version = 0
+  /** When the current stage began, on the monotonic clock. */
+  sinceMs: number
+  /** When the partition was paused, on the monotonic clock. */
+  pausedSinceMs: number | undefined
+  /** Whether `run` has paused the partition, because its handlers have enough records. */
+  isHeld = false
+  /** Whether the partition is being revoked. No more records are returned then. */
+  isRevoking = false
+  /** Whether the rebalance listener for the new assignment has not returned yet. */
+  awaitsListener = false
+  /** When the current fetch was sent, on the monotonic clock. */
+  fetchingSinceMs: number | undefined
+  /** The end of the backoff after a failure, on the monotonic clock. */
+  retryAtMs = 0
+  failures = 0
+  /** The error of the last attempt, for `status()`. */
+  lastFailure: unknown
+  /** Since when the partition has had no leader or its requests have failed, on the monotonic clock. */
+  troubledSinceMs: number | undefined
+  highWatermark = -1
+  lastStableOffset = -1
+  logStartOffset = -1
+  /** The follower that the leader has selected for this client (KIP-392), until `preferredUntilMs` of the monotonic clock. */
+  preferredReplica = -1
+  preferredUntilMs = 0
+  /** Fetched records that have not been returned yet, in order. */
+  readonly buffered: FetchedPartition[] = []
+  bufferedBytes = 0
+  preparation: Preparation | undefined
+
+  constructor(topic: string, partition: number, nowMs: number) {
+    this.topic = topic
+    this.partition = partition
+    this.key = partitionKey(topic, partition)
+    this.sinceMs = nowMs
+  }
+
+  get isPaused(): boolean {
+    return this.pausedSinceMs !== undefined
+  }
+
+  get isFetching(): boolean {
+    return this.fetchingSinceMs !== undefined
+  }
+
+  /** Stores that an attempt has failed. */
+  failed(error: unknown, nowMs: number): void {
+    this.lastFailure = error
+    this.troubledSinceMs ??= nowMs
+  }
+
+  succeeded(): void {
+    this.lastFailure = undefined
+    this.troubledSinceMs = undefined
+  }
+
+  get hasPosition(): boolean {
+    return this.stage === 'ready' || this.stage === 'validating'
+  }
+
+  /** Whether the partition may be fetched. */
+  isFetchable(nowMs: number): boolean {
+    return (
+      this.stage === 'ready' && !this.isFetching && !this.isPaused && !this.isRevoking && !this.awaitsListener && this.retryAtMs <= nowMs
+    )
+  }
+
+  /** Whether records of the partition may be returned to the caller. */
+  get isReadable(): boolean {
+    return !this.isPaused && !this.isHeld && !this.isRevoking && !this.awaitsListener && this.stage === 'ready'
+  }
+
+  /** Sets a new position. Discards buffered records and the responses of requests in flight. */
+  seek(offset: number, offsetEpoch: number, nowMs: number): void {
+    this.drop()
+    this.position = offset
+    this.positionEpoch = offsetEpoch
+    this.fetchOffset = offset
+    this.preferredReplica = -1
+    this.enter('ready', nowMs)
+  }
+
+  reset(strategy: ResetStrategy, nowMs: number): void {
+    this.drop()
+    this.resetTo = strategy
+    this.preferredReplica = -1
+    this.retryAtMs = 0
+    this.enter('resetting', nowMs)
+  }
+
+  enter(stage: PartitionStage, nowMs: number): void {
+    if (this.stage !== stage) this.sinceMs = nowMs
+    this.stage = stage
+    if (stage === 'ready') {
+      this.failures = 0
+      this.succeeded()
+      this.retryAtMs = 0
+    }
+  }
+
+  /** Records before this offset have been returned. */
+  advance(offset: number, epoch: number): void {
+    this.position = offset
+    if (epoch >= 0) this.positionEpoch = epoch
+  }
+
+  /** Discards the buffered records. The next fetch starts at the position. */
+  drop(): void {
+    this.version++
+    this.preparation = undefined
+    this.buffered.length = 0
+    this.bufferedBytes = 0
+    this.fetchingSinceMs = undefined
+    this.fetchOffset = this.position
+  }
+}

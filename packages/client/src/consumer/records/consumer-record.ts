@@ -1,0 +1,147 @@
+import { readRecordHeaders } from '@samsa/protocol'
+import type { RecordCursor, RecordHeader, TimestampType } from '@samsa/protocol'
+import { RecordDeserializationError } from './deserializer.ts'
+import type { Deserializer } from './deserializer.ts'
+import type { RecordSlice } from '../fetch/record-slice.ts'
+
+/** The fields that all records of a slice have in common. */
+export interface RecordOrigin<K, V> {
+  readonly topic: string
+  readonly partition: number
+  readonly slice: RecordSlice
+  /** Without a deserializer, key and value are the bytes. */
+  readonly keyDeserializer: Deserializer<K> | undefined
+  readonly valueDeserializer: Deserializer<V> | undefined
+}
+
+export interface PlainRecord<K, V> {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestamp: number
+  readonly timestampType: TimestampType
+  readonly key: K
+  readonly value: V
+  readonly headers: readonly RecordHeader[]
+}
+
+/** The method that the consoles of Node.js, Deno and Bun call to print an object. */
+const INSPECT = Symbol.for('nodejs.util.inspect.custom')
+
+/**
+ * Kafka's ConsumerRecord. Key, value and headers are decoded when they are first read. Their bytes are views of the fetch response, so one record keeps the
+ * whole response in memory: copy the bytes that you keep. A consumer creates millions of records per second, so an instance has as few fields as possible.
+ */
+export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
+  readonly offset: number
+  readonly #origin: RecordOrigin<K, V>
+  readonly #timestampDelta: number
+  readonly #keyAt: number
+  readonly #keyLength: number
+  readonly #valueAt: number
+  readonly #valueLength: number
+  readonly #headersAt: number
+  readonly #headerCount: number
+  #cachedKey: K | undefined = undefined
+  #cachedValue: V | undefined = undefined
+
+  constructor(origin: RecordOrigin<K, V>, cursor: RecordCursor) {
+    this.offset = origin.slice.baseOffset + cursor.offsetDelta
+    this.#origin = origin
+    this.#timestampDelta = cursor.timestampDelta
+    this.#keyAt = cursor.keyAt
+    this.#keyLength = cursor.keyLength
+    this.#valueAt = cursor.valueAt
+    this.#valueLength = cursor.valueLength
+    this.#headersAt = cursor.headersAt
+    this.#headerCount = cursor.headerCount
+  }
+
+  get topic(): string {
+    return this.#origin.topic
+  }
+  get partition(): number {
+    return this.#origin.partition
+  }
+  /** Milliseconds since 1970; -1 if the record has no timestamp. */
+  get timestamp(): number {
+    const { slice } = this.#origin
+    return slice.logAppendTime >= 0 ? slice.logAppendTime : slice.baseTimestamp + this.#timestampDelta
+  }
+  get timestampType(): TimestampType {
+    return this.#origin.slice.timestampType
+  }
+  /** The epoch of the leader that wrote the record; undefined if the broker does not return it. */
+  get leaderEpoch(): number | undefined {
+    const { leaderEpoch } = this.#origin.slice
+    return leaderEpoch >= 0 ? leaderEpoch : undefined
+  }
+  /** The size of the key in bytes; -1 if the key is null. */
+  get serializedKeySize(): number {
+    return this.#keyLength
+  }
+  /** The size of the value in bytes; -1 if the value is null. */
+  get serializedValueSize(): number {
+    return this.#valueLength
+  }
+
+  /** Throws a RecordDeserializationError if the deserializer throws. */
+  get key(): K {
+    return (this.#cachedKey ??= this.#read(this.keyBytes, this.#origin.keyDeserializer, 'key'))
+  }
+  /** Throws a RecordDeserializationError if the deserializer throws. */
+  get value(): V {
+    return (this.#cachedValue ??= this.#read(this.valueBytes, this.#origin.valueDeserializer, 'value'))
+  }
+
+  /** The bytes of the key, before deserialization. */
+  get keyBytes(): Buffer | null {
+    return this.#keyLength < 0 ? null : this.#origin.slice.buffer.subarray(this.#keyAt, this.#keyAt + this.#keyLength)
+  }
+  /** The bytes of the value, before deserialization. */
+  get valueBytes(): Buffer | null {
+    return this.#valueLength < 0 ? null : this.#origin.slice.buffer.subarray(this.#valueAt, this.#valueAt + this.#valueLength)
+  }
+
+  get headers(): readonly RecordHeader[] {
+    return readRecordHeaders(this.#origin.slice.buffer, this.#headersAt, this.#headerCount)
+  }
+
+  /** The value of the last header with this key; undefined if there is none. */
+  header(key: string): Buffer | null | undefined {
+    if (this.#headerCount === 0) return undefined
+    return this.headers.findLast((header) => header.key === key)?.value
+  }
+
+  /** The record as a plain object, for `JSON.stringify` and `console.log`. */
+  toJSON(): PlainRecord<K, V> {
+    const { topic, partition, offset, timestamp, timestampType, key, value, headers } = this
+    return { topic, partition, offset, timestamp, timestampType, key, value, headers }
+  }
+
+  /** @internal A unique symbol in the declarations would make the records of two installed copies different types. */
+  [INSPECT](): object {
+    try {
+      return this.toJSON()
+    } catch {
+      const { topic, partition, offset, keyBytes, valueBytes } = this
+      return { topic, partition, offset, keyBytes, valueBytes }
+    }
+  }
+
+  #read(bytes: Buffer | null, deserializer: Deserializer<K>, part: 'key'): K
+  #read(bytes: Buffer | null, deserializer: Deserializer<V> | undefined, part: 'value'): V
+  #read(bytes: Buffer | null, deserializer: Deserializer<K> | undefined, part: 'key'): K
+  #read(bytes: Buffer | null, deserializer: Deserializer<K | V> | undefined, part: 'key' | 'value'): unknown {
+    if (deserializer === undefined) return bytes
+    try {
+      return deserializer(bytes, { topic: this.topic, isKey: part === 'key', headers: this.headers })
+    } catch (error) {
+      throw new RecordDeserializationError(this, part, error)
+    }
+  }
+}
+
+export function headersOf({ buffer, headersAt, headerCount }: RecordCursor): readonly RecordHeader[] {
+  return readRecordHeaders(buffer, headersAt, headerCount)
+}

@@ -1,0 +1,152 @@
+import type { ConsumerEngine, Reader } from '../consumer-engine.ts'
+import type { ConsumerRecord } from './consumer-record.ts'
+import type { PartitionRecords, RecordIterator } from './consumer-records.ts'
+import type { TakenRecords } from '../fetch/fetcher.ts'
+import { watchEnds } from '../positions/partition-ends.ts'
+import type { PartitionState } from '../positions/partition-state.ts'
+
+export interface StreamOptions {
+  /** Aborts the iteration: the wait for records rejects with the reason of the signal. */
+  readonly signal?: AbortSignal
+  /**
+   * Ends the iteration when it has returned all records that the partitions had at its start; it may also return later ones. With `read_committed` it
+   * waits for the transactions that were open then. The partitions must come from `assign`.
+   */
+  readonly untilEnd?: boolean
+}
+
+interface Chunk<K, V> {
+  readonly state: PartitionState
+  readonly version: number
+  readonly records: RecordIterator<K, V>
+  readonly nextOffset: number
+  readonly leaderEpoch: number
+  last: ConsumerRecord<K, V> | undefined
+}
+
+const WAIT_MS = 60_000
+
+/**
+ * Iterates over single records. When the caller requests the next record, the previous one counts as processed: the position moves with every record,
+ * and rebalances happen between two records. After a revocation, pause or seek, buffered records of the partition are not returned any more.
+ */
+export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<K, V>, undefined>, Reader {
+  readonly #engine: ConsumerEngine
+  readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
+  readonly #signal: AbortSignal | undefined
+  /** Undefined until the ends are known. */
+  #isAtEnd: (() => boolean) | undefined
+  #chunk: Chunk<K, V> | undefined
+  #isDone = false
+  #asked = 0
+
+  constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, options: StreamOptions) {
+    this.#engine = engine
+    this.#wrap = wrap
+    this.#signal = options.signal
+    if (options.untilEnd !== true) this.#isAtEnd = () => false
+  }
+
+  next(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
+    const chunk = this.#chunk
+    // Reading the clock for every record would cost more than the record itself.
+    const isTurnDue = (++this.#asked & 63) === 0 && this.#engine.isTurnDue
+    if (chunk !== undefined && !isTurnDue && !this.#engine.wakeup.hasRung && !this.#engine.isClosing) {
+      const { state, last } = chunk
+      if (chunk.version === state.version && state.isReadable) {
+        // The caller requests the next record, so it has processed the last one.
+        if (last !== undefined) state.position = last.offset + 1
+        const record = chunk.records.take()
+        if (record !== undefined) {
+          chunk.last = record
+          this.#engine.ownership.activity++
+          return Promise.resolve({ done: false, value: record })
+        }
+      }
+    }
+    return this.#slow()
+  }
+
+  async return(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
+    this.#isDone = true
+    this.leave()
+    return { done: true, value: undefined }
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this
+  }
+
+  async #slow(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
+    if (this.#isDone) return { done: true, value: undefined }
+    return await this.#engine.exclusively(this, async () => {
+      try {
+        const isAtEnd = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
+        for (;;) {
+          const record = await this.#advance(isAtEnd)
+          if (record !== undefined) return { done: false, value: record }
+          if (this.#engine.isClosing || isAtEnd()) {
+            this.#isDone = true
+            return { done: true, value: undefined }
+          }
+        }
+      } catch (error) {
+        // If the iterator throws, the loop does not call `return`.
+        this.leave()
+        throw error
+      }
+    })
+  }
+
+  async #advance(isOver: () => boolean): Promise<ConsumerRecord<K, V> | undefined> {
+    this.#settle()
+    if (this.#chunk !== undefined) {
+      this.#signal?.throwIfAborted()
+      if (this.#engine.isTurnDue) await this.#engine.turn()
+      const attention = this.#engine.attend()
+      if (attention !== undefined) await attention
+      const record = this.#current()
+      if (record !== undefined) return record
+    }
+    const options = { limit: Infinity, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
+    const [taken] = await this.#engine.collect(options)
+    if (taken === undefined) return undefined
+    const { state, nextOffset, leaderEpoch } = taken
+    const partition = this.#wrap(taken)
+    this.#chunk = { state, version: state.version, records: partition[Symbol.iterator](), nextOffset, leaderEpoch, last: undefined }
+    return this.#current()
+  }
+
+  /** The next record of the current chunk; undefined if there is none. */
+  #current(): ConsumerRecord<K, V> | undefined {
+    const chunk = this.#chunk
+    if (chunk === undefined) return undefined
+    const { state } = chunk
+    if (chunk.version !== state.version || !state.isReadable) {
+      this.leave()
+      return undefined
+    }
+    const record = chunk.records.take()
+    chunk.last = record
+    if (record === undefined) {
+      if (chunk.nextOffset > state.position) state.advance(chunk.nextOffset, chunk.leaderEpoch)
+      this.#chunk = undefined
+    }
+    return record
+  }
+
+  #settle(): void {
+    const chunk = this.#chunk
+    if (chunk === undefined || chunk.last === undefined || chunk.version !== chunk.state.version) return
+    chunk.state.advance(chunk.last.offset + 1, chunk.last.leaderEpoch ?? -1)
+    chunk.last = undefined
+  }
+
+  /** Discards the remaining records. They are fetched again by the next poll or iteration. */
+  leave(): void {
+    this.#settle()
+    const chunk = this.#chunk
+    this.#chunk = undefined
+    if (chunk !== undefined && chunk.version === chunk.state.version) chunk.state.drop()
+  }
+}

@@ -1,0 +1,298 @@
+import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { partitionKey } from '../../topic-partition.ts'
+import type { BuilderPool } from './builder-pool.ts'
+import type { Delivery } from '../delivery.ts'
+import type { OutgoingHeader } from '../records/outgoing-record.ts'
+import { ProducerBatch } from './producer-batch.ts'
+import type { ProducerIdentity } from './producer-batch.ts'
+
+export interface QueueOptions {
+  readonly batchSizeBytes: number
+  /** The size of batches whose records were sent together, or that are queued behind a waiting batch. */
+  readonly bulkBytes: number
+  readonly deliveryTimeoutMs: number
+  readonly builders: BuilderPool
+  readonly isTransactional: boolean
+  readonly isCompressed: boolean
+  /** Called for each batch when its first record is added. */
+  readonly opened: (batch: ProducerBatch) => void
+}
+
+/** The largest size of the varints, attributes and deltas of a record. */
+const RECORD_OVERHEAD = 21
+/** A broker detects duplicates among this many of a producer's last batches. */
+const REMEMBERED_BATCHES = 5
+const SEQUENCES = 2 ** 31
+/** Before compression, the records of a batch are at most this many times as large as the batch size. */
+const MOST_COMPRESSION = 16
+
+/** The queue of one partition in Kafka's RecordAccumulator. It holds the records without an acknowledgement in order: batches to retry, closed batches and one open batch. */
+export class PartitionQueue {
+  readonly topic: string
+  readonly partition: number
+  /** `topic-partition` */
+  readonly key: string
+  readonly #options: QueueOptions
+  #open: ProducerBatch | undefined
+  readonly #closed: ProducerBatch[] = []
+  readonly #again: ProducerBatch[] = []
+  #batches = 0
+  /** The compression ratio of the last batches. */
+  #ratio = 1
+  /** The batches in flight, oldest first, each with the number of sends before it. */
+  readonly #flights = new Map<ProducerBatch, number>()
+  #sends = 0
+  /** Of the newest batch that was acknowledged. */
+  #writtenOrder = -1
+  #writtenIdentity: ProducerIdentity | undefined
+  identity: ProducerIdentity | undefined
+  nextSequence = 0
+  /** The producer id with which the broker has accepted a batch. */
+  knownProducerId: number | undefined
+  /** The end of the backoff after a failure. */
+  notBeforeMs = 0
+  /** Whether sequences must start again at 0, because a batch before these was lost. */
+  mustRenumber = false
+  /** Whether the broker has rejected a batch as too large. From then on no batch exceeds `batch.size`. */
+  refusesBulk = false
+  /** Since when a batch has been ready but was not sent. The sticky partitioner uses it. */
+  waitingSinceMs = Infinity
+
+  constructor(topic: string, partition: number, options: QueueOptions) {
+    this.topic = topic
+    this.partition = partition
+    this.key = partitionKey(topic, partition)
+    this.#options = options
+  }
+
+  /** Adds a record. `isBulk` states that it is sent together with others. Returns by how many bytes the memory has grown. */
+  add(
+    key: Uint8Array | null,
+    value: Uint8Array | null,
+    headers: readonly OutgoingHeader[],
+    timestampMs: number,
+    nowMs: number,
+    delivery: Delivery,
+    isBulk = false,
+  ): number {
+    const { batchSizeBytes } = this.#options
+    // The batch before this one has not been sent yet, so this one has to wait anyway and can grow meanwhile.
+    const bulkBytes = (isBulk || this.#closed.length > 0) && !this.refusesBulk ? this.#options.bulkBytes : 0
+    let open = this.#open
+    let builder = open?.builder
+    if (open !== undefined && builder !== undefined) {
+      const bytes =
+        headers.length === 0
+          ? RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0)
+          : builder.sizeOf(timestampMs, key, value, headers)
+      const after = builder.sizeInBytes + bytes
+      if (this.#estimate(after) > batchSizeBytes && after > bulkBytes) {
+        this.#close()
+        open = undefined
+        builder = undefined
+      }
+    }
+    if (open === undefined || builder === undefined) {
+      const expected = Math.min(Math.max(batchSizeBytes, bulkBytes), 4 * this.#lastBytes)
+      builder = this.#options.builders.take(expected)
+      open = new ProducerBatch(this, this.#batches++, nowMs, nowMs + this.#options.deliveryTimeoutMs, builder)
+      this.#open = open
+      this.#options.opened(open)
+    }
+    const before = open.recordCount === 0 ? 0 : builder.sizeInBytes
+    builder.append(timestampMs, key, value, headers)
+    open.added(delivery)
+    return builder.sizeInBytes - before
+  }
+
+  #lastBytes = 256
+
+  #estimate(bytes: number): number {
+    return this.#options.isCompressed ? RECORD_BATCH_OVERHEAD + (bytes - RECORD_BATCH_OVERHEAD) * this.#ratio : bytes
+  }
+
+  /** The estimated size of this many bytes after compression. */
+  packedBytes(bytes: number): number {
+    return this.#options.isCompressed ? bytes * this.#ratio : bytes
+  }
+
+  /** Stores the compression ratio of a batch, to estimate how many records fit into the next ones. */
+  learnRatio(compressedBytes: number, plainBytes: number): void {
+    const ratio = Math.max(compressedBytes / Math.max(1, plainBytes), 1 / MOST_COMPRESSION) * 1.05
+    this.#ratio = ratio > this.#ratio ? Math.min(1, ratio) : Math.max(ratio, this.#ratio - 0.25 * this.#ratio)
+  }
+
+  get inFlight(): number {
+    return this.#flights.size
+  }
+
+  sent(batch: ProducerBatch): void {
+    this.#flights.set(batch, this.#sends++)
+  }
+
+  /** The request with the batch has ended, with or without a response. */
+  answered(batch: ProducerBatch): void {
+    this.#flights.delete(batch)
+  }
+
+  get isEmpty(): boolean {
+    return this.#open === undefined && this.#closed.length === 0 && this.#again.length === 0 && this.inFlight === 0
+  }
+
+  /** The number of batches, including those in flight. */
+  get size(): number {
+    return this.#closed.length + this.#again.length + this.inFlight + (this.#open === undefined ? 0 : 1)
+  }
+
+  get hasClosed(): boolean {
+    return this.#closed.length > 0
+  }
+
+  /** Whether a failed batch must be sent again. The batches after it must wait, to keep the order. */
+  get waitsToSendAgain(): boolean {
+    return this.#again.length > 0
+  }
+
+  /** When the open batch was opened; undefined without one. */
+  get openedAtMs(): number | undefined {
+    return this.#open?.openedAtMs
+  }
+
+  /** When the next batch may be sent; Infinity if there is none. */
+  readyAtMs(lingerMs: number): number {
+    if (this.#again.length > 0) return this.inFlight > 0 ? Infinity : this.notBeforeMs
+    if (this.#closed.length > 0) return this.notBeforeMs
+    if (this.#open === undefined) return Infinity
+    return Math.max(this.notBeforeMs, lingerMs === 0 ? 0 : this.#open.openedAtMs + lingerMs)
+  }
+
+  /** Takes the next batch. Failed batches come first, and only when no other batch of the partition is in flight, to keep the order. */
+  take(): ProducerBatch | undefined {
+    const first = this.#again.findIndex((each) => !each.isDoubted)
+    const [again] = this.#again.splice(Math.max(0, first), 1)
+    if (again !== undefined) return again
+    if (this.#closed.length === 0) this.#close()
+    return this.#closed.shift()
+  }
+
+  /** Returns a batch to the queue that `take` returned but that was not sent. */
+  giveBack(batch: ProducerBatch): void {
+    if (batch.wasSent) this.putBack(batch)
+    else this.#closed.unshift(batch)
+  }
+
+  /** Returns a batch to its place in the queue, to be sent again. */
+  putBack(batch: ProducerBatch): void {
+    const at = this.#again.findIndex((each) => each.order > batch.order)
+    if (at < 0) this.#again.push(batch)
+    else this.#again.splice(at, 0, batch)
+  }
+
+  /** Whether an earlier batch has failed and must be sent again first. */
+  waitsBefore(batch: ProducerBatch): boolean {
+    return this.#again.some((each) => !each.isDoubted && each.order < batch.order)
+  }
+
+  /**
+   * The broker reports a batch as out of order although all earlier batches have an outcome. After a crash the broker may only know the last batch that it
+   * wrote: if a later batch is in the log, this one is too. Returns true and keeps the batch while there is a later one to check; otherwise there is a real gap.
+   */
+  doubt(batch: ProducerBatch): boolean {
+    batch.isDoubted = this.#again.some((each) => !each.isDoubted && each.order > batch.order)
+    if (batch.isDoubted) this.putBack(batch)
+    else for (const each of this.#again) each.isDoubted = false
+    return batch.isDoubted
+  }
+
+  /** Whether an attempt with an unknown outcome has written the batch, because a later one is acknowledged already. */
+  isOvertaken(batch: ProducerBatch): boolean {
+    return (
+      batch.mayBeWritten &&
+      batch.order < this.#writtenOrder &&
+      batch.identity !== undefined &&
+      isSame(this.#writtenIdentity, batch.identity)
+    )
+  }
+
+  /** A batch has been written. The batches before it whose outcome was in doubt are written too, because the broker accepts no gaps. Removes and returns them. */
+  takeWritten(batch: ProducerBatch): ProducerBatch[] {
+    if (batch.order > this.#writtenOrder || batch.identity !== this.#writtenIdentity) {
+      this.#writtenOrder = batch.order
+      this.#writtenIdentity = batch.identity
+    }
+    if (this.#again.length === 0) return []
+    const written = this.#again.filter((each) => each.isDoubted && each.order < batch.order)
+    for (const each of written) this.#again.splice(this.#again.indexOf(each), 1)
+    return written
+  }
+
+  /** Assigns the sequence numbers of a batch when it is sent for the first time. */
+  number(batch: ProducerBatch, identity: ProducerIdentity): void {
+    if (!isSame(this.identity, identity) && this.inFlight === 0 && !this.waitsToSendAgain && !batch.wasSent) {
+      this.identity = identity
+      this.nextSequence = 0
+    }
+    if (batch.identity !== undefined) return
+    batch.identity = this.identity ?? identity
+    batch.baseSequence = this.nextSequence
+    this.nextSequence = (this.nextSequence + batch.recordCount) % SEQUENCES
+  }
+
+  /**
+   * Whether another batch may be sent while one is in flight. A broker that does not know the producer accepts any sequence number. The second batch could
+   * then be written although the first was rejected, so the first batch is sent alone. And while a batch waits for a former leader, the new one must not
+   * get so many later batches that it would no longer know a retry of that batch as a duplicate.
+   */
+  mayFollow(identity: ProducerIdentity | undefined): boolean {
+    if (this.inFlight === 0 || identity === undefined) return true
+    const oldest = this.#flights.values().next().value ?? 0
+    return this.knownProducerId === identity.producerId && this.#sends - oldest < REMEMBERED_BATCHES
+  }
+
+  /** Removes and returns all batches that are not in flight, so that they can be failed. */
+  drain(): ProducerBatch[] {
+    this.#close()
+    return [...this.#again.splice(0), ...this.#closed.splice(0)]
+  }
+
+  /** Removes and returns the batches whose delivery timeout has passed, in order. */
+  takeExpired(nowMs: number): ProducerBatch[] {
+    const expired: ProducerBatch[] = []
+    for (const list of [this.#again, this.#closed]) {
+      while (list[0] !== undefined && list[0].deadlineMs <= nowMs) expired.push(...list.splice(0, 1))
+    }
+    if (this.#open !== undefined && this.#open.deadlineMs <= nowMs && this.#closed.length === 0) {
+      this.#close()
+      expired.push(...this.#closed.splice(0))
+    }
+    return expired
+  }
+
+  /** After a new producer id or epoch, the sequence numbers start at 0 again. No batch may be in flight. */
+  renumber(identity: ProducerIdentity): void {
+    this.identity = identity
+    this.nextSequence = 0
+    this.mustRenumber = false
+    for (const list of [this.#again, this.#closed]) {
+      for (const batch of list) {
+        batch.isDoubted = false
+        if (batch.identity === undefined) continue
+        batch.renumber(identity, this.nextSequence, this.#options.isTransactional)
+        this.nextSequence = (this.nextSequence + batch.recordCount) % SEQUENCES
+      }
+    }
+  }
+
+  #close(): void {
+    const open = this.#open
+    if (open?.builder === undefined) return
+    this.#open = undefined
+    open.sizeBytes = open.builder.sizeInBytes
+    this.#lastBytes = open.sizeBytes
+    this.#closed.push(open)
+  }
+}
+
+function isSame(a: ProducerIdentity | undefined, b: ProducerIdentity): boolean {
+  return a === b || (a?.producerId === b.producerId && a.producerEpoch === b.producerEpoch)
+}

@@ -12,7 +12,7 @@ import type { RequestError } from './controller/error-responses.ts'
 import type { TurnParts } from './in-turns.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import { throttleOf } from './quotas/request-throttle.ts'
-import type { ResponseMeter } from './request-meters.ts'
+import type { ResponseMeter } from './metrics/request-meters.ts'
 
 /** Returned by a handler that sends its response with `call.reply`, now or later. */
 export const LATER = Symbol('later')

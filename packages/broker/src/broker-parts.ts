@@ -22,7 +22,7 @@ import type { PendingFailovers } from './replication/pending-failovers.ts'
 import type { SchemaValidation } from './schema-validation/schema-validation.ts'
 import type { ShareGroups } from './share/share-groups.ts'
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts'
-import type { BrokerTopicMeters } from './topic-meters.ts'
+import type { BrokerTopicMeters } from './metrics/topic-meters.ts'
 import type { AutoTopicCreation } from './auto-topic-creation.ts'
 import type { AppendTracing } from './telemetry/append-tracing.ts'
 

@@ -15,7 +15,7 @@ import { addConnectionGauges, addTrafficGauges, SOCKET_BEAN } from './network/ne
 import { SocketServer } from './network/socket-server.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import { RequestDispatcher } from './request-dispatcher.ts'
-import { RequestMeters } from './request-meters.ts'
+import { RequestMeters } from './metrics/request-meters.ts'
 import type { NodeTls } from './tls/node-tls.ts'
 
 export interface BrokerServersOptions {

@@ -7,7 +7,7 @@ import { inTurns } from './in-turns.ts'
 import type { TurnParts } from './in-turns.ts'
 import { isExempt } from './quotas/exempt-requests.ts'
 import type { RequestThrottle } from './quotas/request-throttle.ts'
-import type { ResponseMeter } from './request-meters.ts'
+import type { ResponseMeter } from './metrics/request-meters.ts'
 import type { AnswerReceiver, RequestTrace, ServerConnection, ServerRequest, Session } from '@samsa/wire'
 
 /** A request that is being handled: its connection and version, and the functions that send the response. */

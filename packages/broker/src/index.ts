@@ -1,6 +1,6 @@
 export { authorizerProblem } from './authorization/authorizer-checks.ts'
 export type { BrokerParts } from './broker-parts.ts'
-export { isOnlyController, NodeStartError } from './node-checks.ts'
+export { isOnlyController, NodeStartError } from './start/node-checks.ts'
 export type { NodeHooks } from './node-hooks.ts'
 export { startNode } from './node.ts'
 export type { Node, NodeOptions } from './node.ts'

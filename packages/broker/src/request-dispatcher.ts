@@ -13,7 +13,7 @@ import type { ApiHandler } from './api-handler.ts'
 import { code } from './error-codes.ts'
 import { inTurns } from './in-turns.ts'
 import type { TurnParts } from './in-turns.ts'
-import type { RequestMeters, ResponseMeter } from './request-meters.ts'
+import type { RequestMeters, ResponseMeter } from './metrics/request-meters.ts'
 
 /**
  * Passes each request to its handler (in Kafka: KafkaApis and ControllerApis). Broker and controller listeners have separate dispatchers.

@@ -6,7 +6,7 @@ import { simLogging, Simulation } from '@samsa/sim'
 import { ReplyTurn } from '@samsa/wire'
 import { Partition } from '../src/partitions/partition.ts'
 import type { LeaderParts } from '../src/partitions/partition-leader.ts'
-import { BrokerTopicMeters } from '../src/topic-meters.ts'
+import { BrokerTopicMeters } from '../src/metrics/topic-meters.ts'
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 

@@ -1,6 +1,6 @@
 import { DiskError } from '@samsa/ports'
 import type { Job, World } from '@samsa/ports'
-import { NodeStartError } from '../node-checks.ts'
+import { NodeStartError } from '../start/node-checks.ts'
 import append from './append-job.ts'
 import type { AppendInput } from './append-job.ts'
 import type { AuditWriter } from './audit-queue.ts'

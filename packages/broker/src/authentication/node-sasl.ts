@@ -8,7 +8,7 @@ import { LoginMemory, LoginQueue, LoginRotation, saslClient, saslLogin } from '@
 import type { BuiltInClient, SaslListener } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeLink } from '../network/node-connections.ts'
-import { connectsToBrokers, NodeStartError } from '../node-checks.ts'
+import { connectsToBrokers, NodeStartError } from '../start/node-checks.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
 import { LoginMeters } from './login-meters.ts'
 import { serverMechanism } from './server-mechanisms.ts'

@@ -5,7 +5,7 @@ import type { Disk, Logger } from '@samsa/ports'
 import { batchSizeAt, RECORD_BATCH_OVERHEAD, RecordBatch } from '@samsa/protocol'
 import { QuorumStateFile, snapshotName, SnapshotStore } from '@samsa/raft'
 import { messageOf } from '@samsa/stdx'
-import { NodeStartError } from '../node-checks.ts'
+import { NodeStartError } from '../start/node-checks.ts'
 import { cutAt, findDamage } from './metadata-damage.ts'
 import { METADATA_FOLDER } from './metadata-log.ts'
 

@@ -7,7 +7,7 @@ import { crossSiteProblem, httpCredentialOf } from '@samsa/wire'
 import type { Session } from '@samsa/wire'
 import type { NodeSasl } from '../authentication/node-sasl.ts'
 import type { Authorization } from '../authorization/authorization.ts'
-import { NodeStartError } from '../node-checks.ts'
+import { NodeStartError } from '../start/node-checks.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
 import type { HttpReply, HttpRequest, HttpRoute } from './http-connection.ts'
 

@@ -5,7 +5,7 @@ import { registeredFeatures } from '../authorization/token-groups.ts'
 import type { ControllerChannels } from '../controller/controller-channels.ts'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
 import { cordonedDirectoryIds } from '../partitions/cordoned-directories.ts'
-import { previousBrokerEpoch } from '../open-logs.ts'
+import { previousBrokerEpoch } from '../start/open-logs.ts'
 import type { BrokerOptions, SharedParts } from '../shared-parts.ts'
 
 /** The lifecycle of this broker, with the listeners, features and directories that it registers. */

@@ -5,7 +5,7 @@ import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../error-codes.ts'
 import type { IsrUpdates } from '../replication/isr-updates.ts'
 import type { LedReplicas } from '../replication/led-replicas.ts'
-import type { TopicMeters } from '../topic-meters.ts'
+import type { TopicMeters } from '../metrics/topic-meters.ts'
 import { CommitWaiters } from './commit-waiters.ts'
 import type { Partition } from './partition.ts'
 

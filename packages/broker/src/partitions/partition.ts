@@ -3,7 +3,7 @@ import type { PartitionLog, ReadOptions, ReadOutcome } from '@samsa/log'
 import { code } from '../error-codes.ts'
 import type { ReplicationThrottle } from '../replication/throttles.ts'
 import type { RemoteLog } from '../tiered/remote-log-api.ts'
-import type { TopicMeters } from '../topic-meters.ts'
+import type { TopicMeters } from '../metrics/topic-meters.ts'
 import { PartitionLeader } from './partition-leader.ts'
 import type { LeaderParts } from './partition-leader.ts'
 

@@ -10,7 +10,7 @@ import type { MetadataView } from '../metadata-view.ts'
 import type { NodeLink } from '../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
-import { ReplicationMeters } from '../topic-meters.ts'
+import { ReplicationMeters } from '../metrics/topic-meters.ts'
 import { LeaderConnection } from './leader-connection.ts'
 import type { PendingFailovers } from './pending-failovers.ts'
 

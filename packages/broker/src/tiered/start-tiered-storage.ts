@@ -1,7 +1,7 @@
 import type { MetadataDelta } from '@samsa/metadata'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { NodeLink } from '../network/node-connections.ts'
-import { NodeStartError } from '../node-checks.ts'
+import { NodeStartError } from '../start/node-checks.ts'
 
 /** The parts of the broker that tiered storage uses. */
 export interface TieredParts extends Pick<

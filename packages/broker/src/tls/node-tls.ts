@@ -4,7 +4,7 @@ import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { TlsSettingsError } from '@samsa/ports'
 import type { LoggerLevels, Network, Timer, TlsSession, World } from '@samsa/ports'
-import { connectsToBrokers, NodeStartError } from '../node-checks.ts'
+import { connectsToBrokers, NodeStartError } from '../start/node-checks.ts'
 import { CertificateExpiry } from './certificate-expiry.ts'
 import { ListenerTls } from './listener-tls.ts'
 

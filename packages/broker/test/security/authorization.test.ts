@@ -4,13 +4,13 @@ import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
-import { permissionsReference } from '../src/authorization/reference.ts'
-import { code } from '../src/error-codes.ts'
-import { brokerHandlers } from '../src/handlers/broker-handlers.ts'
-import { controllerHandlers } from '../src/handlers/controller-handlers.ts'
-import { acl, createAcls, openAuthorizer } from './sim-acls.ts'
-import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
-import type { SimCluster } from './sim-cluster.ts'
+import { permissionsReference } from '../../src/authorization/reference.ts'
+import { code } from '../../src/error-codes.ts'
+import { brokerHandlers } from '../../src/handlers/broker-handlers.ts'
+import { controllerHandlers } from '../../src/handlers/controller-handlers.ts'
+import { acl, createAcls, openAuthorizer } from '../sim-acls.ts'
+import { batchOf, createTopic, produce, simCluster, valuesOf } from '../sim-cluster.ts'
+import type { SimCluster } from '../sim-cluster.ts'
 
 const metadata = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
 const fetch = { request: protocol.FetchRequest, response: protocol.FetchResponse }
@@ -108,7 +108,7 @@ test('a regular expression matches only topics that the member may describe, and
 })
 
 test('docs/reference/permissions.md is up to date', () => {
-  const written = readFileSync(new URL('../../../docs/reference/permissions.md', import.meta.url), 'utf8')
+  const written = readFileSync(new URL('../../../../docs/reference/permissions.md', import.meta.url), 'utf8')
   assert.equal(written, permissionsReference(), 'run node packages/broker/scripts/write-reference.ts')
 })
 

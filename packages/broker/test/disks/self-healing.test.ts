@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DESCRIBE_LOG_DIRS_WITH_DAMAGE, FetchRequest, FetchResponse } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
-import { code } from '../src/error-codes.ts'
-import { OperatedCluster } from './operated-cluster.ts'
-import { valuesOf } from './sim-cluster.ts'
+import { code } from '../../src/error-codes.ts'
+import { OperatedCluster } from '../operated-cluster.ts'
+import { valuesOf } from '../sim-cluster.ts'
 
 const FETCH = { request: FetchRequest, response: FetchResponse }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes } from '@samsa/protocol'
-import { valuesOf } from './sim-cluster.ts'
+import { valuesOf } from '../sim-cluster.ts'
 import { TieredCluster } from './tiered-cluster.ts'
 
 test('closed segments move to the store, and are read and searched there', async () => {

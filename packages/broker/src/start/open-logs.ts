@@ -4,8 +4,8 @@ import { openLogStore } from '@samsa/log'
 import type { LoadOptions, LogDirectoryState, LogStore } from '@samsa/log'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { DiskError, LoggerLevels, World } from '@samsa/ports'
-import type { MetadataView } from './metadata-view.ts'
-import { cordonedPaths } from './partitions/cordoned-directories.ts'
+import type { MetadataView } from '../metadata-view.ts'
+import { cordonedPaths } from '../partitions/cordoned-directories.ts'
 
 export interface LogsSurroundings {
   readonly world: World

@@ -4,10 +4,10 @@ import { STANDARD_AUTHORIZER } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { apis } from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
-import { code } from '../src/error-codes.ts'
+import { code } from '../../src/error-codes.ts'
 import { logIn, password, pause, saslNodes } from './sasl-nodes.ts'
-import { acl, createAcls } from './sim-acls.ts'
-import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
+import { acl, createAcls } from '../sim-acls.ts'
+import { batchOf, createTopic, produce, simCluster, valuesOf } from '../sim-cluster.ts'
 
 const { 1: fetchApi, 30: createAclsApi, 52: voteApi, 55: describeQuorumApi } = apis
 const DENIED = code.CLUSTER_AUTHORIZATION_FAILED

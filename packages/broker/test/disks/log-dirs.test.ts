@@ -14,7 +14,7 @@ import {
   IncrementalAlterConfigsResponse,
 } from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
-import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
+import { batchOf, createTopic, produce, simCluster, valuesOf } from '../sim-cluster.ts'
 
 /** The directories that contain the partition. Future logs are marked. */
 async function placesOf(rpc: RpcClient, topic: string): Promise<string[]> {

@@ -3,9 +3,9 @@ import { test } from 'node:test'
 import type { World } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
-import { code } from '../src/error-codes.ts'
+import { code } from '../../src/error-codes.ts'
 import { API_VERSIONS, logIn, password, pause, saslNodes } from './sasl-nodes.ts'
-import { batchOf, createTopic, produce } from './sim-cluster.ts'
+import { batchOf, createTopic, produce } from '../sim-cluster.ts'
 
 const alterQuotas = { request: protocol.AlterClientQuotasRequest, response: protocol.AlterClientQuotasResponse }
 const createTopics = { request: protocol.CreateTopicsRequest, response: protocol.CreateTopicsResponse }

@@ -4,8 +4,8 @@ import type { World } from '@samsa/ports'
 import { ApiVersionsRequest, ApiVersionsResponse } from '@samsa/protocol'
 import { saslClient, saslLogin } from '@samsa/wire'
 import type { RpcClient } from '@samsa/wire'
-import { simNodes } from './sim-nodes.ts'
-import type { SimNodes, SimNodesOptions } from './sim-nodes.ts'
+import { simNodes } from '../sim-nodes.ts'
+import type { SimNodes, SimNodesOptions } from '../sim-nodes.ts'
 
 type Properties = Readonly<Record<string, string>>
 

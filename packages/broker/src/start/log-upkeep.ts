@@ -1,9 +1,9 @@
 import type { Disposables } from '@samsa/stdx'
-import type { BrokerParts } from './broker-parts.ts'
-import { startCleaner } from './cleaner/start-cleaner.ts'
-import type { ReplicaSourcesOptions } from './healing/replica-sources.ts'
-import { SelfHealing } from './healing/self-healing.ts'
-import { tierSource } from './healing/tier-source.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { startCleaner } from '../cleaner/start-cleaner.ts'
+import type { ReplicaSourcesOptions } from '../healing/replica-sources.ts'
+import { SelfHealing } from '../healing/self-healing.ts'
+import { tierSource } from '../healing/tier-source.ts'
 
 /** Starts the background work on loaded logs: compaction and self-healing. */
 export function startLogUpkeep(parts: BrokerParts, brokers: ReplicaSourcesOptions, owned: Disposables): void {

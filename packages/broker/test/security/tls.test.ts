@@ -7,8 +7,8 @@ import type { World } from '@samsa/ports'
 import { ApiVersionsRequest, ApiVersionsResponse, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse } from '@samsa/protocol'
 import { simCertificates, simLogging, Simulation } from '@samsa/sim'
 import { RpcClient } from '@samsa/wire'
-import { startNode } from '../src/index.ts'
-import type { NodeHooks } from '../src/index.ts'
+import { startNode } from '../../src/index.ts'
+import type { NodeHooks } from '../../src/index.ts'
 
 const DAY_MS = 86_400_000
 const NODE = { subject: 'CN=broker', issuer: 'CN=old', alternativeNames: ['DNS:broker'] }

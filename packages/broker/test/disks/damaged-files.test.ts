@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { readBatches } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
-import { batchOf, createTopic, produce, simCluster } from './sim-cluster.ts'
-import type { SimCluster } from './sim-cluster.ts'
+import { batchOf, createTopic, produce, simCluster } from '../sim-cluster.ts'
+import type { SimCluster } from '../sim-cluster.ts'
 
 const METADATA = '/data/a/__cluster_metadata-0'
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DeleteTopicsRequest, DeleteTopicsResponse, UpdateFeaturesRequest, UpdateFeaturesResponse } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
-import { OperatedCluster } from './operated-cluster.ts'
+import { OperatedCluster } from '../operated-cluster.ts'
 
 function failDirectory(cluster: OperatedCluster, brokerId: number): void {
   cluster.nodes.machine(brokerId).volume.fault = (_action, path) => (path.startsWith('/data/a') ? 'EIO' : undefined)

@@ -2,7 +2,7 @@ import type { BrokerConfig, DynamicBrokerConfig } from '@samsa/config'
 import { metadataVersionSupports } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
-import { RACK_AWARE_SELECTOR } from './fetch/preferred-replica.ts'
+import { RACK_AWARE_SELECTOR } from '../fetch/preferred-replica.ts'
 
 /** The node cannot start. The message is for the user. */
 export class NodeStartError extends Error {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
-import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
+import { batchOf, createTopic, produce, simCluster, valuesOf } from '../sim-cluster.ts'
 
 const KAFKA_STORAGE_ERROR = 56
 

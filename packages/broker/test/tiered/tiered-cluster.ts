@@ -5,9 +5,9 @@ import type { PartitionLog } from '@samsa/log'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import { SimBucket } from '@samsa/sim'
 import { present } from '@samsa/stdx'
-import { openTieredStorage } from '../src/tiered/tiered-storage.ts'
-import { OperatedCluster } from './operated-cluster.ts'
-import { batchOf, produce, valuesOf } from './sim-cluster.ts'
+import { openTieredStorage } from '../../src/tiered/tiered-storage.ts'
+import { OperatedCluster } from '../operated-cluster.ts'
+import { batchOf, produce, valuesOf } from '../sim-cluster.ts'
 
 type Settings = Readonly<Record<string, string>>
 

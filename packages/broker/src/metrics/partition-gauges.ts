@@ -1,7 +1,7 @@
 import type { MetricRegistry, Sample } from '@samsa/metrics'
 import type { PartitionLog } from '@samsa/log'
-import type { HostedPartitions } from './partitions/hosted-partitions.ts'
-import type { Partition } from './partitions/partition.ts'
+import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
+import type { Partition } from '../partitions/partition.ts'
 
 type Row = readonly [name: string, help: string, read: (partition: Partition, log: PartitionLog) => number]
 

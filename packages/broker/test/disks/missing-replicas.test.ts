@@ -8,8 +8,8 @@ import {
   OffsetCommitRequest,
   OffsetCommitResponse,
 } from '@samsa/protocol'
-import { code } from '../src/error-codes.ts'
-import { OperatedCluster } from './operated-cluster.ts'
+import { code } from '../../src/error-codes.ts'
+import { OperatedCluster } from '../operated-cluster.ts'
 
 async function commit(cluster: OperatedCluster): Promise<number | undefined> {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }]

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { VoteRequest, VoteResponse } from '@samsa/protocol'
-import { simNodes } from './sim-nodes.ts'
+import { simNodes } from '../sim-nodes.ts'
 
 const controllers = { 1: 'controller', 2: 'controller', 3: 'controller' } as const
 /** A snapshot after every commit, and no records without a reason. */

@@ -15,7 +15,7 @@ import { BrokerConfig } from '@samsa/config'
 import { createNodeWorld, nodeWeb } from '@samsa/node-runtime'
 import { simLogging } from '@samsa/sim'
 import { jwtVerify, SignJWT, UnsecuredJWT } from 'jose'
-import { startNode } from '../src/index.ts'
+import { startNode } from '../../src/index.ts'
 
 // A node and an identity provider on real sockets: signatures are checked in the thread pool, which a simulation does not have.
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
-import { batchOf, produce } from './sim-cluster.ts'
+import { batchOf, produce } from '../sim-cluster.ts'
 import { TieredCluster } from './tiered-cluster.ts'
 
 async function filled(brokerIds: readonly number[] = [1]): Promise<TieredCluster> {

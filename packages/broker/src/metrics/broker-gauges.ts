@@ -1,13 +1,13 @@
 import { isReassigning } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import { sumOf } from '@samsa/stdx'
-import type { BrokerParts } from './broker-parts.ts'
-import { addGroupGauges } from './coordinator/group-gauges.ts'
-import { addTransactionGauges } from './coordinator/transaction-gauges.ts'
+import type { BrokerParts } from '../broker-parts.ts'
+import { addGroupGauges } from '../coordinator/group-gauges.ts'
+import { addTransactionGauges } from '../coordinator/transaction-gauges.ts'
 import { addPartitionGauges } from './partition-gauges.ts'
-import { BROKER_STATE_VALUES } from './lifecycle/broker-lifecycle.ts'
-import type { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
-import { cordonedPaths } from './partitions/cordoned-directories.ts'
+import { BROKER_STATE_VALUES } from '../lifecycle/broker-lifecycle.ts'
+import type { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts'
+import { cordonedPaths } from '../partitions/cordoned-directories.ts'
 
 /** Adds the gauges of a node, with Kafka's names. Their values are computed when the metrics are scraped. */
 export function addBrokerGauges(registry: MetricRegistry, parts: BrokerParts, lifecycle: BrokerLifecycle): void {

@@ -228,7 +228,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'Pure:', heldBy: NO_CLOCK },
     {
       line: 'has all errors',
-      faults: [{ file: 'broker-config.ts', code: 'ConfigProblems(problems)', broken: 'ConfigProblems(problems.slice(0, 1))' }],
+      faults: [{ file: 'broker/broker-config.ts', code: 'ConfigProblems(problems)', broken: 'ConfigProblems(problems.slice(0, 1))' }],
     },
     { line: '`Refusal`', heldBy: 'alter.test.ts' },
     { line: 'their exact text', heldBy: 'value.test.ts' },

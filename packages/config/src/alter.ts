@@ -2,7 +2,7 @@ import { Refusal } from '@samsa/protocol'
 import { AlterOperation } from './config-entry.ts'
 import type { ConfigOperation } from './config-entry.ts'
 import { brokerDefinition } from './definitions.ts'
-import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
+import type { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts'
 
 const operationNames = ['SET', 'DELETE', 'APPEND', 'SUBTRACT']
 

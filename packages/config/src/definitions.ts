@@ -15,8 +15,8 @@ import { securityKeys } from './keys/security.ts'
 import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
-import { DELAYED_DELIVERY_KEY } from './delayed-delivery-config.ts'
-import { VALIDATION_RULE_KEY } from './schema-validation-config.ts'
+import { DELAYED_DELIVERY_KEY } from './extensions/delayed-delivery-config.ts'
+import { VALIDATION_RULE_KEY } from './extensions/schema-validation-config.ts'
 
 const brokerKeys = {
   ...nodeKeys,

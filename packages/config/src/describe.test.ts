@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { configTypeCodes } from '@samsa/config-value'
-import { BrokerConfig } from './broker-config.ts'
+import { BrokerConfig } from './broker/broker-config.ts'
 import { ConfigSource } from './config-entry.ts'
 import type { ConfigEntry } from './config-entry.ts'
 import { describeBroker, describeClientMetrics, describeCreatedTopic, describeGroup, describeTopic } from './describe.ts'
 import { topicDefinition } from './definitions.ts'
-import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
-import { parseProperties } from './properties-file.ts'
-import { topicOrder } from './topic-order.ts'
+import { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts'
+import { parseProperties } from './sources/properties-file.ts'
+import { topicOrder } from './resources/topic-order.ts'
 
 /** The DescribeConfigs responses of Apache Kafka 4.4.0 with `testdata/server.properties`, before and after the changes below. */
 const testdata = new URL('../testdata/', import.meta.url)

@@ -1,5 +1,5 @@
 import { configTypeCodes } from '@samsa/config-value'
-import type { BrokerConfig } from './broker-config.ts'
+import type { BrokerConfig } from './broker/broker-config.ts'
 import { ConfigSource } from './config-entry.ts'
 import type { ConfigEntry, ConfigSynonym, DescribeOptions, Properties } from './config-entry.ts'
 import type { ConfigKey, Definition } from './definition.ts'
@@ -11,11 +11,11 @@ import {
   groupDefinition,
   topicDefinition,
 } from './definitions.ts'
-import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
-import { topicValues } from './log-config.ts'
+import type { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts'
+import { topicValues } from './resources/log-config.ts'
 import { brokerSynonyms, groupSynonyms, topicSynonyms } from './synonyms.ts'
-import { groupDefaults } from './topic-defaults.ts'
-import { topicOrder } from './topic-order.ts'
+import { groupDefaults } from './resources/topic-defaults.ts'
+import { topicOrder } from './resources/topic-order.ts'
 
 /** Describes the configuration of a broker (`perBroker`), or the dynamic configuration of the cluster. */
 export function describeBroker(dynamic: DynamicBrokerConfig, perBroker: boolean, options: DescribeOptions): readonly ConfigEntry[] {

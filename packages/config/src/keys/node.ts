@@ -1,6 +1,6 @@
 import { atLeast, listOf } from '@samsa/config-value'
 import { boolean, className, int, list, long, required, string, unlimited } from '../key.ts'
-import { quorumServerList, quorumVoterList } from '../quorum.ts'
+import { quorumServerList, quorumVoterList } from '../broker/quorum.ts'
 
 /** The node itself, the controller quorum and the metadata log. */
 export const nodeKeys = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
+import { DynamicBrokerConfig } from '../broker/dynamic-broker-config.ts'
 import { environmentProperties } from './environment.ts'
 import { loadBrokerConfig } from './loading.ts'
 

@@ -1,7 +1,7 @@
 import { logRetentionMs } from './broker-checks.ts'
 import type { BrokerConfig } from './broker-config.ts'
-import type { BrokerKeyName } from './definitions.ts'
-import { copyLagProblem } from './topic-validation.ts'
+import type { BrokerKeyName } from '../definitions.ts'
+import { copyLagProblem } from '../resources/topic-validation.ts'
 
 const threadKeys: readonly BrokerKeyName[] = [
   'num.io.threads',

@@ -1,6 +1,6 @@
 import { isHostPattern } from './address.ts'
 import type { BrokerConfig } from './broker-config.ts'
-import type { BrokerKeyName, BrokerValue } from './definitions.ts'
+import type { BrokerKeyName, BrokerValue } from '../definitions.ts'
 import { groupCoordinatorChecks } from './group-coordinator-checks.ts'
 
 /** The prefix of Scala's `require`. Tools show it if a dynamic change is refused. */

@@ -1,12 +1,12 @@
 import { ConfigException, ConfigProblems } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
 import { BrokerConfig } from './broker-config.ts'
-import type { Properties } from './config-entry.ts'
-import { resolveVariables } from './config-providers.ts'
-import type { ProviderAccess } from './config-providers.ts'
-import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from './definitions.ts'
+import type { Properties } from '../config-entry.ts'
+import { resolveVariables } from '../sources/config-providers.ts'
+import type { ProviderAccess } from '../sources/config-providers.ts'
+import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from '../definitions.ts'
 import { reconfigurationProblem } from './reconfiguration.ts'
-import { brokerSynonyms, listenerKeyBase } from './synonyms.ts'
+import { brokerSynonyms, listenerKeyBase } from '../synonyms.ts'
 
 /** These keys can be changed dynamically only for single listeners. */
 const listenerOnly: readonly string[] = [

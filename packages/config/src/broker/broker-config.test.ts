@@ -80,7 +80,7 @@ test('all invalid values are reported together', () => {
 
 /** Changes to the file above with the error of Apache Kafka 4.4.0, or null if it starts. */
 const cases: readonly (readonly [Readonly<Record<string, string | null>>, string | null])[] = JSON.parse(
-  readFileSync(new URL('../testdata/start-refusals-4.4.0.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../testdata/start-refusals-4.4.0.json', import.meta.url), 'utf8'),
 )
 
 for (const [changes, problem] of cases) {

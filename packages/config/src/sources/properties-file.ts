@@ -1,5 +1,5 @@
 import { getProperties } from 'properties-file'
-import type { Properties } from './config-entry.ts'
+import type { Properties } from '../config-entry.ts'
 
 /**
  * Parses a `.properties` file with Java's rules (continuation lines, `\u` escapes, `:` or blanks instead of `=`). The last value of a

@@ -1,5 +1,5 @@
 // Delayed delivery is switched on by a broker key with the topic in its name, for the reason in schema-validation-config.ts.
-import type { Properties } from './config-entry.ts'
+import type { Properties } from '../config-entry.ts'
 
 export const DELAYED_DELIVERY_PREFIX = 'delayed.delivery.'
 export const DELAYED_DELIVERY_KEY = /^delayed\.delivery\.[\w.-]+$/

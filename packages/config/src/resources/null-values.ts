@@ -1,5 +1,5 @@
 import { ConfigException } from '@samsa/config-value'
-import type { Properties } from './config-entry.ts'
+import type { Properties } from '../config-entry.ts'
 
 /** Returns the proposed values. Throws a ConfigException if any is null. */
 export function nullValues(proposed: ReadonlyMap<string, string | null>, kind: 'topic' | 'group' | 'client metrics'): Properties {

@@ -1,12 +1,12 @@
 import { ConfigException, hasDuplicates } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
-import type { BrokerConfig } from './broker-config.ts'
-import type { Properties } from './config-entry.ts'
-import { brokerDefinition, groupDefinition } from './definitions.ts'
-import type { BrokerKeyName } from './definitions.ts'
-import type { groupKeys } from './keys/group.ts'
+import type { BrokerConfig } from '../broker/broker-config.ts'
+import type { Properties } from '../config-entry.ts'
+import { brokerDefinition, groupDefinition } from '../definitions.ts'
+import type { BrokerKeyName } from '../definitions.ts'
+import type { groupKeys } from '../keys/group.ts'
 import { nullValues } from './null-values.ts'
-import { taskAssignorNames } from './task-assignors.ts'
+import { taskAssignorNames } from '../broker/task-assignors.ts'
 
 type GroupKeyName = keyof typeof groupKeys
 

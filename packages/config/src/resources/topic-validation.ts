@@ -1,9 +1,9 @@
 import { ConfigException, invalidValue } from '@samsa/config-value'
 import type { ParsedValue } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
-import type { BrokerConfig } from './broker-config.ts'
-import type { Properties } from './config-entry.ts'
-import { topicDefinition } from './definitions.ts'
+import type { BrokerConfig } from '../broker/broker-config.ts'
+import type { Properties } from '../config-entry.ts'
+import { topicDefinition } from '../definitions.ts'
 import { nullValues } from './null-values.ts'
 import { topicDefaults } from './topic-defaults.ts'
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BrokerConfig } from './broker-config.ts'
-import type { Properties } from './config-entry.ts'
-import { DynamicBrokerConfig } from './dynamic-broker-config.ts'
+import { BrokerConfig } from '../broker/broker-config.ts'
+import type { Properties } from '../config-entry.ts'
+import { DynamicBrokerConfig } from '../broker/dynamic-broker-config.ts'
 import { logConfig } from './log-config.ts'
 import { validateTopicConfigs } from './topic-validation.ts'
 

@@ -1,4 +1,4 @@
-import type { Properties } from './config-entry.ts'
+import type { Properties } from '../config-entry.ts'
 
 /** The `log.scrub.*` settings (docs/self-healing.md). */
 export interface ScrubConfig {

@@ -1,6 +1,6 @@
 import { hasDuplicates } from '@samsa/config-value'
 import type { BrokerConfig } from './broker-config.ts'
-import type { BrokerKeyName } from './definitions.ts'
+import type { BrokerKeyName } from '../definitions.ts'
 import { assignorModuleName, STICKY_CLASS } from './task-assignors.ts'
 
 type Rule = readonly [left: BrokerKeyName, relation: '>=' | '<=' | '<', right: BrokerKeyName]

@@ -1,10 +1,10 @@
 import type { ParsedValue } from '@samsa/config-value'
-import type { BrokerConfig } from './broker-config.ts'
-import type { Properties } from './config-entry.ts'
-import { topicDefinition } from './definitions.ts'
-import type { TopicKeyName } from './definitions.ts'
-import type { ValueOf } from './key.ts'
-import type { topicKeys } from './keys/topic.ts'
+import type { BrokerConfig } from '../broker/broker-config.ts'
+import type { Properties } from '../config-entry.ts'
+import { topicDefinition } from '../definitions.ts'
+import type { TopicKeyName } from '../definitions.ts'
+import type { ValueOf } from '../key.ts'
+import type { topicKeys } from '../keys/topic.ts'
 import { topicDefaults } from './topic-defaults.ts'
 
 /**

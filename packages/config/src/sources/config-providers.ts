@@ -1,5 +1,5 @@
 import { ownValue } from '@samsa/stdx'
-import type { Properties } from './config-entry.ts'
+import type { Properties } from '../config-entry.ts'
 import { parseProperties } from './properties-file.ts'
 
 /** The inputs of providers. The caller reads them, because this package has no access to files and environment. */

@@ -1,8 +1,8 @@
-import { logRetentionMs, logRollJitterMs, logRollMs } from './broker-checks.ts'
-import type { BrokerConfig } from './broker-config.ts'
-import { brokerDefinition } from './definitions.ts'
-import { groupSynonyms, topicSynonyms } from './synonyms.ts'
-import { taskAssignorNames } from './task-assignors.ts'
+import { logRetentionMs, logRollJitterMs, logRollMs } from '../broker/broker-checks.ts'
+import type { BrokerConfig } from '../broker/broker-config.ts'
+import { brokerDefinition } from '../definitions.ts'
+import { groupSynonyms, topicSynonyms } from '../synonyms.ts'
+import { taskAssignorNames } from '../broker/task-assignors.ts'
 
 const known = new WeakMap<BrokerConfig, ReadonlyMap<string, string>>()
 

@@ -1,6 +1,6 @@
 import { ConfigException } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
-import { clientMetricsDefinition } from './definitions.ts'
+import { clientMetricsDefinition } from '../definitions.ts'
 import { nullValues } from './null-values.ts'
 
 const attributes: readonly string[] = [

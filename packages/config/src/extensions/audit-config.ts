@@ -1,4 +1,4 @@
-import type { BrokerConfig } from './broker-config.ts'
+import type { BrokerConfig } from '../broker/broker-config.ts'
 
 const CATEGORIES = ['denials', 'changes', 'logins', 'data'] as const
 export type AuditCategory = (typeof CATEGORIES)[number]

@@ -1,4 +1,4 @@
-import { brokerDefinition } from './definitions.ts'
+import { brokerDefinition } from '../definitions.ts'
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts'
 
 const ONLY_WITH_MECHANISM = /^sasl\.(?:jaas\.config|\w+\.callback\.handler\.class)$/

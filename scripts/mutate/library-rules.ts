@@ -304,8 +304,8 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'read into one buffer', heldBy: 'network.test.ts' },
     { line: 'All writes of one turn', heldBy: 'network.test.ts' },
     { line: 'Timers do not wait', faults: [{ file: 'clock.ts', code: 'if (pending.has(timer)) timer.fire()', broken: '{}' }] },
-    { line: 'A file write returns', heldBy: 'disk.test.ts' },
-    { line: 'A log line is written', heldBy: 'logging.test.ts' },
+    { line: 'A file write returns', heldBy: 'disk/disk.test.ts' },
+    { line: 'A log line is written', heldBy: 'logging/logging.test.ts' },
     { line: 'No native library', heldBy: 'isal.test.ts, system-codecs.test.ts' },
   ],
   sim: [

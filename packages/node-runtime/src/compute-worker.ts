@@ -4,7 +4,7 @@ import { parentPort } from 'node:worker_threads'
 import { assert } from '@samsa/stdx'
 
 import type { ComputeReply, ComputeRequest } from './compute-message.ts'
-import { nodeDisk } from './disk.ts'
+import { nodeDisk } from './disk/disk.ts'
 
 /** With this niceness jobs get about a quarter of a busy core. With less, a busy machine could not compact its logs. */
 const JOB_NICENESS = 5

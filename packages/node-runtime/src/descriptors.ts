@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync } from 'node:fs'
-import { systemCode } from './disk-error.ts'
-import { loadKoffi } from './koffi.ts'
+import { systemCode } from './disk/disk-error.ts'
+import { loadKoffi } from './native/koffi.ts'
 
 /** The number of spare descriptors that a node keeps for files, so that it can still write when connections use all others. */
 const SPARES = 32

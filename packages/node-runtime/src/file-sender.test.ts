@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 import type { Connection, File, Listener, OutgoingBytes } from '@samsa/ports'
 
-import { nodeDisk } from './disk.ts'
+import { nodeDisk } from './disk/disk.ts'
 import { createNodeNetwork } from './network.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'samsa-file-sender-'))

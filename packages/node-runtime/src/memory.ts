@@ -1,6 +1,6 @@
 import type { Memory } from '@samsa/ports'
 
-import { loadKoffi } from './koffi.ts'
+import { loadKoffi } from './native/koffi.ts'
 
 /** The freed bytes after which memory is returned to the system. This is expensive, because the allocator searches its whole heap. */
 const TOGETHER_BYTES = 4 * 1024 * 1024

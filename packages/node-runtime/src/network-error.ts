@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 
 import { NetworkError, TLS_FAILED } from '@samsa/ports'
 
-import { messageOf, systemCode } from './disk-error.ts'
+import { messageOf, systemCode } from './disk/disk-error.ts'
 
 /** OpenSSL's reasons that do not say what to do. */
 const TLS_ADVICE: readonly (readonly [RegExp, string])[] = [

@@ -1,4 +1,4 @@
-import { loadKoffi } from './koffi.ts'
+import { loadKoffi } from './native/koffi.ts'
 
 /** Returns whether a range of an open file is completely in the page cache. */
 export type IsCached = (file: number, position: number, length: number) => boolean | undefined

@@ -1,4 +1,4 @@
-import { loadKoffi } from './koffi.ts'
+import { loadKoffi } from './native/koffi.ts'
 
 /** System calls on a non-blocking socket. They return the number of bytes that the kernel took, or a negative number. */
 export interface SendFile {

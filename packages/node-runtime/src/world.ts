@@ -3,7 +3,7 @@ import type { Random, World } from '@samsa/ports'
 
 import { nodeClock } from './clock.ts'
 import { NodeCompute } from './compute.ts'
-import { nodeDisk } from './disk.ts'
+import { nodeDisk } from './disk/disk.ts'
 import { systemKerberos } from './kerberos/kerberos.ts'
 import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'

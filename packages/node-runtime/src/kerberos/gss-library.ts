@@ -1,6 +1,6 @@
 import { KerberosError } from '@samsa/ports'
-import { loadKoffi } from '../koffi.ts'
-import type { Koffi, Library, LibraryFunction } from '../koffi.ts'
+import { loadKoffi } from '../native/koffi.ts'
+import type { Koffi, Library, LibraryFunction } from '../native/koffi.ts'
 
 /** A pointer that a function sets, such as a name, a credential or a context. */
 export type Handle = [pointer: unknown]

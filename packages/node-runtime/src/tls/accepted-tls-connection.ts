@@ -8,7 +8,7 @@ import { assert } from '@samsa/stdx'
 
 import { nodeClock } from '../clock.ts'
 import { NodeConnection, plainAddress } from '../connection.ts'
-import { messageOf } from '../disk-error.ts'
+import { messageOf } from '../disk/disk-error.ts'
 import { networkError } from '../network-error.ts'
 import { descriptorOf, readDecrypted } from '../read-buffer.ts'
 import { subjectOf } from './distinguished-name.ts'

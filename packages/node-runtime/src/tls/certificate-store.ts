@@ -5,7 +5,7 @@ import { TlsSettingsError } from '@samsa/ports'
 import type { CertificateStore } from '@samsa/ports'
 import type * as Forge from 'node-forge'
 
-import { messageOf } from '../disk-error.ts'
+import { messageOf } from '../disk/disk-error.ts'
 import { nodeCrypto } from './node-modules.ts'
 
 export interface Identity {

@@ -7,7 +7,7 @@ import { TlsSettingsError } from '@samsa/ports'
 import type { Certificate, TlsContext, TlsSettings } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 
-import { messageOf } from '../disk-error.ts'
+import { messageOf } from '../disk/disk-error.ts'
 import { certificateOf, isIssuedBy, readKeystore, readTruststore } from './certificate-store.ts'
 import { cipherOptions } from './cipher-suites.ts'
 import { subjectOf } from './distinguished-name.ts'

@@ -14,7 +14,7 @@ import type { Credentials } from '@samsa/certificates'
 import { TLS_FAILED } from '@samsa/ports'
 import type { CertificateStore, Connection, NetworkError, TlsContext, TlsSession, TlsSettings } from '@samsa/ports'
 
-import { nodeDisk } from '../disk.ts'
+import { nodeDisk } from '../disk/disk.ts'
 import { createNodeNetwork } from '../network.ts'
 
 const network = createNodeNetwork()

@@ -17,7 +17,7 @@ import {
 
 import type { Disk, Lock } from '@samsa/ports'
 
-import { descriptorLimit, holdSpareDescriptors, withSpareDescriptors } from './descriptors.ts'
+import { descriptorLimit, holdSpareDescriptors, withSpareDescriptors } from '../descriptors.ts'
 import { diskError, systemCode } from './disk-error.ts'
 import { lockFile } from './file-lock.ts'
 import { syncLater } from './later-syncs.ts'

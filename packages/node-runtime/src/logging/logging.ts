@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs'
 
 import type { LoggerLevels, LogLevel } from '@samsa/ports'
 
-import { systemCode } from './disk-error.ts'
+import { systemCode } from '../disk/disk-error.ts'
 import { jsonLine, textLine } from './log-line.ts'
 import type { LogLine } from './log-line.ts'
 import { NodeLoggerLevels } from './logger-levels.ts'

@@ -3,7 +3,7 @@ import { close, closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, r
 import type { Completion, File } from '@samsa/ports'
 
 import { diskError, systemCode } from './disk-error.ts'
-import { systemPageCache } from './page-cache.ts'
+import { systemPageCache } from '../page-cache.ts'
 
 /** The maximum number of parts of a gathered write on Linux. */
 const MAX_GATHERED = 1024

@@ -1,6 +1,6 @@
 import { close, fsync, openSync } from 'node:fs'
 import type { Completion } from '@samsa/ports'
-import { lacksDescriptors, withSpareDescriptors } from './descriptors.ts'
+import { lacksDescriptors, withSpareDescriptors } from '../descriptors.ts'
 import { diskError, systemCode } from './disk-error.ts'
 
 /** The number of syncs that run at a time. Each needs a descriptor, and the thread pool does not run more. */

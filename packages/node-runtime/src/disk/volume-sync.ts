@@ -2,8 +2,8 @@ import { close, open } from 'node:fs'
 import { DiskError } from '@samsa/ports'
 import type { Completion } from '@samsa/ports'
 import { diskError } from './disk-error.ts'
-import { loadKoffi } from './koffi.ts'
-import type { LibraryFunction } from './koffi.ts'
+import { loadKoffi } from '../native/koffi.ts'
+import type { LibraryFunction } from '../native/koffi.ts'
 
 let loaded: { readonly syncfs: LibraryFunction | undefined } | undefined
 

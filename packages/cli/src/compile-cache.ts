@@ -12,7 +12,7 @@ export async function compileNodeAhead(): Promise<void> {
   const mark = join(directory, 'node-is-compiled')
   if (existsSync(mark)) return
   try {
-    await import('./commands/start.ts')
+    await import('./start/start.ts')
     writeFileSync(mark, '')
   } catch {
     // Without a writable folder, only the next start is slower.

@@ -22,7 +22,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
     )
     .action(async (options: { config?: string; override: string[]; port: string[]; without?: string[] }) => {
       if ((options.config ?? options.without) === undefined) (await import('../services/spare-worker.ts')).prepareWorker()
-      const { startNodeCommand } = await import('../commands/start.ts')
+      const { startNodeCommand } = await import('./start.ts')
       exit(await startNodeCommand(terminal, options))
     })
 }
@@ -33,5 +33,5 @@ export function stop(root: Command, terminal: Terminal): void {
     .description('stop the node or the local cluster that was started in this folder; its data stays')
     .option('-c, --config <file>', 'the server.properties of the node, if it was started with one')
     .option('--override <key=value...>', 'log.dirs=…, if the node was started with that', collect, [])
-    .action(async (options) => await (await import('../commands/stop.ts')).stop(terminal, options))
+    .action(async (options) => await (await import('./stop.ts')).stop(terminal, options))
 }

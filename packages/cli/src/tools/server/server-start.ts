@@ -29,7 +29,7 @@ export const serverStart: Tool = async (io, args) => {
   const [config = '', ...rest] = args
   const options = parseJopt(OPTIONS, rest)
   if (options.nonOptions.length > 0) usageAndExit(io, OPTIONS, `Found non argument parameters: ${options.nonOptions.join(',')}`)
-  const { startNodeCommand } = await import('../../commands/start.ts')
+  const { startNodeCommand } = await import('../../start/start.ts')
   try {
     return await startNodeCommand(processTerminal(), { config, override: [...options.values('override')] })
   } catch (error) {

@@ -5,7 +5,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { defaultFile, readConfiguration } from '../configuration.ts'
 import { DEFAULT_FOLDER, LocalCluster } from '../local-cluster/local-cluster.ts'
 import { stopSupervisor } from '../local-cluster/supervisor-state.ts'
-import { holderOf } from '../start/port-holder.ts'
+import { holderOf } from './port-holder.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 

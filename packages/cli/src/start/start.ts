@@ -10,12 +10,12 @@ import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfig
 import { NodeServices } from '../services/node-services.ts'
 import { planServices } from '../services/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../services/service-plan.ts'
-import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from '../start/container-variables.ts'
-import { isLoopback, isWildcard, listenAddress } from '../start/listen-address.ts'
-import { portHolder } from '../start/port-holder.ts'
-import { choosePorts, isInUse, portOf, takenPort } from '../start/ports.ts'
-import { startPage, terminalText } from '../start/start-page.ts'
-import { loadTaskAssignors } from '../start/task-assignors.ts'
+import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from './container-variables.ts'
+import { isLoopback, isWildcard, listenAddress } from './listen-address.ts'
+import { portHolder } from './port-holder.ts'
+import { choosePorts, isInUse, portOf, takenPort } from './ports.ts'
+import { startPage, terminalText } from './start-page.ts'
+import { loadTaskAssignors } from './task-assignors.ts'
 import { stopInOwnTime } from '../interruption.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -63,7 +63,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
   let services: NodeServices | undefined
-  await using spans = exportsSpans(env) ? (await import('../start/span-export.ts')).exportSpans(config.nodeId, log) : undefined
+  await using spans = exportsSpans(env) ? (await import('./span-export.ts')).exportSpans(config.nodeId, log) : undefined
   const registry = processRegistry(world.clock.monotonicMs())
   const node = startNode({
     ownRegistryUrl: () => services?.facts.addresses.registry?.url,

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '../../harness/eventually.ts'
 import { blocksOf } from '../../harness/guide.ts'
-import { guideSuite, onFreePort } from '../cluster-guide.ts'
+import { guideSuite, onFreePort } from '../cluster/cluster-guide.ts'
 
 export const guide = guideSuite('tiered', 'docs/tiered-storage.md: a folder as the store', async (shell, _writer, { log }) => {
   const { bootstrapServers, moved } = await onFreePort()

@@ -1,0 +1,103 @@
+// Apache Kafka's own integration tests, from the test jars of its release, with a node of Samsa for each broker and controller that they would start.
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { apacheTestClassPath, cacheDir } from '../../harness/artifacts.ts'
+import { run } from '../../harness/children.ts'
+import { kafkaVersion } from '../../harness/release.ts'
+import type { Suite, SuiteContext } from '../../harness/suite.ts'
+import { expectedFailure, NOT_RUN } from './beyond.ts'
+import { testGroups } from './classes.ts'
+import { readReport } from './report.ts'
+import type { TestResult } from './report.ts'
+
+/** Runs classes in one JVM and gives the result of every test. */
+const runClasses = async (
+  context: SuiteContext,
+  name: string,
+  classes: readonly string[],
+  iterations: readonly string[],
+): Promise<TestResult[]> => {
+  const { glue, jars } = await apacheTestClassPath()
+  const reports = join(cacheDir, 'apache-tests', name.replaceAll(/\W+/g, '-'))
+  rmSync(reports, { recursive: true, force: true })
+  const { code, stdout, stderr } = await run(
+    'java',
+    [
+      '-Xmx1g',
+      '-XX:+EnableDynamicAgentLoading',
+      '-XX:TieredStopAtLevel=1',
+      '-XX:+UseSerialGC',
+      // For MiniKdc.
+      '--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED',
+      `-Dsamsa.node=${process.execPath}`,
+      `-Dsamsa.host=${join(import.meta.dirname, 'node-host.ts')}`,
+      '-Dlog4j2.level=OFF',
+      '-cp',
+      // Without the glue the tests start Apache Kafka's brokers in their own process.
+      context.target === 'samsa' ? `${glue}:${jars}/*` : `${jars}/*`,
+      'org.junit.platform.console.ConsoleLauncher',
+      'execute',
+      '--disable-banner',
+      '--include-engine=junit-jupiter',
+      '--details=none',
+      `--reports-dir=${reports}`,
+      ...classes.map((each) => `--select-class=${each}`),
+      `--include-methodname=.*(${process.env['APACHE_METHODS'] ?? ''}).*`,
+      `--exclude-methodname=.*${NOT_RUN}`,
+      ...iterations.map((each) => `--select-iteration=${each}`),
+    ],
+    { timeoutMs: 3_600_000 },
+  )
+  const files = readdirSync(reports, { encoding: 'utf8' }).filter((file) => file.endsWith('.xml'))
+  const results = files.flatMap((file) => readReport(readFileSync(join(reports, file), 'utf8')))
+  const hasRun = (code === 0 || code === 1) && results.length > 0
+  context.log.check(`${name}: JUnit runs the tests`, hasRun, () => `${code} ${(stderr + stdout).slice(-2000)}`)
+  return results
+}
+
+/** Of the classes of a group those that were published with the release in use. */
+const published = async (context: SuiteContext, classes: readonly string[]): Promise<readonly string[]> => {
+  const { jars } = await apacheTestClassPath()
+  const testJars = readdirSync(jars)
+    .filter((name) => name.endsWith('-test.jar'))
+    .map((name) => readFileSync(join(jars, name)))
+  // The names of a jar's files are not compressed.
+  const isMissing = (name: string): boolean => !testJars.some((jar) => jar.includes(`${name.replaceAll('.', '/')}.class`))
+  const left = classes.filter(isMissing)
+  if (left.length > 0) context.log.note(`not published with Apache Kafka ${kafkaVersion()}: ${left.join(', ')}`)
+  return classes.filter((name) => !isMissing(name))
+}
+
+const judge = ({ log, target }: SuiteContext, results: readonly TestResult[]): void => {
+  for (const className of new Set(results.map((result) => result.className))) {
+    const own = results.filter((result) => result.className === className)
+    const failed = own.filter((result) => result.outcome === 'failed')
+    const reasonOf = (test: string): string | undefined => expectedFailure(className, test)
+    const faults = target === 'samsa' ? failed.filter(({ test }) => reasonOf(test) === undefined) : failed
+    log.check(className, faults.length === 0, () => faults.map(({ test, message }) => `${test}: ${message}`).join('\n'))
+    const count = (outcome: TestResult['outcome']): number => own.filter((result) => result.outcome === outcome).length
+    const expected = new Set(failed.filter((each) => !faults.includes(each)).map(({ test }) => reasonOf(test)))
+    const because = expected.size > 0 ? ` (${[...expected].join(', ')})` : ''
+    log.note(`${className}: ${count('passed')} passed, ${failed.length} failed${because}, ${count('skipped')} skipped`)
+    const skipped = own.filter((result) => result.outcome === 'skipped').map(({ test, message }) => `${test} is skipped: ${message}`)
+    for (const line of new Set(skipped)) log.note(line)
+  }
+}
+
+export const apacheTests: Suite = {
+  name: 'apache-tests',
+  title:
+    'Apache Kafka’s own integration tests (a short selection; all of them nightly or with APACHE_TESTS=all, some with APACHE_TESTS=Class,Class and APACHE_METHODS=regex)',
+  ownNode: true,
+  async run(context) {
+    const asked = process.env['APACHE_TESTS']
+    const names = asked === undefined || asked === 'all' ? undefined : new Set(asked.split(','))
+    for (const { name, classes, iterations = [], short } of testGroups) {
+      const isTaken = context.nightly || asked !== undefined || short === true
+      const taken = names === undefined ? classes : classes.filter((each) => names.has(each.split('.').at(-1) ?? ''))
+      if (!isTaken || taken.length === 0) continue
+      const there = await published(context, taken)
+      if (there.length > 0) judge(context, await runClasses(context, name, there, names === undefined ? iterations : []))
+    }
+  },
+}

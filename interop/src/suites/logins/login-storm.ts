@@ -1,0 +1,115 @@
+// Thousands of strangers at once, beside a client that has logged in.
+import { execFileSync, fork } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { duplexPair } from 'node:stream'
+import { connect } from 'node:tls'
+import { Worker } from 'node:worker_threads'
+import { plainMessage } from '@samsa/auth'
+import { createAuthority, issueCertificate } from '@samsa/certificates'
+import { encodeRequestFrame, MetadataRequest, SaslAuthenticateRequest, SaslHandshakeRequest } from '@samsa/protocol'
+import { sleep } from '../../harness/children.ts'
+import { freePort } from '../../harness/nodes.ts'
+import type { Suite } from '../../harness/suite.ts'
+import { SCRAM_USERS } from './site.ts'
+import type { Storm } from './strangers.ts'
+
+const STRANGERS = 2000
+const ROUNDS = 6
+const MAX_GROWTH_MIB = 32
+const HEAD = { correlationId: 1, clientId: 'stranger' }
+
+function login(mechanism: string, ...messages: (string | Uint8Array)[]): Buffer {
+  const frames = messages.flatMap((message) => encodeRequestFrame(SaslAuthenticateRequest, 2, HEAD, { authBytes: Buffer.from(message) }))
+  return Buffer.concat([...encodeRequestFrame(SaslHandshakeRequest, 1, HEAD, { mechanism }), ...frames])
+}
+
+const REFUSED = {
+  'a request before the login': Buffer.concat(encodeRequestFrame(MetadataRequest, 9, HEAD, {})),
+  'a wrong password': login('PLAIN', plainMessage('alice', 'wrong')),
+  'an old SCRAM message': login('SCRAM-SHA-256', 'n,,n=alice,r=abc', 'c=biws,r=abcdef,p=AAAA'),
+  'an oversized token': login('PLAIN', new Uint8Array(600_000)).subarray(0, 20_000),
+}
+const UNFINISHED = {
+  'half a login': login('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
+  'a part of a large token': login('PLAIN', new Uint8Array(500_000)).subarray(0, 20_000),
+}
+
+/** The first message of an ordinary TLS client. */
+async function clientHello(): Promise<Buffer> {
+  const [near, far] = duplexPair()
+  const client = connect({ socket: near })
+  const hello = await new Promise<Buffer>((resolve) => far.once('data', resolve))
+  client.destroy()
+  return hello
+}
+
+async function keystoreIn(directory: string): Promise<string> {
+  const validity = { nowMs: Date.now(), days: 90 }
+  const authority = await createAuthority({ subject: 'CN=storm', ...validity })
+  const { key, certificate } = await issueCertificate(authority, { subject: 'CN=node', hosts: ['127.0.0.1'], ...validity })
+  const file = join(directory, 'node.pem')
+  writeFileSync(file, key + certificate)
+  return file
+}
+
+/** The strangers stand for other machines, so they get only the CPU time that the node and its client leave. */
+function startStrangers(): ChildProcess {
+  const program = new URL(import.meta.resolve('./strangers.ts'))
+  return fork(program, { execPath: 'chrt', execArgv: ['--idle', '0', 'taskset', '-c', '1', process.execPath], serialization: 'advanced' })
+}
+
+export const loginStorm: Suite = {
+  name: 'login-storm',
+  title: 'thousands of failing and unfinished logins at once: refused, flat memory, the latency of another client',
+  ownNode: true,
+  async run({ target, node, log }) {
+    if (target === 'kafka') return
+    const [port, tlsPort] = [await freePort(), await freePort()]
+    const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress},LOGIN://127.0.0.1:${port},SSL://127.0.0.1:${tlsPort}`
+    node.configure({
+      listeners,
+      'advertised.listeners': listeners,
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,SSL:SSL',
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.location': await keystoreIn(node.dir),
+      'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+      'sasl.plain.user.alice': 'secret',
+      'socket.listen.backlog.size': `${STRANGERS}`,
+    })
+    await node.format(['--standalone', ...SCRAM_USERS])
+    await node.start()
+    // Linux tends to wake a client on the core of its sender, where it would wait for the end of the node's time slice.
+    execFileSync('taskset', ['-pc', '0', `${node.pid}`])
+    using strangers = startStrangers()
+    const storm = async (to: number, bytes: Buffer, limitMs: number): Promise<number> => {
+      strangers.send({ port: to, count: STRANGERS, bytes, limitMs } satisfies Storm)
+      return Number((await once(strangers, 'message', { signal: AbortSignal.timeout(300_000) }))[0])
+    }
+    await using neighbour = new Worker(new URL(import.meta.resolve('./neighbour.ts')), { workerData: `127.0.0.1:${port}` })
+    const latency = async (): Promise<string> => {
+      neighbour.postMessage('report')
+      return String(await once(neighbour, 'message'))
+    }
+    await latency()
+    await sleep(5000)
+    log.note(`quiet: ${await latency()}`)
+    const residentMib: number[] = []
+    for (let round = 1; round <= ROUNDS; round++) {
+      for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 20_000), STRANGERS)
+      for (const bytes of Object.values(UNFINISHED)) await storm(port, bytes, 200)
+      const duringLogins = await latency()
+      await storm(tlsPort, await clientHello(), 2000)
+      residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
+      log.note(`round ${round}: ${residentMib.at(-1)} MiB; logins: ${duringLogins}; TLS handshakes: ${await latency()}`)
+    }
+    // The heap grows to its working size in the first rounds.
+    log.check(
+      'the memory is flat',
+      Math.max(...residentMib) - Math.max(...residentMib.slice(0, ROUNDS / 2)) < MAX_GROWTH_MIB,
+      residentMib.join(),
+    )
+  },
+}

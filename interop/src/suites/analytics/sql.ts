@@ -181,7 +181,7 @@ async function transactions(session: Session): Promise<void> {
 async function live(session: Session): Promise<void> {
   await session.create('sales')
   const child = start(
-    ...session.command(['--follow', '--interval', '50', 'select sum(price) from sales where _timestamp > now() - interval 20 second']),
+    ...session.command(['--follow', '--interval-ms', '50', 'select sum(price) from sales where _timestamp > now() - interval 20 second']),
   )
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (output += String(chunk)))

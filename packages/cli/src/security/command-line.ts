@@ -39,7 +39,7 @@ export function secure(root: Command, terminal: Terminal): void {
     .argument('<name>')
     .addOption(configOption())
     .addOption(dirOption())
-    .option('--out <file>', "the new client file; by default NAME.properties beside the admin's, or beside the file of -c")
+    .option('-o, --out <file>', "the new client file; by default NAME.properties beside the admin's, or beside the file of -c")
     .action(async (name: string, options: UserOptions) => {
       const { userCommand } = await import('./users.ts')
       await userCommand(terminal, name, options)

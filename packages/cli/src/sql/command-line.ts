@@ -12,7 +12,7 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
       new Option('--output <form>', 'the output format; json is one object a line').choices(['table', 'json', 'csv']).default('table'),
     )
     .option('-f, --follow', 'continue with new records until Ctrl-C')
-    .option('--interval <ms>', 'with --follow, the time between two looks at the topics', integerFrom(10), 500)
+    .option('--interval-ms <ms>', 'with --follow, the time between two reads of the topics', integerFrom(10), 500)
     .addOption(new Option('--from <position>', 'with --follow, where the topics begin').choices(['earliest', 'latest']).default('earliest'))
     .addOption(
       new Option('-r, --registry <url>', 'the schema registry; by default that in the client file, or on this machine').env(

@@ -18,7 +18,7 @@ import type { ResultFormat } from './result-formats.ts'
 export interface SqlOptions extends ConnectionOptions {
   readonly output: keyof typeof resultFormats
   readonly follow?: boolean
-  readonly interval: number
+  readonly intervalMs: number
   readonly from: 'earliest' | 'latest'
   readonly registry?: string
   readonly iceberg?: string
@@ -66,7 +66,7 @@ export async function sqlCommand(terminal: Terminal, given: string, options: Sql
 function queryOptionsOf(options: SqlOptions): QueryOptions {
   return {
     cells: options.output === 'json' ? 'json' : 'text',
-    followIntervalMs: options.follow === true ? options.interval : undefined,
+    followIntervalMs: options.follow === true ? options.intervalMs : undefined,
     fromLatest: options.from === 'latest',
     uncommitted: options.readUncommitted === true,
     sample: options.sample,

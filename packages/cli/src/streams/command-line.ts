@@ -12,6 +12,6 @@ export function streams(root: Command, terminal: Terminal): void {
     )
     .argument('<module>', 'for example app.ts')
     .option('--export <name>', 'the export to draw: a Topology, a StreamsBuilder, or a function that returns one')
-    .option('--out <path>', "write PATH.svg and PATH.mmd; by default the module's name in the current folder")
+    .option('-o, --out <path>', "write PATH.svg and PATH.mmd; by default the module's name in the current folder")
     .action(async (module: string, options: DrawOptions) => await (await import('./draw.ts')).draw(terminal, module, options))
 }

@@ -318,13 +318,21 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'An invalid record is never',
       faults: [
-        { file: 'producer/records/record-checks.ts', code: 'if (headers !== undefined && headers !== null) checkHeaders(headers)', broken: '' },
+        {
+          file: 'producer/records/record-checks.ts',
+          code: 'if (headers !== undefined && headers !== null) checkHeaders(headers)',
+          broken: '',
+        },
       ],
     },
     {
       line: 'keep their order',
       faults: [
-        { file: 'producer/batches/partition-queue.ts', code: 'this.inFlight > 0 ? Infinity : this.notBeforeMs', broken: 'this.notBeforeMs' },
+        {
+          file: 'producer/batches/partition-queue.ts',
+          code: 'this.inFlight > 0 ? Infinity : this.notBeforeMs',
+          broken: 'this.notBeforeMs',
+        },
       ],
     },
     {

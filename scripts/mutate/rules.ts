@@ -49,7 +49,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'survives a loss of power',
       faults: [
-        { file: 'partition/flush-queue.ts', code: 'if (truncations === log.truncations) log', broken: 'log' },
+        { file: 'partition/flush-queue.ts', code: 'if (truncations === log.truncations) {', broken: '{' },
         {
           file: 'partition/flush-queue.ts',
           code: 'if (error === undefined) this.#syncFoldersLater(named)',
@@ -389,7 +389,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'Only the current epoch can end a transaction',
       faults: [
         { file: 'end-transaction.ts', code: '(isFromClient && producerEpoch !== currentEpoch) ||', broken: '' },
-        { file: 'end-transaction.ts', code: 'return isAgain || producerEpoch === metadata.producerEpoch', broken: 'return true' },
+        { file: 'end-transaction.ts', code: 'return mayBeRetry || producerEpoch === metadata.producerEpoch', broken: 'return true' },
       ],
     },
     {

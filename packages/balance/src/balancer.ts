@@ -44,7 +44,7 @@ const USABLE_SHARE = 0.9
 export class Balancer {
   readonly #options: BalancerOptions
   readonly #survey: Survey
-  readonly #lastNews = new Map<string, string>()
+  readonly #lastReported = new Map<string, string>()
   #progressMs = 0
   #completedPlans = 0
 
@@ -82,7 +82,7 @@ export class Balancer {
         if (typeof round === 'number' && round > 0) continue
         const reason = typeof round === 'string' ? round : 'The cluster keeps changing.'
         if (survey.nowMs - this.#progressMs > patienceMs) throw new BalanceError(`No progress for ${patienceMs / 1000} s: ${reason}`)
-        if (typeof round === 'string' && !survey.isStopped) this.#news('wait', `Waiting: ${round}`)
+        if (typeof round === 'string' && !survey.isStopped) this.#reportChange('wait', `Waiting: ${round}`)
         await survey.sleep(typeof round === 'string' ? RETRY_MS : RETRY_MS / 10)
       }
       throw new BalanceError('Stopped before the cluster was balanced')
@@ -103,10 +103,10 @@ export class Balancer {
         }
         const round = await next().catch((error: unknown) => (error instanceof BalanceError ? error.message : reasonToRetry(error)))
         if (survey.isStopped) return
-        if (typeof round === 'string') this.#news('wait', `Waiting: ${round}`)
+        if (typeof round === 'string') this.#reportChange('wait', `Waiting: ${round}`)
         if (typeof round === 'object') {
           const unmet = round.unmet.map(({ goal }) => goal).join(', ')
-          this.#news('wait', unmet === '' ? 'The cluster is balanced.' : `No move helps now. These goals are not met: ${unmet}.`)
+          this.#reportChange('wait', unmet === '' ? 'The cluster is balanced.' : `No move helps now. These goals are not met: ${unmet}.`)
         }
         await survey.sleep(Math.max(RETRY_MS, survey.settings.intervalMs))
       }
@@ -181,9 +181,9 @@ export class Balancer {
     const { version } = journal
     const { plan, hot } = this.#plan(state)
     const hotNames = hot.map(partitionName).sort().join()
-    if (hot.length > 0 && this.#lastNews.get('hot') !== hotNames)
+    if (hot.length > 0 && this.#lastReported.get('hot') !== hotNames)
       this.#options.report(`${hot.slice(0, 5).map(hotText).join(' ')} samsa balance hot shows the keys.`)
-    this.#lastNews.set('hot', hotNames)
+    this.#lastReported.set('hot', hotNames)
     const isRequired = plan.moves.some(({ reasons }) => reasons.some(({ goal }) => goal === 'leaving' || goal === 'replica-count'))
     if (plan.moves.length === 0 || (this.#completedPlans >= mostPlans && !isRequired)) return plan
     const open = survey.openBrokers(state).join()
@@ -196,7 +196,7 @@ export class Balancer {
   async #carryOut({ moves }: BalancePlan, open: string, mover: Mover, lease: Lease): Promise<Round> {
     const survey = this.#survey
     const { report, onMove, settings } = this.#options
-    this.#lastNews.delete('wait')
+    this.#lastReported.delete('wait')
     report(`Moving ${counted(moves.length, 'partition')}: ${formatBytes(sumOf(moves, (move) => move.bytesToCopy))} to copy.`)
     let made = 0
     for (let pending = moves; !survey.isStopped && !(made > 0 && lease.isAwaited);) {
@@ -227,7 +227,7 @@ export class Balancer {
 
   async #withLease<T>(waitMs: number, work: (mover: Mover, lease: Lease) => Promise<T>): Promise<T> {
     const { name: holder, signal, report } = this.#options
-    const onWait = (other: string): void => this.#news('wait', `Waiting for ${other}.`)
+    const onWait = (other: string): void => this.#reportChange('wait', `Waiting for ${other}.`)
     const lease = await Lease.acquire(this.#survey.journal.topic, { holder, waitMs, signal, onWait })
     try {
       return await work(new Mover(this.#survey, lease, report), lease)
@@ -237,9 +237,9 @@ export class Balancer {
   }
 
   /** Reports a line unless it was the last of its kind. */
-  #news(kind: string, line: string): void {
-    if (this.#lastNews.get(kind) !== line) this.#options.report(line)
-    this.#lastNews.set(kind, line)
+  #reportChange(kind: string, line: string): void {
+    if (this.#lastReported.get(kind) !== line) this.#options.report(line)
+    this.#lastReported.set(kind, line)
   }
 }
 

@@ -164,7 +164,7 @@ class Story {
     this.#node = this.simulation.node('broker', (world) => this.#main(world))
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     for (let round = 0; round < ROUNDS; round += 1) {
       this.#ready = false
       this.#node.start()
@@ -290,5 +290,5 @@ function flushed(log: PartitionLog, offset: number): Promise<boolean> {
 
 export const scenario: Scenario = {
   name: 'compaction',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

@@ -46,11 +46,15 @@ export async function slowDisk({ broker, simulation }: SimCluster, prng: Prng, m
 }
 
 /** Checks that a coordinator has the same state after it has loaded its log again. */
-export async function checkRestart(cluster: SimCluster, before: readonly string[], tell: () => Promise<readonly string[]>): Promise<void> {
+export async function checkRestart(
+  cluster: SimCluster,
+  before: readonly string[],
+  describeState: () => Promise<readonly string[]>,
+): Promise<void> {
   cluster.broker.kill()
   cluster.broker.start()
   await cluster.ready()
-  const after = await tell()
+  const after = await describeState()
   assert(before.join('\n') === after.join('\n'), () => `the loaded state differs from the written one:\n${differences(before, after)}`)
 }
 

@@ -63,7 +63,7 @@ class Story {
     this.#watch = new GroupWatch(() => this.#cluster.simulation.nowMs, print)
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     const cluster = this.#cluster
     await cluster.ready()
     await cluster.client(async (world, connect) => {
@@ -251,5 +251,5 @@ async function topicIdOf(rpc: RpcClient): Promise<string> {
 
 export const scenario: Scenario = {
   name: 'groups',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

@@ -111,7 +111,7 @@ class Story {
     this.#cluster = simCluster(seed, { 'log.segment.bytes': '1048576', 'log.initial.task.delay.ms': '200' }, print)
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     const cluster = this.#cluster
     await cluster.ready()
     await cluster.client(async (_world, connect) => {
@@ -181,5 +181,5 @@ class Story {
 
 export const scenario: Scenario = {
   name: 'node',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

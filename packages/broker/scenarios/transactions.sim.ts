@@ -72,7 +72,7 @@ class Story {
     this.#groups = new GroupWatch(nowMs, print)
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     const cluster = this.#cluster
     await cluster.ready()
     await cluster.client(async (world, connect) => {
@@ -279,5 +279,5 @@ async function setTransactionVersion(rpc: RpcClient, maxVersionLevel: number): P
 
 export const scenario: Scenario = {
   name: 'transactions',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

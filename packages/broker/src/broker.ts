@@ -16,7 +16,7 @@ import { openControllerChannels } from './controller/controller-channels.ts'
 import { checkMetadataLog } from './controller/lost-metadata.ts'
 import { wasClosedCleanly } from './controller/metadata-in-use.ts'
 import { openQuorum } from './controller/open-quorum.ts'
-import type { QuorumSurroundings } from './controller/open-quorum.ts'
+import type { QuorumContext } from './controller/open-quorum.ts'
 import { addQuorumGauges } from './controller/quorum-gauges.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
 import { clusterOf } from './start/directory-identity.ts'
@@ -137,7 +137,7 @@ export class Broker implements MetadataPublisher {
   }
 
   /** Advertises the name of this machine for a listener without a host, and the bound port for port 0. */
-  readonly #advertised: QuorumSurroundings['advertise'] = ({ listenerName, host, port }) => ({
+  readonly #advertised: QuorumContext['advertise'] = ({ listenerName, host, port }) => ({
     host: host === '' ? this.#options.hostName : host,
     port: port === 0 ? (this.#shared.servers.port(listenerName) ?? 0) : port,
   })

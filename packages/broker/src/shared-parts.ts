@@ -9,7 +9,7 @@ import type { NodeSasl } from './authentication/node-sasl.ts'
 import type { AwakeClock } from './awake-clock.ts'
 import type { BrokerParts } from './broker-parts.ts'
 import type { BrokerServers } from './broker-servers.ts'
-import type { QuorumSurroundings } from './controller/open-quorum.ts'
+import type { QuorumContext } from './controller/open-quorum.ts'
 import type { GroupCoordinatorOptions } from './coordinator/group-coordinator.ts'
 import type { MetadataView } from './metadata-view.ts'
 import type { NodeHooks } from './node-hooks.ts'
@@ -43,7 +43,7 @@ export interface SharedParts {
   readonly awake: AwakeClock
   readonly sasl: NodeSasl
   readonly servers: BrokerServers
-  readonly advertise: QuorumSurroundings['advertise']
+  readonly advertise: QuorumContext['advertise']
   /** Stops the node. */
   readonly fatal: (error: Error) => void
 }

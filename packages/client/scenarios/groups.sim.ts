@@ -50,7 +50,7 @@ class Story {
     this.#isStatic = Array.from({ length: MEMBERS }, () => this.#prng.chance(0.3))
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     const cluster = this.#cluster
     const { simulation } = cluster
     this.#print?.(this.#isConsumerProtocol ? 'consumer' : this.#strategy.join(','))
@@ -273,5 +273,5 @@ class Story {
 
 export const scenario: Scenario = {
   name: 'client-groups',
-  run: async (seed, print) => await new Story(seed, print).tell(),
+  run: async (seed, print) => await new Story(seed, print).run(),
 }

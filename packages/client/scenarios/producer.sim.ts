@@ -34,7 +34,7 @@ class Story {
     this.#cluster = new ClientCluster(seed, print)
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     const cluster = this.#cluster
     await cluster.ready()
     await cluster.client(async (kafka) => {
@@ -211,5 +211,5 @@ async function readAll(kafka: Kafka, topic: string, partition: number): Promise<
 
 export const scenario: Scenario = {
   name: 'producer',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

@@ -126,7 +126,7 @@ export class ConnectionPool {
       requestTimeoutMs: this.#options.requestTimeoutMs,
       connectTimeoutMs: exponentialDelayMs(failed?.count ?? 0, timeouts),
       sasl: this.#options.sasl,
-      meant: this.#meant(key),
+      meant: this.#expectedNode(key),
     }
     try {
       return await BrokerConnection.open(address, options, () => this.#closedByPeer(key, address))
@@ -139,7 +139,7 @@ export class ConnectionPool {
   }
 
   /** The key of a known node starts with its id; the key of a bootstrap server is its address. */
-  #meant(key: string): { clusterId: string; nodeId: number } | undefined {
+  #expectedNode(key: string): { clusterId: string; nodeId: number } | undefined {
     const clusterId = this.#options.clusterId()
     const [, nodeId] = /^(\d+)[a-z]*$/.exec(key) ?? []
     return clusterId === undefined || nodeId === undefined ? undefined : { clusterId, nodeId: Number(nodeId) }

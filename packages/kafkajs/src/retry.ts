@@ -83,7 +83,7 @@ const ATTEMPTS_MS = 5000
 const MOST_RETRIES = 1000
 
 /** The approximate time for which kafkajs retries. Its options limit the number of attempts, while the native client has a timeout. */
-export function patienceMs(retry: RetryOptions): number {
+export function retryDurationMs(retry: RetryOptions): number {
   const times = new RetryTimes({ ...retry, factor: 0 })
   let waitsMs = 0
   for (let waitMs = times.next(); waitMs !== undefined && times.count <= MOST_RETRIES; waitMs = times.next()) waitsMs += waitMs

@@ -4,7 +4,7 @@ import { sleep, unlessAborted } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerParts } from './deliveries.ts'
-import type { Happening } from './events.ts'
+import type { EventDetail } from './events.ts'
 import type { AnyRecord } from './listener-options.ts'
 
 export type AnyConsumer = Consumer<unknown, unknown>
@@ -249,7 +249,7 @@ export class ConsumerLoop {
     }
   }
 
-  #emit(happening: Happening): void {
-    this.#parts.environment.emit({ listener: this.#parts.settings.id, ...happening })
+  #emit(detail: EventDetail): void {
+    this.#parts.environment.emit({ listener: this.#parts.settings.id, ...detail })
   }
 }

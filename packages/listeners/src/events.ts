@@ -2,7 +2,7 @@ import type { TopicPartition } from '@samsa/client'
 import type { ListenerFailure } from './listener-options.ts'
 
 /** What happens to a listener, without its id. */
-export type Happening =
+export type EventDetail =
   | { readonly type: 'started' | 'stopped' | 'idle' | 'active' }
   /** Without partitions, the whole listener. */
   | { readonly type: 'paused' | 'resumed'; readonly partitions: readonly TopicPartition[] | undefined }
@@ -12,4 +12,4 @@ export type Happening =
   /** A consumer has failed and is replaced (`restarting`), or a record has stopped the listener (`failed`). */
   | { readonly type: 'restarting' | 'failed'; readonly error: unknown }
 
-export type ListenerEvent = Happening & { readonly listener: string }
+export type ListenerEvent = EventDetail & { readonly listener: string }

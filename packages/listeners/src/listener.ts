@@ -7,7 +7,7 @@ import type { AnyConsumer } from './consumer-loop.ts'
 import type { Handler, ListenerParts } from './deliveries.ts'
 import type { Environment } from './environment.ts'
 import { ErrorPolicy } from './error-policy.ts'
-import type { Happening } from './events.ts'
+import type { EventDetail } from './events.ts'
 import type { ListenerSettings } from './listener-options.ts'
 import { PauseGate } from './pause-gate.ts'
 
@@ -163,8 +163,8 @@ export class Listener {
     })
   }
 
-  #emit(happening: Happening): void {
-    this.#parts.environment.emit({ listener: this.id, ...happening })
+  #emit(detail: EventDetail): void {
+    this.#parts.environment.emit({ listener: this.id, ...detail })
   }
 }
 

@@ -13,7 +13,7 @@ interface Task {
   readonly progress: ((fraction: number) => void) | undefined
 }
 
-interface Seat {
+interface WorkerSlot {
   readonly worker: Worker
   task: Task | undefined
   /** Ends a worker that is idle, or whose job takes too long. */
@@ -26,7 +26,7 @@ const IDLE_MS = 10_000
 /** Runs jobs in worker threads, which are started when they are needed. Each runs one job at a time, and further jobs wait in order. */
 export class NodeCompute implements Compute {
   readonly #size: number
-  readonly #seats: Seat[] = []
+  readonly #slots: WorkerSlot[] = []
   readonly #waiting: Task[] = []
   readonly #waitingSerial: Task[] = []
   #nextId = 0
@@ -54,81 +54,81 @@ export class NodeCompute implements Compute {
     this.#waiting.length = 0
     this.#waitingSerial.length = 0
     await Promise.all(
-      this.#seats.splice(0).map((seat) => {
-        clearTimeout(seat.timer)
-        return seat.worker.terminate()
+      this.#slots.splice(0).map((slot) => {
+        clearTimeout(slot.timer)
+        return slot.worker.terminate()
       }),
     )
   }
 
   #next(): void {
     this.#runFirstOf(this.#waiting)
-    if (!this.#seats.some(({ task }) => task?.isSerial)) this.#runFirstOf(this.#waitingSerial)
+    if (!this.#slots.some(({ task }) => task?.isSerial)) this.#runFirstOf(this.#waitingSerial)
   }
 
   #runFirstOf(queue: Task[]): void {
     if (this.#closed || queue.length === 0) return
-    let seat = this.#seats.find((each) => each.task === undefined)
-    if (seat === undefined) {
-      if (this.#seats.length >= this.#size) return
-      seat = this.#start()
+    let slot = this.#slots.find((each) => each.task === undefined)
+    if (slot === undefined) {
+      if (this.#slots.length >= this.#size) return
+      slot = this.#start()
     }
     const task = queue.shift()
     if (task === undefined) return
-    seat.task = task
-    clearTimeout(seat.timer)
-    seat.timer = task.timeoutMs === undefined ? undefined : setTimeout(() => this.#timedOut(seat), task.timeoutMs)
+    slot.task = task
+    clearTimeout(slot.timer)
+    slot.timer = task.timeoutMs === undefined ? undefined : setTimeout(() => this.#timedOut(slot), task.timeoutMs)
     // A pending job keeps the process alive; an idle worker does not.
-    seat.worker.ref()
-    seat.worker.postMessage(task.request)
+    slot.worker.ref()
+    slot.worker.postMessage(task.request)
   }
 
-  #start(): Seat {
+  #start(): WorkerSlot {
     const worker = new Worker(new URL(import.meta.resolve('./compute-worker.ts')))
     worker.unref()
-    const seat: Seat = { worker, task: undefined, timer: undefined }
-    worker.on('message', (reply: ComputeReply) => this.#replied(seat, reply))
-    worker.on('error', (error) => this.#died(seat, error))
-    worker.on('exit', (code) => this.#died(seat, new Error(`a compute worker ended with code ${code}`)))
-    this.#seats.push(seat)
-    return seat
+    const slot: WorkerSlot = { worker, task: undefined, timer: undefined }
+    worker.on('message', (reply: ComputeReply) => this.#replied(slot, reply))
+    worker.on('error', (error) => this.#died(slot, error))
+    worker.on('exit', (code) => this.#died(slot, new Error(`a compute worker ended with code ${code}`)))
+    this.#slots.push(slot)
+    return slot
   }
 
-  #replied(seat: Seat, reply: ComputeReply): void {
-    const task = seat.task
+  #replied(slot: WorkerSlot, reply: ComputeReply): void {
+    const task = slot.task
     if (this.#closed || task === undefined || task.request.id !== reply.id) return
     if (reply.kind === 'progress') return task.progress?.(reply.fraction)
-    seat.task = undefined
-    seat.worker.unref()
-    clearTimeout(seat.timer)
-    seat.timer = setTimeout(() => this.#end(seat), IDLE_MS).unref()
+    slot.task = undefined
+    slot.worker.unref()
+    clearTimeout(slot.timer)
+    slot.timer = setTimeout(() => this.#end(slot), IDLE_MS).unref()
     this.#next()
     if (reply.kind === 'done') task.done(undefined, reply.output)
     else task.done(asError(reply.error), undefined)
   }
 
-  #timedOut(seat: Seat): void {
-    void seat.worker.terminate()
-    this.#died(seat, new Error(`the job took more than ${seat.task?.timeoutMs} ms`))
+  #timedOut(slot: WorkerSlot): void {
+    void slot.worker.terminate()
+    this.#died(slot, new Error(`the job took more than ${slot.task?.timeoutMs} ms`))
   }
 
-  #end(seat: Seat): void {
-    const index = this.#seats.indexOf(seat)
-    if (index < 0 || seat.task !== undefined) return
-    this.#seats.splice(index, 1)
-    void seat.worker.terminate()
+  #end(slot: WorkerSlot): void {
+    const index = this.#slots.indexOf(slot)
+    if (index < 0 || slot.task !== undefined) return
+    this.#slots.splice(index, 1)
+    void slot.worker.terminate()
   }
 
   /**
    * Handles a worker that ended during a job, for example because it ran out of memory. The job fails, and the next one gets a new worker.
    */
-  #died(seat: Seat, error: unknown): void {
-    const index = this.#seats.indexOf(seat)
+  #died(slot: WorkerSlot, error: unknown): void {
+    const index = this.#slots.indexOf(slot)
     if (index < 0) return
-    this.#seats.splice(index, 1)
-    const task = seat.task
-    seat.task = undefined
-    clearTimeout(seat.timer)
+    this.#slots.splice(index, 1)
+    const task = slot.task
+    slot.task = undefined
+    clearTimeout(slot.timer)
     this.#next()
     task?.done(asError(error), undefined)
   }

@@ -54,7 +54,12 @@ test(
         {
           encoding: 'utf8',
           timeout: 30_000,
-          env: { ...process.env, FOLDER: folder, DISK: import.meta.resolve('./disk/disk.ts'), NETWORK: import.meta.resolve('./network.ts') },
+          env: {
+            ...process.env,
+            FOLDER: folder,
+            DISK: import.meta.resolve('./disk/disk.ts'),
+            NETWORK: import.meta.resolve('./network.ts'),
+          },
         },
       )
       assert.equal(stdout.trim(), JSON.stringify([128, 16, 'EMFILE', 'late', 500]), stderr)

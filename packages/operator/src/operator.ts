@@ -17,7 +17,7 @@ import { WorkQueue } from './work-queue.ts'
 /** Resolves to undefined if the resource has been let go. */
 type Reconcile<Resource> = (context: Context, resource: Resource) => Promise<Outcome | undefined>
 
-interface Pace {
+interface RunIntervals {
   /** The time between two runs for a resource that is ready. They find what has changed in Kafka. */
   readonly readyMs: number
   /** The time for one that is not ready doubles from a second up to this. */
@@ -57,7 +57,11 @@ export class Operator {
     }
   }
 
-  #control<Resource extends CustomResource<unknown, object>>(kind: Kind, reconcile: Reconcile<Resource>, pace: Pace): WorkQueue {
+  #control<Resource extends CustomResource<unknown, object>>(
+    kind: Kind,
+    reconcile: Reconcile<Resource>,
+    intervals: RunIntervals,
+  ): WorkQueue {
     const { log, api, world } = this.#context
     const unreadyRuns = new Map<string, number>()
     this.#unreadyRuns.set(kind, unreadyRuns)
@@ -69,7 +73,7 @@ export class Operator {
       if (outcome === undefined) return void unreadyRuns.delete(name)
       const runs = outcome.isReady ? 0 : (unreadyRuns.get(name) ?? 0) + 1
       unreadyRuns.set(name, runs)
-      return outcome.isReady ? pace.readyMs : exponentialDelayMs(runs, { firstMs: 500, largestMs: pace.longestRetryMs })
+      return outcome.isReady ? intervals.readyMs : exponentialDelayMs(runs, { firstMs: 500, largestMs: intervals.longestRetryMs })
     })
     // The operator's own changes of the status must not trigger it.
     const seen = new Map<string, string>()

@@ -24,7 +24,7 @@ export type FetcherRequest =
   | { readonly api: 'ListOffsets'; readonly body: Pick<Input<typeof ListOffsetsRequest>, 'topics'> }
 
 /** The result of a fetch for one partition. */
-export interface FetcherNews {
+export interface FetchResult {
   readonly partition: FollowedPartition
   readonly outcome: FetchOutcome
   readonly errorCode: number
@@ -133,7 +133,7 @@ export class ReplicaFetcher {
   }
 
   /** Takes an answer partition by partition, so that the host can do other work in between. Partitions that were followed again meanwhile are left out. */
-  *fetched(response: FetchResponse, nowMs: number, wallMs: number): Generator<FetcherNews, void> {
+  *fetched(response: FetchResponse, nowMs: number, wallMs: number): Generator<FetchResult, void> {
     if (response.errorCode !== 0) {
       this.#session.failed(response.errorCode)
       if (!SESSION_ERRORS.has(response.errorCode)) this.#retryAtMs = nowMs + this.#settings.backoffMs
@@ -169,7 +169,7 @@ export class ReplicaFetcher {
     }
   }
 
-  #take(partition: FollowedPartition, answer: FetchedPartition, nowMs: number, wallMs: number): FetcherNews {
+  #take(partition: FollowedPartition, answer: FetchedPartition, nowMs: number, wallMs: number): FetchResult {
     const outcome = partition.fetched(answer, wallMs)
     const recordBytes = outcome === 'fetched' ? (answer.records?.byteLength ?? 0) : 0
     if (recordBytes > 0) {

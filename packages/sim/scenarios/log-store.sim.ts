@@ -112,7 +112,7 @@ class Story {
     this.#node = this.simulation.node('broker', (world) => this.#main(world))
   }
 
-  async tell(): Promise<void> {
+  async run(): Promise<void> {
     for (let round = 0; round < 8; round += 1) {
       this.#ready = false
       this.#node.start()
@@ -194,5 +194,5 @@ function flushed(log: PartitionLog, offset: number): Promise<boolean> {
 
 export const scenario: Scenario = {
   name: 'log-store',
-  run: (seed, print) => new Story(seed, print).tell(),
+  run: (seed, print) => new Story(seed, print).run(),
 }

@@ -21,12 +21,12 @@ export class SimCompute implements Compute {
   submit: Compute['submit'] = (job, input, done, progress) => {
     const cloned = structuredClone(input)
     this.#waiting.push(() => {
-      const tell = (fraction: number): void => {
+      const report = (fraction: number): void => {
         if (progress !== undefined) this.#process.later(0, 'progress', () => progress(fraction))
       }
       try {
         if (job.run === undefined) throw new Error(`the simulator cannot run the job '${job.name}'`)
-        const output = structuredClone(job.run(cloned, { disk: this.#disk, progress: tell }))
+        const output = structuredClone(job.run(cloned, { disk: this.#disk, progress: report }))
         this.#process.later(0, 'job', () => done(undefined, output))
       } catch (cause) {
         const error = asError(cause)

@@ -26,7 +26,13 @@ export function errorAnswer(request: MessageSchema, response: MessageSchema, ver
 }
 
 /** Sets the error code in a decoded response, in each error field that is 0 and for whose topic `concerns` returns true. The topic name is undefined outside of topics. */
-export function spoilAnswer(response: MessageSchema, version: number, message: Struct, errorCode: number, topic: string | undefined): void {
+export function setErrorCodes(
+  response: MessageSchema,
+  version: number,
+  message: Struct,
+  errorCode: number,
+  topic: string | undefined,
+): void {
   const walk = (fields: FieldSchemas, node: Struct, above: string | undefined): void => {
     const here = typeof node['name'] === 'string' ? node['name'] : above
     for (const [name, field] of Object.entries(fields)) {
@@ -61,7 +67,7 @@ class Mirror {
       for (const [name, field] of Object.entries(fields)) {
         if (!inVersions(field.versions, this.#version)) continue
         const inner = fieldsOf(this.#response, field)
-        if (inner === undefined || !field.type.startsWith('[]') || !this.#saysErrors(inner)) continue
+        if (inner === undefined || !field.type.startsWith('[]') || !this.#hasErrorFields(inner)) continue
         const elements = this.#elements(name, inner, asked, node)
         if (elements.length === 0) continue
         made[name] = elements
@@ -76,7 +82,7 @@ class Mirror {
   fallback(): Struct {
     const found = Object.entries(this.#response.fields).find(([, field]) => {
       const inner = fieldsOf(this.#response, field)
-      return inner !== undefined && field.type.startsWith('[]') && inVersions(field.versions, this.#version) && this.#saysErrors(inner)
+      return inner !== undefined && field.type.startsWith('[]') && inVersions(field.versions, this.#version) && this.#hasErrorFields(inner)
     })
     if (found === undefined) return {}
     const inner = fieldsOf(this.#response, found[1]) ?? {}
@@ -140,11 +146,11 @@ class Mirror {
     return (fits.find(([name]) => isIndexField(name)) ?? fits[0])?.[0] ?? 'name'
   }
 
-  #saysErrors(fields: FieldSchemas): boolean {
+  #hasErrorFields(fields: FieldSchemas): boolean {
     return Object.entries(fields).some(([name, field]) => {
       if (!inVersions(field.versions, this.#version)) return false
       const inner = fieldsOf(this.#response, field)
-      return isErrorField(name) || (inner !== undefined && field.type.startsWith('[]') && this.#saysErrors(inner))
+      return isErrorField(name) || (inner !== undefined && field.type.startsWith('[]') && this.#hasErrorFields(inner))
     })
   }
 

@@ -16,7 +16,7 @@ export class Rpc {
   readonly #world: { readonly network: Network; readonly clock: Clock }
   readonly #brokers: () => readonly TestNode[]
   /** By run of a broker: the connection to an earlier run may not have noticed its end yet. */
-  readonly #clients = new Map<TestNode['life'], RpcClient>()
+  readonly #clients = new Map<TestNode['run'], RpcClient>()
 
   /** `brokers` returns at least one running broker, or throws. */
   constructor(world: { readonly network: Network; readonly clock: Clock }, brokers: () => readonly TestNode[]) {
@@ -51,10 +51,10 @@ export class Rpc {
     this.#clients.clear()
   }
 
-  #clientOf({ life, ports }: TestNode): RpcClient {
+  #clientOf({ run, ports }: TestNode): RpcClient {
     for (const [key, { isClosed }] of this.#clients) if (isClosed) this.#clients.delete(key)
     const client =
-      this.#clients.get(life) ??
+      this.#clients.get(run) ??
       new RpcClient({
         ...this.#world,
         host: HOST,
@@ -63,7 +63,7 @@ export class Rpc {
         requestTimeoutMs: TIMEOUT_MS,
         connectTimeoutMs: TIMEOUT_MS,
       })
-    this.#clients.set(life, client)
+    this.#clients.set(run, client)
     return client
   }
 }

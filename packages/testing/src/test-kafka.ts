@@ -52,7 +52,7 @@ export class TestKafka implements AsyncDisposable {
     checkKafkaOptions(options)
     this.#options = options
     this.#world = createNodeWorld()
-    const time = new AdvanceableClock(this.#world.clock, () => this.#nodes.all.some(({ life }) => life?.isBusy === true))
+    const time = new AdvanceableClock(this.#world.clock, () => this.#nodes.all.some(({ run }) => run?.isBusy === true))
     const nodes = new TestNodes(options, this.#world, time, (node) => this.faults.hooksOf(node))
     const rpc = new Rpc(this.#world, () => {
       nodes.checkServing()

@@ -4,7 +4,7 @@ import type { BrokerConfig } from '@samsa/config'
 import type { NodeWorld } from '@samsa/node-runtime'
 import type { Clock, LoggerLevels } from '@samsa/ports'
 import { MemoryDisk, MemoryVolume } from '@samsa/sim'
-import { Life } from './world/life.ts'
+import { RunWorld } from './world/run-world.ts'
 
 export interface TestNodeOptions {
   readonly id: number
@@ -32,7 +32,7 @@ export class TestNode {
   onConfig: ((config: BrokerConfig) => void) | undefined
   readonly #options: TestNodeOptions
   readonly #volume = new MemoryVolume()
-  #life: Life | undefined
+  #run: RunWorld | undefined
   #node: Node | undefined
   #parts: BrokerParts | undefined
   #failure: Error | undefined
@@ -42,8 +42,8 @@ export class TestNode {
     this.#options = options
   }
 
-  get life(): Life | undefined {
-    return this.#life
+  get run(): RunWorld | undefined {
+    return this.#run
   }
 
   get parts(): BrokerParts | undefined {
@@ -65,11 +65,11 @@ export class TestNode {
   async start(config: BrokerConfig, hooks: NodeHooks = {}, clusterId?: string): Promise<void> {
     if (this.#failure !== undefined) await this.crash()
     if (this.#node !== undefined) throw new Error('The broker is already running')
-    const life = this.#newLife()
-    this.#life = life
+    const run = this.#newRun()
+    this.#run = run
     this.#failure = undefined
     const node = startNode({
-      world: life.world,
+      world: run.world,
       config,
       logging: this.#options.logging,
       ownRegistryUrl: () => this.registryUrl,
@@ -82,7 +82,7 @@ export class TestNode {
       onFatal: (error) => {
         this.#failure = error
         // Like a process that has ended: clients cannot connect.
-        void life.end()
+        void run.end()
       },
     })
     this.#node = node
@@ -102,22 +102,22 @@ export class TestNode {
   }
 
   async crash(): Promise<void> {
-    const life = this.#life
-    this.#life = undefined
+    const run = this.#run
+    this.#run = undefined
     this.#node = undefined
     this.#parts = undefined
-    await life?.end()
+    await run?.end()
     this.#volume.kill()
   }
 
-  #newLife(): Life {
+  #newRun(): RunWorld {
     const { world, clock, isInMemory, isCutOff } = this.#options
     const shared = { clock, network: world.network, random: world.random, isCutOff, fault: () => this.diskError }
-    if (!isInMemory) return new Life({ ...shared, disk: world.disk, compute: world.compute })
+    if (!isInMemory) return new RunWorld({ ...shared, disk: world.disk, compute: world.compute })
     const disk = new MemoryDisk(this.#volume, {
       nowMs: () => clock.nowMs(),
       defer: (_operation, finish) => void world.clock.after(0, finish),
     })
-    return new Life({ ...shared, disk })
+    return new RunWorld({ ...shared, disk })
   }
 }

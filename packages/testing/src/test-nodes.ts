@@ -90,7 +90,7 @@ export class TestNodes {
   isolate(node: TestNode): void {
     if (this.#controller === undefined) throw new Error('Only a broker of a cluster can be isolated: use startKafka({ brokers: 3 })')
     node.isIsolated = true
-    for (const { life } of this.all) life?.network.disconnectCutOff()
+    for (const { run } of this.all) run?.network.disconnectCutOff()
   }
 
   /** Waits until the controller knows which brokers are running, and the connected brokers have its metadata. */

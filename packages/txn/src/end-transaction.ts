@@ -51,7 +51,7 @@ function endPlain(scope: Scope, end: EndTransaction): void {
   } else if (isBusy(transaction)) {
     refuse(scope, end, errors.CONCURRENT_TRANSACTIONS.code)
   } else {
-    const verdict = judge(transaction, end, true)
+    const verdict = verdictFor(transaction, end, true)
     if (typeof verdict === 'number') {
       refuse(scope, end, verdict)
       return
@@ -93,15 +93,15 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
     metadata.previousProducerId === end.producerId &&
     end.producerEpoch === LAST_CLIENT_EPOCH &&
     metadata.producerEpoch === 0
-  const isAgain = isAgainAfterOverflow || (!isEpochFence && metadata.producerEpoch === end.producerEpoch + 1)
+  const mayBeRetry = isAgainAfterOverflow || (!isEpochFence && metadata.producerEpoch === end.producerEpoch + 1)
   if (isBusy(transaction) || (isEpochFence && end.commit)) {
     refuse(scope, end, errors.CONCURRENT_TRANSACTIONS.code)
   } else if (metadata.producerId !== end.producerId && !isAgainAfterOverflow) {
     refuse(scope, end, errors.INVALID_PRODUCER_ID_MAPPING.code)
-  } else if (isEpochFence ? isFenced(metadata.producerEpoch, end) : !isEpochInTime(transaction, end, isAgain)) {
+  } else if (isEpochFence ? isFenced(metadata.producerEpoch, end) : !isEpochInTime(transaction, end, mayBeRetry)) {
     refuse(scope, end, errors.PRODUCER_FENCED.code)
   } else {
-    const verdict = judge(transaction, end, isAgain)
+    const verdict = verdictFor(transaction, end, mayBeRetry)
     if (verdict === 0) {
       end.done(scope, { errorCode: 0, producerId: metadata.producerId, producerEpoch: metadata.producerEpoch })
     } else if (typeof verdict === 'number') {
@@ -154,32 +154,32 @@ function isFenced(currentEpoch: number, { isFromClient, producerEpoch }: EndTran
   return (isFromClient && producerEpoch !== currentEpoch) || producerEpoch < currentEpoch
 }
 
-function isEpochInTime({ metadata }: Transaction, { producerEpoch }: EndTransaction, isAgain: boolean): boolean {
+function isEpochInTime({ metadata }: Transaction, { producerEpoch }: EndTransaction, mayBeRetry: boolean): boolean {
   switch (metadata.state) {
     case 'PrepareCommit':
     case 'PrepareAbort':
       return metadata.producerEpoch === producerEpoch + 1
     case 'CompleteCommit':
     case 'CompleteAbort':
-      return isAgain || producerEpoch === metadata.producerEpoch
+      return mayBeRetry || producerEpoch === metadata.producerEpoch
     default:
       return producerEpoch === metadata.producerEpoch
   }
 }
 
-/** `isAgain`: the request may be a retry of the one that caused this state. */
-function judge({ metadata }: Transaction, { commit, transactionVersion }: EndTransaction, isAgain: boolean): Verdict {
+/** `mayBeRetry`: the request may be a retry of the one that caused this state. */
+function verdictFor({ metadata }: Transaction, { commit, transactionVersion }: EndTransaction, mayBeRetry: boolean): Verdict {
   const invalid = errors.INVALID_TXN_STATE.code
-  const mayAbortNothing = bumpsEpoch(transactionVersion) && !commit && !isAgain
+  const mayAbortNothing = bumpsEpoch(transactionVersion) && !commit && !mayBeRetry
   switch (metadata.state) {
     case 'Ongoing':
       return 'end'
     case 'CompleteCommit':
       if (mayAbortNothing) return 'abort nothing'
-      return commit && isAgain ? 0 : invalid
+      return commit && mayBeRetry ? 0 : invalid
     case 'CompleteAbort':
       if (mayAbortNothing) return 'abort nothing'
-      return !commit && isAgain ? 0 : invalid
+      return !commit && mayBeRetry ? 0 : invalid
     case 'PrepareCommit':
       return commit ? errors.CONCURRENT_TRANSACTIONS.code : invalid
     case 'PrepareAbort':

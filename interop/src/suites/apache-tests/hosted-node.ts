@@ -6,7 +6,7 @@ import { MetricRegistry } from '@samsa/metrics'
 import type { Histogram, Labels } from '@samsa/metrics'
 import { createLogging } from '@samsa/node-runtime'
 import type { World } from '@samsa/ports'
-import { Life } from '../../../../packages/testing/src/world/life.ts'
+import { RunWorld } from '../../../../packages/testing/src/world/run-world.ts'
 import { builtPrincipals } from './built-principals.ts'
 
 export interface Launch {
@@ -38,7 +38,7 @@ export class HostedNode {
   readonly registry: MetricRegistry
   /** The end of the node's log. */
   readonly lines: string[] = []
-  readonly #life: Life
+  readonly #run: RunWorld
   readonly #node: Node
 
   /** Throws if the configuration is invalid. */
@@ -49,9 +49,9 @@ export class HostedNode {
     const { config, problems } = loadBrokerConfig({ propertiesText, workingDirectory: process.cwd(), ...providers })
     if (config === undefined) throw new Error(problems.join('\n'))
     this.registry = new PolledRegistry(world.clock.monotonicMs())
-    this.#life = new Life({ ...world, fault: () => undefined, isCutOff: () => false })
+    this.#run = new RunWorld({ ...world, fault: () => undefined, isCutOff: () => false })
     this.#node = startNode({
-      world: this.#life.world,
+      world: this.#run.world,
       config,
       providers,
       registry: this.registry,
@@ -88,7 +88,7 @@ export class HostedNode {
 
   async kill(): Promise<void> {
     if (this.isRunning) this.state = 'stopped'
-    await this.#life.end()
+    await this.#run.end()
   }
 
   #fail(error: unknown): void {

@@ -84,7 +84,7 @@ export async function restore(cluster: Cluster, from: ObjectStore, options: Rest
       continue
     }
     const sources = await sourcesOf(store, plan.topic, options, report)
-    report.warnings.push(...(await namesakeOf(store, runs, plan.topic)))
+    report.warnings.push(...(await hintAtSameName(store, runs, plan.topic)))
     tasks.push({ plan, wanted, sources, existing: present.has(wanted.name) ? await inspectTarget(cluster, admin, wanted) : undefined })
   }
   options.onStart?.(lastRun.timeMs)
@@ -112,7 +112,7 @@ async function sourcesOf(
 }
 
 /** After a topic was deleted by mistake, a producer may create it again, and the next run then saves that one. */
-async function namesakeOf(store: ObjectStore, runs: readonly ListedRun[], { name, topicId }: RunTopic): Promise<string[]> {
+async function hintAtSameName(store: ObjectStore, runs: readonly ListedRun[], { name, topicId }: RunTopic): Promise<string[]> {
   if ([...(await topicIdsOf(store, name))].every((id) => id === topicId)) return []
   const other = await firstWith(runs.toReversed(), (each) => each.name === name && each.topicId !== topicId)
   if (other === undefined) return []

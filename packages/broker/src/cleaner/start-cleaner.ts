@@ -5,7 +5,7 @@ import type { Clock, LoggerLevels } from '@samsa/ports'
 import { addCleanerGauges } from './cleaner-gauges.ts'
 import { LogCleaner } from './log-cleaner.ts'
 
-export interface CleanerSurroundings {
+export interface CleanerContext {
   readonly clock: Clock
   readonly store: LogStore
   readonly config: DynamicBrokerConfig
@@ -14,7 +14,7 @@ export interface CleanerSurroundings {
 }
 
 /** Starts the log cleaner after the logs are loaded. Returns undefined if `log.cleaner.enable` is false. */
-export function startCleaner({ clock, store, config, logging, registry }: CleanerSurroundings): LogCleaner | undefined {
+export function startCleaner({ clock, store, config, logging, registry }: CleanerContext): LogCleaner | undefined {
   if (!config.static.get('log.cleaner.enable')) return undefined
   const io = registry.meter('kafka.utils:type=Throttler,name=cleaner-io')
   const cleaner = new LogCleaner({

@@ -1,5 +1,5 @@
 import { principalText } from '@samsa/auth'
-import { tokenOwner, tokenParties } from '@samsa/metadata'
+import { tokenOwner, tokenPrincipals } from '@samsa/metadata'
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
@@ -28,7 +28,7 @@ export const createDelegationTokenApi = withRefusal(
   ),
   (caller, body) => {
     const errorCode = creationError(caller, body)
-    return errorCode === undefined ? undefined : { errorCode, ...tokenParties(caller, body), ...NO_TIMES }
+    return errorCode === undefined ? undefined : { errorCode, ...tokenPrincipals(caller, body), ...NO_TIMES }
   },
 )
 

@@ -38,7 +38,7 @@ const ABANDON_MS = 1000
 const unexpected = { errorCode: code.UNKNOWN_SERVER_ERROR, errorMessage: errors.UNKNOWN_SERVER_ERROR.message }
 
 /** A request that has no response yet. */
-interface Errand {
+interface PendingRequest {
   readonly deadlineMs: number
   readonly askLocal: (controller: ActiveController) => void
   readonly askLeader: (leader: Peer) => void
@@ -52,7 +52,7 @@ interface Errand {
 export class NodeToControllerChannel implements ControllerChannel {
   readonly #options: NodeToControllerOptions
   readonly #connections: NodeConnections
-  #waiting: Errand[] = []
+  #waiting: PendingRequest[] = []
   #timer: Timer | undefined
   #stopped = false
 
@@ -71,10 +71,10 @@ export class NodeToControllerChannel implements ControllerChannel {
     done: (response: Input<Response> | undefined) => void,
   ): void {
     const answered = (response: Input<Response> | undefined): void => {
-      if (response === undefined || isNotController(response)) this.#wait(errand)
+      if (response === undefined || isNotController(response)) this.#wait(pending)
       else done(response)
     }
-    const errand: Errand = {
+    const pending: PendingRequest = {
       deadlineMs: this.#nowMs() + this.#options.retryTimeoutMs,
       askLocal: (controller) => serveForwarded(api, controller, caller, body, answered),
       askLeader: (leader) => {
@@ -84,7 +84,7 @@ export class NodeToControllerChannel implements ControllerChannel {
       },
       expired: () => done(this.#stopped ? undefined : api.errorResponse(body, timedOut, caller.apiVersion)),
     }
-    this.#attempt(errand)
+    this.#attempt(pending)
   }
 
   /** Waiting requests get undefined in place of a response. */
@@ -122,18 +122,18 @@ export class NodeToControllerChannel implements ControllerChannel {
     })
   }
 
-  #attempt(errand: Errand): void {
+  #attempt(pending: PendingRequest): void {
     const { local, quorum, nodeId } = this.#options
-    if (this.#stopped || quorum.hasStopped || this.#nowMs() >= errand.deadlineMs) return errand.expired()
-    if (local?.isActive === true) return errand.askLocal(local)
+    if (this.#stopped || quorum.hasStopped || this.#nowMs() >= pending.deadlineMs) return pending.expired()
+    if (local?.isActive === true) return pending.askLocal(local)
     const { leader } = quorum
-    if (leader === undefined || leader.id === nodeId) this.#wait(errand)
-    else errand.askLeader(leader)
+    if (leader === undefined || leader.id === nodeId) this.#wait(pending)
+    else pending.askLeader(leader)
   }
 
-  #wait(errand: Errand): void {
-    if (this.#stopped) return errand.expired()
-    this.#waiting.push(errand)
+  #wait(pending: PendingRequest): void {
+    if (this.#stopped) return pending.expired()
+    this.#waiting.push(pending)
     this.#timer ??= this.#options.link.clock.after(RETRY_BACKOFF_MS, () => this.#retry())
   }
 
@@ -143,7 +143,7 @@ export class NodeToControllerChannel implements ControllerChannel {
     this.#timer = undefined
     const waiting = this.#waiting
     this.#waiting = []
-    for (const errand of waiting) this.#attempt(errand)
+    for (const pending of waiting) this.#attempt(pending)
   }
 
   #nowMs(): number {

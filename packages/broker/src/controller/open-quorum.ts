@@ -15,7 +15,7 @@ import { markClosed, markInUse, wasClosedCleanly } from './metadata-in-use.ts'
 import { MetadataLog, metadataLogConfig } from './metadata-log.ts'
 import { QuorumHost } from './quorum-host.ts'
 
-export interface QuorumSurroundings {
+export interface QuorumContext {
   readonly world: World
   readonly link: NodeLink
   readonly awake: AwakeClock
@@ -44,8 +44,8 @@ export interface OpenQuorum {
 }
 
 /** Opens the metadata log, and creates the controller if this node has the role. Nothing is started yet. */
-export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables): OpenQuorum {
-  const { world, link, awake, config, logging, store, clusterId, advertise, fatal } = surroundings
+export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuorum {
+  const { world, link, awake, config, logging, store, clusterId, advertise, fatal } = context
   const { static: fixed } = config
   const listener = fixed.controllerListenerNames[0] ?? 'CONTROLLER'
   const directory = store.directoryByPath(fixed.metadataLogDir)
@@ -78,7 +78,7 @@ export function openQuorum(surroundings: QuorumSurroundings, owned: Disposables)
   const quorum = owned.own(
     new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
   )
-  surroundings.hooks.quorumOpened?.(quorum, metadataLog.log)
+  context.hooks.quorumOpened?.(quorum, metadataLog.log)
   if (!fixed.isController) {
     const start = (): void => {
       quorum.start(new QuorumObserver(quorum.raft, quorum.loader))

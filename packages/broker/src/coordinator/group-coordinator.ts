@@ -40,7 +40,7 @@ export interface GroupCoordinatorOptions {
   readonly taskAssignors?: ReadonlyMap<string, TaskAssignor> | undefined
 }
 
-type Question = (shard: GroupShard, nowMs: number) => readonly Effect[]
+type ShardCall = (shard: GroupShard, nowMs: number) => readonly Effect[]
 type HostedGroupShard = HostedShard<GroupRecord, ShareStateRequest, GroupShard>
 
 /** The group coordinator of this node: a shard for each partition of `__consumer_offsets` that it leads. */
@@ -65,13 +65,13 @@ export class GroupCoordinator {
   }
 
   /** Passes a request to the shard of a group. Returns 0 if the shard will answer, otherwise an error code. */
-  ask(groupId: string, question: Question): number {
-    return this.#shards.ask(this.partitionOf(groupId), question)
+  ask(groupId: string, shardCall: ShardCall): number {
+    return this.#shards.ask(this.partitionOf(groupId), shardCall)
   }
 
   /** Passes a request to all shards of this node. Returns the error codes of those that cannot answer. */
-  askAll(question: Question): number[] {
-    return this.#shards.askAll(question)
+  askAll(shardCall: ShardCall): number[] {
+    return this.#shards.askAll(shardCall)
   }
 
   /** Ends a transaction in one partition of `__consumer_offsets`: writes the marker, and applies or drops the pending offsets. */

@@ -129,14 +129,14 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
   }
 
   /** Passes a request to the shard and carries out the effects. Returns 0, or an error code if the shard is not active. */
-  ask(question: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
+  ask(shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
     this.#timers.fireDue()
-    return this.#put(question)
+    return this.#put(shardCall)
   }
 
-  #put(question: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
+  #put(shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
     const error = this.#refusal()
-    if (error === 0) this.#perform(question(this.#shard, this.#options.clock.nowMs()), this.#writtenOffset)
+    if (error === 0) this.#perform(shardCall(this.#shard, this.#options.clock.nowMs()), this.#writtenOffset)
     return error
   }
 

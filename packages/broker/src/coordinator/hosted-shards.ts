@@ -37,17 +37,17 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
   }
 
   /** Passes a request to the shard of a partition. Returns 0 if the shard will answer, otherwise an error code. */
-  ask(index: number, question: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
+  ask(index: number, shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number {
     if (this.#isStopped) return code.COORDINATOR_NOT_AVAILABLE
-    return this.#shards.get(index)?.ask(question) ?? code.NOT_COORDINATOR
+    return this.#shards.get(index)?.ask(shardCall) ?? code.NOT_COORDINATOR
   }
 
   /** Passes a request to all shards. Returns the error codes of those that cannot answer. */
-  askAll(question: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number[] {
+  askAll(shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number[] {
     if (this.#isStopped) return [code.COORDINATOR_NOT_AVAILABLE]
     const errors: number[] = []
     for (const shard of this.#shards.values()) {
-      const error = shard.ask(question)
+      const error = shard.ask(shardCall)
       if (error !== 0) errors.push(error)
     }
     return errors

@@ -43,7 +43,7 @@ export interface TransactionCoordinatorOptions {
   readonly remoteMarkers: RemoteMarkers
 }
 
-type Question = (shard: TransactionShard, nowMs: number) => readonly Effect[]
+type ShardCall = (shard: TransactionShard, nowMs: number) => readonly Effect[]
 type HostedTransactionShard = HostedShard<TransactionRecord, OutsideRequest, TransactionShard>
 type Perform = (next: (nowMs: number) => readonly Effect[]) => number
 
@@ -72,13 +72,13 @@ export class TransactionCoordinator implements Transactions {
   }
 
   /** Passes a request to the shard of a transactional id. Returns 0 if the shard will answer, otherwise an error code. */
-  ask(transactionalId: string, question: Question): number {
-    return this.#shards.ask(this.partitionOf(transactionalId), question)
+  ask(transactionalId: string, shardCall: ShardCall): number {
+    return this.#shards.ask(this.partitionOf(transactionalId), shardCall)
   }
 
   /** Passes a request to all shards of this node. Returns the error codes of those that cannot answer. */
-  askAll(question: Question): number[] {
-    return this.#shards.askAll(question)
+  askAll(shardCall: ShardCall): number[] {
+    return this.#shards.askAll(shardCall)
   }
 
   get shardCount(): number {

@@ -6,7 +6,7 @@ import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { consumerGroupSettings } from '../coordinator/consumer-group-settings.ts'
 import { code } from '../error-codes.ts'
-import { speaksConsumerProtocol } from './consumer-protocol.ts'
+import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
 
 /** 0 KIP-848 · 1 regular expressions, member ids made by clients (KIP-1082) */
 export const consumerGroupHeartbeat = apiHandler<BrokerParts, typeof ConsumerGroupHeartbeatRequest, typeof ConsumerGroupHeartbeatResponse>({
@@ -14,7 +14,7 @@ export const consumerGroupHeartbeat = apiHandler<BrokerParts, typeof ConsumerGro
   response: ConsumerGroupHeartbeatResponse,
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Describe')],
   handle(parts, request, call) {
-    if (!speaksConsumerProtocol(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (!isConsumerProtocolEnabled(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
     if (request.subscribedTopicNames?.some((topic) => !call.access.allows('Describe', 'Topic', topic)) === true) {
       return { errorCode: code.TOPIC_AUTHORIZATION_FAILED }
     }

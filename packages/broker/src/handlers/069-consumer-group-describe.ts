@@ -4,7 +4,7 @@ import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { describeEachGroup } from './group-descriptions.ts'
-import { speaksConsumerProtocol } from './consumer-protocol.ts'
+import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
 
 /** 0 KIP-848 · 1 the type of each member (KIP-1099) */
 export const consumerGroupDescribe = apiHandler<BrokerParts, typeof ConsumerGroupDescribeRequest, typeof ConsumerGroupDescribeResponse>({
@@ -13,7 +13,7 @@ export const consumerGroupDescribe = apiHandler<BrokerParts, typeof ConsumerGrou
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (parts, request, call) =>
     describeEachGroup<DescribedConsumerGroup>(parts, request, call, {
-      isEnabled: speaksConsumerProtocol(parts),
+      isEnabled: isConsumerProtocolEnabled(parts),
       describe: (shard, nowMs, groupIds, to) => shard.describeConsumerGroups(nowMs, groupIds, to),
       topicsOf: ({ members = [] }) =>
         members

@@ -9,7 +9,7 @@ import type { Call } from '../call.ts'
 import { callerOf } from '../controller/controller-channel.ts'
 import { code } from '../error-codes.ts'
 import { throttleOf } from '../quotas/request-throttle.ts'
-import { speaksStreamsProtocol, topicsOfTopology } from './streams-protocol.ts'
+import { isStreamsProtocolEnabled, topicsOfTopology } from './streams-protocol.ts'
 
 const FAILURES_SHOWN = 3
 
@@ -19,7 +19,7 @@ export const streamsGroupHeartbeat = apiHandler<BrokerParts, typeof StreamsGroup
   response: StreamsGroupHeartbeatResponse,
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Describe'), eachOf('Topic', 'Create', 'Create')],
   handle(parts, request, call) {
-    if (!speaksStreamsProtocol(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (!isStreamsProtocolEnabled(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
     const topics = topicsOfTopology(request.topology)
     const errorMessage = namesProblem(topics)
     if (errorMessage !== undefined) return { errorCode: code.STREAMS_INVALID_TOPOLOGY, errorMessage }

@@ -4,7 +4,7 @@ import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { describeEachGroup } from './group-descriptions.ts'
-import { speaksStreamsProtocol, topicsOfTopology } from './streams-protocol.ts'
+import { isStreamsProtocolEnabled, topicsOfTopology } from './streams-protocol.ts'
 
 /** 0 KIP-1071 · 1 topology description (KIP-1331), assignor (KIP-1357) */
 export const streamsGroupDescribe = apiHandler<BrokerParts, typeof StreamsGroupDescribeRequest, typeof StreamsGroupDescribeResponse>({
@@ -13,7 +13,7 @@ export const streamsGroupDescribe = apiHandler<BrokerParts, typeof StreamsGroupD
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (parts, request, call) =>
     describeEachGroup<DescribedStreamsGroup>(parts, request, call, {
-      isEnabled: speaksStreamsProtocol(parts),
+      isEnabled: isStreamsProtocolEnabled(parts),
       describe: (shard, nowMs, groupIds, to) => shard.describeStreamsGroups(nowMs, groupIds, request.includeTopologyDescription, to),
       topicsOf: ({ topology }) => topicsOfTopology(topology),
       hiddenMessage: 'The described group uses topics that the client is not authorized to describe.',

@@ -7,7 +7,7 @@ import { one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { streamsGroupSettings } from '../coordinator/consumer-group-settings.ts'
 import { code } from '../error-codes.ts'
-import { speaksStreamsProtocol } from './streams-protocol.ts'
+import { isStreamsProtocolEnabled } from './streams-protocol.ts'
 
 /** 0 KIP-1331 */
 export const streamsGroupTopologyDescriptionUpdate = apiHandler<BrokerParts, typeof Request, typeof Response>({
@@ -15,7 +15,7 @@ export const streamsGroupTopologyDescriptionUpdate = apiHandler<BrokerParts, typ
   response: Response,
   needs: [one('Group', 'Read', ({ groupId }) => groupId)],
   handle(parts, request, call) {
-    if (!speaksStreamsProtocol(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
+    if (!isStreamsProtocolEnabled(parts)) return { errorCode: code.UNSUPPORTED_VERSION }
     if (!streamsGroupSettings(parts.config, parts.metadata).keepsDescriptions) {
       return {
         errorCode: code.UNSUPPORTED_VERSION,

@@ -77,8 +77,8 @@ export class TransactionVerification {
       this.#once(batches, done)
       return
     }
-    const patienceMs = Math.min(config.current.get('add.partitions.to.txn.retry.backoff.max.ms'), config.current.get('request.timeout.ms'))
-    this.#retrying(batches, clock.monotonicMs() + patienceMs, done)
+    const retryForMs = Math.min(config.current.get('add.partitions.to.txn.retry.backoff.max.ms'), config.current.get('request.timeout.ms'))
+    this.#retrying(batches, clock.monotonicMs() + retryForMs, done)
   }
 
   #retrying(batches: UnverifiedBatches, deadlineMs: number, done: (verdicts: Verdicts) => void): void {

@@ -1,7 +1,7 @@
 import type { Logger, Timer, World } from '@samsa/ports'
 import { errorByCode, FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
 import { ReplicaFetcher } from '@samsa/replication'
-import type { FetcherNews, FetcherRequest, FetcherSettings, FollowedPartition, FollowedPartitionOptions } from '@samsa/replication'
+import type { FetchResult, FetcherRequest, FetcherSettings, FollowedPartition, FollowedPartitionOptions } from '@samsa/replication'
 import { inTurns } from '../in-turns.ts'
 import type { TurnParts } from '../in-turns.ts'
 import { NodeConnections } from '../network/node-connections.ts'
@@ -20,7 +20,7 @@ export interface LeaderConnectionOptions {
   readonly settings: FetcherSettings
   /** `replica.socket.timeout.ms` */
   readonly requestTimeoutMs: number
-  readonly news: (news: FetcherNews) => void
+  readonly onResult: (result: FetchResult) => void
   /** Called when the leader closes a connection on which it has answered fetches. */
   readonly lost: () => void
 }
@@ -161,14 +161,14 @@ export class LeaderConnection {
 
   /** Partition by partition. Returns those whose appends are to be on the device before the leader learns of them. */
   *#take(response: FetchResponse): Generator<void, FollowedPartition[]> {
-    const { turnParts, log, news } = this.#options
+    const { turnParts, log, onResult } = this.#options
     const { clock } = turnParts.world
     const unflushed: FollowedPartition[] = []
     if (response.errorCode !== 0) log.debug('the leader refused a fetch', { error: errorByCode(response.errorCode).name })
     for (const each of this.#fetcher.fetched(response, clock.monotonicMs(), clock.nowMs())) {
       if (this.#isClosed) break
       if (each.partition.awaitsFlush) unflushed.push(each.partition)
-      news(each)
+      onResult(each)
       yield
     }
     return unflushed

@@ -2,7 +2,7 @@ import type { DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, Timer, World } from '@samsa/ports'
 import { errorByCode } from '@samsa/protocol'
-import type { FetcherNews, FollowedPartition } from '@samsa/replication'
+import type { FetchResult, FollowedPartition } from '@samsa/replication'
 import { javaHashCode } from '@samsa/stdx'
 import type { TurnParts } from '../in-turns.ts'
 import { addressOn } from '../metadata-view.ts'
@@ -130,14 +130,14 @@ export class ReplicaFetchers {
         backoffMs: fixed.get('replica.fetch.backoff.ms'),
       },
       requestTimeoutMs: fixed.get('replica.socket.timeout.ms'),
-      news: (news) => this.#took(news),
+      onResult: (result) => this.#fetched(result),
       lost: () => this.#options.failovers.add(leaderId),
     })
     this.#connections.set(key, connection)
     return connection
   }
 
-  #took({ partition: { topicId, index, leaderEpoch, fetchOffset }, outcome, errorCode, recordBytes }: FetcherNews): void {
+  #fetched({ partition: { topicId, index, leaderEpoch, fetchOffset }, outcome, errorCode, recordBytes }: FetchResult): void {
     const { log, partitions } = this.#options
     const partition = partitions.topicById(topicId)?.partitions[index]
     if (partition === undefined) return

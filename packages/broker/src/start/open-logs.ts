@@ -7,7 +7,7 @@ import type { DiskError, LoggerLevels, World } from '@samsa/ports'
 import type { MetadataView } from '../metadata-view.ts'
 import { cordonedPaths } from '../partitions/cordoned-directories.ts'
 
-export interface LogsSurroundings {
+export interface LogsContext {
   readonly world: World
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
@@ -16,7 +16,7 @@ export interface LogsSurroundings {
 
 /** Locks the log directories and reads their properties. Their logs are loaded later. */
 export function openLogs(
-  { world, config, logging, registry }: LogsSurroundings,
+  { world, config, logging, registry }: LogsContext,
   onDirectoryFailed: (directory: LogDirectoryState, error: DiskError) => void,
 ): LogStore {
   const { static: fixed } = config

@@ -10,7 +10,7 @@ import { YamlValue } from './yaml-value.ts'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-interface Surroundings {
+interface FileContext {
   readonly environment: Environment
   /** A path of the file is relative to its folder. */
   pathOf(value: YamlValue): string
@@ -21,18 +21,18 @@ const LEVELS = ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_T
 /** Reads the file of docs/as-code.md with its schemas and secrets. Throws a CommandError with the file and line of each error. */
 export function readResourceFile(path: string, environment: Environment): Resources {
   const pathOf = (value: YamlValue): string => (isAbsolute(value.text()) ? value.text() : join(dirname(path), value.text()))
-  const around = { environment, pathOf }
+  const context = { environment, pathOf }
   return YamlValue.read(path, readText(path), (root) => {
     const file = root.fields(['owner', 'topics', 'schemas', 'configs', 'users', 'acls', 'quotas', 'connectors'])
     return {
       owner: file.owner?.text() || root.fail('the file needs an owner, such as the name of a team'),
       topics: eachEntry(file.topics, (entry) => [readTopic(entry)]),
-      schemas: file.schemas?.attempt((section) => readSchemas(section, around)).flat() ?? [],
-      configs: file.configs?.attempt((section) => readConfigs(section, around)).flat() ?? [],
-      users: eachEntry(file.users, (entry) => readUser(entry, around)),
+      schemas: file.schemas?.attempt((section) => readSchemas(section, context)).flat() ?? [],
+      configs: file.configs?.attempt((section) => readConfigs(section, context)).flat() ?? [],
+      users: eachEntry(file.users, (entry) => readUser(entry, context)),
       acls: file.acls?.items().flatMap((entry) => entry.attempt(readAcls).flat()) ?? [],
       quotas: file.quotas?.items().flatMap((entry) => entry.attempt(readQuotas).flat()) ?? [],
-      connectors: eachEntry(file.connectors, (entry) => [readConnector(entry, around)]),
+      connectors: eachEntry(file.connectors, (entry) => [readConnector(entry, context)]),
     }
   })
 }
@@ -56,10 +56,11 @@ function configValue(value: YamlValue): string {
 }
 
 /** `{ env: NAME }` or `{ file: PATH }`. The line break at the end of a file is not part of the secret. */
-function secretOf(value: YamlValue, around: Surroundings): string {
+function secretOf(value: YamlValue, context: FileContext): string {
   const { env, file } = value.isMap ? value.fields(['env', 'file']) : {}
-  if (env !== undefined && file === undefined) return around.environment[env.text()] || value.fail(`the variable ${env.text()} is not set`)
-  if (file !== undefined && env === undefined) return readText(around.pathOf(file)).replace(/\r?\n$/, '') || value.fail('the file is empty')
+  if (env !== undefined && file === undefined) return context.environment[env.text()] || value.fail(`the variable ${env.text()} is not set`)
+  if (file !== undefined && env === undefined)
+    return readText(context.pathOf(file)).replace(/\r?\n$/, '') || value.fail('the file is empty')
   return value.fail(`${value.name} must be { env: NAME } or { file: PATH }`)
 }
 
@@ -74,10 +75,10 @@ function readTopic(entry: YamlValue): TopicResource {
   }
 }
 
-function readSchemas(section: YamlValue, around: Surroundings): SchemaResource[] {
+function readSchemas(section: YamlValue, context: FileContext): SchemaResource[] {
   const entries = eachEntry(section, (entry) => {
     const { file, compatibility } = entry.isMap ? entry.fields(['file', 'compatibility']) : { file: entry }
-    const path = around.pathOf(file ?? entry.fail(`${entry.name} needs a file`))
+    const path = context.pathOf(file ?? entry.fail(`${entry.name} needs a file`))
     return [{ entry, path, text: readText(path), compatibility: compatibility?.oneOf(LEVELS) }]
   })
   let parsed: Map<string, Schema>
@@ -94,11 +95,11 @@ function readSchemas(section: YamlValue, around: Surroundings): SchemaResource[]
   )
 }
 
-function readConfigs(section: YamlValue, around: Surroundings): ConfigKeyResource[] {
+function readConfigs(section: YamlValue, context: FileContext): ConfigKeyResource[] {
   const { cluster, brokers, groups, clientMetrics } = section.fields(['cluster', 'brokers', 'groups', 'clientMetrics'])
   const keysOf = (type: ConfigKeyResource['type'], entity: string, keys: YamlValue | undefined): ConfigKeyResource[] =>
     eachEntry(keys, (each) => {
-      const value = each.isMap ? secretOf(each, around) : configValue(each)
+      const value = each.isMap ? secretOf(each, context) : configValue(each)
       return [{ type, entity, key: each.name, value, isSecret: each.isMap, source: each.source }]
     })
   return [
@@ -109,24 +110,24 @@ function readConfigs(section: YamlValue, around: Surroundings): ConfigKeyResourc
   ]
 }
 
-function readUser(entry: YamlValue, around: Surroundings): UserResource[] {
+function readUser(entry: YamlValue, context: FileContext): UserResource[] {
   const { password, mechanisms, iterations } = entry.fields(['password', 'mechanisms', 'iterations'])
   const user = {
     name: entry.name,
     source: entry.source,
     iterations: iterations?.integer(),
-    password: password && secretOf(password, around),
+    password: password && secretOf(password, context),
   }
   const all = mechanisms?.items().map((each) => each.oneOf(['SCRAM-SHA-256', 'SCRAM-SHA-512'])) ?? ['SCRAM-SHA-512' as const]
   return all.map((mechanism) => ({ ...user, mechanism }))
 }
 
-function readConnector(entry: YamlValue, around: Surroundings): ConnectorResource {
+function readConnector(entry: YamlValue, context: FileContext): ConnectorResource {
   const { config, state } = entry.fields(['config', 'state'])
   const values = config?.entries() ?? entry.fail(`${entry.name} needs a config`)
   const named = values.find(({ name }) => name === 'name')
   if (named !== undefined && named.text() !== entry.name) named.fail(`the connector already has the name ${entry.name}`)
-  const valueOf = (each: YamlValue): string | null => (each.isMap ? secretOf(each, around) : each.isNull ? null : configValue(each))
+  const valueOf = (each: YamlValue): string | null => (each.isMap ? secretOf(each, context) : each.isNull ? null : configValue(each))
   return {
     name: entry.name,
     source: entry.source,

@@ -39,7 +39,7 @@ export async function backup(terminal: Terminal, topics: string[], flags: Flags 
     onProgress: (records: number, bytes: number) => progress.add(records, bytes),
   }
   const report = await withStore(flags.to, async (store) =>
-    withClusterOf(await patient(flags), (cluster) => backups.backUp(cluster, store, options)),
+    withClusterOf(await propertiesWithLongTimeout(flags), (cluster) => backups.backUp(cluster, store, options)),
   )
   progress.finish()
   const rows = report.topics.map((each) => [each.name, each.partitions, each.records, formatBytes(each.bytes), each.groups])
@@ -66,7 +66,7 @@ export async function restore(terminal: Terminal, topics: string[], flags: Resto
     onProgress: (records, bytes) => progress.add(records, bytes),
   }
   const report = await withStore(flags.from, async (store) =>
-    withClusterOf(await patient(flags), (cluster) => backups.restore(cluster, store, options)),
+    withClusterOf(await propertiesWithLongTimeout(flags), (cluster) => backups.restore(cluster, store, options)),
   )
   progress.finish()
   const rows = report.topics.map((each) => [each.name, each.partitions, each.records, each.written, each.groups])
@@ -104,7 +104,7 @@ async function print(terminal: Terminal, { output }: Flags, json: unknown, text:
 }
 
 /** A long command outlasts the failover of a broker. */
-async function patient(flags: ConnectionOptions): Promise<Record<string, string>> {
+async function propertiesWithLongTimeout(flags: ConnectionOptions): Promise<Record<string, string>> {
   return { 'default.api.timeout.ms': '60000', ...(await clientProperties(flags)) }
 }
 

@@ -27,7 +27,7 @@ export class Supervisor {
   async start(): Promise<void> {
     this.#scan()
     this.#scans = setInterval(() => this.#surviving(() => this.#scan()), SCAN_MS)
-    const reminders = setInterval(() => this.#remind(), REMIND_MS).unref()
+    const reminders = setInterval(() => this.#reportStarting(), REMIND_MS).unref()
     await this.#ready.promise.finally(() => clearInterval(reminders))
   }
 
@@ -66,7 +66,7 @@ export class Supervisor {
     return failed.length >= all.length * fraction ? failed[0] : undefined
   }
 
-  #remind(): void {
+  #reportStarting(): void {
     for (const { node, state } of this.#processes.values())
       if (!state.isReady) this.#say(`${node.name} is still starting: see ${node.logFile}`)
   }

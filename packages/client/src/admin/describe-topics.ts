@@ -108,10 +108,10 @@ async function byMetadata(
   return outcomes
 }
 
-type Told = protocol.MetadataResponse['topics'][number]['partitions'][number]
+type MetadataPartition = protocol.MetadataResponse['topics'][number]['partitions'][number]
 type Elr = Pick<protocol.DescribeTopicPartitionsResponse['topics'][number]['partitions'][number], 'eligibleLeaderReplicas' | 'lastKnownElr'>
 
-function described(partition: Omit<Told, 'errorCode'>, elr: Elr | undefined): PartitionDescription {
+function described(partition: Omit<MetadataPartition, 'errorCode'>, elr: Elr | undefined): PartitionDescription {
   return {
     partition: partition.partitionIndex,
     leaderId: partition.leaderId,

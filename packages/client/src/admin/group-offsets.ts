@@ -142,7 +142,7 @@ export async function alterConsumerGroupOffsets(
             answers.again(groupId, new KafkaClientError(errorCode))
             return
           }
-          if (isCoordinatorsMatter(errorCode)) {
+          if (isCoordinatorError(errorCode)) {
             answers.settle(groupId, { errorCode }, () => results)
             return
           }
@@ -185,6 +185,6 @@ export async function deleteConsumerGroupOffsets(
 }
 
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR concern the whole group, not one partition. */
-function isCoordinatorsMatter(errorCode: number): boolean {
+function isCoordinatorError(errorCode: number): boolean {
   return errorCode >= errors.COORDINATOR_LOAD_IN_PROGRESS.code && errorCode <= errors.NOT_COORDINATOR.code
 }

@@ -7,7 +7,7 @@ import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
 import { drive } from './driver.ts'
-import { toThemselves } from './lookup.ts'
+import { keysAsNodes } from './lookup.ts'
 import { Outcomes } from './outcomes.ts'
 
 export interface ReplicaInfo extends TopicPartition {
@@ -66,7 +66,7 @@ export async function describeLogDirs(
   const topics = partitions === undefined ? null : [...byTopic(partitions)].map(([topic, numbers]) => ({ topic, partitions: numbers }))
   return await drive<number, LogDirDescription[]>(context, brokers, options, {
     what: 'describeLogDirs',
-    locate: toThemselves,
+    locate: keysAsNodes,
     ask: async (nodeId, _keys, answers) => {
       const response = await context.atNode(nodeId, DESCRIBE_LOG_DIRS, { topics }, options)
       // Before version 3 an empty response means that the caller is not authorized.

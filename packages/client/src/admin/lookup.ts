@@ -50,7 +50,7 @@ export function toCoordinators(cluster: Cluster, kind: CoordinatorKind): Locate 
     const nodes = new Map<string, number>()
     for (const { key, nodeId, errorCode, errorMessage } of await findCoordinators(cluster, kind, keys)) {
       if (errorCode === 0) nodes.set(key, nodeId)
-      else tell(report, key, new KafkaClientError(errorCode, errorMessage))
+      else reportError(report, key, new KafkaClientError(errorCode, errorMessage))
     }
     return nodes
   }
@@ -66,7 +66,7 @@ export function toLeaders(cluster: Cluster): Locate {
     for (const [key, { topic, partition }] of wanted) {
       const code = codes.get(topic) ?? errors.UNKNOWN_TOPIC_OR_PARTITION.code
       if (code !== 0) {
-        tell(report, key, new KafkaClientError(code))
+        reportError(report, key, new KafkaClientError(code))
         continue
       }
       const leaderId = cluster.lastKnown(topic)?.partitions[partition]?.leaderId
@@ -79,11 +79,11 @@ export function toLeaders(cluster: Cluster): Locate {
 }
 
 /** The keys are node ids. */
-export async function toThemselves(keys: readonly number[]): Promise<Map<number, number>> {
+export async function keysAsNodes(keys: readonly number[]): Promise<Map<number, number>> {
   return await Promise.resolve(new Map(keys.map((key) => [key, key])))
 }
 
-function tell(report: Report, key: string, error: KafkaClientError): void {
+function reportError(report: Report, key: string, error: KafkaClientError): void {
   if (error.retriable) report.again(key, error)
   else report.failed(key, error)
 }

@@ -52,16 +52,16 @@ const others: Readonly<Record<string, string>> = {
 }
 
 /** A suggestion for an unknown name: the name that another client uses, the same name in another spelling, or the most similar one. */
-export function meantName(name: string, known: Iterable<string>): string | undefined {
+export function suggestedName(name: string, known: Iterable<string>): string | undefined {
   const names = [...known]
   const other = Object.hasOwn(others, name) ? others[name] : undefined
   if (other !== undefined && names.includes(other)) return other
-  const plain = spelledPlainly(name)
-  const same = names.filter((each) => spelledPlainly(each) === plain)
+  const plain = normalizedName(name)
+  const same = names.filter((each) => normalizedName(each) === plain)
   return same.find((each) => each.includes('.') === name.includes('.')) ?? same[0] ?? nearestName(name, names)
 }
 
-function spelledPlainly(name: string): string {
+function normalizedName(name: string): string {
   return name.replaceAll(/[._-]/g, '').toLowerCase()
 }
 
@@ -71,7 +71,7 @@ function spelledPlainly(name: string): string {
 export function checkOptions(call: string, given: object, known: readonly string[]): void {
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined || known.includes(name)) continue
-    const meant = meantName(name, known)
+    const meant = suggestedName(name, known)
     const hint = meant === undefined ? `expected ${known.join(', ')}` : `did you mean '${meant}'?`
     throw new TypeError(`${call} has no option '${name}': ${hint}`)
   }

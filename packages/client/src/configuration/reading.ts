@@ -1,6 +1,6 @@
 import { ConfigError } from './key.ts'
 import type { Definition, InputOf, ValuesOf } from './key.ts'
-import { meantName } from './other-names.ts'
+import { suggestedName } from './other-names.ts'
 
 /** `linger.ms` to `lingerMs`. */
 export function camelName(name: string): string {
@@ -36,7 +36,7 @@ export function readConfig<D extends Definition>(
         throw new ConfigError(known, `The configuration contains ${known} twice: as '${known}' and as '${camelName(known)}'`)
       raw.set(known, value)
     } else if (!ignored.has(name)) {
-      const meant = meantName(name, names.keys())
+      const meant = suggestedName(name, names.keys())
       warnings.push(`The configuration '${name}' is not known${meant === undefined ? '' : `: did you mean '${meant}'?`}`)
     }
   }

@@ -212,7 +212,7 @@ export class ConsumerMembership {
         { do: 'heartbeat', request },
       ]
     }
-    const isUrgent = this.state === 'joining' || this.state === 'acknowledging' || this.#hasNews
+    const isUrgent = this.state === 'joining' || this.state === 'acknowledging' || this.#hasNewSubscription
     if (!isUrgent && nowMs - this.#sentAtMs < this.#intervalMs) return []
     const request = this.#request()
     if (this.state === 'acknowledging') {
@@ -225,7 +225,7 @@ export class ConsumerMembership {
 
   nextTickMs(): number | undefined {
     if (!this.#beats || this.#isHeartbeating) return undefined
-    const isUrgent = this.state === 'joining' || this.state === 'acknowledging' || this.#hasNews
+    const isUrgent = this.state === 'joining' || this.state === 'acknowledging' || this.#hasNewSubscription
     const beatAtMs = isUrgent ? this.#notBeforeMs : Math.max(this.#notBeforeMs, this.#sentAtMs + this.#intervalMs)
     const pollAtMs = this.#countsPolls ? this.#lastPollMs + this.#settings.maxPollIntervalMs + 1 : Infinity
     return Math.min(beatAtMs, pollAtMs)
@@ -263,7 +263,7 @@ export class ConsumerMembership {
     return this.#countsPolls && this.isMember && nowMs - this.#lastPollMs > this.#settings.maxPollIntervalMs
   }
 
-  get #hasNews(): boolean {
+  get #hasNewSubscription(): boolean {
     const { topics, pattern } = this.#subscription
     return this.#sent.topics !== undefined && (this.#sent.topics !== topicsKey(topics) || this.#sent.pattern !== pattern)
   }

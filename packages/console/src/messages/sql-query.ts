@@ -46,7 +46,7 @@ async function resultOf(call: Call, query: string, signal: AbortSignal): Promise
   const { settings, clock } = call.site
   const startMs = clock.monotonicMs()
   await using cluster = call.clients.newCluster()
-  const rewrite = settings.masks.length + settings.plugins.length > 0 ? asThePersonSees(call) : undefined
+  const rewrite = settings.masks.length + settings.plugins.length > 0 ? maskedRecords(call) : undefined
   const sources = { cluster, registry: () => call.clients.registry(), rewrite }
   const options = { cells: 'text', lenient: true, memoryMiB: settings.sql.memoryMiB, confinement: CONFINEMENT } as const
   const result: SqlResult = { type: 'done', columns: [], rows: [], isTruncated: false, warnings: [], recordsRead: 0, elapsedMs: 0 }
@@ -61,7 +61,7 @@ async function resultOf(call: Call, query: string, signal: AbortSignal): Promise
 }
 
 /** A record with masks or with a format of the console's own becomes the text that a search would show. */
-function asThePersonSees(call: Call): QuerySources['rewrite'] {
+function maskedRecords(call: Call): QuerySources['rewrite'] {
   const decoders = new Map<string, RecordDecoder>()
   const bytesOf = (content: Content | null): Buffer | null => content && Buffer.from(content.text)
   return async (topic, partition, records) => {

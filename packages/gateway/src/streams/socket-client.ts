@@ -50,7 +50,7 @@ export class SocketClient {
     const release = grant.lease.hold((reason) => this.#end(reason))
     socket.on('message', (data: Buffer) => this.#serve(data.length, () => this.#answer(data)))
     socket.on('ping', (data) => this.#serve(0, () => new Promise((sent) => socket.pong(data, false, () => sent()))))
-    socket.on('pong', () => this.#noteLife())
+    socket.on('pong', () => this.#markAlive())
     socket.once('close', () => {
       this.#heartbeat?.cancel()
       for (const subscription of this.#subscriptions.values()) subscription.close()
@@ -62,7 +62,7 @@ export class SocketClient {
   #serve(size: number, answer: () => Promise<void>): void {
     if (this.#socket.readyState !== this.#socket.OPEN) return
     const bytes = Math.max(size, MESSAGE_BYTES)
-    this.#noteLife()
+    this.#markAlive()
     this.#unansweredBytes += bytes
     if (this.#unansweredBytes >= UNANSWERED_BYTES) this.#socket.pause()
     void answer().then(() => {
@@ -145,10 +145,10 @@ export class SocketClient {
       this.#socket.send(message, index === messages.length - 1 ? () => resolve() : undefined)
     process.nextTick(() => this.#stream.uncork())
     // While the socket is not read, its pongs cannot show that it is alive.
-    return this.#socket.isPaused ? promise.then(() => this.#noteLife()) : promise
+    return this.#socket.isPaused ? promise.then(() => this.#markAlive()) : promise
   }
 
-  #noteLife(): void {
+  #markAlive(): void {
     this.#aliveAtMs = this.#context.clock.monotonicMs()
   }
 

@@ -10,7 +10,7 @@ import { writeAssignment } from './embedded-protocol.ts'
 import { staticMemberBy, unknownMember } from '../modern/heartbeats.ts'
 
 /** A member of the classic protocol. */
-interface ClassicSpeaker {
+interface ClassicProtocolMember {
   readonly member: ConsumerMember
   readonly classic: ClassicFacts
 }
@@ -18,14 +18,14 @@ interface ClassicSpeaker {
 /** SyncGroup in a consumer group: returns the member's current assignment without waiting. */
 export function syncConsumerGroup(scope: Scope, group: ConsumerGroup, { request, to }: Sync): void {
   const { decision, timers, topics } = scope
-  const speaker = speakerOf(group, request)
-  const refusal = speaker instanceof Refusal ? speaker : (protocolProblem(speaker, request) ?? rebalanceProblem(scope, group, speaker))
-  if (speaker instanceof Refusal || refusal !== undefined) {
+  const sender = classicMemberOf(group, request)
+  const refusal = sender instanceof Refusal ? sender : (protocolProblem(sender, request) ?? rebalanceProblem(scope, group, sender))
+  if (sender instanceof Refusal || refusal !== undefined) {
     decision.reply(to, { errorCode: refusal?.errorCode ?? 0 })
     return
   }
   const { groupId } = group
-  const { member, classic } = speaker
+  const { member, classic } = sender
   const { memberId } = member
   timers.cancel(decision, { on: 'resync', groupId, memberId })
   timers.set(decision, { on: 'session', groupId, memberId }, classic.sessionTimeoutMs)
@@ -37,10 +37,10 @@ export function syncConsumerGroup(scope: Scope, group: ConsumerGroup, { request,
 /** Heartbeat in a consumer group: an error code, 0 while the member need not join again. */
 export function heartbeatInConsumerGroup(scope: Scope, group: ConsumerGroup, request: HeartbeatRequest): number {
   const { decision, timers } = scope
-  const speaker = speakerOf(group, request)
-  if (speaker instanceof Refusal) return speaker.errorCode
+  const sender = classicMemberOf(group, request)
+  if (sender instanceof Refusal) return sender.errorCode
   const { groupId, target } = group
-  const { member, classic } = speaker
+  const { member, classic } = sender
   const { memberId } = member
   timers.set(decision, { on: 'session', groupId, memberId }, classic.sessionTimeoutMs)
   const mustRejoin =
@@ -76,10 +76,10 @@ function leavingMember(group: ConsumerGroup, memberId: string, instanceId: strin
   return staticMemberBy(group, instanceId, memberId === '' ? (group.staticMembers.get(instanceId) ?? '') : memberId)
 }
 
-function speakerOf(
+function classicMemberOf(
   group: ConsumerGroup,
   { memberId, groupInstanceId, generationId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
-): ClassicSpeaker | Refusal {
+): ClassicProtocolMember | Refusal {
   const member =
     groupInstanceId === null
       ? (group.members.get(memberId) ?? unknownMember(group, memberId))
@@ -90,7 +90,7 @@ function speakerOf(
   return member.memberEpoch === generationId ? { member, classic } : new Refusal('ILLEGAL_GENERATION')
 }
 
-function protocolProblem({ classic }: ClassicSpeaker, { protocolType, protocolName }: SyncGroupRequest): Refusal | undefined {
+function protocolProblem({ classic }: ClassicProtocolMember, { protocolType, protocolName }: SyncGroupRequest): Refusal | undefined {
   const isOther =
     (protocolType !== null && protocolType !== 'consumer') ||
     (protocolName !== null && protocolName !== classic.supportedProtocols[0]?.name)
@@ -98,7 +98,7 @@ function protocolProblem({ classic }: ClassicSpeaker, { protocolType, protocolNa
 }
 
 /** Reports a newer assignment. A member that has yet to revoke partitions has already rejoined for it. */
-function rebalanceProblem({ decision, timers }: Scope, group: ConsumerGroup, { member }: ClassicSpeaker): Refusal | undefined {
+function rebalanceProblem({ decision, timers }: Scope, group: ConsumerGroup, { member }: ClassicProtocolMember): Refusal | undefined {
   const { groupId, target } = group
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member
   if (target.epoch <= memberEpoch || member.state === 'UNREVOKED_PARTITIONS') return undefined

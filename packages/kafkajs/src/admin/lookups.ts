@@ -33,7 +33,7 @@ export async function mustBeIdle(admin: NativeAdmin, wire: AdminWire, groupId: s
 }
 
 /** Replaces the offsets -1 (end) and -2 (beginning) by the real offsets. */
-export async function placesMeant<Place extends TopicPartition & { readonly offset: number }>(
+export async function resolveSpecialOffsets<Place extends TopicPartition & { readonly offset: number }>(
   admin: NativeAdmin,
   places: readonly Place[],
 ): Promise<Place[]> {

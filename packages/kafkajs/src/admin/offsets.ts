@@ -1,6 +1,6 @@
 import { parsePartitionKey } from '@samsa/stdx'
 import { mustBeText, mustName } from './checks.ts'
-import { mustBeIdle, partitionsOf, placesMeant, placesOf } from './lookups.ts'
+import { mustBeIdle, partitionsOf, placesOf, resolveSpecialOffsets } from './lookups.ts'
 import type { FetchOffsetsPartition, SeekEntry } from './types.ts'
 import { KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { givenNumber, isAbsent } from '../given-values.ts'
@@ -32,7 +32,7 @@ export async function fetchOffsets(
       const committed = offsets.get(key) ?? null
       return { topic, partition, offset: committed?.offset ?? wire.special.get(key) ?? -1, metadata: committed?.metadata ?? null }
     })
-    const meant = resolveOffsets ? await placesMeant(admin, found) : found
+    const meant = resolveOffsets ? await resolveSpecialOffsets(admin, found) : found
     if (resolveOffsets && meant.length > 0) {
       // As in kafkajs, the resolved offsets are also committed.
       await mustBeIdle(admin, wire, groupId)

@@ -121,7 +121,7 @@ class KafkaJsConsumer implements Consumer {
     const run = this.#run
     this.#run = undefined
     if (run === undefined) return
-    run.loop.end()
+    run.loop.stop()
     await run.over
     await run.native
       .close()
@@ -274,7 +274,7 @@ class KafkaJsConsumer implements Consumer {
       async (error: unknown) => {
         forget()
         joined.resolve()
-        loop.end()
+        loop.stop()
         await this.#crashed(translateKnown(error), config, native, loop)
       },
     )

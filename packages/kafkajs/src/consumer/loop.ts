@@ -77,7 +77,7 @@ export class ConsumerLoop {
           const { value: records } = await batches.next()
           if (records === undefined || !this.isRunning) break
           if (concurrency <= 1) await this.#handleAlone(records)
-          else await this.#handleBeside(records, concurrency)
+          else await this.#handleConcurrently(records, concurrency)
           if (this.#failure !== undefined) throw this.#failure
         }
       } catch (error) {
@@ -102,7 +102,7 @@ export class ConsumerLoop {
   }
 
   /** Stops reading records. Running handlers continue. */
-  end(): void {
+  stop(): void {
     this.#filteredTimer?.cancel()
     this.#idleTimer?.cancel()
     this.#end.abort(new KafkaJSError('The consumer was stopped'))
@@ -283,7 +283,7 @@ export class ConsumerLoop {
   }
 
   /** Handles the records concurrently with other partitions, up to the allowed concurrency. The partition is paused meanwhile. */
-  async #handleBeside(records: PartitionRecords, concurrency: number): Promise<void> {
+  async #handleConcurrently(records: PartitionRecords, concurrency: number): Promise<void> {
     const { native, isPaused } = this.#options
     const place = { topic: records.topic, partition: records.partition }
     native.pause([place])

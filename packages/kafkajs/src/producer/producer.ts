@@ -27,7 +27,7 @@ import type {
   Transaction,
 } from './types.ts'
 import { reach } from '../connect.ts'
-import { RetryTimes, patienceMs } from '../retry.ts'
+import { RetryTimes, retryDurationMs } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
 import { createTransaction } from './transaction.ts'
 import { retriesExceeded, translate, translating } from '../errors/translation.ts'
@@ -187,7 +187,7 @@ class KafkaJsProducer implements Producer {
     const times = new RetryTimes(this.#settings.retry)
     for (;;) {
       try {
-        return (await producer.partitionsFor(topic, { timeoutMs: patienceMs(this.#settings.retry) })).map(partitionMetadata)
+        return (await producer.partitionsFor(topic, { timeoutMs: retryDurationMs(this.#settings.retry) })).map(partitionMetadata)
       } catch (error) {
         const waitMs = error instanceof KafkaClientError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? times.next() : undefined
         if (waitMs === undefined) throw error

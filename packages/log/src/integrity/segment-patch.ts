@@ -41,7 +41,7 @@ export class SegmentPatch implements Patch {
     this.#segment = segment
     this.#damage = damage
     this.#nextOffset = damage.firstOffset
-    this.#mendHeader()
+    this.#repairHeader()
   }
 
   get wantedOffset(): number | undefined {
@@ -143,7 +143,7 @@ export class SegmentPatch implements Patch {
   }
 
   /** If the range is one batch, its neighbours give the fields outside the CRC, and the CRC shows whether the rest is sound. */
-  #mendHeader(): void {
+  #repairHeader(): void {
     const { position, end, firstOffset, nextOffset } = this.#damage
     const sizeBytes = end - position
     const batch = sizeBytes >= RECORD_BATCH_OVERHEAD && sizeBytes <= MAX_MENDED_BYTES ? this.#segment.read(position, sizeBytes) : undefined

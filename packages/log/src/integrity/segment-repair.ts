@@ -14,7 +14,7 @@ import type { SegmentFacts } from './segment-reader.ts'
 
 const SLICE_BYTES = 8 * 1024 * 1024
 
-export interface RepairSurroundings {
+export interface RepairContext {
   readonly clock: Clock
   readonly compute: Compute
   readonly logger: Logger
@@ -25,15 +25,15 @@ export class SegmentRepair implements ClosedSegment {
   readonly log: StoredLog
   readonly #segment: Segment
   readonly #checks: ReadChecks
-  readonly #around: RepairSurroundings
+  readonly #context: RepairContext
   #patches: SegmentPatch[] = []
   #hasWritten = false
 
-  constructor(log: StoredLog, segment: Segment, checks: ReadChecks, around: RepairSurroundings) {
+  constructor(log: StoredLog, segment: Segment, checks: ReadChecks, context: RepairContext) {
     this.log = log
     this.#segment = segment
     this.#checks = checks
-    this.#around = around
+    this.#context = context
   }
 
   get baseOffset(): number {
@@ -90,7 +90,7 @@ export class SegmentRepair implements ClosedSegment {
   }
 
   #scan(pace: (bytes: number) => number, done: (result: ScanResult | undefined) => void): void {
-    const { clock, compute, logger } = this.#around
+    const { clock, compute, logger } = this.#context
     const isSame = this.#watch()
     const damage: Damage[] = []
     const next = (progress: ScrubProgress | undefined): void => {
@@ -156,13 +156,13 @@ export class SegmentRepair implements ClosedSegment {
     if (!isSame()) return done(false)
     const facts = this.#facts()
     const input = { facts, splices, indexIntervalBytes: this.log.config.indexIntervalBytes }
-    this.#around.compute.submit(REWRITE_JOB, input, (error, suffixes) => {
+    this.#context.compute.submit(REWRITE_JOB, input, (error, suffixes) => {
       // The cleaner reads by position. Ending its round may complete a swap of this segment.
       if (isSame()) this.log.cleaning?.abort()
       if (Array.isArray(suffixes) && isSame()) return done(this.#guard(() => this.#replaceFiles(facts, suffixes, splices)))
       // A full disk ends only this attempt.
       if (isSame() && !Array.isArray(suffixes)) {
-        this.#around.logger.warn('Cannot rewrite a segment', { path: this.path, reason: suffixes?.message ?? error?.message })
+        this.#context.logger.warn('Cannot rewrite a segment', { path: this.path, reason: suffixes?.message ?? error?.message })
       }
       this.log.log.removeFilesLater(SEGMENT_SUFFIXES.map((suffix) => offsetName(this.baseOffset) + suffix + REPAIR_SUFFIX))
       done(false)

@@ -4,18 +4,18 @@ import type { Segment } from '../segments/segment.ts'
 import type { ClosedSegment, Damage, Integrity } from './integrity-api.ts'
 import type { ReadChecks } from './read-checks.ts'
 import { SegmentRepair } from './segment-repair.ts'
-import type { RepairSurroundings } from './segment-repair.ts'
+import type { RepairContext } from './segment-repair.ts'
 
 /** Hands out the closed segments of a store for scans and repairs. */
 export class StoreIntegrity implements Integrity {
-  readonly #around: RepairSurroundings
+  readonly #context: RepairContext
   readonly #repairs = new WeakMap<Segment, SegmentRepair>()
   /** Reported while the logs were loaded. */
   readonly #early = new Set<ClosedSegment>()
   #onSuspect = (segment: ClosedSegment): void => void this.#early.add(segment)
 
-  constructor(around: RepairSurroundings) {
-    this.#around = around
+  constructor(around: RepairContext) {
+    this.#context = around
   }
 
   watch(onSuspect: (segment: ClosedSegment) => void): void {
@@ -39,7 +39,7 @@ export class StoreIntegrity implements Integrity {
 
   /** Continues in a later turn, because the read that reports the damage is still using the log. */
   suspect(log: StoredLog, segment: Segment, checks: ReadChecks): void {
-    const { clock } = this.#around
+    const { clock } = this.#context
     clock.after(0, () => {
       if (segment === log.log.active && segment.sizeBytes > 0) log.roll(clock.nowMs())
       const repair = this.#repairOf(log, segment, checks)
@@ -50,7 +50,7 @@ export class StoreIntegrity implements Integrity {
 
   #repairOf(log: StoredLog, segment: Segment, checks: ReadChecks): SegmentRepair {
     let repair = this.#repairs.get(segment)
-    if (repair === undefined) this.#repairs.set(segment, (repair = new SegmentRepair(log, segment, checks, this.#around)))
+    if (repair === undefined) this.#repairs.set(segment, (repair = new SegmentRepair(log, segment, checks, this.#context)))
     return repair
   }
 }

@@ -18,7 +18,7 @@ import { StoredLog } from './stored-log.ts'
 import type { LogPlace } from './log-place.ts'
 
 /** The dependencies that all logs of a node share. */
-export interface LogSurroundings {
+export interface LogContext {
   readonly disk: Disk
   readonly clock: Clock
   readonly logger: Logger
@@ -57,31 +57,31 @@ export interface OpenLogOptions {
 }
 
 /** Loads the log in `place.path`, yielding after each piece of work. */
-export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions): Loading<StoredLog> {
-  const { disk, clock, logger } = around
+export function* openStoredLog(context: LogContext, options: OpenLogOptions): Loading<StoredLog> {
+  const { disk, clock, logger } = context
   const { topic, partition, place } = options
   const topicPartition = `${topic}-${partition}`
   const home: SegmentHome = {
     disk,
-    openFiles: around.openFiles,
+    openFiles: context.openFiles,
     folder: place,
-    written: around.written,
+    written: context.written,
     monotonicMs: () => clock.monotonicMs(),
   }
-  const onFailed = (error: DiskError): void => around.onFailed(place.directory, error)
+  const onFailed = (error: DiskError): void => context.onFailed(place.directory, error)
   const log = new SegmentedLog({
     home,
     config: options.config,
-    randomBelow: around.randomBelow,
-    later: around.later,
-    removeFiles: around.removeFiles,
+    randomBelow: context.randomBelow,
+    later: context.later,
+    removeFiles: context.removeFiles,
   })
   const producerState = new ProducerState({
     disk,
     folder: place,
     topicPartition,
-    expirationMs: around.producerIdExpirationMs,
-    maxTransactionTimeoutMs: around.maxTransactionTimeoutMs,
+    expirationMs: context.producerIdExpirationMs,
+    maxTransactionTimeoutMs: context.maxTransactionTimeoutMs,
     onCorruptSnapshot: (path, reason) => logger.warn('Ignoring a damaged producer snapshot', { path, reason }),
   })
   const epochs = new LeaderEpochs(disk, place, onFailed)
@@ -92,7 +92,7 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
     producerState.mapEndOffset = options.logStartOffset
     if (topicId !== ZERO_UUID) writePartitionTopicId(disk, place.path, topicId)
   } else {
-    topicId = storedTopicId(around, options)
+    topicId = storedTopicId(context, options)
   }
   const logStartOffset = options.isNew
     ? options.logStartOffset
@@ -121,12 +121,12 @@ export function* openStoredLog(around: LogSurroundings, options: OpenLogOptions)
     clock,
     logger,
     onFailed,
-    isVerificationEnabled: around.isVerificationEnabled,
-    onFlush: around.onFlush,
-    onCut: around.onCut,
-    keepLogStart: around.keepLogStart,
+    isVerificationEnabled: context.isVerificationEnabled,
+    onFlush: context.onFlush,
+    onCut: context.onCut,
+    keepLogStart: context.keepLogStart,
   })
-  if (around.integrity !== undefined) checkReads(stored, epochs, around.integrity)
+  if (context.integrity !== undefined) checkReads(stored, epochs, context.integrity)
   // After a crash it is unknown which names and checkpoints had reached the device.
   if (options.isNew || !options.wasCleanShutdown) {
     stored.flushQueue.folderCreated()
@@ -143,7 +143,7 @@ function checkReads(stored: StoredLog, epochs: LeaderEpochs, integrity: StoreInt
 }
 
 /** The id in the folder. Where the file was lost (power), the caller's is written again. */
-function storedTopicId({ disk, logger }: LogSurroundings, { place, topicId, topicIdInFolder }: OpenLogOptions): string {
+function storedTopicId({ disk, logger }: LogContext, { place, topicId, topicIdInFolder }: OpenLogOptions): string {
   const stored = topicIdInFolder ?? readPartitionTopicId(disk, place.path)
   if (stored !== undefined && isTopicId(stored)) return stored
   // A folder that was only formatted has no such file yet.

@@ -9,7 +9,7 @@ import { LogDirectory } from './log-directory.ts'
 import type { CreateLogOptions, LoadOptions, LogDirectoryState, LogDirectoryUsage, LogStore, LogStoreOptions } from '../log-store-api.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
 import { openStoredLog } from '../partition/partition-opener.ts'
-import type { LogSurroundings } from '../partition/partition-opener.ts'
+import type { LogContext } from '../partition/partition-opener.ts'
 import { OpenFiles } from '../files/segment-files.ts'
 import { sparingDisk } from '../files/sparing-disk.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
@@ -36,7 +36,7 @@ class DirectoryLogStore implements LogStore {
   loaded = false
   readonly #options: LogStoreOptions
   readonly #logger: Logger
-  readonly #around: LogSurroundings
+  readonly #context: LogContext
   readonly #current = new Map<string, StoredLog>()
   readonly #future = new Map<string, StoredLog>()
   readonly #deferred: DeferredWork
@@ -60,7 +60,7 @@ class DirectoryLogStore implements LogStore {
     this.#deferred = new DeferredWork(options.world, this.directories, this.#logger, fail)
     openDirectories(this.directories, fail)
     this.integrity = new StoreIntegrity({ clock, compute: options.world.compute, logger: this.#logger })
-    this.#around = {
+    this.#context = {
       integrity: options.checksReads === true ? this.integrity : undefined,
       disk,
       clock,
@@ -101,7 +101,7 @@ class DirectoryLogStore implements LogStore {
   }
 
   load(options: LoadOptions, done: () => void): void {
-    const loader = new StoreLoader(this.#around, this.#logger, options, {
+    const loader = new StoreLoader(this.#context, this.#logger, options, {
       adopt: (log) => void (log.isFuture ? this.#future : this.#current).set(nameOf(log), log),
       has: (topic, partition) => this.#current.has(folderName(topic, partition)),
       // A log that is not loaded would be created again, over its records.
@@ -165,7 +165,7 @@ class DirectoryLogStore implements LogStore {
     try {
       disk.makeDirectory(place.path)
       const { topicId, config } = options
-      const opening = openStoredLog(this.#around, {
+      const opening = openStoredLog(this.#context, {
         topic,
         partition,
         topicId,
@@ -290,7 +290,7 @@ class DirectoryLogStore implements LogStore {
   close(brokerEpoch: number, done: () => void): void {
     this.#deferred.stop()
     this.#stopLoading()
-    const { clock, disk } = this.#around
+    const { clock, disk } = this.#context
     const logs = [...this.#storedLogs()].filter(({ isOffline }) => !isOffline)
     const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
     closeStore(

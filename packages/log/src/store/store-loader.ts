@@ -8,7 +8,7 @@ import type { LoadOptions } from '../log-store-api.ts'
 import type { Loading } from '../recovery/loading.ts'
 import { isTopicId, readPartitionTopicId } from '../files/partition-metadata.ts'
 import { openStoredLog } from '../partition/partition-opener.ts'
-import type { LogSurroundings } from '../partition/partition-opener.ts'
+import type { LogContext } from '../partition/partition-opener.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 
 /** The controller's log is opened by KRaft, not by the store. */
@@ -31,7 +31,7 @@ interface Found {
 
 /** Reads all partitions of the directories, some of each at a time, and reports progress. */
 export class StoreLoader {
-  readonly #around: LogSurroundings
+  readonly #context: LogContext
   readonly #logger: Logger
   readonly #options: LoadOptions
   readonly #host: LoaderHost
@@ -42,8 +42,8 @@ export class StoreLoader {
   #startedMs = 0
   #reportedMs = 0
 
-  constructor(around: LogSurroundings, logger: Logger, options: LoadOptions, host: LoaderHost) {
-    this.#around = around
+  constructor(context: LogContext, logger: Logger, options: LoadOptions, host: LoaderHost) {
+    this.#context = context
     this.#logger = logger
     this.#options = options
     this.#host = host
@@ -53,13 +53,13 @@ export class StoreLoader {
   lanes(directories: readonly LogDirectory[], perDirectory: number): Loading<void>[] {
     const queues = directories.filter(({ isOffline }) => !isOffline).map((directory) => this.#scan(directory))
     this.#total = queues.reduce((sum, queue) => sum + queue.length, 0)
-    this.#startedMs = this.#reportedMs = this.#around.clock.monotonicMs()
+    this.#startedMs = this.#reportedMs = this.#context.clock.monotonicMs()
     if (this.#total > 0) this.#logger.info('Loading logs', { logs: this.#total, directories: directories.length })
     return queues.flatMap((queue) => Array.from({ length: Math.min(perDirectory, queue.length) }, () => this.#lane(queue)))
   }
 
   finished(): void {
-    const durationMs = Math.round(this.#around.clock.monotonicMs() - this.#startedMs)
+    const durationMs = Math.round(this.#context.clock.monotonicMs() - this.#startedMs)
     this.#logger.info('Loaded all logs', { logs: this.#total, durationMs })
   }
 
@@ -67,7 +67,7 @@ export class StoreLoader {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       if (!next.directory.isOffline) yield* this.#loadOne(next)
       this.#loaded++
-      const nowMs = this.#around.clock.monotonicMs()
+      const nowMs = this.#context.clock.monotonicMs()
       if (nowMs - this.#reportedMs > 1000) {
         this.#reportedMs = nowMs
         this.#logger.info('Loaded logs', { loaded: this.#loaded, total: this.#total })
@@ -80,10 +80,10 @@ export class StoreLoader {
   #scan(directory: LogDirectory): Found[] {
     return this.#guard(directory, [], () => {
       directory.beginUse()
-      const found = this.#around.disk.list(directory.path).flatMap((folder): Found[] => {
+      const found = this.#context.disk.list(directory.path).flatMap((folder): Found[] => {
         const name = folder === METADATA_FOLDER ? undefined : parseFolderName(folder)
         const path = `${directory.path}/${folder}`
-        if (name === undefined || this.#around.disk.stat(path)?.isDirectory !== true) return []
+        if (name === undefined || this.#context.disk.stat(path)?.isDirectory !== true) return []
         if (name.state === 'delete') this.#host.removeLater(path, this.#host.defaultDeleteDelayMs)
         return name.state === 'current' || name.state === 'future' ? [{ directory, folder, name }] : []
       })
@@ -100,7 +100,7 @@ export class StoreLoader {
     const key = folderName(topic, partition)
     const isFuture = state === 'future'
     try {
-      const stored = readPartitionTopicId(this.#around.disk, path)
+      const stored = readPartitionTopicId(this.#context.disk, path)
       const isUsable = stored !== undefined && isTopicId(stored)
       const topicId = isUsable ? stored : (this.#options.topicIdOf?.(topic, partition) ?? ZERO_UUID)
       const { directoryId } = directory
@@ -108,11 +108,11 @@ export class StoreLoader {
       if (this.#options.isStray?.({ topic, partition, topicId, directoryId }) === true || isSecond) {
         const stray = markedFolderName(topic, partition, this.#host.unique(), STRAY_FOLDER_SUFFIX)
         this.#logger.warn('Renaming the folder of a stray partition', { partition: key, directory: directory.path, renamedTo: stray })
-        this.#around.disk.rename(path, `${directory.path}/${stray}`)
+        this.#context.disk.rename(path, `${directory.path}/${stray}`)
         return
       }
       if (!isFuture) this.#claimed.add(key)
-      const log = yield* openStoredLog(this.#around, {
+      const log = yield* openStoredLog(this.#context, {
         topic,
         partition,
         topicId,

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
 import { BrokerHeartbeats } from './broker-heartbeats.ts'
-import type { HeartbeatWishes } from './broker-heartbeats.ts'
+import type { HeartbeatFields } from './broker-heartbeats.ts'
 
-const wishes = (currentMetadataOffset: number, wants: Partial<HeartbeatWishes> = {}): HeartbeatWishes => ({
+const wishes = (currentMetadataOffset: number, wants: Partial<HeartbeatFields> = {}): HeartbeatFields => ({
   wantFence: false,
   wantShutDown: false,
   currentMetadataOffset,

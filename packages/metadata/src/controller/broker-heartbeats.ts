@@ -98,7 +98,7 @@ export class BrokerHeartbeats {
   }
 
   /** The state of the broker after this heartbeat. */
-  nextState(id: number, asks: HeartbeatWishes, registrationOffset: number, hasLeaderships: () => boolean): BrokerState {
+  nextState(id: number, asks: HeartbeatFields, registrationOffset: number, hasLeaderships: () => boolean): BrokerState {
     switch (this.stateOf(id)) {
       case 'FENCED':
         if (asks.wantShutDown) return 'SHUTDOWN_NOW'
@@ -130,7 +130,7 @@ export class BrokerHeartbeats {
   }
 }
 
-export interface HeartbeatWishes {
+export interface HeartbeatFields {
   readonly wantFence: boolean
   readonly wantShutDown: boolean
   readonly currentMetadataOffset: number

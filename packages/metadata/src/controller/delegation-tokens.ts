@@ -29,7 +29,7 @@ export function tokenOwner(requester: Requester, { ownerPrincipalType, ownerPrin
 }
 
 /** The fields that every CreateDelegationToken response has, also with an error. */
-export function tokenParties(requester: Requester, request: CreateDelegationTokenRequest): Created {
+export function tokenPrincipals(requester: Requester, request: CreateDelegationTokenRequest): Created {
   const owner = tokenOwner(requester, request)
   const { type, name } = principalOf(requester)
   const ofRequester = requester.apiVersion >= 3 ? { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name } : {}
@@ -55,7 +55,7 @@ export class DelegationTokens {
 
   /** CreateDelegationToken (38). */
   create(context: ControllerContext, request: CreateDelegationTokenRequest): ControllerResult<Created> {
-    const parties = tokenParties(context, request)
+    const parties = tokenPrincipals(context, request)
     const settings = this.#settings()
     if (typeof settings === 'number') return result({ ...parties, errorCode: settings })
     if (request.renewers.some(({ principalType }) => principalType !== 'User')) {

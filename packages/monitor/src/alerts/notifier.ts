@@ -38,7 +38,7 @@ export class Notifier {
     const { name } = this.#channel
     let step = 'sent'
     try {
-      const alerts = this.#news(nowMs).slice(0, MAX_ALERTS_PER_MESSAGE)
+      const alerts = this.#dueIncidents(nowMs).slice(0, MAX_ALERTS_PER_MESSAGE)
       if (alerts.length > 0) await this.#channel.send(alerts)
       step = 'stored'
       const changes = alerts.map((alert) => [alert.id, alert.recoveredAtMs === null ? { incident: alert, sentAtMs: nowMs } : null] as const)
@@ -59,7 +59,7 @@ export class Notifier {
     return this.#parts.state.tables[this.#channel.name]
   }
 
-  #news(nowMs: number): Incident[] {
+  #dueIncidents(nowMs: number): Incident[] {
     const { incidents, silences, repeatMs } = this.#parts
     const isDue = ({ id, severity }: Incident): boolean => {
       const sent = this.#table.get(id)

@@ -16,7 +16,7 @@ import { REMOVED_ANNOTATION } from './pools.ts'
 import type { Node, Pool } from './pools.ts'
 import type { Kafka } from './spec.ts'
 
-export interface Scene extends Context {
+export interface StepContext extends Context {
   readonly kafka: Kafka
   readonly names: Names
   readonly admin: Admin
@@ -32,12 +32,12 @@ const CATCH_UP_MS = 1500
 
 export const busy = (reason: string, message: string): Outcome => ({ isReady: false, reason, message })
 
-export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait' }>): Promise<Outcome> {
-  const { admin, names } = scene
+export async function takeStep(context: StepContext, step: Exclude<Step, { action: 'wait' }>): Promise<Outcome> {
+  const { admin, names } = context
   switch (step.action) {
     case 'replace':
     case 'restart':
-      return await restart(scene, step.node)
+      return await restart(context, step.node)
     case 'addVoter': {
       const { id, pool } = step.node
       const endpoints = [{ name: 'CONTROLLER', host: names.nodeHost(pool.name, id), port: PORTS.controller }]
@@ -50,18 +50,18 @@ export async function takeStep(scene: Scene, step: Exclude<Step, { action: 'wait
     case 'drain':
     case 'finishMoves':
     case 'rebalance':
-      return await moveReplicas(scene, step.action)
+      return await moveReplicas(context, step.action)
     case 'stop':
-      await resize(scene, step.node.pool, -1, step.node.id)
+      await resize(context, step.node.pool, -1, step.node.id)
       return busy('ScalingDown', `Node ${step.node.id} is stopping.`)
     case 'revive':
-      await resize(scene, step.pool, 1)
+      await resize(context, step.pool, 1)
       return busy('ScalingDown', `Node ${step.id} starts again, because it has got new replicas.`)
     case 'unregister':
-      await unregister(scene, step.pool, step.id)
+      await unregister(context, step.pool, step.id)
       return busy('ScalingDown', `Node ${step.id} has been removed.`)
     case 'none':
-      return await settle(scene)
+      return await settle(context)
   }
 }
 
@@ -71,16 +71,16 @@ export async function evict({ api }: Context, { id, pod }: Node): Promise<Outcom
   return busy('RollingUpdate', isEvicted ? `Node ${id} is restarting.` : `Node ${id} waits for the PodDisruptionBudget.`)
 }
 
-async function restart(scene: Scene, node: Node): Promise<Outcome> {
-  await scene.admin.electLeaders('PREFERRED', null)
-  await sleep(scene.world.clock, CATCH_UP_MS)
-  const obstacle = obstacleToRestart(scene.state, await readClusterState(scene.admin))
-  return obstacle === undefined ? await evict(scene, node) : busy('RollingUpdate', obstacle)
+async function restart(context: StepContext, node: Node): Promise<Outcome> {
+  await context.admin.electLeaders('PREFERRED', null)
+  await sleep(context.world.clock, CATCH_UP_MS)
+  const obstacle = obstacleToRestart(context.state, await readClusterState(context.admin))
+  return obstacle === undefined ? await evict(context, node) : busy('RollingUpdate', obstacle)
 }
 
 /** Starts the balancer or reports its progress. It empties the brokers that are not wanted, and for `rebalance` also spreads all replicas. */
-async function moveReplicas(scene: Scene, action: 'drain' | 'finishMoves' | 'rebalance'): Promise<Outcome> {
-  const { api, moves, kafka, names, nodes, state } = scene
+async function moveReplicas(context: StepContext, action: 'drain' | 'finishMoves' | 'rebalance'): Promise<Outcome> {
+  const { api, moves, kafka, names, nodes, state } = context
   const brokerIds = new Set([...state.brokers.map(({ id }) => id), ...state.partitions.flatMap(({ replicas }) => replicas)])
   const idsOf = (isWanted: boolean): number[] =>
     nodes.flatMap((node) => (node.isWanted === isWanted && brokerIds.has(node.id) ? node.id : []))
@@ -89,7 +89,7 @@ async function moveReplicas(scene: Scene, action: 'drain' | 'finishMoves' | 'reb
   const { throttle = Infinity } = kafka.spec.rebalance
   if (kafka.status?.balancing !== true) await api.patch('Kafka', kafka.metadata.name, { status: { balancing: true } }, '/status')
   const progress = moves.advance(kafka.metadata.name, { ...request, throttle }, async (signal, report) => {
-    await using cluster = await connectTo(scene, names)
+    await using cluster = await connectTo(context, names)
     const settings = { ...BALANCE_SETTINGS, throttle }
     await new Balancer(cluster, { ...request, settings, name: 'the operator', report, signal }).run(settings.stallMs)
   })
@@ -103,15 +103,15 @@ async function moveReplicas(scene: Scene, action: 'drain' | 'finishMoves' | 'reb
 }
 
 /** The size and the note of the removed node change in one write. */
-async function resize({ api, names }: Scene, { name, size }: Pool, change: number, removedId?: number): Promise<void> {
+async function resize({ api, names }: StepContext, { name, size }: Pool, change: number, removedId?: number): Promise<void> {
   const annotations = { [REMOVED_ANNOTATION]: removedId?.toString() ?? null }
   await api.patch('StatefulSet', names.of(name), { metadata: { annotations }, spec: { replicas: size + change } })
 }
 
-async function unregister(scene: Scene, pool: Pool, id: number): Promise<void> {
-  const { api, admin, names, state } = scene
+async function unregister(context: StepContext, pool: Pool, id: number): Promise<void> {
+  const { api, admin, names, state } = context
   if (state.brokers.some((each) => each.id === id)) await admin.unregisterBroker(id)
-  await using cluster = await connectTo(scene, names)
+  await using cluster = await connectTo(context, names)
   await forgetBroker(cluster, id)
   if (pool.roles.includes('controller')) {
     await admin.unregisterController(id).catch((error: unknown) => {
@@ -120,11 +120,11 @@ async function unregister(scene: Scene, pool: Pool, id: number): Promise<void> {
   }
   if (pool.set?.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete')
     await api.delete('PersistentVolumeClaim', `data-${names.pod(pool.name, id)}`)
-  await resize(scene, pool, 0)
+  await resize(context, pool, 0)
 }
 
 /** After a change, returns the leaderships. */
-async function settle({ kafka, admin, state }: Scene): Promise<Outcome> {
+async function settle({ kafka, admin, state }: StepContext): Promise<Outcome> {
   const { brokers, controllers = [] } = state
   if (kafka.status?.conditions?.[0]?.status !== 'True') {
     await admin.electLeaders('PREFERRED', null)

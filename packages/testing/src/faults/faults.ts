@@ -3,7 +3,7 @@ import type { Clock } from '@samsa/ports'
 import { decodeMessage, decodeResponseHeader, encodeResponseFrame, errors } from '@samsa/protocol'
 import type { ErrorName } from '@samsa/protocol'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
-import { errorAnswer, spoilAnswer } from '../error-answer.ts'
+import { errorAnswer, setErrorCodes } from '../error-answer.ts'
 import { checkName } from '../names.ts'
 import { Asked } from './asked.ts'
 import { checkFault, Rule } from './fault.ts'
@@ -112,7 +112,7 @@ export class RequestFaults {
       const { asked, connection, request } = context
       const { api, version, message } = asked
       if (SPOILED.has(api.name)) {
-        this.#rewritten(context, (body) => spoilAnswer(api.response, version, body, code, options.topic))
+        this.#rewritten(context, (body) => setErrorCodes(api.response, version, body, code, options.topic))
         return
       }
       // If the request has no response, Kafka closes the connection to report an error.

@@ -47,7 +47,7 @@ export class KafkaFaults extends RequestFaults {
   /** Closes all connections. */
   disconnectAll(): void {
     this.#rpc.close()
-    for (const { life } of this.#nodes.brokers) life?.network.disconnectAll()
+    for (const { run } of this.#nodes.brokers) run?.network.disconnectAll()
   }
 
   /**

@@ -116,7 +116,7 @@ export class Commits {
   automatic(): void {
     if (!this.#isDue || this.#isBusy) return
     this.#isDue = false
-    const offsets = this.#news()
+    const offsets = this.#changedOffsets()
     if (offsets.length === 0) return
     this.#isBusy = true
     this.#queue
@@ -138,7 +138,7 @@ export class Commits {
   /** Commits before partitions are revoked and when the consumer closes, if auto commit is on. Never rejects. */
   async beforeLeaving(timeoutMs: number): Promise<void> {
     if (!this.#settings.isAutomatic) return
-    const offsets = this.#news()
+    const offsets = this.#changedOffsets()
     if (offsets.length === 0) return
     try {
       await this.sync(offsets, { timeoutMs })
@@ -156,7 +156,7 @@ export class Commits {
     await this.#queue.idle()
   }
 
-  #news(): TopicPartitionOffset[] {
+  #changedOffsets(): TopicPartitionOffset[] {
     return this.committable().filter((each) => this.#last.get(`${each.topic}-${each.partition}`) !== each.offset)
   }
 

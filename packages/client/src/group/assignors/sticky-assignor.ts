@@ -24,7 +24,7 @@ export const cooperativeStickyAssignor: Assignor = {
   userData: (_owned, generationId) => encodeGeneration(generationId),
   assign(topics, members) {
     const { assignment, transferring } = assignSticky(topics, members, cooperativeMemory)
-    for (const [key, memberId] of transferring ?? changingHands(members, assignment)) {
+    for (const [key, memberId] of transferring ?? changedOwners(members, assignment)) {
       const partitions = assignment.get(memberId) ?? []
       assignment.set(
         memberId,
@@ -119,7 +119,7 @@ function claims(
   return { owned, contested, maxGeneration }
 }
 
-function changingHands(
+function changedOwners(
   members: ReadonlyMap<string, MemberSubscription>,
   assignment: ReadonlyMap<string, readonly TopicPartition[]>,
 ): Map<string, string> {

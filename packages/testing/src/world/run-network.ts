@@ -1,7 +1,7 @@
 import type { Connection, ConnectionHandler, Listener, Network } from '@samsa/ports'
 
 /** The network of one run of a node. It knows all connections, so that they can be closed at once. */
-export class LifeNetwork implements Network {
+export class RunNetwork implements Network {
   readonly #network: Network
   readonly #connections = new Map<Connection, ConnectionHandler>()
   readonly #listeners = new Set<Listener>()
@@ -80,7 +80,7 @@ export class LifeNetwork implements Network {
     return watched
   }
 
-  #unlessOver(tell: () => void): void {
-    if (!this.#isOver) tell()
+  #unlessOver(callback: () => void): void {
+    if (!this.#isOver) callback()
   }
 }

@@ -5,12 +5,12 @@ import type { Completion, Disk, File, Lock, OpenOptions } from '@samsa/ports'
 export type WriteFault = (path: string) => string | undefined
 
 /** A disk for one run of a node. Its writes can fail on request, its background operations are counted, and `end` closes everything at once. */
-export class LifeDisk implements Disk {
+export class RunDisk implements Disk {
   /** The number of background operations that have not finished. */
   unfinished = 0
   readonly #disk: Disk
   readonly #fault: WriteFault
-  readonly #files = new Set<LifeFile>()
+  readonly #files = new Set<RunFile>()
   readonly #locks = new Set<Lock>()
   #isOver = false
 
@@ -40,7 +40,7 @@ export class LifeDisk implements Disk {
     }
   }
 
-  forget(file: LifeFile): void {
+  forget(file: RunFile): void {
     this.#files.delete(file)
   }
 
@@ -54,7 +54,7 @@ export class LifeDisk implements Disk {
 
   open(path: string, options?: OpenOptions): File {
     this.check(path)
-    const file = new LifeFile(this, this.#disk.open(path, options))
+    const file = new RunFile(this, this.#disk.open(path, options))
     this.#files.add(file)
     return file
   }
@@ -141,11 +141,11 @@ export class LifeDisk implements Disk {
   }
 }
 
-class LifeFile implements File {
-  readonly #disk: LifeDisk
+class RunFile implements File {
+  readonly #disk: RunDisk
   readonly #file: File
 
-  constructor(disk: LifeDisk, file: File) {
+  constructor(disk: RunDisk, file: File) {
     this.#disk = disk
     this.#file = file
   }

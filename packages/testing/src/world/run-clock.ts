@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@samsa/ports'
 
 /** A clock whose timers can all be cancelled at once. */
-export class LifeClock implements Clock {
+export class RunClock implements Clock {
   readonly #clock: Clock
   readonly #timers = new Set<Timer>()
   #isOver = false

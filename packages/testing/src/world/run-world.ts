@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url'
 import { nodeWeb, systemKerberos } from '@samsa/node-runtime'
 import type { Clock, Compute, Disk, Network, Random, World } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
-import { LifeClock } from './life-clock.ts'
-import { LifeDisk } from './life-disk.ts'
-import type { WriteFault } from './life-disk.ts'
-import { LifeNetwork } from './life-network.ts'
+import { RunClock } from './run-clock.ts'
+import { RunDisk } from './run-disk.ts'
+import type { WriteFault } from './run-disk.ts'
+import { RunNetwork } from './run-network.ts'
 
-export interface LifeOptions {
+export interface RunWorldOptions {
   readonly clock: Clock
   readonly network: Network
   readonly disk: Disk
@@ -21,18 +21,18 @@ export interface LifeOptions {
 }
 
 /** The `World` for one run of a node, from start to stop. `end` works like `kill -9`: no timer, completion or callback of this run is called afterwards. */
-export class Life {
+export class RunWorld {
   readonly world: World
-  readonly network: LifeNetwork
-  readonly #clock: LifeClock
-  readonly #disk: LifeDisk
+  readonly network: RunNetwork
+  readonly #clock: RunClock
+  readonly #disk: RunDisk
   #jobs = 0
   #isOver = false
 
-  constructor(options: LifeOptions) {
-    this.network = new LifeNetwork(options.network, options.isCutOff)
-    this.#clock = new LifeClock(options.clock)
-    this.#disk = new LifeDisk(options.disk, options.fault)
+  constructor(options: RunWorldOptions) {
+    this.network = new RunNetwork(options.network, options.isCutOff)
+    this.#clock = new RunClock(options.clock)
+    this.#disk = new RunDisk(options.disk, options.fault)
     const compute = options.compute ?? this.#ownThread()
     this.world = {
       clock: this.#clock,

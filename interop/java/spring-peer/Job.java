@@ -27,7 +27,7 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** A Spring service beside @samsa/listeners: see src/suites/listeners-spring.ts. It prints what it receives in lines that begin with "> ". */
+/** A Spring service beside @samsa/listeners: see src/suites/nestjs/spring.ts. It prints what it receives in lines that begin with "> ". */
 @Configuration
 @EnableKafka
 public class Job {

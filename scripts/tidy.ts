@@ -6,13 +6,16 @@ import { ambientFindings } from './tidy/ambient.ts'
 import { cycleFindings } from './tidy/cycles.ts'
 import { deadFindings } from './tidy/dead.ts'
 import { dialectFindings } from './tidy/dialect.ts'
+import { documentFindings, loadDocuments } from './tidy/documents.ts'
 import { dependencyFindings, layerFindings } from './tidy/layers.ts'
 import { ownerFindings } from './tidy/owners.ts'
+import { plantedFaultFindings } from './tidy/planted-faults.ts'
 import { sizeFindings } from './tidy/sizes.ts'
 import { loadSources } from './tidy/sources.ts'
 import type { Finding } from './tidy/sources.ts'
 
 const sources = loadSources()
+const { files, pages } = loadDocuments()
 
 /** Sizes that are still too big, and by how much they may be. The list may only shrink: entries that are no longer needed are findings too. */
 const exemptions: Record<string, number> = JSON.parse(readFileSync(`${root}scripts/tidy/exemptions.json`, 'utf8'))
@@ -33,7 +36,9 @@ const findings = [
   ...cycleFindings(sources),
   ...deadFindings(sources),
   ...dialectFindings(sources),
+  ...documentFindings(files, pages),
   ...ownerFindings(sources),
+  ...plantedFaultFindings(sources, pages),
   ...sizesBeyondExemptions(),
 ]
 const filters = process.argv.slice(2)

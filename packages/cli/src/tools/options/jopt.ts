@@ -118,14 +118,7 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], {
   const given: JoptSpec[] = []
   const nonOptions: string[] = []
   const values = new Map<JoptSpec, string[]>()
-  const find = (name: string): JoptSpec | undefined => {
-    const exact = specs.find((spec) => spec.names.includes(name))
-    if (exact !== undefined || !abbreviations || name === '') return exact
-    const candidates = new Set(specs.filter((spec) => spec.names.some((each) => each.startsWith(name))))
-    return candidates.size === 1 && specs.flatMap((spec) => spec.names).filter((each) => each.startsWith(name)).length === 1
-      ? [...candidates][0]
-      : undefined
-  }
+  const find = (name: string): JoptSpec | undefined => findSpec(specs, name, abbreviations)
   const rest = [...args]
   const add = (spec: JoptSpec, value: string): void => {
     const parts = spec.separator === undefined ? [value] : tokens(value, spec.separator)
@@ -157,9 +150,39 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], {
       const spec = find(name)
       if (spec !== undefined) handle(spec, equals < 0 ? undefined : body.slice(equals + 1))
       else if (long) throw optionError('UnrecognizedOptionException', `${name} is not a recognized option`)
-      else cluster(body)
+      else shortOptions(body)
     } else nonOptions.push(arg)
   }
+  checkCombination(specs, given)
+  return new JoptOptions(specs, args, { given, nonOptions, values })
+
+  function shortOptions(body: string): void {
+    for (const char of body) {
+      const spec = find(char)
+      if (spec === undefined) throw optionError('UnrecognizedOptionException', `${char} is not a recognized option`)
+      if (spec.argument !== undefined) break
+    }
+    for (let at = 0; at < body.length; at++) {
+      const spec = find(body.charAt(at))
+      if (spec === undefined) return
+      if (spec.argument !== undefined && body.length > at + 1) return handle(spec, body.slice(at + 1))
+      handle(spec, undefined)
+    }
+  }
+}
+
+/** The option with this name or, with `abbreviations`, the only one that begins with it. */
+function findSpec(specs: readonly JoptSpec[], name: string, abbreviations: boolean): JoptSpec | undefined {
+  const exact = specs.find((spec) => spec.names.includes(name))
+  if (exact !== undefined || !abbreviations || name === '') return exact
+  const candidates = new Set(specs.filter((spec) => spec.names.some((each) => each.startsWith(name))))
+  return candidates.size === 1 && specs.flatMap((spec) => spec.names).filter((each) => each.startsWith(name)).length === 1
+    ? [...candidates][0]
+    : undefined
+}
+
+/** Throws if a required option is missing, or one is given without those that it depends on. */
+function checkCombination(specs: readonly JoptSpec[], given: readonly JoptSpec[]): void {
   const missing = specs.filter((spec) => spec.required === true && !given.includes(spec))
   const asksForHelp = given.some((spec) => spec.names.includes('help') || spec.names.includes('version'))
   if (missing.length > 0 && !asksForHelp)
@@ -175,21 +198,6 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], {
       'UnavailableOptionException',
       `Option(s) [${unavailable.map(specName).join(', ')}] are unavailable given other options on the command line`,
     )
-  return new JoptOptions(specs, args, { given, nonOptions, values })
-
-  function cluster(body: string): void {
-    for (const char of body) {
-      const spec = find(char)
-      if (spec === undefined) throw optionError('UnrecognizedOptionException', `${char} is not a recognized option`)
-      if (spec.argument !== undefined) break
-    }
-    for (let at = 0; at < body.length; at++) {
-      const spec = find(body.charAt(at))
-      if (spec === undefined) return
-      if (spec.argument !== undefined && body.length > at + 1) return handle(spec, body.slice(at + 1))
-      handle(spec, undefined)
-    }
-  }
 }
 
 /** Whether a word is the value of an option whose value is optional. It must have the option's type and, unless it is a number, not look like an option. */

@@ -32,16 +32,16 @@ async function until({ clock }: World, what: string, check: () => unknown): Prom
 
 const delays: Service = (stage, hosts) => {
   stage.serve(hosts, (world, host) => {
-    void new DelayScheduler({ cluster: stage.options(world), log: stage.logging(host).logger('delays'), limits: LIMITS })
+    void new DelayScheduler({ cluster: stage.options(world), logger: stage.logging(host).logger('delays'), limits: LIMITS })
   })
   stage.play('delay-user', (world, suffer) => playDelays(stage.options(world), 'wrong', suffer))
 }
 
 const registry: Service = (stage, hosts) => {
   stage.serve(hosts, async (world, host) => {
-    const [address, log] = [{ scheme: 'http', host, port: 8081 }, stage.logging(host).logger('registry')]
+    const [address, logger] = [{ scheme: 'http', host, port: 8081 }, stage.logging(host).logger('registry')]
     throw await (
-      await startRegistry({ cluster: stage.options(world), network: world.network, address, log })
+      await startRegistry({ cluster: stage.options(world), network: world.network, address, logger })
     ).failed
   })
   stage.play('registry-user', (world, suffer) => playRegistrations(new SimulatedClient(world, 'registry-user'), hosts, suffer))
@@ -106,8 +106,8 @@ const streams: Service = (stage, hosts) => {
 const balancer: Service = (stage, hosts) => {
   const settings = balanceSettings({ 'interval.ms': '8000', 'grace.ms': '3000', throttle: '50000' })
   stage.serve(hosts, (world, name) => {
-    const log = stage.logging(name).logger('balancer')
-    return new Balancer(new Cluster(stage.options(world)), { name, settings, report: (line) => log.info(line) }).runContinuously()
+    const logger = stage.logging(name).logger('balancer')
+    return new Balancer(new Cluster(stage.options(world)), { name, settings, report: (line) => logger.info(line) }).runContinuously()
   })
   stage.play('balancer-user', async (world, suffer) => {
     await suffer()

@@ -207,7 +207,7 @@ class Story {
         clock: world.clock,
         store,
         config: this.#brokerConfig,
-        log: logging.logger('cleaner'),
+        logger: logging.logger('cleaner'),
         onIo: () => {},
       })
       this.#cleaner.start()

@@ -15,15 +15,15 @@ const FAILURES_KEPT = 1000
 export class AutoTopicCreation {
   readonly #config: DynamicBrokerConfig
   readonly #controller: ControllerChannel
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #inFlight = new Set<string>()
   /** Why the last attempt failed, for the topics that failed most recently. */
   readonly #failures = new Map<string, string>()
 
-  constructor(config: DynamicBrokerConfig, controller: ControllerChannel, log: Logger) {
+  constructor(config: DynamicBrokerConfig, controller: ControllerChannel, logger: Logger) {
     this.#config = config
     this.#controller = controller
-    this.#log = log
+    this.#logger = logger
   }
 
   /** Requests the creation and returns immediately. The client gets an error and retries. The names must be valid. Without a caller the broker's own permissions apply. */
@@ -44,7 +44,7 @@ export class AutoTopicCreation {
     if (fresh.length === 0) return
     if (fresh.length > MOST_TOPICS) {
       // The controller would refuse each of them.
-      this.#log.warn('auto topic creation failed: too many topics in one request', { topics: fresh.length, most: MOST_TOPICS })
+      this.#logger.warn('auto topic creation failed: too many topics in one request', { topics: fresh.length, most: MOST_TOPICS })
       return
     }
     const body: CreateTopicsRequest = {
@@ -60,7 +60,7 @@ export class AutoTopicCreation {
         this.#failures.delete(name)
         // The metadata of this broker can be older than the topic.
         if (errorCode !== 0 && errorCode !== code.TOPIC_ALREADY_EXISTS) {
-          this.#log.warn('auto topic creation failed', { topic: topic.name, errorCode: topic.errorCode, message: topic.errorMessage })
+          this.#logger.warn('auto topic creation failed', { topic: topic.name, errorCode: topic.errorCode, message: topic.errorMessage })
           this.#failures.set(name, topic.errorMessage ?? `error ${errorCode}`)
         }
       }

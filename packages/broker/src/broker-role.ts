@@ -113,7 +113,7 @@ export class BrokerRole {
       this.#followers = [...this.#followers, (delta) => tiered.metadataApplied(delta)]
     }
     startLogUpkeep(parts, this.#betweenBrokers, this.#shared.owned)
-    warnOfIgnoredProperties(config, this.#shared.log)
+    warnOfIgnoredProperties(config, this.#shared.logger)
     addBrokerGauges(registry, parts, lifecycle)
     this.#shared.owned.add(() => this.#leaveCluster(lifecycle))
     await lifecycle.becomeReady()
@@ -152,7 +152,7 @@ export class BrokerRole {
   }
 
   async #leaveCluster(lifecycle: BrokerLifecycle): Promise<void> {
-    this.#shared.log.info('stopping')
+    this.#shared.logger.info('stopping')
     // After a failure the controller has stopped, so a controlled shutdown is not possible.
     const isOrderly = this.#options.config.current.get('controlled.shutdown.enable') && !this.#hasFailed
     if (isOrderly) await lifecycle.controlledShutdown()
@@ -206,7 +206,7 @@ export class BrokerRole {
     const { world, logging, config, turns } = this.#options
     const { owned, turn, metadata } = this.#shared
     const { nodeId } = config.static
-    const log = logging.logger(REPLICA_LOGGER)
+    const logger = logging.logger(REPLICA_LOGGER)
     const assignments = new DirectoryAssignments(channels.directoryAssignments, world.clock, nodeId, brokerEpoch, metadata)
     const turnParts = { turns, turn, world }
     const replication = this.#replicate(turnParts, channels, brokerEpoch)
@@ -223,7 +223,7 @@ export class BrokerRole {
         partitions: this.partitions,
         config,
         meters: this.#topicMeters,
-        log,
+        logger,
         image: () => metadata.image,
         moves: () => logMoves,
         replication,
@@ -240,9 +240,9 @@ export class BrokerRole {
     const { partitions } = this
     const shared = { turn, config, metadata, partitions }
     const groupLog = logging.logger('org.apache.kafka.coordinator.group.GroupCoordinatorService')
-    const groups = new GroupCoordinator({ ...this.#options, shareStates: shares.states, ...shared, clock: awake, log: groupLog })
+    const groups = new GroupCoordinator({ ...this.#options, shareStates: shares.states, ...shared, clock: awake, logger: groupLog })
     owned.add(() => turn.run(() => groups.stop()))
-    const markers = new MarkerWriter({ turnParts: { turns, turn, world }, log: logging.logger(REPLICA_LOGGER), partitions, groups })
+    const markers = new MarkerWriter({ turnParts: { turns, turn, world }, logger: logging.logger(REPLICA_LOGGER), partitions, groups })
     const producerIds = new ProducerIds(controller, nodeId, brokerEpoch)
     const transactionLog = logging.logger('kafka.coordinator.transaction.TransactionCoordinator')
     const remoteMarkers = owned.own(new RemoteMarkers(this.#betweenBrokers))
@@ -250,7 +250,7 @@ export class BrokerRole {
       ...shared,
       nodeId,
       clock: world.clock,
-      log: transactionLog,
+      logger: transactionLog,
       producerIds,
       markers,
       remoteMarkers,
@@ -263,8 +263,8 @@ export class BrokerRole {
     const { world, logging, config } = this.#options
     const autoTopicCreation = new AutoTopicCreation(config, controller, logging.logger('broker.auto-topic-creation'))
     const parts = { autoTopicCreation, longWork: new LongWork(world.compute), turn: this.#shared.turn, partitions: this.partitions }
-    const log = logging.logger('kafka.server.share.SharePartitionManager')
-    this.#shares = this.#shared.owned.own(new ShareGroups({ ...this.#options, ...this.#betweenBrokers, ...parts, log }))
+    const logger = logging.logger('kafka.server.share.SharePartitionManager')
+    this.#shares = this.#shared.owned.own(new ShareGroups({ ...this.#options, ...this.#betweenBrokers, ...parts, logger }))
     return { ...parts, shares: this.#shares }
   }
 
@@ -307,7 +307,7 @@ export class BrokerRole {
       config,
       metadata: this.#shared.metadata,
       tracing: this.#options.tracing,
-      schemaValidation: this.#shared.owned.own(new SchemaValidation({ ...this.#options, log: this.#shared.log })),
+      schemaValidation: this.#shared.owned.own(new SchemaValidation({ ...this.#options, logger: this.#shared.logger })),
       partitions: this.partitions,
       fetchSessions: new FetchSessionCache(
         config.static.get('max.incremental.fetch.session.cache.slots'),

@@ -58,7 +58,7 @@ export class BrokerServers {
   constructor(options: BrokerServersOptions) {
     this.#options = options
     const { world, config, logging, pool, turn } = options
-    const log = logging.logger('kafka.network.SocketServer')
+    const logger = logging.logger('kafka.network.SocketServer')
     const meters = new RequestMeters(options.registry)
     this.#meters = meters
     this.#brokerLimits = new ConnectionLimits(limitSettings(config.current))
@@ -77,7 +77,7 @@ export class BrokerServers {
       maxRequestBytes: config.static.get('socket.request.max.bytes'),
       headerVersionOf: requestHeaderVersionOf,
       monotonicMs: () => world.clock.monotonicMs(),
-      log,
+      logger,
       completed: (request: ServerRequest, writeMs: number, sentMs: number): void => meters.completed(request, writeMs, sentMs),
       closed: (connection: ServerConnection): void => {
         options.closed(connection)
@@ -87,7 +87,7 @@ export class BrokerServers {
     this.#server = new SocketServer({
       tls: options.tls,
       clock: world.clock,
-      log,
+      logger,
       limitsOf: (listenerName) => this.#limitsOf(listenerName),
       throttleMsOf: (listener, host) => (this.#limitsOf(listener) === this.#brokerLimits ? options.quotas.connectionThrottleMs(host) : 0),
       maxIdleMs: config.static.get('connections.max.idle.ms'),
@@ -139,8 +139,8 @@ export class BrokerServers {
 
   serveController(parts: ControllerParts): void {
     const config = this.#options.config.static
-    const log = this.#options.logging.logger('kafka.server.ControllerApis')
-    const dispatcher = new RequestDispatcher(parts, controllerHandlers, config.get('unstable.api.versions.enable'), this.#meters, log)
+    const logger = this.#options.logging.logger('kafka.server.ControllerApis')
+    const dispatcher = new RequestDispatcher(parts, controllerHandlers, config.get('unstable.api.versions.enable'), this.#meters, logger)
     this.#serve(
       config.controllerListeners.map((each) => each.listenerName),
       dispatcher,
@@ -149,8 +149,8 @@ export class BrokerServers {
 
   serveBroker(parts: BrokerParts): void {
     const config = this.#options.config.static
-    const log = this.#options.logging.logger('kafka.server.KafkaApis')
-    const dispatcher = new RequestDispatcher(parts, brokerHandlers, config.get('unstable.api.versions.enable'), this.#meters, log)
+    const logger = this.#options.logging.logger('kafka.server.KafkaApis')
+    const dispatcher = new RequestDispatcher(parts, brokerHandlers, config.get('unstable.api.versions.enable'), this.#meters, logger)
     this.#serve([...this.#brokerListeners], dispatcher)
     const follow = (): void => {
       this.#changed = this.#changed.then(() => this.#changeListeners(dispatcher))

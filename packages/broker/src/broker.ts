@@ -36,7 +36,7 @@ export class Broker implements MetadataPublisher {
   readonly name = 'broker'
   readonly sasl: NodeSasl
   readonly #options: BrokerOptions
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #owned = new Disposables()
   readonly #shared: SharedParts
   readonly #brokerRole: BrokerRole
@@ -53,7 +53,7 @@ export class Broker implements MetadataPublisher {
     const pool = owned.own(new BufferPool(world))
     const turn = new ReplyTurn()
     const metadata = new MetadataView(emptyImage)
-    this.#log = logging.logger('kafka.server.BrokerServer')
+    this.#logger = logging.logger('kafka.server.BrokerServer')
     for (const name of CUSTOMARY_LOGGERS) logging.logger(name)
     const closed = (connection: ServerConnection): void => {
       this.#brokerRole.connectionClosed(connection)
@@ -63,7 +63,7 @@ export class Broker implements MetadataPublisher {
     const servers = new BrokerServers({ ...options, sasl, pool, turn, closed })
     const fatal = (error: Error): void => this.#fatal(error)
     this.sasl = sasl
-    this.#shared = { log: this.#log, owned, turn, pool, metadata, awake, sasl, servers, advertise: this.#advertised, fatal }
+    this.#shared = { logger: this.#logger, owned, turn, pool, metadata, awake, sasl, servers, advertise: this.#advertised, fatal }
     this.#brokerRole = new BrokerRole(options, this.#shared)
   }
 
@@ -83,13 +83,13 @@ export class Broker implements MetadataPublisher {
     const { world, registry, config, hostName, newClusterId } = this.#options
     const { servers, awake, advertise, fatal } = this.#shared
     const { static: fixed } = config
-    formatIfEmpty(world, fixed, hostName, this.#log, newClusterId)
+    formatIfEmpty(world, fixed, hostName, this.#logger, newClusterId)
     const store = this.#openStore()
     const clusterId = clusterOf(world.disk, store.directories, fixed)
     this.#clusterId = clusterId
     const wasCleanShutdown = wasClosedCleanly(world.disk, store, fixed.metadataLogDir)
     const isOnlyVoter = isOnlyController(fixed, hostName)
-    checkMetadataLog({ disk: world.disk, config: fixed, isOnlyVoter, wasCleanShutdown }, this.#log)
+    checkMetadataLog({ disk: world.disk, config: fixed, isOnlyVoter, wasCleanShutdown }, this.#logger)
     this.#owned.add(() => servers.stop(STOP_GRACE_MS))
     await servers.bind()
     const link = this.sasl.link(fixed.controllerListenerNames[0] ?? '')
@@ -104,19 +104,19 @@ export class Broker implements MetadataPublisher {
     opened.start()
     if (fixed.isBroker) await this.#brokerRole.start(store, opened.quorum, channels, clusterId)
     this.#isServing = true
-    this.#log.info('ready', { nodeId: fixed.nodeId, clusterId, partitions: this.#brokerRole.partitions.partitionCount })
+    this.#logger.info('ready', { nodeId: fixed.nodeId, clusterId, partitions: this.#brokerRole.partitions.partitionCount })
   }
 
   async stop(): Promise<void> {
     await this.#owned.dispose()
-    this.#log.info('stopped')
+    this.#logger.info('stopped')
   }
 
   /** Applies every committed change of the metadata, in the order of the log. */
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage): void {
     this.#shared.turn.run(() => {
       this.#shared.metadata.replace(image)
-      applyBrokerConfigs(this.#options.config, this.#log, delta, image)
+      applyBrokerConfigs(this.#options.config, this.#logger, delta, image)
       this.#brokerRole.metadataApplied(delta, image)
     })
   }
@@ -125,7 +125,7 @@ export class Broker implements MetadataPublisher {
     // Undefined while the directories are opened. One that fails during this time is skipped, and `openLogs` throws if all fail.
     let opened: LogStore | undefined
     const store = openLogs(this.#options, (directory, error) => {
-      this.#log.error('a log directory failed and is offline', { directory: directory.path, error: error.message })
+      this.#logger.error('a log directory failed and is offline', { directory: directory.path, error: error.message })
       this.#brokerRole.dropOfflineReplicas()
       if (opened?.directories.every((each) => each.isOffline) === true) {
         this.#fatal(new Error(`Shutdown broker because all log dirs have failed: ${error.message}. ${adviceOn(error)}`))
@@ -143,7 +143,7 @@ export class Broker implements MetadataPublisher {
   })
 
   #fatal(error: Error): void {
-    this.#log.error('fatal error, stopping the node', { error: error.message })
+    this.#logger.error('fatal error, stopping the node', { error: error.message })
     this.#quorum?.stop()
     this.#brokerRole.abort()
     this.#options.onFatal(error)
@@ -151,11 +151,11 @@ export class Broker implements MetadataPublisher {
 }
 
 /** Applies the dynamic configuration of this broker and of the cluster (KIP-226). */
-function applyBrokerConfigs(config: DynamicBrokerConfig, log: Logger, delta: MetadataDelta, image: MetadataImage): void {
+function applyBrokerConfigs(config: DynamicBrokerConfig, logger: Logger, delta: MetadataDelta, image: MetadataImage): void {
   const own = configKey({ type: ResourceType.BROKER, name: String(config.static.nodeId) })
   const all = configKey({ type: ResourceType.BROKER, name: '' })
   const ignored: string[] = []
   if (delta.changedConfigs.has(all)) ignored.push(...config.setDefaultConfigs(image.configs.get(all)?.values ?? new Map()))
   if (delta.changedConfigs.has(own)) ignored.push(...config.setBrokerConfigs(image.configs.get(own)?.values ?? new Map()))
-  for (const problem of ignored) log.error('dynamic configuration ignored', { problem })
+  for (const problem of ignored) logger.error('dynamic configuration ignored', { problem })
 }

@@ -17,8 +17,8 @@ export function startControllerRole(
   channel: ControllerChannel,
 ): BrokerProbes {
   const { world, config, logging, registry, turns } = options
-  const log = logging.logger('kafka.server.ControllerRegistrationManager')
-  const registration = { world, config: config.static, channel, endpoints: localEndpoints, log }
+  const logger = logging.logger('kafka.server.ControllerRegistrationManager')
+  const registration = { world, config: config.static, channel, endpoints: localEndpoints, logger }
   quorum.publishTo(owned.own(new ControllerRegistration(registration)))
   owned.add(() => controller.resign(STOP_GRACE_MS))
   const { network, clock } = world
@@ -30,7 +30,7 @@ export function startControllerRole(
     clock,
     controller,
     listenerName,
-    log: logging.logger('broker.probes'),
+    logger: logging.logger('broker.probes'),
   })
   quorum.publishTo(probes)
   quorum.onLeaderChange(() => probes.leaderChanged())

@@ -182,7 +182,7 @@ class SingleNode implements Node {
       maxIdleMs: config.get('connections.max.idle.ms'),
       host: http.host,
       port: http.port,
-      log: logging.logger('samsa.http'),
+      logger: logging.logger('samsa.http'),
       routes: new Map<string, HttpRoute>([
         ['/metrics', checksSites ? sameSiteOnly(config, route) : route],
         ['/health', () => ({ status: 200, contentType: 'application/json', body: health() })],

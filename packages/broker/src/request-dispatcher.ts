@@ -20,14 +20,14 @@ import type { RequestMeters, ResponseMeter } from './metrics/request-meters.ts'
  */
 export class RequestDispatcher<Parts extends TurnParts> {
   readonly #parts: Parts
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #meters: RequestMeters
   readonly #handlers: (ApiHandler<Parts> | undefined)[] = []
   readonly #responseMeters: ResponseMeter[] = []
 
-  constructor(parts: Parts, handlers: readonly ApiHandler<Parts>[], unstableVersions: boolean, meters: RequestMeters, log: Logger) {
+  constructor(parts: Parts, handlers: readonly ApiHandler<Parts>[], unstableVersions: boolean, meters: RequestMeters, logger: Logger) {
     this.#parts = parts
-    this.#log = log
+    this.#logger = logger
     this.#meters = meters
     for (const handler of handlers) {
       this.#handlers[handler.apiKey] = unstableVersions ? { ...handler, highestVersion: handler.highestUnstableVersion } : handler
@@ -73,7 +73,7 @@ export class RequestDispatcher<Parts extends TurnParts> {
       connection.close(`Error getting request for apiKey: ${nameOf(apiKey)}, apiVersion: ${apiVersion}: ${error.message}`)
       return
     }
-    this.#log.error('unexpected error handling a request', { ...describe(request), connection: connection.session.connectionId, error })
+    this.#logger.error('unexpected error handling a request', { ...describe(request), connection: connection.session.connectionId, error })
     connection.close(`unexpected error handling ${nameOf(apiKey)}`)
   }
 

@@ -34,7 +34,7 @@ export interface BrokerOptions extends AccessControl {
 
 /** What the broker role and the controller role of one process share (Kafka's SharedServer). */
 export interface SharedParts {
-  readonly log: Logger
+  readonly logger: Logger
   /** Everything that must be stopped, registered where it is made. */
   readonly owned: Disposables
   readonly turn: ReplyTurn

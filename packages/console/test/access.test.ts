@@ -8,7 +8,7 @@ import { ConsoleServer } from '../src/index.ts'
 import { Sessions } from '../src/login/sessions.ts'
 import { operations } from '../src/operations/catalogue.ts'
 import { readSettings } from '../src/server/settings.ts'
-import { log, visit, WITH_LOGINS, world } from './running-console.ts'
+import { logger, visit, WITH_LOGINS, world } from './running-console.ts'
 import { typed, Visitor } from './visitor.ts'
 
 const alice = { user: 'alice', password: 'looking-glass' }
@@ -186,7 +186,7 @@ test('settings that would expose data are refused', () => {
     (settings: Record<string, string>, isLoopback = true, lendsIdentity = false) =>
     () => {
       const clusters = [{ name: 'c', own: { world, bootstrapServers: 'localhost:1' }, lendsIdentity }]
-      void new ConsoleServer({ world, log, scheme: 'http', isLoopback, properties: new Map(Object.entries(settings)), clusters }).close()
+      void new ConsoleServer({ world, logger, scheme: 'http', isLoopback, properties: new Map(Object.entries(settings)), clusters }).close()
     }
   assert.throws(create({}, false), /open c to the network/)
   assert.throws(create({}, true, true), /lend its permissions/)

@@ -6,7 +6,7 @@ import type { ConsoleCluster } from '../src/index.ts'
 import { Visitor } from './visitor.ts'
 
 export const world = createNodeWorld()
-export const log = createLogging({}).logger('console')
+export const logger = createLogging({}).logger('console')
 
 /** For a broker with ACLs: people log in on the listener PEOPLE, and the other listeners may do everything. */
 export const WITH_LOGINS = {
@@ -27,7 +27,7 @@ export async function visit(
   { clock = world.clock, ...cluster }: Partial<ConsoleCluster> & { clock?: Clock } = {},
 ): Promise<Visitor & AsyncDisposable> {
   const clusters = ['first', 'second'].map((name) => ({ name, own: { world, bootstrapServers }, ...cluster }))
-  const options = { world: { ...world, clock }, log, scheme: 'http', properties: new Map(Object.entries(settings)), clusters }
+  const options = { world: { ...world, clock }, logger, scheme: 'http', properties: new Map(Object.entries(settings)), clusters }
   const server = await startConsole(options, { host: '127.0.0.1', port: 0 })
   return Object.assign(new Visitor(`http://127.0.0.1:${server.port}`), server)
 }

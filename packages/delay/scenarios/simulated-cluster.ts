@@ -36,7 +36,7 @@ export class SimulatedCluster {
     this.schedulers = ['a', 'b'].map((name) =>
       simulation.node(name, (world, node) => {
         const cluster = { world: { ...world, network: this.#watched(world, node) }, bootstrapServers: BOOTSTRAP }
-        void new DelayScheduler({ cluster, log: loggingOf(name).logger('delays'), ...options })
+        void new DelayScheduler({ cluster, logger: loggingOf(name).logger('delays'), ...options })
       }),
     )
   }

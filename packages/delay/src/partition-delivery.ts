@@ -17,7 +17,7 @@ import type { StateLog } from './state-log.ts'
 export interface DeliveryParts extends TopicPartition {
   readonly cluster: Cluster
   readonly states: StateLog
-  readonly log: Logger
+  readonly logger: Logger
   /** The topic id of the queue. */
   readonly queueId: string
   readonly limits: IndexLimits
@@ -184,14 +184,15 @@ export class PartitionDelivery {
 
   /** Deletes the delivered start of the queue. A failure only costs disk space, and must not hold up the delivery. */
   #trim(beforeOffset: number): void {
-    const { topic, partition, log } = this.#parts
+    const { topic, partition, logger } = this.#parts
     if (beforeOffset <= this.#trimmed.offset || this.#nowMs < this.#trimmed.atMs + TRIM_MS) return
     const trimmed = (this.#trimmed = { offset: this.#trimmed.offset, atMs: this.#nowMs })
     void this.#queue
       .deleteBefore(beforeOffset)
       .then(() => (trimmed.offset = beforeOffset))
       .catch((error: Error) => {
-        if (!this.#stop.signal.aborted) log.info('Delivered records stay in the queue for now', { topic, partition, reason: error.message })
+        if (!this.#stop.signal.aborted)
+          logger.info('Delivered records stay in the queue for now', { topic, partition, reason: error.message })
       })
   }
 
@@ -208,22 +209,22 @@ export class PartitionDelivery {
   }
 
   readonly #written = (records: readonly QueuedRecord[], refusal: string | undefined): void => {
-    const { topic, partition, log } = this.#parts
+    const { topic, partition, logger } = this.#parts
     this.#warnAtMs = undefined
     this.#counts[refusal === undefined ? 'delivered' : 'refused'] += records.length
     this.#counts.invalid += records.filter(({ isInvalid }) => isInvalid).length
     if (refusal !== undefined)
-      log.warn('The topic has refused a delayed record', { topic, partition, keptIn: refusedTopicOf(topic), reason: refusal })
+      logger.warn('The topic has refused a delayed record', { topic, partition, keptIn: refusedTopicOf(topic), reason: refusal })
   }
 
   async #afterFailure(error: unknown, failures: number): Promise<void> {
-    const { cluster, topic, partition, log } = this.#parts
+    const { cluster, topic, partition, logger } = this.#parts
     const { clock, random } = cluster.world
     if (this.#stop.signal.aborted) return
     this.#warnAtMs ??= clock.monotonicMs() + (toolkit.isRetriable(error) || error instanceof StateConflict ? WARN_MS : 0)
     if (clock.monotonicMs() >= this.#warnAtMs) {
       this.#warnAtMs = clock.monotonicMs() + WARN_MS
-      log.warn('Delayed records cannot be delivered now', { topic, partition, reason: messageOf(error) })
+      logger.warn('Delayed records cannot be delivered now', { topic, partition, reason: messageOf(error) })
     }
     await sleep(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => undefined)
   }

@@ -13,7 +13,7 @@ import { delayedTopics, prepareQueue, STATE_TOPIC } from './topics.ts'
 
 export interface SchedulerOptions {
   readonly cluster: ClusterOptions
-  readonly log: Logger
+  readonly logger: Logger
   /** When it takes all partitions without the group of the schedulers, and so continues at once after a crash. By default never. */
   readonly alone?: 'always' | 'with-one-broker'
   /** The longest time between two looks at the clock; 1000 by default. Records leave on time unless the clock jumps. */
@@ -115,7 +115,7 @@ export class DelayScheduler implements AsyncDisposable {
   /** Starts and stops deliveries. */
   #assign(): void {
     if (this.#isClosed) return
-    const { log, pollMs = 1000, limits = this.#limits } = this.#options
+    const { logger, pollMs = 1000, limits = this.#limits } = this.#options
     const owned = [...this.#queues]
       .flatMap(([topic, { topicId, partitions }]) => partitions.map((_, partition) => ({ topic, partition, queueId: topicId })))
       .filter(({ topic, partition }) => this.#assignment?.has(queueOf(topic), partition) ?? true)
@@ -126,7 +126,7 @@ export class DelayScheduler implements AsyncDisposable {
       this.#deliveries.delete(key)
     }
     Object.assign(this.#limits, limitsFor(owned.length))
-    const shared = { cluster: this.#cluster, states: this.#states, log, limits, pollMs }
+    const shared = { cluster: this.#cluster, states: this.#states, logger, limits, pollMs }
     for (const [key, each] of byKey)
       if (!this.#deliveries.has(key)) this.#deliveries.set(key, new PartitionDelivery({ ...shared, ...each }))
   }
@@ -135,7 +135,7 @@ export class DelayScheduler implements AsyncDisposable {
     const nowMs = this.#cluster.world.clock.monotonicMs()
     if (this.#isClosed || nowMs - (this.#warnedAtMs.get(message) ?? -Infinity) < WARN_MS) return
     this.#warnedAtMs.set(message, nowMs)
-    this.#options.log.warn(message, { reason: messageOf(error) })
+    this.#options.logger.warn(message, { reason: messageOf(error) })
   }
 }
 

@@ -34,10 +34,10 @@ interface Story {
 }
 
 /** The gateway checks nothing itself, so the brokers must see each client's own login. */
-export function serveGateway({ world, ...config }: AdminConfig, host: string, log: Logger): void {
+export function serveGateway({ world, ...config }: AdminConfig, host: string, logger: Logger): void {
   const cluster = toolkit.clusterOptions(world, toolkit.readConfig(toolkit.clientKeys, config).values)
   const login = { world, bootstrapServers: config.bootstrapServers, mechanisms: ['PLAIN'] }
-  const gateway = new Gateway({ cluster, login, log, config: { heartbeatMs: 2000 } })
+  const gateway = new Gateway({ cluster, login, logger, config: { heartbeatMs: 2000 } })
   world.network.listen({ host, port: PORT }, { listening: () => {}, failed: assert.fail, accepted: (each) => gateway.accept(each) })
 }
 

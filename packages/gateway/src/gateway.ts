@@ -43,17 +43,17 @@ export class Gateway implements AsyncDisposable {
 
   /** Throws a ConfigError. */
   constructor(options: GatewayOptions) {
-    const { cluster, log, config = {}, allowedHosts = [] } = options
+    const { cluster, logger, config = {}, allowedHosts = [] } = options
     const { world } = cluster
     const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
-    for (const warning of warnings) log.warn(warning)
+    for (const warning of warnings) logger.warn(warning)
     const sessions = new Sessions(options, settings.loginCheckMs)
     this.#parts = {
       clock: world.clock,
       settings,
       sessions,
       tickets: new Tickets(world, settings),
-      quotas: new Quotas(sessions.own.cluster, log),
+      quotas: new Quotas(sessions.own.cluster, logger),
       streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
       backlog: new Backlog(world.clock, settings.maxBufferedBytes),
       totals: { sent: 0, produced: 0, stalled: 0, refusedConnections: 0 },

@@ -9,7 +9,7 @@ export type Permissions = Pick<Access, 'allows'>
 export interface GatewayOptions {
   /** The gateway's own connections. It reads the quotas with them, and uses them for clients without a password or a token. */
   readonly cluster: ClusterOptions
-  readonly log: Logger
+  readonly logger: Logger
   /** Checks logins and ACLs. Without it every client has the permissions of `cluster`. */
   readonly authenticate?: Authenticate<Permissions> | undefined
   /** A listener with SASL. The gateway logs in there with the password or token of each client. */

@@ -9,7 +9,7 @@ export const world = createNodeWorld()
 
 /** A gateway on a free port. */
 export async function startGateway(bootstrapServers: string, options: Partial<GatewayOptions> = {}): Promise<Visitor & AsyncDisposable> {
-  const gateway = new Gateway({ cluster: { world, bootstrapServers }, log: createLogging({}).logger('gateway'), ...options })
+  const gateway = new Gateway({ cluster: { world, bootstrapServers }, logger: createLogging({}).logger('gateway'), ...options })
   let listener: Listener | undefined
   const port = await new Promise<number>((listening, failed) => {
     listener = world.network.listen({ host: '127.0.0.1', port: 0 }, { listening, failed, accepted: (each) => gateway.accept(each) })

@@ -22,7 +22,7 @@ export interface MonitorOptions {
   readonly cluster: ClusterOptions
   /** The keys of docs/lag.md. */
   readonly config?: MonitorConfig | undefined
-  readonly log?: Pick<Logger, 'info' | 'warn'> | undefined
+  readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined
 }
 
 /** The state of a monitor, for its HTTP API. */
@@ -44,7 +44,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   /** Not a stable API. */
   readonly watched: Watched
   problem: string | undefined
-  readonly #log: MonitorOptions['log']
+  readonly #logger: MonitorOptions['logger']
   readonly #groups: GroupWatch
   readonly #recordTimes: RecordTimes
   readonly #history: LagHistory
@@ -57,11 +57,11 @@ export class Monitor implements LagReports, AsyncDisposable {
   #timer: Timer | undefined
 
   /** Throws a ConfigError. An unreachable cluster is reported in `problem`. */
-  constructor({ cluster: options, config = {}, log }: MonitorOptions) {
-    const settings = readSettings(config, (warning) => log?.warn(warning))
+  constructor({ cluster: options, config = {}, logger }: MonitorOptions) {
+    const settings = readSettings(config, (warning) => logger?.warn(warning))
     const cluster = new Cluster({ ...options, ...CONNECTION })
     const topics = new TopicWatch(cluster, settings.windowSize)
-    this.#log = log
+    this.#logger = logger
     this.#groups = new GroupWatch(cluster, topics, settings)
     this.#recordTimes = new RecordTimes(cluster)
     this.#history = new LagHistory(settings.historyMs)
@@ -135,8 +135,8 @@ export class Monitor implements LagReports, AsyncDisposable {
     await this.#update(clock.nowMs(), (error) => errors.push(error)).catch((error: unknown) => errors.unshift(error))
     if (cluster.isClosed) return
     const problem = errors.length > 0 ? messageOf(errors[0]) : this.#notifiers.find((each) => each.problem)?.problem
-    if (problem !== undefined && this.problem === undefined) this.#log?.warn('The lag monitor has a problem', { reason: problem })
-    if (problem === undefined && this.problem !== undefined) this.#log?.info('The lag monitor works again')
+    if (problem !== undefined && this.problem === undefined) this.#logger?.warn('The lag monitor has a problem', { reason: problem })
+    if (problem === undefined && this.problem !== undefined) this.#logger?.info('The lag monitor works again')
     this.problem = problem
     this.#timer = clock.after(settings.intervalMs, () => void this.refresh())
   }

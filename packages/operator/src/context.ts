@@ -6,7 +6,7 @@ import type { Api } from './kubernetes/api.ts'
 export interface Context {
   readonly api: Api
   readonly world: World
-  readonly log: Logger
+  readonly logger: Logger
   readonly moves: ReplicaMoves
   /** For the pods of a Kafka without `spec.image`. */
   readonly image: string

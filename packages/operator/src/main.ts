@@ -30,8 +30,8 @@ async function main(): Promise<void> {
   const home = readFileSync(`${ACCOUNT}/namespace`, 'utf8')
   const world = createNodeWorld()
   const { clock, random } = world
-  const log = createLogging({}).logger('samsa.operator')
-  const operators = (values.namespace ?? [home]).map((namespace) => new Operator({ api: new Api(server, namespace), world, log, image }))
+  const logger = createLogging({}).logger('samsa.operator')
+  const operators = (values.namespace ?? [home]).map((namespace) => new Operator({ api: new Api(server, namespace), world, logger, image }))
 
   let isLeader = false
   const http = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, isLeader, operators)))
@@ -40,16 +40,16 @@ async function main(): Promise<void> {
   })
 
   const identity = `${hostname()}_${Buffer.from(random.bytes(4)).toString('hex')}`
-  const election = new LeaderElection({ api: new Api(server, home), clock, log, name: values.lease, identity })
+  const election = new LeaderElection({ api: new Api(server, home), clock, logger, name: values.lease, identity })
   // Every step can be interrupted, so the work needs no orderly end.
   onStopSignal(() => void election.release().finally(() => process.exit(0)))
-  log.info('Waiting for the Lease', { lease: values.lease, identity })
+  logger.info('Waiting for the Lease', { lease: values.lease, identity })
   await election.acquire(() => {
-    log.error('The Lease could not be renewed, so the operator ends')
+    logger.error('The Lease could not be renewed, so the operator ends')
     process.exit(1)
   })
   isLeader = true
-  log.info('This replica is the leader')
+  logger.info('This replica is the leader')
   for (const operator of operators) operator.start()
 }
 

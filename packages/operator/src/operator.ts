@@ -62,12 +62,12 @@ export class Operator {
     reconcile: Reconcile<Resource>,
     intervals: RunIntervals,
   ): WorkQueue {
-    const { log, api, world } = this.#context
+    const { logger, api, world } = this.#context
     const unreadyRuns = new Map<string, number>()
     this.#unreadyRuns.set(kind, unreadyRuns)
     const queue = new WorkQueue(world.clock, CONCURRENCY, async (name) => {
       const outcome = await this.#run(kind, name, reconcile).catch((error: unknown) => {
-        log.warn('A resource cannot be read or updated', { kind, namespace: api.namespace, name, reason: String(error) })
+        logger.warn('A resource cannot be read or updated', { kind, namespace: api.namespace, name, reason: String(error) })
         return failure(error)
       })
       if (outcome === undefined) return void unreadyRuns.delete(name)
@@ -91,24 +91,24 @@ export class Operator {
     name: string,
     reconcile: Reconcile<Resource>,
   ): Promise<Outcome | undefined> {
-    const { api, log, world, moves } = this.#context
+    const { api, logger, world, moves } = this.#context
     const resource = await api.get<Resource>(kind, name)
     const isPaused = resource?.metadata.annotations?.[PAUSE_ANNOTATION] === 'true'
     if (kind === 'Kafka' && (resource === undefined || isPaused)) moves.stop(name)
     if (resource === undefined) return undefined
     const outcome = isPaused ? PAUSED : await reconcile(this.#context, resource).catch(failure)
     if (outcome !== undefined && (await writeStatus(api, resource, outcome, world.clock.nowMs())))
-      log.info('The status has changed', { kind, namespace: api.namespace, name, reason: outcome.reason, details: outcome.message })
+      logger.info('The status has changed', { kind, namespace: api.namespace, name, reason: outcome.reason, details: outcome.message })
     return outcome
   }
 
   async #watch(kind: Kind, selector: string, changed: (object: Stored, isDeleted: boolean) => void): Promise<void> {
-    const { api, log, world } = this.#context
+    const { api, logger, world } = this.#context
     for (;;) {
       try {
         for await (const { type, object } of api.watch(kind, selector, WATCH_SECONDS)) changed(object, type === 'DELETED')
       } catch (error) {
-        log.warn('A watch has failed', { kind, namespace: api.namespace, reason: String(error) })
+        logger.warn('A watch has failed', { kind, namespace: api.namespace, reason: String(error) })
       }
       await sleep(world.clock, REWATCH_MS)
     }

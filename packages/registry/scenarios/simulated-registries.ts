@@ -33,7 +33,7 @@ export class SimulatedRegistries {
 
   optionsFor(world: World, host: string): RegistryOptions {
     const address = { scheme: 'http', host, port: 8081 }
-    return { cluster: { world, bootstrapServers: BOOTSTRAP }, network: world.network, address, log: this.#logging.logger(host) }
+    return { cluster: { world, bootstrapServers: BOOTSTRAP }, network: world.network, address, logger: this.#logging.logger(host) }
   }
 
   /** A failure of the node ends the simulation with its error. */

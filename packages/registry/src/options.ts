@@ -58,7 +58,7 @@ export interface RegistryOptions extends Partial<RegistrySettings> {
   readonly network: Network
   /** The address at which other nodes reach this one. */
   readonly address: NodeAddress
-  readonly log: Logger
+  readonly logger: Logger
   /** The runtime's function that stops synchronous work. Without it `checkTimeoutMs` has no effect. */
   readonly runWithin?: <T>(timeoutMs: number, work: () => T) => { readonly result: T } | undefined
   /** Without it every client may do everything. */

@@ -169,7 +169,7 @@ export class Registry implements AsyncDisposable {
 
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
     const { status, code, message } = error instanceof RestError ? error : errors.internal()
-    if (status === 500 && this.#state === 'ready') this.#options.log.warn('A request to the registry failed', { method, url, error })
+    if (status === 500 && this.#state === 'ready') this.#options.logger.warn('A request to the registry failed', { method, url, error })
     return { status, body: JSON.stringify({ error_code: code, message }) }
   }
 }

@@ -79,6 +79,6 @@ export class TestDelays {
     const { DelayScheduler } = await import('@samsa/delay')
     const logging = createLogging({ level: logLevel, sink: (line) => log?.({ ...line, nodeId: -1 }) })
     if (this.#isClosed) return undefined
-    return new DelayScheduler({ cluster: this.#cluster, log: logging.logger('samsa.delays'), alone: 'always', pollMs: POLL_MS })
+    return new DelayScheduler({ cluster: this.#cluster, logger: logging.logger('samsa.delays'), alone: 'always', pollMs: POLL_MS })
   }
 }

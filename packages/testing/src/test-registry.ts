@@ -14,6 +14,6 @@ export async function startTestRegistry(world: World, bootstrapServers: string, 
     cluster: { world, bootstrapServers, clientId: OWN_CLIENT_ID },
     network: world.network,
     address: { scheme: 'http', host: HOST, port: 0 },
-    log: logging.logger('samsa.registry'),
+    logger: logging.logger('samsa.registry'),
   })
 }

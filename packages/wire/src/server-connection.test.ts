@@ -109,7 +109,7 @@ function server({ clock, turns, budget } = shared()) {
       maxRequestBytes: 1000,
       headerVersionOf: requestHeaderVersionOf,
       monotonicMs: () => clock.timeMs,
-      log: silent,
+      logger: silent,
       receive(_connection, request) {
         received.push(request)
         clock.timeMs += serveMs

@@ -63,7 +63,7 @@ export interface ServerEnvironment {
   readonly maxRequestBytes: number
   readonly headerVersionOf: RequestHeaderVersion
   readonly monotonicMs: () => number
-  readonly log: Logger
+  readonly logger: Logger
   readonly traffic?: Traffic
   /** Set if connections must log in. */
   readonly authenticatorOf?: ((connection: ServerConnection) => Authenticator) | undefined
@@ -282,7 +282,11 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   close(reason?: string): void {
     if (this.#closed) return
     if (reason !== undefined) {
-      this.#environment.log.warn('closing a connection', { connection: this.session.connectionId, client: this.session.clientHost, reason })
+      this.#environment.logger.warn('closing a connection', {
+        connection: this.session.connectionId,
+        client: this.session.clientHost,
+        reason,
+      })
     }
     this.flush()
     this.#tearDown()

@@ -50,7 +50,7 @@ export class AuditLog implements DecisionListener {
     this.#nodeId = nodeId
     this.#queueOptions = {
       clock: world.clock,
-      log: logging.logger('samsa.audit'),
+      logger: logging.logger('samsa.audit'),
       registry,
       gap: (count) => this.#text('dropped', { count }),
     }

@@ -12,7 +12,12 @@ test('while the file fails, denials are dropped and counted but changes wait; th
   const machine = simulation.node('node', async (world) => {
     const { disk, clock } = world
     const pause = (): Promise<void> => sleep(clock, 10_000)
-    const options = { clock, log: simLogging().logger('audit'), registry: new MetricRegistry(), gap: (count: number) => `dropped ${count}` }
+    const options = {
+      clock,
+      logger: simLogging().logger('audit'),
+      registry: new MetricRegistry(),
+      gap: (count: number) => `dropped ${count}`,
+    }
     disk.makeDirectory('/logs')
     const queue = new AuditQueue('file', auditFile(world, '/logs/audit', 3_000_000), options)
     disk.removeTree('/logs')

@@ -6,7 +6,7 @@ export type AuditWriter = (events: readonly string[], done: (problem?: string) =
 
 export interface AuditQueueOptions {
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly registry: MetricRegistry
   /** The event that takes the place of this many dropped ones. */
   readonly gap: (count: number) => string
@@ -63,7 +63,8 @@ export class AuditQueue {
     this.#isStopped = true
     this.#timer?.cancel()
     const events = this.#events.length + this.#unreported
-    if (events > 0) this.#options.log.warn('the node stops before all audit events are written', { destination: this.#destination, events })
+    if (events > 0)
+      this.#options.logger.warn('the node stops before all audit events are written', { destination: this.#destination, events })
   }
 
   #writeAfter(delayMs: number): void {
@@ -94,7 +95,7 @@ export class AuditQueue {
 
   #failed(problem: string): void {
     if (this.#failures++ === QUIET_FAILURES)
-      this.#options.log.error('cannot write the audit log; retrying', { destination: this.#destination, problem })
+      this.#options.logger.error('cannot write the audit log; retrying', { destination: this.#destination, problem })
     this.#writeAfter(RETRY_MS)
   }
 }

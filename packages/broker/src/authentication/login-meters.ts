@@ -13,7 +13,7 @@ type MeterPair = Readonly<Record<'first' | 'again', Meter>>
 /** The metrics and log lines about the logins of one listener. */
 export class LoginMeters implements LoginObserver {
   readonly #clock: Clock
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #audit: AuditLog | undefined
   readonly #successes: MeterPair
   readonly #failures: MeterPair
@@ -24,10 +24,10 @@ export class LoginMeters implements LoginObserver {
   #second = 0
   #linesInSecond = 0
 
-  constructor(listener: string, registry: MetricRegistry, clock: Clock, log: Logger, audit?: AuditLog) {
+  constructor(listener: string, registry: MetricRegistry, clock: Clock, logger: Logger, audit?: AuditLog) {
     this.#audit = audit
     this.#clock = clock
-    this.#log = log
+    this.#logger = logger
     const attribute = (name: string, read: () => number): void => registry.attribute(BEAN, name, read, { listener, networkProcessor: '0' })
     const meter = (name: string): Meter => {
       const made = new Meter(clock.monotonicMs())
@@ -53,7 +53,7 @@ export class LoginMeters implements LoginObserver {
       this.#latencySumMs += durationMs
       this.#latencyMaxMs = Math.max(this.#latencyMaxMs, durationMs)
     } else if (!canReauthenticate) this.#withoutReauthentication++
-    this.#log.debug('Successful authentication', { connection: session.connectionId, mechanism, user: session.principal.name })
+    this.#logger.debug('Successful authentication', { connection: session.connectionId, mechanism, user: session.principal.name })
   }
 
   failed({ session, mechanism, isReauthentication }: LoginAttempt, reason: string): void {
@@ -64,11 +64,11 @@ export class LoginMeters implements LoginObserver {
     this.#second = second
     const level = ++this.#linesInSecond <= MAX_LINES_PER_SECOND ? 'info' : 'debug'
     const fields = { listener: session.listenerName, client: session.clientHost, mechanism, reason }
-    this.#log[level](isReauthentication ? 'Failed re-authentication' : 'Failed authentication', fields)
+    this.#logger[level](isReauthentication ? 'Failed re-authentication' : 'Failed authentication', fields)
   }
 
   expired({ connectionId, principal }: Session): void {
     this.#expired++
-    this.#log.debug('Closing a connection whose session has expired', { connection: connectionId, user: principal.name })
+    this.#logger.debug('Closing a connection whose session has expired', { connection: connectionId, user: principal.name })
   }
 }

@@ -40,7 +40,7 @@ const ERROR_INTERVAL_MS = 10_000
 /** SASL of a node: the mechanisms of its listeners, and its own logins to brokers and controllers. */
 export class NodeSasl {
   readonly #options: NodeSaslOptions
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #listeners = new Map<string, NodeSaslListener>()
   #mechanisms: Mechanisms
 
@@ -48,7 +48,7 @@ export class NodeSasl {
   constructor(options: NodeSaslOptions) {
     const { config, logging } = options
     this.#options = options
-    this.#log = logging.logger('org.apache.kafka.common.network.Selector')
+    this.#logger = logging.logger('org.apache.kafka.common.network.Selector')
     for (const { listenerName, securityProtocol } of config.static.listeners)
       if (securityProtocol.startsWith('SASL_')) this.#create(listenerName)
     this.#mechanisms = this.#load()
@@ -95,7 +95,7 @@ export class NodeSasl {
         connection.logIn(saslLogin(client, versions, random)).catch((error: Error) => {
           if (clock.monotonicMs() < nextErrorMs) return
           nextErrorMs = clock.monotonicMs() + ERROR_INTERVAL_MS
-          this.#log.warn('Cannot log in to another node', { listener: listenerName, host, port, reason: error.message })
+          this.#logger.warn('Cannot log in to another node', { listener: listenerName, host, port, reason: error.message })
         })
       },
     }
@@ -108,7 +108,7 @@ export class NodeSasl {
       memory: new LoginMemory(),
       queue: new LoginQueue(world.clock),
       rotation: new LoginRotation(world.clock),
-      observer: new LoginMeters(name, registry, world.clock, this.#log, audit),
+      observer: new LoginMeters(name, registry, world.clock, this.#logger, audit),
       maxMessageBytes: config.static.listenerGet(name, 'sasl.server.max.receive.size'),
       failureDelayMs: config.static.get('connection.failed.authentication.delay.ms'),
       mechanisms: () => this.#mechanisms.offered.get(name) ?? new Map(),
@@ -120,7 +120,7 @@ export class NodeSasl {
       this.#mechanisms = this.#load()
     } catch (error) {
       if (!(error instanceof NodeStartError)) throw error
-      this.#log.error('The new SASL configuration is ignored', { problem: error.message })
+      this.#logger.error('The new SASL configuration is ignored', { problem: error.message })
     }
   }
 
@@ -132,7 +132,7 @@ export class NodeSasl {
     for (const listenerName of this.#listeners.keys()) {
       const names = current.listenerGet(listenerName, 'sasl.enabled.mechanisms')
       if (names.length === 0) throw new NodeStartError(`Listener ${listenerName}: sasl.enabled.mechanisms is empty`)
-      const create = (settings: SaslSettings) => serverMechanism({ world, config, log: this.#log, image, listenerName, settings })
+      const create = (settings: SaslSettings) => serverMechanism({ world, config, logger: this.#logger, image, listenerName, settings })
       offered.set(listenerName, new Map(names.map((name) => [name, this.#configured(listenerName, name, create)])))
     }
     const clients = new Map<string, BuiltInClient>()
@@ -151,7 +151,7 @@ export class NodeSasl {
       return saslClient(this.#options.world, settings)
     } catch (error) {
       if (!(error instanceof SaslConfigError) || settings.jaas === undefined) throw error
-      this.#log.warn('This node will not be able to log in to other nodes', { listener, problem: error.message })
+      this.#logger.warn('This node will not be able to log in to other nodes', { listener, problem: error.message })
       return { mechanism: settings.mechanism, username: () => undefined, authenticate: () => Promise.reject(error) }
     }
   }

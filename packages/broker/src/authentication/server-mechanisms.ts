@@ -20,7 +20,7 @@ import { tokenValidator } from './token-validation.ts'
 export interface MechanismParts {
   readonly world: World
   readonly config: BrokerConfig
-  readonly log: Logger
+  readonly logger: Logger
   readonly image: () => MetadataImage
   readonly listenerName: string
   readonly settings: SaslSettings
@@ -51,8 +51,8 @@ function serversOf(parts: MechanismParts): Servers {
   throw unknownMechanism('sasl.enabled.mechanisms', mechanism)
 }
 
-function oauthServers({ world, settings, log }: MechanismParts): Servers {
-  const server = new OAuthBearerServer(tokenValidator(world, settings, log))
+function oauthServers({ world, settings, logger }: MechanismParts): Servers {
+  const server = new OAuthBearerServer(tokenValidator(world, settings, logger))
   return {
     begin: () => server,
     verify: async (given) => ('token' in given ? (await server.step(oauthBearerMessage(given.token))).login : undefined),

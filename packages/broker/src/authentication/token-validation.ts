@@ -11,21 +11,22 @@ const SECURED_HANDLER = 'OAuthBearerValidatorCallbackHandler'
 const MIN_KEY_REFRESH_MS = 2000
 
 /** How a listener checks OAuth tokens: with the keys of an identity provider (KIP-768), or unsecured. Throws a SaslConfigError. */
-export function tokenValidator(world: World, settings: SaslSettings, log: Logger): TokenValidator {
+export function tokenValidator(world: World, settings: SaslSettings, logger: Logger): TokenValidator {
   const handler = settings.builtInClass('sasl.server.callback.handler.class', [
     SECURED_HANDLER,
     'OAuthBearerUnsecuredValidatorCallbackHandler',
   ])
   settings.builtInClass('sasl.oauthbearer.jwt.validator.class', ['DefaultJwtValidator', 'BrokerJwtValidator'])
   const { jaas } = settings
-  if (settings.text(JWKS_URL) !== undefined || handler === SECURED_HANDLER || jaas === undefined) return signedTokens(world, settings, log)
-  log.warn(`OAUTHBEARER accepts tokens without a signature, so a client can claim any name. Outside of development, set ${JWKS_URL}.`)
+  if (settings.text(JWKS_URL) !== undefined || handler === SECURED_HANDLER || jaas === undefined)
+    return signedTokens(world, settings, logger)
+  logger.warn(`OAUTHBEARER accepts tokens without a signature, so a client can claim any name. Outside of development, set ${JWKS_URL}.`)
   return async (token) => validateUnsecuredToken(token, jaas, world.clock.nowMs())
 }
 
 /** `jose` verifies signatures in the thread pool. A key set has only public keys, so it refuses `none` and the HMAC algorithms. */
-function signedTokens(world: World, settings: SaslSettings, log: Logger): TokenValidator {
-  const keys = providerKeys(world, settings, log)
+function signedTokens(world: World, settings: SaslSettings, logger: Logger): TokenValidator {
+  const keys = providerKeys(world, settings, logger)
   const audience = settings.list('sasl.oauthbearer.expected.audience')
   const issuer = settings.text('sasl.oauthbearer.expected.issuer')
   for (const claim of ['audience', 'issuer']) {
@@ -59,7 +60,7 @@ function signedTokens(world: World, settings: SaslSettings, log: Logger): TokenV
 }
 
 /** The JSON Web Key Set (RFC 7517). A node also starts while the provider is down, since its other listeners do not need it. */
-function providerKeys(world: World, settings: SaslSettings, log: Logger): RefreshedValue<JWTVerifyGetKey> {
+function providerKeys(world: World, settings: SaslSettings, logger: Logger): RefreshedValue<JWTVerifyGetKey> {
   const isFile = settings.required(JWKS_URL).startsWith('file:')
   const readFile = (): JsonObject | undefined => parseJsonObject(settings.file(JWKS_URL))
   if (isFile) keysOf(readFile())
@@ -78,7 +79,7 @@ function providerKeys(world: World, settings: SaslSettings, log: Logger): Refres
           expiresAtMs: Infinity,
         }
       } catch (error) {
-        log.warn('Cannot load the keys of the identity provider', { reason: messageOf(error) })
+        logger.warn('Cannot load the keys of the identity provider', { reason: messageOf(error) })
         throw error
       }
     },

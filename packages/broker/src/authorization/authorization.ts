@@ -30,7 +30,7 @@ export class Authorization implements MetadataPublisher {
   ownUser: () => string | undefined = () => undefined
   readonly #groupsClaim: string | undefined
   readonly #config: BrokerConfig
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #decisions: DecisionLog
   readonly #sessions = new WeakMap<Session, { readonly principal: Principal; readonly client: ClientDecisions }>()
   #rules: Rules
@@ -45,8 +45,8 @@ export class Authorization implements MetadataPublisher {
     }
     this.#groupsClaim = settings.groupsClaim
     this.#rules = { authorizer, isLoaded: false, isNode, usesGroups: false }
-    this.#log = logging.logger('kafka.authorizer.logger')
-    this.#decisions = new DecisionLog(this.#log, world.clock, registry, audit)
+    this.#logger = logging.logger('kafka.authorizer.logger')
+    this.#decisions = new DecisionLog(this.#logger, world.clock, registry, audit)
     registry.gauge('samsa.server:type=Authorizer,name=AclCount', () => authorizer.aclCount)
   }
 
@@ -105,17 +105,17 @@ export class Authorization implements MetadataPublisher {
     if (this.#groupsClaim === undefined) return false
     const nodes = nodesWithoutGroups(image)
     if (nodes.length > 0)
-      this.#log.warn('the groups of tokens are ignored, because some nodes lack sasl.oauthbearer.groups.claim.name', { nodes })
+      this.#logger.warn('the groups of tokens are ignored, because some nodes lack sasl.oauthbearer.groups.claim.name', { nodes })
     return nodes.length === 0
   }
 
   #warnAboutHost(acl: Acl, { features }: MetadataImage): void {
     if (parseRange(acl.host) !== undefined && !metadataVersionSupports.addressRanges(features.metadataVersion ?? 0)) {
-      this.#log.warn('an ACL with an address range had no effect before Apache Kafka 4.4, and is in effect on this node', {
+      this.#logger.warn('an ACL with an address range had no effect before Apache Kafka 4.4, and is in effect on this node', {
         acl: aclText(acl),
       })
     } else if (longHost(acl.host) !== acl.host) {
-      this.#log.warn('an ACL matches no client, because its host is not in the long form', {
+      this.#logger.warn('an ACL matches no client, because its host is not in the long form', {
         acl: aclText(acl),
         longForm: longHost(acl.host),
       })

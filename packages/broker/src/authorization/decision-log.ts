@@ -11,7 +11,7 @@ const MAX_NAME_LENGTH = 500
 
 /** Counts decisions, passes them to the audit log, and writes them to `kafka.authorizer.logger`: denials at the level INFO, others at DEBUG. */
 export class DecisionLog implements DecisionListener {
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #clock: Clock
   readonly #allowed: Meter
   readonly #denied: Meter
@@ -19,9 +19,9 @@ export class DecisionLog implements DecisionListener {
   #secondEndsMs = -Infinity
   #denialsInSecond = 0
 
-  constructor(log: Logger, clock: Clock, registry: MetricRegistry, audit: DecisionListener | undefined) {
+  constructor(logger: Logger, clock: Clock, registry: MetricRegistry, audit: DecisionListener | undefined) {
     this.#audit = audit
-    this.#log = log
+    this.#logger = logger
     this.#clock = clock
     this.#allowed = registry.meter('samsa.server:type=Authorizer,name=AllowedPerSec')
     this.#denied = registry.meter('samsa.server:type=Authorizer,name=DeniedPerSec')
@@ -31,7 +31,7 @@ export class DecisionLog implements DecisionListener {
     const meter = decision.isAllowed ? this.#allowed : this.#denied
     meter.count++
     this.#audit?.decided(request, operation, type, name, decision)
-    if (decision.isAllowed ? !this.#log.enabled('DEBUG') : !this.#mayLogDenial()) return
+    if (decision.isAllowed ? !this.#logger.enabled('DEBUG') : !this.#mayLogDenial()) return
     const { principal, clientHost: host } = request.client.identity
     const fields = {
       principal,
@@ -41,8 +41,8 @@ export class DecisionLog implements DecisionListener {
       api: apiByKey(request.apiKey)?.name,
       rule: ruleText(decision),
     }
-    if (decision.isAllowed) this.#log.debug('operation allowed', fields)
-    else this.#log.info('operation denied', fields)
+    if (decision.isAllowed) this.#logger.debug('operation allowed', fields)
+    else this.#logger.info('operation denied', fields)
   }
 
   changed(request: RequestAccess, change: string): void {
@@ -55,7 +55,7 @@ export class DecisionLog implements DecisionListener {
       this.#secondEndsMs = nowMs + 1000
       this.#denialsInSecond = 0
     }
-    if (this.#denialsInSecond++ === MAX_DENIALS_PER_SECOND) this.#log.info('further denials in this second are not logged')
+    if (this.#denialsInSecond++ === MAX_DENIALS_PER_SECOND) this.#logger.info('further denials in this second are not logged')
     return this.#denialsInSecond <= MAX_DENIALS_PER_SECOND
   }
 }

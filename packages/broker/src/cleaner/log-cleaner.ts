@@ -13,7 +13,7 @@ export interface LogCleanerOptions {
   readonly clock: Clock
   readonly store: LogStore
   readonly config: DynamicBrokerConfig
-  readonly log: Logger
+  readonly logger: Logger
   /** Bytes read and written, for Kafka's `cleaner-io`. */
   readonly onIo: (bytes: number) => void
 }
@@ -58,8 +58,8 @@ export class LogCleaner {
   }
 
   start(): void {
-    const { config, log } = this.#options
-    log.info('Starting the log cleaner', { threads: this.#settings.threads })
+    const { config, logger } = this.#options
+    logger.info('Starting the log cleaner', { threads: this.#settings.threads })
     config.onChange((now) => {
       this.#settings = cleanerSettings(now)
       this.#throttle.bytesPerSecond = this.#settings.bytesPerSecond
@@ -169,7 +169,12 @@ export class LogCleaner {
     if (begun === undefined) return
     this.#rounds[slot] = log
     const { firstDirtyOffset, firstUncleanableOffset, cleanableRatio: dirtyRatio } = begun
-    this.#options.log.info('Beginning cleaning of log', { log: partitionName(log), firstDirtyOffset, firstUncleanableOffset, dirtyRatio })
+    this.#options.logger.info('Beginning cleaning of log', {
+      log: partitionName(log),
+      firstDirtyOffset,
+      firstUncleanableOffset,
+      dirtyRatio,
+    })
   }
 
   #pace(bytes: number): number {
@@ -178,7 +183,7 @@ export class LogCleaner {
   }
 
   #ended(log: PartitionLog, firstDirtyOffset: number, outcome: CleaningOutcome): void {
-    const logger = this.#options.log
+    const { logger } = this.#options
     const name = partitionName(log)
     switch (outcome.state) {
       case 'aborted':

@@ -21,7 +21,7 @@ export function startCleaner({ clock, store, config, logging, registry }: Cleane
     clock,
     store,
     config,
-    log: logging.logger('org.apache.kafka.storage.internals.log.LogCleaner'),
+    logger: logging.logger('org.apache.kafka.storage.internals.log.LogCleaner'),
     onIo: (bytes) => io.mark(bytes),
   })
   addCleanerGauges(registry, cleaner, store, clock)

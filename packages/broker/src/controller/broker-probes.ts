@@ -7,7 +7,7 @@ export interface BrokerProbesOptions {
   readonly nodeId: number
   readonly network: Network
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly controller: ActiveController
   /** `inter.broker.listener.name`. */
   readonly listenerName: string
@@ -100,12 +100,13 @@ export class BrokerProbes implements MetadataPublisher {
   }
 
   #fence({ id, epoch }: BrokerRegistration): void {
-    const { controller, log } = this.#options
+    const { controller, logger } = this.#options
     controller.decide(
       CALLER,
       (operations, context) => operations.fenceDeadBroker(context, id, epoch),
       (answer) => {
-        if ('response' in answer && answer.response) log.info('fenced a broker: nothing listens at its address any more', { brokerId: id })
+        if ('response' in answer && answer.response)
+          logger.info('fenced a broker: nothing listens at its address any more', { brokerId: id })
       },
     )
   }

@@ -16,7 +16,7 @@ export interface ControllerRegistrationOptions {
   readonly config: BrokerConfig
   readonly channel: ControllerChannel
   readonly endpoints: readonly Endpoint[]
-  readonly log: Logger
+  readonly logger: Logger
 }
 
 const CALLER = ownCaller(0)
@@ -74,7 +74,7 @@ export class ControllerRegistration implements MetadataPublisher {
     this.#options.channel.send(controllerRegistrationApi, CALLER, this.#request, (response) => {
       if (response === undefined || (response.errorCode ?? 0) === 0) return
       const { errorCode, errorMessage } = response
-      this.#options.log.warn('this controller could not be registered', { errorCode, errorMessage })
+      this.#options.logger.warn('this controller could not be registered', { errorCode, errorMessage })
       this.#options.world.clock.after(exponentialDelayMs(this.#failures++, BACKOFF), () => this.#register())
     })
   }

@@ -27,29 +27,29 @@ interface MetadataPlace {
  * Without its metadata log a single voter would start an empty cluster, and treat the partitions in its directories as those of deleted
  * topics. So it refuses to start if the log is missing although there was one, unless the configuration requests it.
  */
-export function checkMetadataLog(place: MetadataPlace, log: Logger): void {
+export function checkMetadataLog(place: MetadataPlace, logger: Logger): void {
   // A node that is only a broker fetches the log from the controllers.
   if (!place.config.isController) return
   try {
-    check(place, log)
+    check(place, logger)
   } catch (error) {
     if (error instanceof DiskError) throw new NodeStartError(`${error.message}. ${adviceOn(error)}`)
     throw error
   }
 }
 
-function check({ disk, config, isOnlyVoter, wasCleanShutdown }: MetadataPlace, log: Logger): void {
+function check({ disk, config, isOnlyVoter, wasCleanShutdown }: MetadataPlace, logger: Logger): void {
   const folder = `${config.metadataLogDir}/${METADATA_FOLDER}`
   if (!isEmptyLog(disk, folder)) {
-    checkForDamage(disk, config, log, wasCleanShutdown)
-    if (isOnlyVoter) setDamagedFilesAside(disk, config, log)
+    checkForDamage(disk, config, logger, wasCleanShutdown)
+    if (isOnlyVoter) setDamagedFilesAside(disk, config, logger)
     return
   }
   if (!isOnlyVoter) return
   const past = pastOf(disk, config, folder)
   if (past === undefined) return
   if (config.properties.get(ASKED_KEY) === 'true') {
-    log.warn('The metadata log is empty: starting an empty cluster, as configured', { directory: folder, past, key: ASKED_KEY })
+    logger.warn('The metadata log is empty: starting an empty cluster, as configured', { directory: folder, past, key: ASKED_KEY })
     return
   }
   throw new NodeStartError(
@@ -58,13 +58,13 @@ function check({ disk, config, isOnlyVoter, wasCleanShutdown }: MetadataPlace, l
   )
 }
 
-function checkForDamage(disk: Disk, config: BrokerConfig, log: Logger, wasCleanShutdown: boolean): void {
+function checkForDamage(disk: Disk, config: BrokerConfig, logger: Logger, wasCleanShutdown: boolean): void {
   const folder = `${config.metadataLogDir}/${METADATA_FOLDER}`
   const damage = findDamage(disk, folder, wasCleanShutdown)
   if (damage === undefined) return
   const { path, position, offset, reason } = damage
   if (config.properties.get(ASKED_KEY) === 'true') {
-    log.warn('The metadata log is damaged: truncating it there, as configured', { path, position, offset, reason, key: ASKED_KEY })
+    logger.warn('The metadata log is damaged: truncating it there, as configured', { path, position, offset, reason, key: ASKED_KEY })
     cutAt(disk, folder, damage)
     return
   }
@@ -78,10 +78,10 @@ function checkForDamage(disk: Disk, config: BrokerConfig, log: Logger, wasCleanS
  * Renames damaged files that a single voter does not need: `quorum-state`, since the log has the epoch, and snapshots of records that are
  * still in the log.
  */
-function setDamagedFilesAside(disk: Disk, config: BrokerConfig, log: Logger): void {
+function setDamagedFilesAside(disk: Disk, config: BrokerConfig, logger: Logger): void {
   const folder = `${config.metadataLogDir}/${METADATA_FOLDER}`
   const setAside = (path: string, reason: string): void => {
-    log.warn('Renaming a damaged file: the metadata log has the same data', { path, reason, renamedTo: `${path}.damaged` })
+    logger.warn('Renaming a damaged file: the metadata log has the same data', { path, reason, renamedTo: `${path}.damaged` })
     disk.rename(path, `${path}.damaged`)
   }
   const stateFault = faultOf(() => new QuorumStateFile(disk, folder).read())

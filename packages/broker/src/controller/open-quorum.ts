@@ -55,7 +55,7 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
     listener,
   )
   if (typeof staticVoters === 'string') throw new NodeStartError(staticVoters)
-  const log = logging.logger('org.apache.kafka.controller.QuorumController')
+  const logger = logging.logger('org.apache.kafka.controller.QuorumController')
   const wasCleanShutdown = wasClosedCleanly(world.disk, store, fixed.metadataLogDir)
   const metadataLog = new MetadataLog({
     disk: world.disk,
@@ -76,14 +76,14 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
     ...advertise(endpoint),
   }))
   const quorum = owned.own(
-    new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, log, fatal }),
+    new QuorumHost({ world, link, awake, config: fixed, clusterId, directoryId, metadataLog, staticVoters, localEndpoints, logger, fatal }),
   )
   context.hooks.quorumOpened?.(quorum, metadataLog.log)
   if (!fixed.isController) {
     const start = (): void => {
       quorum.start(new QuorumObserver(quorum.raft, quorum.loader))
       if (quorum.raft.voters.isVoter({ id: fixed.nodeId, directoryId }))
-        log.warn('The metadata log names this broker as a voter. Add controller to its process.roles, or remove it from the quorum')
+        logger.warn('The metadata log names this broker as a voter. Add controller to its process.roles, or remove it from the quorum')
     }
     return { quorum, controller: undefined, localEndpoints, start }
   }
@@ -93,7 +93,7 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
     currentConfig: () => config.current,
     clusterId,
     quorum,
-    bootstrapRecords: bootstrapRecordsOf(world.disk, fixed.metadataLogDir, metadataLog.endOffset() === 0, log),
+    bootstrapRecords: bootstrapRecordsOf(world.disk, fixed.metadataLogDir, metadataLog.endOffset() === 0, logger),
   })
   return { quorum, controller, localEndpoints, start: () => controller.start() }
 }

@@ -26,7 +26,7 @@ export interface QuorumHostOptions {
   readonly staticVoters: readonly Voter[]
   /** The listeners of this node's controller; empty if it has none. */
   readonly localEndpoints: readonly Endpoint[]
-  readonly log: Logger
+  readonly logger: Logger
   /** Called if the metadata log failed, so that the node must stop. */
   readonly fatal: (error: Error) => void
 }
@@ -222,7 +222,7 @@ export class QuorumHost {
           this.#wake(effect.atMs)
           break
         case 'leader':
-          this.#options.log.info('leader of the quorum', { leaderId: effect.leaderId, epoch: effect.epoch })
+          this.#options.logger.info('leader of the quorum', { leaderId: effect.leaderId, epoch: effect.epoch })
           leaderChanged = true
           break
         case 'send':

@@ -30,7 +30,7 @@ const MS_PER_MINUTE = 60_000
 
 export interface GroupCoordinatorOptions {
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly turn: ReplyTurn
   readonly turns: FairTurns
   readonly config: DynamicBrokerConfig
@@ -122,7 +122,7 @@ export class GroupCoordinator {
   }
 
   #host(partition: Partition): HostedGroupShard {
-    const { clock, log, turn, turns, config, metadata, shareStates } = this.#options
+    const { clock, logger, turn, turns, config, metadata, shareStates } = this.#options
     const settings = {
       ...settingsOf(config.current),
       consumer: consumerGroupSettings(config, metadata),
@@ -132,7 +132,7 @@ export class GroupCoordinator {
     const shard = new GroupShard(settings, this.counters, groupTopics(metadata))
     return new HostedShard(partition, {
       clock,
-      log,
+      logger,
       turn,
       shard,
       format: groupRecords,

@@ -70,7 +70,7 @@ async function onPartition(flushMessages: number, story: (scene: ShardScene) => 
         const ledger = new Ledger()
         const hosted: HostedLedger = new HostedShard(partition, {
           clock: world.clock,
-          log: simLogging().logger('test'),
+          logger: simLogging().logger('test'),
           turn,
           shard: ledger,
           format: {

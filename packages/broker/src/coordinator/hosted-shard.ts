@@ -16,7 +16,7 @@ import { ShardTimers } from './shard-timers.ts'
 
 export interface HostedShardOptions<Record, Outside, Shard> {
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly turn: ReplyTurn
   readonly shard: Shard
   readonly format: RecordFormat<Record>
@@ -76,7 +76,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
 
   /** Loads the log. Until this is complete, requests get COORDINATOR_LOAD_IN_PROGRESS. */
   load(): void {
-    const { clock, log: logger, turn, format, subject, count } = this.#options
+    const { clock, logger, turn, format, subject, count } = this.#options
     const startedMs = clock.monotonicMs()
     const loader = new ShardLoader(
       this.#shard,
@@ -217,7 +217,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       // A text from a client is too long for a record. This must not stop the node, since a timer may have caused the write.
-      const { subject, log: logger } = this.#options
+      const { subject, logger } = this.#options
       logger.warn(`cannot write records of ${subject}`, { partition: this.partition.name, error: error.message })
       return code.UNKNOWN_SERVER_ERROR
     }
@@ -230,7 +230,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       this.#writtenOffset = outcome.lastOffset + 1
       return 0
     }
-    const { subject, log: logger } = this.#options
+    const { subject, logger } = this.#options
     logger.warn(`cannot write records of ${subject}`, { partition: name, error: outcome.reason })
     return outcome.errorCode
   }
@@ -271,7 +271,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
   /** Written records were lost, although the shard has applied them. From now on all requests get an error. */
   #lose(error: number): void {
     this.#loss = error
-    const { subject, log: logger } = this.#options
+    const { subject, logger } = this.#options
     if (error === code.KAFKA_STORAGE_ERROR) logger.error(`cannot flush records of ${subject}`, { partition: this.partition.name })
   }
 }

@@ -33,7 +33,7 @@ export const TRANSACTIONS_TOPIC = '__transaction_state'
 export interface TransactionCoordinatorOptions {
   readonly nodeId: number
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly turn: ReplyTurn
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
@@ -168,11 +168,11 @@ export class TransactionCoordinator implements Transactions {
   }
 
   #host(partition: Partition): HostedTransactionShard {
-    const { clock, log, turn } = this.#options
+    const { clock, logger, turn } = this.#options
     const shard = new TransactionShard(this.#settings)
     const hosted: HostedTransactionShard = new HostedShard(partition, {
       clock,
-      log,
+      logger,
       turn,
       shard,
       format: {

@@ -8,7 +8,7 @@ export interface HttpEndpointOptions {
   readonly network: Network
   readonly clock: Clock
   readonly turns: FairTurns
-  readonly log: Logger
+  readonly logger: Logger
   readonly host: string
   readonly port: number
   readonly routes: HttpRoutes
@@ -53,7 +53,7 @@ export class HttpEndpoint {
           },
           failed: reject,
           accepted: (connection) => this.#accept(connection),
-          crowded: crowdedWarning(this.#options.clock, this.#options.log),
+          crowded: crowdedWarning(this.#options.clock, this.#options.logger),
         },
       )
     })

@@ -23,7 +23,7 @@ export const BROKER_STATE_VALUES: Readonly<Record<BrokerState, number>> = {
 
 export interface BrokerLifecycleOptions {
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly controller: ControllerChannel
   /** The registration request. The response contains the broker epoch. */
   readonly registration: BrokerRegistrationRequest
@@ -167,14 +167,14 @@ export class BrokerLifecycle {
       const errorCode = response?.errorCode ?? code.UNKNOWN_SERVER_ERROR
       if (response !== undefined && errorCode === 0) {
         this.#epoch = response.brokerEpoch ?? -1
-        this.#options.log.info('registered with the controller', { brokerEpoch: this.#epoch })
+        this.#options.logger.info('registered with the controller', { brokerEpoch: this.#epoch })
         this.#registered?.()
         this.#schedule(this.#options.heartbeatIntervalMs)
         return
       }
       const { name, retriable } = errorByCode(errorCode)
       // After a crash the controller refuses the broker until the session of the last process expires, with many attempts in between.
-      if (name !== this.#lastRefusal) this.#options.log.warn('the controller did not register this broker yet', { error: name })
+      if (name !== this.#lastRefusal) this.#options.logger.warn('the controller did not register this broker yet', { error: name })
       this.#lastRefusal = name
       // A controller denies requests until it has loaded its ACLs.
       const mayChange = errorCode === code.DUPLICATE_BROKER_REGISTRATION || errorCode === code.CLUSTER_AUTHORIZATION_FAILED
@@ -207,10 +207,10 @@ export class BrokerLifecycle {
 
   #answered(response: Input<typeof BrokerHeartbeatResponse> | undefined): void {
     if (this.#state === 'SHUTTING_DOWN') return
-    const { log, heartbeatIntervalMs, retryBackoffMs } = this.#options
+    const { logger, heartbeatIntervalMs, retryBackoffMs } = this.#options
     if (response === undefined || (response.errorCode ?? 0) !== 0) {
       const { name } = errorByCode(response?.errorCode ?? -1)
-      if (name !== this.#lastRefusal) log.warn('a heartbeat to the controller failed', { error: name })
+      if (name !== this.#lastRefusal) logger.warn('a heartbeat to the controller failed', { error: name })
       this.#lastRefusal = name
       // Until the first heartbeat opens a session, a delayed request of the previous process can replace the registration.
       if (response?.errorCode === code.STALE_BROKER_EPOCH && !this.#wasUnfenced && !this.#wantsShutdown) {
@@ -227,13 +227,13 @@ export class BrokerLifecycle {
       return
     }
     if (response.isFenced === true && this.#state === 'RUNNING') {
-      log.warn('this broker was fenced by the controller')
+      logger.warn('this broker was fenced by the controller')
       this.#state = 'RECOVERY'
     }
     if (this.#isReady && response.isFenced === false && this.#state !== 'RUNNING') {
       this.#state = 'RUNNING'
       this.#wasUnfenced = true
-      log.info('this broker was unfenced')
+      logger.info('this broker was unfenced')
       this.#unfenced?.()
     }
     const soon = this.#soon || (this.#isReady && this.#state !== 'RUNNING')
@@ -247,7 +247,7 @@ export class BrokerLifecycle {
   }
 
   #giveUpShutdown(reason: string): void {
-    this.#options.log.warn('stopping without a controlled shutdown', { reason })
+    this.#options.logger.warn('stopping without a controlled shutdown', { reason })
     this.#mayStop?.()
   }
 

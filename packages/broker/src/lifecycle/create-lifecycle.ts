@@ -21,7 +21,7 @@ export function createLifecycle(
   const features = registeredFeatures(fixed)
   return new BrokerLifecycle({
     clock: world.clock,
-    log: logging.logger('kafka.server.BrokerLifecycleManager'),
+    logger: logging.logger('kafka.server.BrokerLifecycleManager'),
     controller: channels.heartbeat,
     registration: {
       brokerId: fixed.nodeId,

@@ -18,7 +18,7 @@ export interface ListenerSpecification {
 export interface SocketServerOptions {
   readonly tls: NodeTls
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   /** Returns the limits of a listener, which it may share with others. */
   readonly limitsOf: (listener: string) => ConnectionLimits
   /** Counts a new connection for the quota of its address. Returns 0, or the milliseconds after which it must be closed. */
@@ -51,7 +51,7 @@ export class SocketServer {
 
   constructor(options: SocketServerOptions) {
     this.#options = options
-    this.#crowded = crowdedWarning(options.clock, options.log)
+    this.#crowded = crowdedWarning(options.clock, options.logger)
   }
 
   get connections(): Iterable<ServerConnection> {
@@ -73,7 +73,7 @@ export class SocketServer {
         {
           listening: (port) => {
             this.#ports.set(specification.name, port)
-            this.#options.log.info('listening', { listener: specification.name, host: specification.host, port })
+            this.#options.logger.info('listening', { listener: specification.name, host: specification.host, port })
             resolve(port)
           },
           failed: reject,
@@ -128,13 +128,13 @@ export class SocketServer {
   }
 
   #accept(connection: Connection, specification: ListenerSpecification): ConnectionHandler {
-    const { clock, log } = this.#options
+    const { clock, logger } = this.#options
     const limits = this.#options.limitsOf(specification.name)
     const host = connection.remoteHost
     const refusal = limits.refusal(host)
     if (this.#stopping.has(specification.name) || refusal !== undefined) {
       if (refusal !== undefined) {
-        log.info(`Rejected connection from ${host}, address already has the configured maximum of ${refusal} connections.`)
+        logger.info(`Rejected connection from ${host}, address already has the configured maximum of ${refusal} connections.`)
       }
       connection.destroy()
       return { data: () => {}, closed: () => {} }
@@ -174,7 +174,7 @@ export class SocketServer {
       data: (chunk) => own.data(chunk),
       drained: () => own.drained(),
       closed: (error) => {
-        if (error?.code === TLS_FAILED) log.info(`Failed authentication with ${host} (SSL handshake failed: ${error.message})`)
+        if (error?.code === TLS_FAILED) logger.info(`Failed authentication with ${host} (SSL handshake failed: ${error.message})`)
         own.closed(error)
       },
     }
@@ -253,7 +253,7 @@ export class SocketServer {
       const oldestMs = clock.monotonicMs() - maxIdleMs
       for (const connection of this.#connections) {
         if (connection.lastActiveMs <= oldestMs && !connection.isServing) {
-          this.#options.log.debug('closing an idle connection', { connection: connection.session.connectionId })
+          this.#options.logger.debug('closing an idle connection', { connection: connection.session.connectionId })
           connection.close()
         }
       }

@@ -17,7 +17,7 @@ const RETRY_MS = 100
 export class LogMoves {
   readonly #store: LogStore
   readonly #clock: Clock
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #throttle: ReplicationThrottle
   readonly #moving = new Map<Partition, PartitionLog>()
   readonly #moved: (partition: Partition) => void
@@ -26,10 +26,10 @@ export class LogMoves {
   #stopped = false
 
   /** `moved` is called when a replica is in its new directory. */
-  constructor(store: LogStore, clock: Clock, log: Logger, throttle: ReplicationThrottle, moved: (partition: Partition) => void) {
+  constructor(store: LogStore, clock: Clock, logger: Logger, throttle: ReplicationThrottle, moved: (partition: Partition) => void) {
     this.#store = store
     this.#clock = clock
-    this.#log = log
+    this.#logger = logger
     this.#throttle = throttle
     this.#moved = moved
   }
@@ -80,7 +80,7 @@ export class LogMoves {
   #begin(partition: Partition, current: PartitionLog, future: PartitionLog): void {
     if (this.#moving.get(partition) === future) return
     this.#moving.set(partition, future)
-    this.#log.info('moving a replica to another directory', { partition: partition.name, from: current.directory, to: future.directory })
+    this.#logger.info('moving a replica to another directory', { partition: partition.name, from: current.directory, to: future.directory })
     this.#clock.after(0, () => this.#step(partition, future))
   }
 
@@ -131,7 +131,7 @@ export class LogMoves {
       if (baseOffset < future.logEndOffset && baseOffset < current.logStartOffset) future.truncateFullyAndStartAt(baseOffset)
       const { errorCode } = future.appendAsFollower(records, partition.leaderEpoch, this.#clock.nowMs())
       if (errorCode !== 0) {
-        this.#log.warn('cannot fill a future log', { partition: partition.name, errorCode })
+        this.#logger.warn('cannot fill a future log', { partition: partition.name, errorCode })
         return false
       }
       this.#throttle.record(records.byteLength)
@@ -148,7 +148,7 @@ export class LogMoves {
     future.maybeIncrementLogStartOffset(current.logStartOffset, 'leader offset increment')
     if (!this.#store.replaceCurrentWithFuture(partition.topic, partition.index)) return
     partition.log = this.#store.log(partition.topic, partition.index)
-    this.#log.info('moved a replica to another directory', { partition: partition.name, directory: partition.log?.directory })
+    this.#logger.info('moved a replica to another directory', { partition: partition.name, directory: partition.log?.directory })
     this.#moved(partition)
     partition.disturb()
   }

@@ -24,7 +24,7 @@ export interface MarkerResult {
 
 export interface MarkerWriterOptions {
   readonly turnParts: TurnParts
-  readonly log: Logger
+  readonly logger: Logger
   readonly partitions: HostedPartitions
   readonly groups: GroupCoordinator
 }
@@ -80,7 +80,7 @@ export class MarkerWriter {
   }
 
   #append(marker: EndMarkers, { leader, leaderEpoch, name }: Partition, done: (errorCode: number) => void): void {
-    const { turnParts, log } = this.#options
+    const { turnParts, logger } = this.#options
     const nowMs = turnParts.world.clock.nowMs()
     const options = { origin: 'coordinator', leaderEpoch, nowMs, transactionVersion: marker.transactionVersion } as const
     const outcome = leader.append(endMarkerBatch(marker, nowMs), options)
@@ -88,7 +88,7 @@ export class MarkerWriter {
       leader.whenCommitted(outcome.lastOffset + 1, done)
       return
     }
-    log.info('a transaction marker was refused', { partition: name, error: outcome.reason })
+    logger.info('a transaction marker was refused', { partition: name, error: outcome.reason })
     done(outcome.errorCode)
   }
 }

@@ -26,7 +26,7 @@ export interface PartitionApplierOptions {
   readonly partitions: HostedPartitions
   readonly config: DynamicBrokerConfig
   readonly meters: BrokerTopicMeters
-  readonly log: Logger
+  readonly logger: Logger
   readonly image: () => MetadataImage
   readonly moves: () => LogMoves
   readonly replication: Replication
@@ -191,12 +191,12 @@ export class PartitionApplier {
   }
 
   #openLog(partition: Partition, wanted: string, config: LogConfig): void {
-    const { store, assigned, log } = this.#options
+    const { store, assigned, logger } = this.#options
     this.#deleteLog(partition.name)
     this.#configure(partition, config)
     if (store.log(partition.topic, partition.index) === undefined) {
       if (mayBeOffline(store, wanted)) {
-        log.warn('a replica stays offline: its log may be in a failed directory', { partition: partition.name })
+        logger.warn('a replica stays offline: its log may be in a failed directory', { partition: partition.name })
         return
       }
       // A crash at the end of a move between directories leaves only the future log.
@@ -205,7 +205,7 @@ export class PartitionApplier {
     const existing = store.log(partition.topic, partition.index)
     if (existing !== undefined && existing.topicId !== partition.topicId) {
       // The log belongs to an older topic with the same name, which was deleted while this node was stopped.
-      log.warn('renaming the log of an older topic of the same name', { partition: partition.name, topicId: existing.topicId })
+      logger.warn('renaming the log of an older topic of the same name', { partition: partition.name, topicId: existing.topicId })
       store.markStray(partition.topic, partition.index)
     }
     const preferred = existing === undefined ? this.#options.moves().takePreferred(partition.topic, partition.index) : undefined
@@ -218,7 +218,7 @@ export class PartitionApplier {
       ...(isPlaced ? { directoryId: place } : {}),
     })
     if (created instanceof Refusal) {
-      log.error('cannot open the log of a replica', { partition: partition.name, error: created.errorMessage })
+      logger.error('cannot open the log of a replica', { partition: partition.name, error: created.errorMessage })
       const isTemporary = created.errorCode === code.KAFKA_STORAGE_ERROR && !store.directories.some(({ isOffline }) => isOffline)
       if (isTemporary) return this.#reopenLater(partition, wanted)
       // The controller moves a leadership only if it knows that the directory of the replica is offline.

@@ -8,12 +8,12 @@ import { sum } from '@samsa/stdx'
  * Reports the folders of partitions that were deleted or reassigned while this broker was stopped: in the log, and as metrics by log
  * directory. As in Kafka they are never deleted, because wrong metadata would otherwise destroy records. They are measured once, at the start.
  */
-export function reportStrayPartitions(disk: Disk, store: LogStore, log: Logger, registry: MetricRegistry): void {
+export function reportStrayPartitions(disk: Disk, store: LogStore, logger: Logger, registry: MetricRegistry): void {
   for (const { path: logDirectory, isOffline } of store.directories) {
     const sizes = isOffline ? [] : straySizes(disk, logDirectory)
     if (sizes.length === 0) continue
     const bytes = sum(sizes)
-    log.warn(
+    logger.warn(
       'Stray partitions use disk space. They were deleted or reassigned while this broker was stopped. If their records are not needed, ' +
         `remove them, also while the broker runs: rm -r '${logDirectory}'/*-stray`,
       { partitions: sizes.length, bytes },

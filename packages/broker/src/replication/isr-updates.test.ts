@@ -72,7 +72,7 @@ async function onReplicatedPartition(isr: readonly number[], story: (scene: Scen
       isrUpdates = new IsrUpdates({
         turn,
         clock: world.clock,
-        log: simLogging().logger('test'),
+        logger: simLogging().logger('test'),
         registry: new MetricRegistry(),
         metadata: { broker: (id) => ({ ...NO_BROKER, id, epoch: id * 10 }) },
         controller: { send },

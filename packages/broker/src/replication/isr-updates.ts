@@ -13,7 +13,7 @@ import { LedReplicas } from './led-replicas.ts'
 export interface IsrUpdatesOptions {
   readonly turn: ReplyTurn
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly registry: MetricRegistry
   readonly metadata: Pick<MetadataView, 'broker'>
   readonly controller: ControllerChannel
@@ -146,10 +146,10 @@ export class IsrUpdates {
     if (outcome === 'retry') return false
     if (this.#changes.get(partition) === change) this.#changes.delete(partition)
     this.#meters[outcome === 'changed' ? change.kind : 'failed'].mark()
-    const { log } = this.#options
+    const { logger } = this.#options
     const fields = { partition: partition.name, [change.kind === 'expand' ? 'joined' : 'left']: change.brokerIds }
-    if (outcome === 'changed') log.info('the ISR has changed', { ...fields, isr: answer.isr, partitionEpoch: answer.partitionEpoch })
-    else log.debug('the ISR has not changed', { ...fields, errorCode: answer.errorCode })
+    if (outcome === 'changed') logger.info('the ISR has changed', { ...fields, isr: answer.isr, partitionEpoch: answer.partitionEpoch })
+    else logger.debug('the ISR has not changed', { ...fields, errorCode: answer.errorCode })
     return true
   }
 

@@ -10,7 +10,7 @@ import type { HostAndPort, NodeLink } from '../network/node-connections.ts'
 export interface LeaderConnectionOptions {
   readonly turnParts: TurnParts & { readonly world: World }
   readonly link: NodeLink
-  readonly log: Logger
+  readonly logger: Logger
   readonly brokerId: number
   readonly leaderId: number
   readonly fetcherId: number
@@ -143,8 +143,8 @@ export class LeaderConnection {
   }
 
   #failed(): void {
-    const { log, leaderId, turnParts } = this.#options
-    if (!this.#isClosed) log.info('no answer from the leader of replicated partitions', { leaderId, partitions: this.#fetcher.size })
+    const { logger, leaderId, turnParts } = this.#options
+    if (!this.#isClosed) logger.info('no answer from the leader of replicated partitions', { leaderId, partitions: this.#fetcher.size })
     this.#fetcher.failed(turnParts.world.clock.monotonicMs())
     this.#done()
   }
@@ -161,10 +161,10 @@ export class LeaderConnection {
 
   /** Partition by partition. Returns those whose appends are to be on the device before the leader learns of them. */
   *#take(response: FetchResponse): Generator<void, FollowedPartition[]> {
-    const { turnParts, log, onResult } = this.#options
+    const { turnParts, logger, onResult } = this.#options
     const { clock } = turnParts.world
     const unflushed: FollowedPartition[] = []
-    if (response.errorCode !== 0) log.debug('the leader refused a fetch', { error: errorByCode(response.errorCode).name })
+    if (response.errorCode !== 0) logger.debug('the leader refused a fetch', { error: errorByCode(response.errorCode).name })
     for (const each of this.#fetcher.fetched(response, clock.monotonicMs(), clock.nowMs())) {
       if (this.#isClosed) break
       if (each.partition.awaitsFlush) unflushed.push(each.partition)

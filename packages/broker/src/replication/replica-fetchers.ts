@@ -17,7 +17,7 @@ import type { PendingFailovers } from './pending-failovers.ts'
 export interface ReplicaFetchersOptions {
   readonly turnParts: TurnParts & { readonly world: World }
   readonly link: NodeLink
-  readonly log: Logger
+  readonly logger: Logger
   readonly registry: MetricRegistry
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
@@ -103,7 +103,7 @@ export class ReplicaFetchers {
   }
 
   #connectionFor({ topic, index, registration }: Partition): LeaderConnection {
-    const { turnParts, log, config, metadata, brokerEpoch } = this.#options
+    const { turnParts, logger, config, metadata, brokerEpoch } = this.#options
     const { static: fixed } = config
     const leaderId = registration.leader
     const fetcherId = ((javaHashCode(topic) >>> 0) + index) % config.current.get('num.replica.fetchers')
@@ -113,7 +113,7 @@ export class ReplicaFetchers {
     const connection = new LeaderConnection({
       link: this.#options.link,
       turnParts,
-      log,
+      logger,
       brokerId: fixed.nodeId,
       leaderId,
       fetcherId,
@@ -138,7 +138,7 @@ export class ReplicaFetchers {
   }
 
   #fetched({ partition: { topicId, index, leaderEpoch, fetchOffset }, outcome, errorCode, recordBytes }: FetchResult): void {
-    const { log, partitions } = this.#options
+    const { logger, partitions } = this.#options
     const partition = partitions.topicById(topicId)?.partitions[index]
     if (partition === undefined) return
     if (outcome === 'fetched') {
@@ -150,23 +150,23 @@ export class ReplicaFetchers {
     }
     if (outcome === 'movedToTier') return void this.#restart(partition)
     const fields = { partition: partition.name, leaderEpoch, fetchOffset, error: errorByCode(errorCode).name }
-    if (outcome === 'truncated') log.info('the log was truncated to where it parts from the leader', fields)
-    else if (outcome === 'failed') log.warn('the partition is not replicated until the metadata changes', fields)
-    else log.debug('the leader returned an error for a partition', fields)
+    if (outcome === 'truncated') logger.info('the log was truncated to where it parts from the leader', fields)
+    else if (outcome === 'failed') logger.warn('the partition is not replicated until the metadata changes', fields)
+    else logger.debug('the leader returned an error for a partition', fields)
     if (outcome !== 'failed') return
     this.#followed.delete(partition)
     this.#failed.add(partition)
   }
 
   async #restart(partition: Partition): Promise<void> {
-    const { turnParts, config, log } = this.#options
+    const { turnParts, config, logger } = this.#options
     const attempt: { retry?: Timer } = {}
     const isWanted = (): boolean => this.#restarting.get(partition) === attempt
     const { logEndOffset } = partition.log ?? {}
     this.#followed.delete(partition)
     this.#restarting.set(partition, attempt)
     if (partition.remote === undefined)
-      log.warn('the leader has tiered the partition, but this broker has not', { partition: partition.name })
+      logger.warn('the leader has tiered the partition, but this broker has not', { partition: partition.name })
     await partition.remote?.restartFollower(isWanted)
     if (!isWanted()) return
     if (partition.log?.logEndOffset !== logEndOffset) this.follow(partition)

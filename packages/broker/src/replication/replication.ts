@@ -38,7 +38,7 @@ export class Replication {
     this.isrUpdates = new IsrUpdates({
       turn: turnParts.turn,
       clock: turnParts.world.clock,
-      log: logging.logger('kafka.cluster.Partition'),
+      logger: logging.logger('kafka.cluster.Partition'),
       registry,
       metadata,
       controller,
@@ -46,8 +46,8 @@ export class Replication {
       brokerEpoch,
       maxLagMs: config.static.get('replica.lag.time.max.ms'),
     })
-    const log = logging.logger('kafka.server.ReplicaFetcherThread')
-    this.fetchers = new ReplicaFetchers({ turnParts, link, log, registry, config, metadata, partitions, brokerEpoch, failovers })
+    const logger = logging.logger('kafka.server.ReplicaFetcherThread')
+    this.fetchers = new ReplicaFetchers({ turnParts, link, logger, registry, config, metadata, partitions, brokerEpoch, failovers })
     this.throttles = new ReplicationThrottles(turnParts.world.clock, config.static)
     this.throttles.configure(metadata.image)
     addReplicationGauges(registry, this.fetchers, this.throttles)

@@ -21,7 +21,7 @@ const WARNING_INTERVAL_MS = 10_000
 export interface SchemaValidationOptions {
   readonly world: World
   readonly config: DynamicBrokerConfig
-  readonly log: Logger
+  readonly logger: Logger
   /** The URL of the registry that runs beside this node. */
   readonly ownRegistryUrl?: (() => string | undefined) | undefined
 }
@@ -114,7 +114,7 @@ export class SchemaValidation {
 
   #readSettings(): SchemaValidationConfig {
     const settings = schemaValidationConfig(this.#options.config.current.properties)
-    for (const problem of settings.problems) this.#options.log.error('dynamic configuration ignored', { problem })
+    for (const problem of settings.problems) this.#options.logger.error('dynamic configuration ignored', { problem })
     return settings
   }
 
@@ -131,7 +131,7 @@ export class SchemaValidation {
     const nowMs = this.#options.world.clock.monotonicMs()
     if (nowMs < this.#warnAtMs) return
     this.#warnAtMs = nowMs + WARNING_INTERVAL_MS
-    this.#options.log.warn('records cannot be validated against their schemas, and producers must retry', { reason })
+    this.#options.logger.warn('records cannot be validated against their schemas, and producers must retry', { reason })
   }
 }
 

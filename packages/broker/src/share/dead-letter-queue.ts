@@ -151,12 +151,12 @@ export class DeadLetterQueue {
 
   #retry(problem: string): void {
     const delayMs = exponentialDelayMs(this.#failures++, BACKOFF)
-    if (delayMs === BACKOFF.largestMs) this.#parts.log.warn('dead letters wait for their topic', this.#about(problem))
+    if (delayMs === BACKOFF.largestMs) this.#parts.logger.warn('dead letters wait for their topic', this.#about(problem))
     this.#attemptAfter(delayMs)
   }
 
   #end(count: number, problem: string | undefined): void {
-    if (problem !== undefined) this.#parts.log.error('records are archived without dead letters', { ...this.#about(problem), count })
+    if (problem !== undefined) this.#parts.logger.error('records are archived without dead letters', { ...this.#about(problem), count })
     const letters = this.#due.splice(0, count)
     this.#failures = 0
     if (!this.isEmpty) this.#attemptAfter(0)

@@ -185,7 +185,7 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
       if (refusal === undefined) this.#deadLetters.add(change.deadLetters)
       else if (this.failure === undefined) {
         const about = { group: this.#group.groupId, partition: this.partition.name, error: errorByCode(result.errorCode).name }
-        this.#parts.log.warn('cannot store the state of a share partition, so its unconfirmed records will be delivered again', about)
+        this.#parts.logger.warn('cannot store the state of a share partition, so its unconfirmed records will be delivered again', about)
         this.close(refusal)
       }
       this.#changed()

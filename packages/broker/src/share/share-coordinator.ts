@@ -62,7 +62,7 @@ export class ShareCoordinator {
   }
 
   #host(partition: Partition): HostedShard<ShareRecord, Prune, ShareShard> {
-    const { world, log, turn, metadata } = this.#parts
+    const { world, logger, turn, metadata } = this.#parts
     const config = this.#parts.config.current
     const shard = new ShareShard({
       updatesPerSnapshot: config.get('share.coordinator.snapshot.update.records.per.snapshot'),
@@ -72,7 +72,7 @@ export class ShareCoordinator {
     })
     return new HostedShard(partition, {
       clock: world.clock,
-      log,
+      logger,
       turn,
       shard,
       format: { encode: encodeShareRecord, decode: decodeShareRecord },

@@ -8,7 +8,7 @@ export interface ShareParts extends Pick<
   BrokerParts,
   'world' | 'config' | 'metadata' | 'partitions' | 'registry' | 'turn' | 'longWork' | 'autoTopicCreation'
 > {
-  readonly log: Logger
+  readonly logger: Logger
   /** The link to the inter-broker listener. */
   readonly link: NodeLink
 }

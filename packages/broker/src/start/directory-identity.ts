@@ -39,14 +39,14 @@ export function clusterOf(disk: Disk, directories: readonly LogDirectoryState[],
 }
 
 /** Reads the bootstrap records. */
-export function bootstrapRecordsOf(disk: Disk, directory: string, isNew: boolean, log: Logger): ReturnType<typeof readBootstrapRecords> {
+export function bootstrapRecordsOf(disk: Disk, directory: string, isNew: boolean, logger: Logger): ReturnType<typeof readBootstrapRecords> {
   try {
     return readBootstrapRecords(disk, directory)
   } catch (error) {
     const reason = messageOf(error)
     if (isNew)
       throw new NodeStartError(`The records of a new cluster in ${directory} cannot be read: ${reason}. Format the directory again.`)
-    log.warn('Ignoring a damaged bootstrap checkpoint: only a new cluster needs it', { directory, reason })
+    logger.warn('Ignoring a damaged bootstrap checkpoint: only a new cluster needs it', { directory, reason })
     return []
   }
 }

@@ -48,10 +48,10 @@ function removeRemains(disk: Disk, path: string): void {
  * the id `newClusterId` or a random one, and this node is its only voter. A node that needs other controllers requires `newClusterId`, the id of
  * their cluster. An interrupted formatting is completed with its own options. Directories with data are never formatted.
  */
-export function formatIfEmpty(world: World, config: BrokerConfig, hostName: string, log: Logger, newClusterId?: string): void {
+export function formatIfEmpty(world: World, config: BrokerConfig, hostName: string, logger: Logger, newClusterId?: string): void {
   const { disk } = world
   if (completeFormatting(disk, config.metadataLogDir)) {
-    log.info('completed an interrupted formatting of the log directories', { directory: config.metadataLogDir })
+    logger.info('completed an interrupted formatting of the log directories', { directory: config.metadataLogDir })
     return
   }
   const directories = [...new Set([...config.logDirs, config.metadataLogDir])]
@@ -93,7 +93,7 @@ export function formatIfEmpty(world: World, config: BrokerConfig, hostName: stri
       hasDynamicQuorum,
       ...(isAlone && hasDynamicQuorum ? { initialVoters: [self] } : {}),
     },
-    { disk, random: world.random, digests, nowMs: world.clock.nowMs(), print: (line) => log.debug(line) },
+    { disk, random: world.random, digests, nowMs: world.clock.nowMs(), print: (line) => logger.debug(line) },
   )
-  log.info('formatted the log directories', { clusterId, directories })
+  logger.info('formatted the log directories', { clusterId, directories })
 }

@@ -13,16 +13,16 @@ export class NodeStartError extends Error {
 }
 
 /** Warns of properties that have no effect. */
-export function warnOfIgnoredProperties(config: DynamicBrokerConfig, log: Logger): void {
+export function warnOfIgnoredProperties(config: DynamicBrokerConfig, logger: Logger): void {
   const selector = config.static.get('replica.selector.class')
   if (selector !== null && selector !== RACK_AWARE_SELECTOR) {
-    log.warn(`replica.selector.class=${selector} is ignored, so consumers read from leaders. Samsa supports only ${RACK_AWARE_SELECTOR}`)
+    logger.warn(`replica.selector.class=${selector} is ignored, so consumers read from leaders. Samsa supports only ${RACK_AWARE_SELECTOR}`)
   }
   // The first start of a cluster stores the value in the metadata (KIP-966).
   const key = 'min.insync.replicas'
   const [configured, effective] = [config.static.get(key), config.current.get(key)]
   if (!config.static.properties.has(key) || configured === effective) return
-  log.warn(
+  logger.warn(
     `${key}=${configured} in the properties is ignored: the cluster has stored ${effective}. Change it with ` +
       `\`kafka-configs --bootstrap-server HOST:PORT --entity-type brokers --entity-default --alter --add-config ${key}=${configured}\``,
   )

@@ -33,7 +33,7 @@ export async function restartFollower(tier: Tier, partition: Partition, log: Par
   const offset = segment.endOffset + 1
   const problem = log.tier.restart({ logStartOffset, offset, epochs, producerSnapshot })
   if (problem !== undefined) throw new Error(`cannot begin after remote segment ${segment.id}: ${problem}`)
-  tier.log.info('A follower begins after the records in remote storage', { partition: partition.name, logStartOffset, offset })
+  tier.logger.info('A follower begins after the records in remote storage', { partition: partition.name, logStartOffset, offset })
 }
 
 /** The first segment that reaches the offset and belongs to the leader's log up to its end. After an unclean election others may not. */

@@ -20,7 +20,7 @@ const WARN_AFTER_MS = 30_000
 export interface ReaderParts extends TieredParts {
   readonly settings: TieredSettings
   readonly timers: Timers
-  readonly log: Logger
+  readonly logger: Logger
 }
 
 export interface ReaderEvents {
@@ -86,7 +86,7 @@ export class MetadataReader {
   }
 
   async #loop(leader: Leader, cursors: readonly Cursor[]): Promise<void> {
-    const { timers, settings, log } = this.#parts
+    const { timers, settings, logger } = this.#parts
     const backoff = { firstMs: settings.retryIntervalMs, largestMs: Math.max(settings.retryIntervalMs, MAX_RETRY_MS) }
     let failedMs = 0
     let failures = 0
@@ -98,7 +98,7 @@ export class MetadataReader {
       }
       const delayMs = exponentialDelayMs(failures++, backoff)
       failedMs += delayMs
-      if (failedMs >= WARN_AFTER_MS) log.warn(`Cannot read ${METADATA_TOPIC}`, { leaderId: leader.leaderId, reason: problem })
+      if (failedMs >= WARN_AFTER_MS) logger.warn(`Cannot read ${METADATA_TOPIC}`, { leaderId: leader.leaderId, reason: problem })
       failedMs %= WARN_AFTER_MS
       await timers.sleep(delayMs)
     }
@@ -164,7 +164,7 @@ export class MetadataReader {
       try {
         read()
       } catch (error) {
-        this.#parts.log.error(`Skipping a malformed record of ${METADATA_TOPIC}`, { partition, offset, reason: String(error) })
+        this.#parts.logger.error(`Skipping a malformed record of ${METADATA_TOPIC}`, { partition, offset, reason: String(error) })
       }
     }
     const take = (value: Uint8Array | null): void => {

@@ -120,7 +120,7 @@ export class ReplicaTasks {
   }
 
   async #retain(): Promise<void> {
-    const { world, log: logger } = this.#tier
+    const { world, logger } = this.#tier
     const current = this.#restored()
     if (current === undefined) return
     const { log, history } = current
@@ -146,7 +146,7 @@ export class ReplicaTasks {
     const { log } = current
     const epochs = restoredEpochs(log.tier.epochs, log.logStartOffset, this.#tier.topic.segmentsOf(this.#partition)?.copied ?? [])
     if (epochs === undefined) return current
-    this.#tier.log.warn('Restoring leader epochs from the list of remote segments', { partition: this.#partition.name })
+    this.#tier.logger.warn('Restoring leader epochs from the list of remote segments', { partition: this.#partition.name })
     log.tier.restoreEpochs(epochs)
     return this.#current()
   }

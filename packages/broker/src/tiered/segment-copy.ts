@@ -44,7 +44,7 @@ export async function copySegment(tier: Tier, order: CopyOrder): Promise<void> {
   if (state() !== 'copied') return
   metrics.count(partition.topic, 'RemoteCopyBytes', segment.sizeBytes)
   const { startOffset, endOffset } = segment
-  tier.log.info('Copied a segment to remote storage', { partition: `${partition.topic}-${partition.index}`, startOffset, endOffset, id })
+  tier.logger.info('Copied a segment to remote storage', { partition: `${partition.topic}-${partition.index}`, startOffset, endOffset, id })
 }
 
 function describe({ closed, id }: CopyOrder, copy: SegmentCopy, maxTimestampMs: number, brokerId: number): RemoteSegment {

@@ -11,7 +11,7 @@ export async function deleteSegments(
   segments: readonly RemoteSegment[],
   isWanted: () => boolean,
 ): Promise<void> {
-  const { topic, metrics, log } = tier
+  const { topic, metrics, logger } = tier
   const publish = async (some: readonly RemoteSegment[], state: SegmentState): Promise<void> => {
     const events = some.map(({ id }) => ({ kind: 'update', partition, id, state }) as const)
     if (events.length > 0) await topic.publish(partition, events, isWanted)
@@ -33,7 +33,7 @@ export async function deleteSegments(
     }
     await publish(announced, 'deleted')
     const startOffsets = announced.map(({ startOffset }) => startOffset)
-    log.info('Deleted segments from remote storage', { partition: `${partition.topic}-${partition.index}`, segments: startOffsets })
+    logger.info('Deleted segments from remote storage', { partition: `${partition.topic}-${partition.index}`, segments: startOffsets })
   }
 }
 

@@ -39,7 +39,7 @@ export class SpaceGuard {
   }
 
   #measure(directory: string): void {
-    const { world, log } = this.#tier
+    const { world, logger } = this.#tier
     try {
       const { totalBytes, usableBytes } = world.disk.space(directory)
       const reserveBytes = Math.min(RESERVE_SHARE * totalBytes, MAX_RESERVE_BYTES)
@@ -47,11 +47,11 @@ export class SpaceGuard {
       this.intervalMs = Math.min(this.intervalMs, Math.max(MIN_INTERVAL_MS, usableBytes / FASTEST_BYTES_PER_MS / 2))
       if (isFull === this.#full.has(directory)) return
       if (isFull)
-        log.warn('A log directory is nearly full: writes to tiered topics are refused until segments are deleted', {
+        logger.warn('A log directory is nearly full: writes to tiered topics are refused until segments are deleted', {
           directory,
           usableBytes,
         })
-      else log.info('A log directory has room again', { directory, usableBytes })
+      else logger.info('A log directory has room again', { directory, usableBytes })
       if (isFull) this.#full.add(directory)
       else this.#full.delete(directory)
     } catch (error) {

@@ -77,7 +77,7 @@ export class Pool {
 
 export interface TaskParts {
   readonly timers: Timers
-  readonly log: Logger
+  readonly logger: Logger
   readonly config: { readonly static: BrokerConfig }
   readonly world: { readonly random: Random }
 }
@@ -105,7 +105,7 @@ export class Task {
   }
 
   async #run(): Promise<void> {
-    const { timers, log } = this.#parts
+    const { timers, logger } = this.#parts
     this.#isRunning = true
     let failures = 0
     while (this.#isRequested) {
@@ -120,7 +120,7 @@ export class Task {
         failures = 0
       } catch (error) {
         if (timers.isStopped) return
-        logFailure(log, this.#failure, error)
+        logFailure(logger, this.#failure, error)
         this.#isRequested = true
         failures++
       }
@@ -138,8 +138,8 @@ export class Task {
 }
 
 /** Failures of the store, the disk or another broker are warnings. A bug is an error with its stack. */
-export function logFailure(log: Logger, message: string, error: unknown): void {
+export function logFailure(logger: Logger, message: string, error: unknown): void {
   const isBug = error instanceof AssertionFailure || error instanceof TypeError || error instanceof RangeError
-  if (isBug || !(error instanceof Error)) log.error(message, { error })
-  else log.warn(message, { reason: error.message })
+  if (isBug || !(error instanceof Error)) logger.error(message, { error })
+  else logger.warn(message, { reason: error.message })
 }

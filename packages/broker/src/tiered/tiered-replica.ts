@@ -89,7 +89,7 @@ export class TieredReplica implements RemoteLog {
   }
 
   async restartFollower(isWanted: () => boolean): Promise<void> {
-    const { metrics, log: logger, timers } = this.#tier
+    const { metrics, logger, timers } = this.#tier
     const { log, topic, name } = this.partition
     metrics.count(topic, 'BuildRemoteLogAuxStateRequests')
     try {
@@ -111,11 +111,11 @@ export class TieredReplica implements RemoteLog {
   }
 
   #failed(error: unknown): Refusal {
-    const { metrics, log, world } = this.#tier
+    const { metrics, logger, world } = this.#tier
     metrics.count(this.partition.topic, 'RemoteFetchErrors')
     if (world.clock.monotonicMs() - this.#warnedMs < WARNING_INTERVAL_MS) return STORE_FAILED
     this.#warnedMs = world.clock.monotonicMs()
-    logFailure(log, `Cannot read ${this.partition.name} from remote storage`, error)
+    logFailure(logger, `Cannot read ${this.partition.name} from remote storage`, error)
     return STORE_FAILED
   }
 }

@@ -39,12 +39,12 @@ class TieredStorage implements RunningTieredStorage {
 
   constructor(parts: TieredParts, settings: TieredSettings, store: ObjectStore) {
     const tier = makeTier(parts, settings, store, (partition) => this.#segmentsChanged(partition))
-    const { timers, log, config } = tier
+    const { timers, logger, config } = tier
     this.#tier = tier
     this.#purge = new Purge(tier, (topic) => this.#isTiered(topic))
     this.#purging = new Task(tier, tier.pools.expiry, 'Cannot delete the remote segments of a former topic', () => this.#purge.run())
-    for (const warning of settings.warnings) log.warn(warning)
-    log.info('Tiered storage is enabled', { store: store.url })
+    for (const warning of settings.warnings) logger.warn(warning)
+    logger.info('Tiered storage is enabled', { store: store.url })
     tier.topic.start()
     const intervalMs = config.static.get('remote.log.manager.task.interval.ms')
     const retentionMs = config.static.get('log.retention.check.interval.ms')
@@ -138,7 +138,7 @@ function makeTier(
   const { world, config, logging, registry } = parts
   const { clock } = world
   const { static: fixed } = config
-  const shared = { ...parts, settings, timers: new Timers(clock), log: logging.logger('kafka.log.remote.RemoteLogManager') }
+  const shared = { ...parts, settings, timers: new Timers(clock), logger: logging.logger('kafka.log.remote.RemoteLogManager') }
   const readers = new Pool(() => config.current.get('remote.log.reader.threads'))
   const caching = { clock, pool: readers, maxWaiting: fixed.get('remote.log.reader.max.pending.tasks') }
   const indexBytes = (): number => Math.min(settings.cacheBytes, config.current.get('remote.log.index.file.cache.total.size.bytes'))

@@ -8,12 +8,12 @@ const WARNING_MS = 30 * DAY_MS
 /** Reports when the certificates of listeners expire: as a metric, and as a daily warning when the time is near. */
 export class CertificateExpiry {
   readonly #listeners: ReadonlyMap<string, ListenerTls>
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #nextWarningMs = new WeakMap<Certificate, number>()
 
-  constructor(listeners: ReadonlyMap<string, ListenerTls>, registry: MetricRegistry, log: Logger) {
+  constructor(listeners: ReadonlyMap<string, ListenerTls>, registry: MetricRegistry, logger: Logger) {
     this.#listeners = listeners
-    this.#log = log
+    this.#logger = logger
     registry.collect((into) => {
       const help = 'When the first certificate of a store expires, in seconds since the Unix epoch.'
       for (const { certificate, ...labels } of this.#firstToExpire()) {
@@ -30,8 +30,8 @@ export class CertificateExpiry {
       if (nowMs < (this.#nextWarningMs.get(certificate) ?? firstWarningMs)) continue
       const about = { ...fields, subject, expires: new Date(notAfterMs).toISOString() }
       const hasExpired = nowMs >= notAfterMs
-      if (hasExpired) this.#log.error('A certificate has expired. Replace it; a restart is not needed', about)
-      else this.#log.warn('A certificate expires soon. Replace it; a restart is not needed', about)
+      if (hasExpired) this.#logger.error('A certificate has expired. Replace it; a restart is not needed', about)
+      else this.#logger.warn('A certificate expires soon. Replace it; a restart is not needed', about)
       this.#nextWarningMs.set(certificate, Math.min(nowMs + DAY_MS, hasExpired ? Infinity : notAfterMs))
     }
   }

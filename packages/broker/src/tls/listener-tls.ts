@@ -19,24 +19,24 @@ export class ListenerTls {
   readonly network: Network
   readonly userOf: PrincipalMapping
   readonly #world: World
-  readonly #log: Logger
+  readonly #logger: Logger
   #inUse: Loaded<TlsContext>
   /** Kept because decrypting a store is slow. */
   #lastLoaded: Loaded | undefined
   #lastProblem: string | undefined
 
   /** Throws a TlsSettingsError. */
-  constructor(name: string, config: BrokerConfig, world: World, log: Logger) {
+  constructor(name: string, config: BrokerConfig, world: World, logger: Logger) {
     this.name = name
     this.#world = world
-    this.#log = log
+    this.#logger = logger
     this.userOf = parsePrincipalMapping(config.listenerGet(name, 'ssl.principal.mapping.rules'))
     const { context, ...sources } = this.#load(config)
     if (context instanceof TlsSettingsError) throw context
     this.#inUse = { ...sources, context }
     this.network = withTls(world.network, () => this.context)
     if (this.#isBetweenNodes(config) && context.chain.length > 0 && !context.trusts(context)) {
-      log.warn("The truststore does not trust this node's own certificate, so nodes may refuse each other", { listener: name })
+      logger.warn("The truststore does not trust this node's own certificate, so nodes may refuse each other", { listener: name })
     }
   }
 
@@ -60,11 +60,11 @@ export class ListenerTls {
     if (problem !== undefined) return this.#refuse(problem)
     this.#inUse = { values, files, context }
     this.#lastProblem = undefined
-    this.#log.info('New connections use the new certificates', { listener: this.name })
+    this.#logger.info('New connections use the new certificates', { listener: this.name })
   }
 
   #refuse(problem: string): void {
-    if (problem !== this.#lastProblem) this.#log.error('The listener keeps its old certificates', { listener: this.name, problem })
+    if (problem !== this.#lastProblem) this.#logger.error('The listener keeps its old certificates', { listener: this.name, problem })
     this.#lastProblem = problem
   }
 

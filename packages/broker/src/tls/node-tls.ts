@@ -38,16 +38,16 @@ export class NodeTls {
   /** Loads the certificates of a listener. Throws a NodeStartError if they cannot be used. */
   add(name: string): void {
     const { world, config, logging, registry } = this.#options
-    const log = logging.logger('org.apache.kafka.common.security.ssl.SslFactory')
+    const logger = logging.logger('org.apache.kafka.common.security.ssl.SslFactory')
     try {
-      this.#listeners.set(name, new ListenerTls(name, config.current, world, log))
+      this.#listeners.set(name, new ListenerTls(name, config.current, world, logger))
     } catch (error) {
       throw error instanceof TlsSettingsError ? new NodeStartError(`Listener ${name} cannot use TLS: ${error.message}`) : error
     }
     if (this.#timer !== undefined) return
     config.addCheck((next) => this.#problemWith(next))
     config.onChange(() => this.#renew())
-    this.#watch(new CertificateExpiry(this.#listeners, registry, log))
+    this.#watch(new CertificateExpiry(this.#listeners, registry, logger))
   }
 
   remove(name: string): void {

@@ -50,23 +50,23 @@ async function checkContinuously({ interrupted, clock }: Terminal, options: Cana
   const address = listenAddress('--listen', listen)
   // An invalid client file ends the command.
   await clientProperties(options)
-  const log = createLogging({}).logger('samsa.canary')
+  const logger = createLogging({}).logger('samsa.canary')
   const metrics = new CanaryMetrics()
   const world = createNodeWorld()
   const server = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, metrics)))
   const port = await new Promise<number>((listening, failed) => {
     world.network.listen(address, { listening, failed, accepted: (connection) => server.accept(connection) })
   })
-  log.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
+  logger.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
   while (!interrupted.aborted) {
     const results = await unlessAborted(check(options), interrupted).catch((error: unknown) => {
-      if (!interrupted.aborted) log.warn('The cluster does not answer', { reason: messageOf(error) })
+      if (!interrupted.aborted) logger.warn('The cluster does not answer', { reason: messageOf(error) })
       return undefined
     })
-    for (const { broker, failure } of results ?? []) if (failure !== undefined) log.warn('A step has failed', { broker, ...failure })
+    for (const { broker, failure } of results ?? []) if (failure !== undefined) logger.warn('A step has failed', { broker, ...failure })
     const wasUp = metrics.isUp
     metrics.record(results)
-    if (metrics.isUp && !wasUp) log.info('All brokers have passed the check')
+    if (metrics.isUp && !wasUp) logger.info('All brokers have passed the check')
     await sleep(clock, options.interval * 1000, interrupted).catch(() => undefined)
   }
   server.close()

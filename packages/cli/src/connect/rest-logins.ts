@@ -16,7 +16,7 @@ import { CommandError } from '../terminal.ts'
 type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates'>
 
 /** How the clients of a worker's REST API log in: as at the registry, or with Kafka's file of passwords. */
-export async function restLogins({ mode, properties: given }: WorkerOptions, log: Logger): Promise<Logins> {
+export async function restLogins({ mode, properties: given }: WorkerOptions, logger: Logger): Promise<Logins> {
   const { values, properties, connection } = new (await loadWorkerTools()).WorkerConfig(mode, given)
   if (values['rest.extension.classes'].length > 0) return passwordFile(values['rest.extension.classes'])
   const file = new RegistryFile(
@@ -27,8 +27,8 @@ export async function restLogins({ mode, properties: given }: WorkerOptions, log
   const isHttps = values.listeners.every((url) => /^https:/i.test(url))
   const method = authenticationMethod(file, client, isHttps) ?? 'NONE'
   if (method === 'NONE') return {}
-  if (!isHttps) log.warn('Passwords reach the REST API unencrypted: use https in listeners')
-  const guard = new ClusterGuard({ cluster: clusterOptionsOf(createNodeWorld(), client), log, usesCertificates: method === 'SSL' }, file)
+  if (!isHttps) logger.warn('Passwords reach the REST API unencrypted: use https in listeners')
+  const guard = new ClusterGuard({ cluster: clusterOptionsOf(createNodeWorld(), client), logger, usesCertificates: method === 'SSL' }, file)
   await guard.authorizer()
   return { authenticate: guard.authenticate, needsCertificates: method === 'SSL' }
 }

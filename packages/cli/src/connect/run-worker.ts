@@ -65,19 +65,19 @@ function keyAndValue(override: string): [string, string] {
 
 async function serve({ interrupted }: Io, options: WorkerOptions, started?: (worker: ConnectWorker) => Promise<void>): Promise<void> {
   const logging = createLogging()
-  const log = logging.logger('samsa.connect')
+  const logger = logging.logger('samsa.connect')
   const { blameConnector } = await loadWorkerTools()
   const uncaught = (error: unknown): void => {
     if (blameConnector(error)) return
-    log.error('The worker ends because of an unexpected error', { error })
+    logger.error('The worker ends because of an unexpected error', { error })
     process.exit(1)
   }
   process.on('uncaughtException', uncaught).on('unhandledRejection', uncaught)
   stopInOwnTime()
-  const starting = restLogins(options, log).then((logins) => startWorker({ ...options, ...logins, logging }))
+  const starting = restLogins(options, logger).then((logins) => startWorker({ ...options, ...logins, logging }))
   await using worker = await unlessAborted(starting, interrupted)
   await started?.(worker)
-  log.info('Kafka Connect started', { url: worker.url, mode: options.mode })
+  logger.info('Kafka Connect started', { url: worker.url, mode: options.mode })
   const failure = await unlessAborted(worker.failed, interrupted).catch(() => undefined)
   if (failure !== undefined) throw failure
 }

@@ -15,7 +15,7 @@ export type OpenCluster = ConsoleCluster & { readonly monitor: Monitor | undefin
 
 /** The keys of the cluster begin with `prefix`. The command line has priority over them. */
 export async function openCluster(
-  { world, log }: { world: World; log: Logger },
+  { world, logger }: { world: World; logger: Logger },
   file: RegistryFile,
   name: string,
   prefix: string,
@@ -48,7 +48,7 @@ export async function openCluster(
     metricsUrls: urls('metrics.urls'),
     // A service could take the console's certificate instead of a person's password.
     web: webOf(world, new Map([...client].filter(([key]) => login === undefined || !key.startsWith('ssl.key')))),
-    monitor: file.flag(`${prefix}monitor`) === false ? undefined : new Monitor({ cluster: own, config, log }),
+    monitor: file.flag(`${prefix}monitor`) === false ? undefined : new Monitor({ cluster: own, config, logger }),
   }
 }
 

@@ -21,10 +21,10 @@ export class FileStore implements ClusterStore {
   readonly #path: string
   readonly #folder: string
   readonly #open: Map<string, OpenCluster>
-  readonly #parts: { world: World; log: Logger }
+  readonly #parts: { world: World; logger: Logger }
 
   /** It keeps `open` up to date, and closes the monitors of the clusters that it replaces. */
-  constructor(path: string, open: Map<string, OpenCluster>, parts: { world: World; log: Logger }) {
+  constructor(path: string, open: Map<string, OpenCluster>, parts: { world: World; logger: Logger }) {
     this.#path = path
     this.#folder = `${resolve(path)}.d`
     this.#open = open
@@ -142,7 +142,7 @@ export class FileStore implements ClusterStore {
       const isUsed = [...readProperties(this.#path).values()].some((value) => value.includes(folder))
       if (dirname(folder) === this.#folder && !isUsed) removeFolder(folder)
     } catch (error) {
-      this.#parts.log.warn('The files of a former cluster may be left', { folder: this.#folder, reason: messageOf(error) })
+      this.#parts.logger.warn('The files of a former cluster may be left', { folder: this.#folder, reason: messageOf(error) })
     }
   }
 }

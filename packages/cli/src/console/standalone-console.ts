@@ -17,7 +17,7 @@ import type { OpenCluster } from './console-cluster.ts'
 /** `samsa console`: runs until SIGTERM or Ctrl-C. */
 export async function consoleCommand(terminal: Terminal, options: StandaloneOptions): Promise<void> {
   await using running = new AsyncDisposableStack()
-  const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.console')]
+  const [world, logger] = [createNodeWorld(), createLogging({}).logger('samsa.console')]
   const editable = editableFile(options)
   const isFirstSetUp = editable !== undefined && !existsSync(editable)
   const file = new RegistryFile(isFirstSetUp ? undefined : options.config, options.override)
@@ -25,10 +25,10 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   const open = running.adopt(new Map<string, OpenCluster>(), async (all) => {
     for (const { monitor } of all.values()) await monitor?.close()
   })
-  if (names === undefined) open.set(SINGLE_CLUSTER, await openCluster({ world, log }, file, SINGLE_CLUSTER, '', options))
-  for (const name of names ?? []) open.set(name, await openCluster({ world, log }, file, name, `${name}.`))
+  if (names === undefined) open.set(SINGLE_CLUSTER, await openCluster({ world, logger }, file, SINGLE_CLUSTER, '', options))
+  for (const name of names ?? []) open.set(name, await openCluster({ world, logger }, file, name, `${name}.`))
   const hasWizard = editable !== undefined && (isFirstSetUp || file.unread.includes('setup.admins'))
-  const store = hasWizard ? new (await import('./file-store.ts')).FileStore(editable, open, { world, log }) : undefined
+  const store = hasWizard ? new (await import('./file-store.ts')).FileStore(editable, open, { world, logger }) : undefined
 
   const listener = file.text('listeners') ?? '8080'
   const scheme = listener.startsWith('https://') ? 'https' : 'http'
@@ -37,7 +37,7 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   const listening = scheme === 'https' ? worldWithTls(world, listenerTls(file, false)) : world
   const properties = new Map(file.unread.map((key) => [key, file.text(key) ?? '']))
   const { port } = running.use(
-    await startConsole({ world: listening, log, scheme, properties, clusters: [...open.values()], store }, address).catch(
+    await startConsole({ world: listening, logger, scheme, properties, clusters: [...open.values()], store }, address).catch(
       (error: unknown) => {
         throw error instanceof NetworkError && error.code === 'EADDRINUSE' ? takenPort(address.port, 'samsa console --port N') : error
       },

@@ -78,7 +78,7 @@ async function open(terminal: Terminal, options: LetterOptions): Promise<Redrive
   const world = createNodeWorld()
   return await openRedriver({
     world,
-    log: createLogging({ sink: (line) => terminal.err(terminalText(line)) }).logger('samsa'),
+    logger: createLogging({ sink: (line) => terminal.err(terminalText(line)) }).logger('samsa'),
     properties: new Map(options.auditTopic === undefined ? [] : [['audit.topic', options.auditTopic]]),
     cluster: { name: 'cluster', own: clusterOptionsOf(world, new Map(Object.entries(await clientProperties(options)))) },
     host: hostname(),

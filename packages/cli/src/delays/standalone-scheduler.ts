@@ -13,13 +13,13 @@ import type { Terminal } from '../terminal.ts'
 
 /** `samsa delays run`: runs until SIGTERM or Ctrl-C. */
 export async function runScheduler({ interrupted }: Terminal, options: ConnectionOptions & { readonly port?: number }): Promise<void> {
-  const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.delays')]
+  const [world, logger] = [createNodeWorld(), createLogging({}).logger('samsa.delays')]
   const cluster = clusterOptionsOf(world, new Map(Object.entries({ 'client.id': 'samsa-delays', ...(await clientProperties(options)) })))
   // A wrong address or a missing permission ends the command here.
   const topics = await unlessAborted(withCluster(options, delayedTopics), interrupted)
-  await using scheduler = new DelayScheduler({ cluster, log })
+  await using scheduler = new DelayScheduler({ cluster, logger })
   const metrics = options.port === undefined ? undefined : await serveMetrics(world, options.port, scheduler)
-  log.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })
+  logger.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })
   if (!interrupted.aborted) await once(interrupted, 'abort')
 }
 

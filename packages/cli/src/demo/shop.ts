@@ -17,7 +17,7 @@ export interface Demo {
   readonly registryUrl: string
   /** Owns all that the demo starts. */
   readonly running: AsyncDisposableStack
-  readonly log: Logger
+  readonly logger: Logger
   readonly fail: (error: unknown) => void
 }
 
@@ -31,8 +31,8 @@ const READER = { autoOffsetReset: 'earliest', groupProtocol: 'consumer' } as con
 
 /** A checkout, payments with dead letters, a warehouse whose lag comes and goes, a group that has stopped, and a Streams application. */
 export async function runShop(demo: Demo): Promise<void> {
-  const { bootstrapServers, running, log, fail } = demo
-  const kafka = running.use(new Kafka({ bootstrapServers, logger: log }))
+  const { bootstrapServers, running, logger, fail } = demo
+  const kafka = running.use(new Kafka({ bootstrapServers, logger }))
   const registry = new SchemaRegistryClient({ url: demo.registryUrl })
   const shop = new TypedKafka(kafka, registry, TOPICS)
   const admin = kafka.admin()

@@ -16,10 +16,10 @@ import type { Terminal } from '../terminal.ts'
 
 /** `samsa gateway`: runs until SIGTERM or Ctrl-C. */
 export async function gatewayCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
-  const [world, log] = [createNodeWorld(), createLogging({}).logger('samsa.gateway')]
+  const [world, logger] = [createNodeWorld(), createLogging({}).logger('samsa.gateway')]
   const file = new RegistryFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
-  const opening = standaloneEndpoint('gateway', { world, log, file, client, port: options.port })
+  const opening = standaloneEndpoint('gateway', { world, logger, file, client, port: options.port })
   const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)
 
   const hasPasswords = authenticationMethod(file, client, address.scheme === 'https') === 'BASIC'
@@ -32,11 +32,11 @@ export async function gatewayCommand({ interrupted }: Terminal, options: Standal
   const registry = url === undefined ? undefined : { url: checkedUrl('schema.registry.url', url, mustEncrypt), web }
   const config = Object.fromEntries(file.unread.map((key) => [key, file.text(key)]))
 
-  await using gateway = new Gateway({ cluster, log, login, registry, config, ...access })
+  await using gateway = new Gateway({ cluster, logger, login, registry, config, ...access })
   const port = await new Promise<number>((listening, reject) => {
     const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, 'samsa gateway --port N') : error)
     network.listen({ host: bindHost, port: address.port, backlog: 511 }, { listening, failed, accepted: (each) => gateway.accept(each) })
   })
-  log.info('The gateway is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
+  logger.info('The gateway is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
   if (!interrupted.aborted) await once(interrupted, 'abort')
 }

@@ -13,19 +13,19 @@ import type { Terminal } from '../terminal.ts'
 /** `samsa monitor`: runs until SIGTERM or Ctrl-C. */
 export async function monitorCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
   const logging = createLogging({})
-  const log = logging.logger('samsa.monitor')
+  const logger = logging.logger('samsa.monitor')
   const file = new RegistryFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
-  const opening = standaloneEndpoint('monitor', { world: createNodeWorld(), log, file, client, port: options.port })
+  const opening = standaloneEndpoint('monitor', { world: createNodeWorld(), logger, file, client, port: options.port })
   const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)
 
-  await using monitor = new Monitor({ cluster, log, config: Object.fromEntries(file.unread.map((key) => [key, file.text(key)])) })
+  await using monitor = new Monitor({ cluster, logger, config: Object.fromEntries(file.unread.map((key) => [key, file.text(key)])) })
   const api = new MonitorApi(monitor, { ...access, logging })
   const port = await new Promise<number>((listening, reject) => {
     const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, 'samsa monitor --port N') : error)
     network.listen({ host: bindHost, port: address.port }, { listening, failed, accepted: (each) => api.accept(each) })
   })
-  log.info('The lag monitor is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
+  logger.info('The lag monitor is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
   if (!interrupted.aborted) await once(interrupted, 'abort')
   api.close()
 }

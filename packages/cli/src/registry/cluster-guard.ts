@@ -17,7 +17,7 @@ interface GuardParts {
   readonly cluster: ClusterOptions
   /** Whether clients log in with certificates instead of passwords and tokens. */
   readonly usesCertificates: boolean
-  readonly log: Logger
+  readonly logger: Logger
 }
 
 /** The mechanism with which the passwords of clients are tried. */
@@ -87,7 +87,7 @@ export class ClusterGuard {
     const has: Access['has'] = (operation, type, name) => authorizer.decide(requester, operation, type, name).isAllowed
     const allows: Access['has'] = (operation, type, name) => {
       if (has(operation, type, name)) return true
-      this.#parts.log.info('A request is denied', { principal: requester.principal, operation, resource: `${type}:${name}` })
+      this.#parts.logger.info('A request is denied', { principal: requester.principal, operation, resource: `${type}:${name}` })
       return false
     }
     return { has, allows }
@@ -105,7 +105,7 @@ export class ClusterGuard {
       'token' in given
         ? { mechanism: 'OAUTHBEARER', token: () => given.token }
         : { mechanism: this.#mechanism, username: given.user, password: given.password }
-    if (!(await this.#clusterAccepts(sasl))) return void this.#parts.log.info('A login has failed', { host: remoteHost })
+    if (!(await this.#clusterAccepts(sasl))) return void this.#parts.logger.info('A login has failed', { host: remoteHost })
     if ('user' in given) return { user: given.user }
     const { claims } = decodeJwt(given.token)
     const [user, exp] = [claims[this.#subjectClaim], claims['exp']]

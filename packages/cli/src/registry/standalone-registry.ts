@@ -18,20 +18,20 @@ export interface StandaloneOptions extends ConnectionOptions {
 
 /** `samsa registry`: runs a node until SIGTERM or Ctrl-C. */
 export async function registryCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
-  const log = createLogging({}).logger('samsa.registry')
-  await using registry = await unlessAborted(startStandalone(createNodeWorld(), log, options), interrupted)
-  log.info('The schema registry is ready', { url: registry.url })
+  const logger = createLogging({}).logger('samsa.registry')
+  await using registry = await unlessAborted(startStandalone(createNodeWorld(), logger, options), interrupted)
+  logger.info('The schema registry is ready', { url: registry.url })
   const failure = await unlessAborted(registry.failed, interrupted).catch(() => undefined)
   if (failure !== undefined) throw failure
 }
 
-export async function startStandalone(world: World, log: Logger, options: StandaloneOptions): Promise<RegistryServer> {
+export async function startStandalone(world: World, logger: Logger, options: StandaloneOptions): Promise<RegistryServer> {
   const file = new RegistryFile(options.config, options.override)
   const settings = file.settings()
   const client = await clientOf(file, options)
-  const { bindHost, ...endpoint } = await standaloneEndpoint('registry', { world, log, file, client, port: options.port })
-  for (const key of file.unread) log.warn('A configuration has no effect', { key })
-  return await startRegistry({ ...settings, ...endpoint, log, runWithin }, bindHost).catch((error: unknown) => {
+  const { bindHost, ...endpoint } = await standaloneEndpoint('registry', { world, logger, file, client, port: options.port })
+  for (const key of file.unread) logger.warn('A configuration has no effect', { key })
+  return await startRegistry({ ...settings, ...endpoint, logger, runWithin }, bindHost).catch((error: unknown) => {
     throw isInUse(error) ? takenPort(endpoint.address.port, 'samsa registry --port N') : error
   })
 }

@@ -88,18 +88,18 @@ export class NodeServices {
   async #listen(service: PlannedService): Promise<string> {
     const { name, host, refusal, isConfigured } = service
     const { forClients, addresses } = this.facts
-    const log = this.#parts.logging.logger(`samsa.${name}`)
+    const logger = this.#parts.logging.logger(`samsa.${name}`)
     try {
       if (refusal !== undefined) throw new Error(refusal)
       const address = { host: isWildcard(host) ? forClients.host : host, port: await this.#bind(service) }
       const scheme = forClients.protocol.endsWith('SSL') ? 'https' : 'http'
       const url = `${scheme}://${addressText(address)}`
       addresses[name] = { ...address, scheme, url, isLoopback: isLoopback(host) }
-      log.info(`${SERVICES[name].title} is listening`, { url })
+      logger.info(`${SERVICES[name].title} is listening`, { url })
       return url
     } catch (error) {
       const reason = messageOf(error)
-      log[isConfigured ? 'error' : 'info'](`${SERVICES[name].title} is not served: set ${name}.listener to another address`, { reason })
+      logger[isConfigured ? 'error' : 'info'](`${SERVICES[name].title} is not served: set ${name}.listener to another address`, { reason })
       return `not served: ${reason}`
     }
   }

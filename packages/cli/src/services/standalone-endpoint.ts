@@ -13,7 +13,7 @@ import type { ServiceName } from './catalog.ts'
 
 interface Parts {
   readonly world: World
-  readonly log: Logger
+  readonly logger: Logger
   readonly file: RegistryFile
   /** Kafka's keys for the connection to the cluster. */
   readonly client: ReadonlyMap<string, string>
@@ -24,8 +24,8 @@ interface Parts {
 type Endpoint = Pick<RegistryOptions, 'cluster' | 'network' | 'address' | 'authenticate' | 'allowedHosts'> & { readonly bindHost: string }
 
 /** The address, TLS and logins of a service that runs outside the brokers. Rejects if they would open it by accident. */
-export async function standaloneEndpoint(name: ServiceName, { world, log, file, client, port: givenPort }: Parts): Promise<Endpoint> {
-  const warn = (message: string): void => log.warn(message)
+export async function standaloneEndpoint(name: ServiceName, { world, logger, file, client, port: givenPort }: Parts): Promise<Endpoint> {
+  const warn = (message: string): void => logger.warn(message)
   const cluster: ClusterOptions = { ...clusterOptionsOf(world, client), warn }
   const listener = file.text('listeners') ?? String(SERVICES[name].port)
   const isHttps = listener.startsWith('https://')
@@ -40,7 +40,7 @@ export async function standaloneEndpoint(name: ServiceName, { world, log, file, 
   if (method === undefined && !isLoopback(host))
     throw new CommandError(`Without logins the ${name} listens only on loopback. To open it to everyone, set authentication.method=NONE`)
   if (method === 'BASIC' && !isHttps && !isLoopback(host)) warn(`Passwords reach the ${name} unencrypted: use https in listeners`)
-  const guard = (method ?? 'NONE') === 'NONE' ? undefined : new ClusterGuard({ cluster, log, usesCertificates: method === 'SSL' }, file)
+  const guard = (method ?? 'NONE') === 'NONE' ? undefined : new ClusterGuard({ cluster, logger, usesCertificates: method === 'SSL' }, file)
   const { network } = isHttps ? worldWithTls(world, listenerTls(file, method === 'SSL'), warn) : world
   const allowedHosts = [method === undefined ? address.host : '*', ...(file.text('http.allowed.hosts')?.split(',') ?? [])]
   await guard?.authorizer()

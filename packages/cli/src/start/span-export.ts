@@ -10,12 +10,12 @@ import { messageOf } from '@samsa/stdx'
 const WARNING_INTERVAL_MS = 60_000
 
 /** Sends a broker's spans by OTLP over HTTP, as the variables `OTEL_*` say. Spans are dropped while the collector is away. */
-export function exportSpans(nodeId: number, log: Logger): AsyncDisposable & { readonly report: (span: AppendSpan) => void } {
+export function exportSpans(nodeId: number, logger: Logger): AsyncDisposable & { readonly report: (span: AppendSpan) => void } {
   let warnedAtMs = -Infinity
   const warn = (error: unknown): void => {
     if (performance.now() - warnedAtMs < WARNING_INTERVAL_MS) return
     warnedAtMs = performance.now()
-    log.warn('Spans cannot be sent to the OpenTelemetry collector', { reason: messageOf(error) })
+    logger.warn('Spans cannot be sent to the OpenTelemetry collector', { reason: messageOf(error) })
   }
   setGlobalErrorHandler(warn)
   const defaults = resourceFromAttributes({ 'service.name': 'samsa', 'service.instance.id': String(nodeId) })

@@ -54,7 +54,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   // With a log format or log levels in the environment, the terminal shows Kafka's log lines.
   const isTerminal = process.stdout.isTTY && env['SAMSA_LOG_FORMAT'] === undefined && !hasLogLevels(env)
   const logging = openLogging(terminal, isTerminal, loaded, options)
-  const log = logging.logger('samsa')
+  const logger = logging.logger('samsa')
   const world = createNodeWorld()
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
@@ -63,7 +63,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
   let services: NodeServices | undefined
-  await using spans = exportsSpans(env) ? (await import('./span-export.ts')).exportSpans(config.nodeId, log) : undefined
+  await using spans = exportsSpans(env) ? (await import('./span-export.ts')).exportSpans(config.nodeId, logger) : undefined
   const registry = processRegistry(world.clock.monotonicMs())
   const node = startNode({
     ownRegistryUrl: () => services?.facts.addresses.registry?.url,
@@ -74,7 +74,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     providers: providerAccess,
     registry,
     onSpan: spans?.report,
-    taskAssignors: await loadTaskAssignors(config, log),
+    taskAssignors: await loadTaskAssignors(config, logger),
     onFatal: (error) => failed.resolve(error),
     ...(http === undefined ? {} : { http: { ...http, isLoopback: isLoopback(http.host) } }),
     ...(newClusterId === '' ? {} : { newClusterId }),
@@ -84,12 +84,12 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   })
   const started = await Promise.race([ready.then(() => true), interruption(terminal).then(() => false)])
   if (!started) {
-    log.info('Stopped before the node was ready')
+    logger.info('Stopped before the node was ready')
     return 0
   }
   useNativeLibraries()
   if (newClusterId !== '' && node.clusterId !== newClusterId)
-    log.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
+    logger.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
   services = config.isBroker
     ? new NodeServices({ config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
@@ -97,7 +97,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)
-  log.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
+  logger.info('Ready for clients', { listeners: listeners.join(','), clusterId: node.clusterId, nodeId: config.nodeId })
   if (isTerminal || options.config === undefined)
     await terminal.out(
       startPage({ listeners: withProtocols(listeners, config), directories: config.logDirs, urls, metricsUrl, hasDemo: options.demo }),
@@ -105,7 +105,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, plan.length > 1 ? COLLECT_AFTER_MS.services : COLLECT_AFTER_MS.broker).unref()
   const fatal = await Promise.race([failed.promise, interruption(terminal)])
-  if (fatal !== undefined) log.error('The node stops after a fatal error', { error: fatal.message })
+  if (fatal !== undefined) logger.error('The node stops after a fatal error', { error: fatal.message })
   await services?.stop()
   await node.stop()
   await world.close()
@@ -117,9 +117,9 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
 function openLogging(terminal: Terminal, isTerminal: boolean, loaded: LoadedConfig, options: StartOptions): LoggerLevels {
   const { env } = process
   const logging = createLogging(isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : {})
-  const log = logging.logger('samsa')
-  for (const warning of [...loaded.warnings, ...variablesWithoutEffect(env), ...applyLogLevels(logging, env)]) log.warn(warning)
-  if (options.config !== undefined) for (const note of loaded.notes) log.info(note)
+  const logger = logging.logger('samsa')
+  for (const warning of [...loaded.warnings, ...variablesWithoutEffect(env), ...applyLogLevels(logging, env)]) logger.warn(warning)
+  if (options.config !== undefined) for (const note of loaded.notes) logger.info(note)
   return logging
 }
 

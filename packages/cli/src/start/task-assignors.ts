@@ -7,14 +7,14 @@ import { messageOf } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
 
 /** Imports the modules in `group.streams.assignors`, and returns their default exports by name. */
-export async function loadTaskAssignors(config: BrokerConfig, log: Logger): Promise<ReadonlyMap<string, TaskAssignor>> {
+export async function loadTaskAssignors(config: BrokerConfig, logger: Logger): Promise<ReadonlyMap<string, TaskAssignor>> {
   const assignors = new Map<string, TaskAssignor>()
   for (const entry of config.get('group.streams.assignors')) {
     const name = assignorModuleName(entry)
     if (name !== undefined) assignors.set(name, await load(entry))
   }
   for (const name of taskAssignorNames(config)) {
-    if (name !== 'sticky' && !assignors.has(name)) log.warn(`group.streams.assignors: ${name} has no effect: Samsa runs no Java classes`)
+    if (name !== 'sticky' && !assignors.has(name)) logger.warn(`group.streams.assignors: ${name} has no effect: Samsa runs no Java classes`)
   }
   return assignors
 }

@@ -12,7 +12,7 @@ import { HistoryScan } from './scans.ts'
 
 export type Letter = Message & { readonly deadLetter: DeadLetterFacts }
 
-export interface RedriverOptions extends Pick<ConsoleOptions, 'world' | 'log' | 'properties'> {
+export interface RedriverOptions extends Pick<ConsoleOptions, 'world' | 'logger' | 'properties'> {
   readonly cluster: ConsoleCluster
   /** For the audit log. */
   readonly host: string

@@ -41,15 +41,15 @@ const REDRIVE = v.object({ topic: v.string(), sent: v.array(v.string()) })
 export class AuditLog {
   readonly #own: Clients
   readonly #topic: string
-  readonly #log: Logger
+  readonly #logger: Logger
   #failedLogins = { minute: 0, count: 0 }
   #producer: Promise<Producer> | undefined
   #isClosed = false
 
-  constructor(own: Clients, topic: string, log: Logger) {
+  constructor(own: Clients, topic: string, logger: Logger) {
     this.#own = own
     this.#topic = topic
-    this.#log = log
+    this.#logger = logger
   }
 
   /**
@@ -132,7 +132,7 @@ export class AuditLog {
   #admitsFailedLogin(atMs: number): boolean {
     const minute = Math.floor(atMs / 60_000)
     if (minute > this.#failedLogins.minute) this.#failedLogins = { minute, count: 0 }
-    if (this.#failedLogins.count === MAX_FAILED_LOGINS_PER_MINUTE) this.#log.warn('Further failed logins of this minute are not audited')
+    if (this.#failedLogins.count === MAX_FAILED_LOGINS_PER_MINUTE) this.#logger.warn('Further failed logins of this minute are not audited')
     return this.#failedLogins.count++ < MAX_FAILED_LOGINS_PER_MINUTE
   }
 
@@ -153,7 +153,7 @@ export class AuditLog {
 
   async #writeStart(entry: AuditEntry, key: string): Promise<void> {
     if (!(await endsWithin(this.#own.cluster.world.clock, START_PATIENCE_MS, this.#write(entry, key))))
-      this.#log.warn('An operation starts before the audit topic has its entry', { entry: textOf(entry) })
+      this.#logger.warn('An operation starts before the audit topic has its entry', { entry: textOf(entry) })
   }
 
   async #write(entry: AuditEntry, key: string | null = null): Promise<void> {
@@ -161,7 +161,7 @@ export class AuditLog {
     try {
       await (await (this.#producer ??= this.#open())).send({ topic: this.#topic, key, value })
     } catch (error) {
-      this.#log.error('An entry is missing in the audit topic', { entry: value, reason: messageOf(error) })
+      this.#logger.error('An entry is missing in the audit topic', { entry: value, reason: messageOf(error) })
       await this.#disconnect()
     }
     // A search can end after its cluster was removed.

@@ -28,10 +28,10 @@ export class ConsoleServer {
     this.#options = options
     this.#settings = settings
     if (hasLogins(options.clusters, settings) && !options.isLoopback && !(settings.url?.protocol ?? options.scheme).startsWith('https'))
-      options.log.warn('Logins reach the console unencrypted: use https')
+      options.logger.warn('Logins reach the console unencrypted: use https')
     for (const { name, login } of options.clusters)
       if (settings.oidc && login?.mechanisms.includes('OAUTHBEARER') === false)
-        options.log.warn('OpenID Connect is not offered: the listener lacks OAUTHBEARER', { cluster: name })
+        options.logger.warn('OpenID Connect is not offered: the listener lacks OAUTHBEARER', { cluster: name })
     this.#http = new HttpServer(options.world.clock, (request, connection) =>
       this.#serve(request, connection).catch((error: unknown) => this.#failed(error)),
     )
@@ -56,7 +56,8 @@ export class ConsoleServer {
   }
 
   #failed(error: unknown): ServerReply {
-    if (statusOf(error) === 500) this.#options.log.error('A request has failed', { reason: error instanceof Error ? error.stack : error })
+    if (statusOf(error) === 500)
+      this.#options.logger.error('A request has failed', { reason: error instanceof Error ? error.stack : error })
     return failureReply(error)
   }
 }

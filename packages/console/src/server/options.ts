@@ -5,7 +5,7 @@ import type { ClusterDraft, ClusterTrial, ConfiguredCluster } from '../api/api.t
 
 export interface ConsoleOptions {
   readonly world: World
-  readonly log: Logger
+  readonly logger: Logger
   /** Of the listener. */
   readonly scheme: string
   readonly isLoopback: boolean

@@ -86,7 +86,7 @@ export class Setup {
     const actor = { user, host, operation }
     const run = async (): Promise<unknown> => {
       if (isReadOnly) refuse(403, 'The console or your role is read-only')
-      this.#options.log.info('The configuration wizard is used', { ...actor, details: JSON.stringify(details) })
+      this.#options.logger.info('The configuration wizard is used', { ...actor, details: JSON.stringify(details) })
       return await work().catch((error: unknown) => refuse(400, messageOf(error)))
     }
     const [first] = this.#sites

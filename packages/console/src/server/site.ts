@@ -20,7 +20,7 @@ export class Site {
   readonly #own: Clients
   readonly #limits: LoginLimits
 
-  constructor(cluster: ConsoleCluster, settings: Settings, { world, log }: Pick<ConsoleOptions, 'world' | 'log'>) {
+  constructor(cluster: ConsoleCluster, settings: Settings, { world, logger }: Pick<ConsoleOptions, 'world' | 'logger'>) {
     this.cluster = cluster
     this.settings = settings
     this.clock = world.clock
@@ -29,7 +29,7 @@ export class Site {
     this.#own = new Clients(cluster.own, { ...cluster, web: this.web })
     this.#limits = new LoginLimits(world.clock)
     this.sessions = new Sessions({ ...cluster, web: this.web }, settings, world)
-    this.audit = new AuditLog(this.#own, settings.auditTopic, log)
+    this.audit = new AuditLog(this.#own, settings.auditTopic, logger)
   }
 
   /** Resolves to the id of the new session. */

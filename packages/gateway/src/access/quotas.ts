@@ -15,16 +15,16 @@ const BURST_MS = 1000
  */
 export class Quotas {
   readonly #cluster: Cluster
-  readonly #log: Logger
+  readonly #logger: Logger
   /** By `entityKey`. */
   #limits = new Map<string, ReadonlyMap<string, number>>()
   /** By rate and user: when the bytes so far are paid for. */
   readonly #paidAtMs = new Map<string, number>()
   #hasWarned = false
 
-  constructor(cluster: Cluster, log: Logger) {
+  constructor(cluster: Cluster, logger: Logger) {
     this.#cluster = cluster
-    this.#log = log
+    this.#logger = logger
   }
 
   /** Does not reject. If the cluster does not answer, the last quotas apply. */
@@ -37,7 +37,7 @@ export class Quotas {
       this.#hasWarned = false
     } catch (error) {
       if (!this.#hasWarned && !this.#cluster.isClosed)
-        this.#log.warn('The gateway cannot read the quotas, which needs DescribeConfigs on the cluster', {
+        this.#logger.warn('The gateway cannot read the quotas, which needs DescribeConfigs on the cluster', {
           reason: (error as Error).message,
         })
       this.#hasWarned = true

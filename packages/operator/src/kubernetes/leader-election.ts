@@ -12,7 +12,7 @@ interface Lease extends Stored {
 interface Parts {
   readonly api: Pick<Api, 'get' | 'create' | 'patch'>
   readonly clock: Clock
-  readonly log: Logger
+  readonly logger: Logger
   readonly name: string
   /** Differs for each process. */
   readonly identity: string
@@ -66,7 +66,7 @@ export class LeaderElection {
 
   /** Takes or renews the Lease. Of two replicas that try at once, the API server refuses one. */
   async #claim(): Promise<boolean> {
-    const { api, clock, log, name, identity } = this.#parts
+    const { api, clock, logger, name, identity } = this.#parts
     const renewTime = new Date(clock.nowMs()).toISOString().replace('Z', '000Z')
     const spec = { holderIdentity: identity, leaseDurationSeconds: DURATION_MS / 1000, renewTime }
     try {
@@ -78,7 +78,7 @@ export class LeaderElection {
       const isFree = (lease.spec?.holderIdentity ?? identity) === identity || clock.monotonicMs() - this.#seen.atMs >= DURATION_MS
       return isFree && (await unless([409], api.patch('Lease', name, { metadata: { resourceVersion }, spec }))) !== undefined
     } catch (error) {
-      log.warn('The Lease cannot be read or written', { reason: String(error) })
+      logger.warn('The Lease cannot be read or written', { reason: String(error) })
       return false
     }
   }

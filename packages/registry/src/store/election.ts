@@ -19,7 +19,7 @@ const HEARTBEATS_PER_SESSION = 10
 const RETRY_MS = 200
 const LEAVE_MS = 1000
 
-type ElectionOptions = RegistrySettings & { readonly address: NodeAddress; readonly log: Logger }
+type ElectionOptions = RegistrySettings & { readonly address: NodeAddress; readonly logger: Logger }
 
 /** Elects the node that writes, in a classic group. Nodes are static members, so a restarted leader continues without an election. */
 export class Election {
@@ -86,7 +86,7 @@ export class Election {
   }
 
   async #join(): Promise<number> {
-    const { address, canLead, sessionTimeoutMs, log } = this.#options
+    const { address, canLead, sessionTimeoutMs, logger } = this.#options
     const member = this.#member
     const connection = await this.#coordinator.connection()
     if ((connection.versionFor(JOIN.request) ?? 0) >= STATIC_VERSION)
@@ -101,18 +101,18 @@ export class Election {
     this.#leader = leaderIn(assignment)
     this.#term++
     this.#conditions.changed()
-    log.info('The registry has held an election', { leader: this.#leader === undefined ? 'none' : urlOf(this.#leader), generationId })
+    logger.info('The registry has held an election', { leader: this.#leader === undefined ? 'none' : urlOf(this.#leader), generationId })
     return generationId
   }
 
   async #recover(error: unknown): Promise<void> {
-    const { address, groupId, log } = this.#options
+    const { address, groupId, logger } = this.#options
     const name = error instanceof KafkaClientError ? error.errorName : ''
     if (name === 'UNKNOWN_MEMBER_ID') this.#member.memberId = ''
     if (['UNKNOWN_MEMBER_ID', 'MEMBER_ID_REQUIRED', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'].includes(name)) return
     if (name === 'FENCED_INSTANCE_ID') throw new Error(`Another registry node has the address ${urlOf(address)}: each needs its own`)
     if (error instanceof KafkaClientError && !error.retriable) throw new Error(`Cannot join the group ${groupId}: ${error.message}`)
-    log.debug('The registry joins its group again', { reason: messageOf(error) })
+    logger.debug('The registry joins its group again', { reason: messageOf(error) })
     this.#coordinator.forget()
     await this.#conditions.sleep(RETRY_MS)
   }

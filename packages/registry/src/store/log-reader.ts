@@ -21,7 +21,7 @@ export class LogReader {
   readonly #cluster: Cluster
   readonly #topic: string
   readonly #catalog: Catalog
-  readonly #log: Logger
+  readonly #logger: Logger
   readonly #conditions: Conditions
   readonly #otherSpellings = new Map<string, Set<string>>()
   #nextOffset = 0
@@ -31,13 +31,13 @@ export class LogReader {
   constructor(
     cluster: Cluster,
     catalog: Catalog,
-    options: { readonly cluster: ClusterOptions; readonly topic: string; readonly log: Logger },
+    options: { readonly cluster: ClusterOptions; readonly topic: string; readonly logger: Logger },
   ) {
     this.#fetches = new Cluster(options.cluster)
     this.#cluster = cluster
     this.#topic = options.topic
     this.#catalog = catalog
-    this.#log = options.log
+    this.#logger = options.logger
     this.#conditions = new Conditions(cluster.world.clock)
   }
 
@@ -106,7 +106,7 @@ export class LogReader {
       const own = encodeKey(record)
       if (own !== spelling) this.#otherSpellings.set(own, new Set(this.#otherSpellings.get(own)).add(spelling))
     } catch (error) {
-      this.#log.error('The registry skips an invalid record', { topic: this.#topic, offset, reason: messageOf(error) })
+      this.#logger.error('The registry skips an invalid record', { topic: this.#topic, offset, reason: messageOf(error) })
     }
   }
 }

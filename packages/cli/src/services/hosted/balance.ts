@@ -5,7 +5,7 @@ import { addressText } from '@samsa/stdx'
 import type { Service, ServiceContext } from './service.ts'
 
 /** It has the identity of the node, so it never reads or logs the keys of records. */
-export function start({ broker, facts, log, properties }: ServiceContext): Service {
+export function start({ broker, facts, logger, properties }: ServiceContext): Service {
   const settings = balanceSettings(Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'enable')))
   const cluster = new Cluster({ ...broker.clusterOf(facts, 'samsa-balance'), warn() {} })
   const stopping = new AbortController()
@@ -13,8 +13,8 @@ export function start({ broker, facts, log, properties }: ServiceContext): Servi
     settings,
     name: `the balancer of the node at ${addressText(facts.forBrokers)}`,
     signal: stopping.signal,
-    report: (line) => log.info(line),
-    onMove: (move: Move) => log.info(moveLines(move).join('; ')),
+    report: (line) => logger.info(line),
+    onMove: (move: Move) => logger.info(moveLines(move).join('; ')),
   })
   const failed = balancer.runContinuously().catch((error: unknown) => error)
   return {

@@ -5,7 +5,7 @@ import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 import { asVisitor } from './visitors.ts'
 
-export async function start({ broker, facts, log, properties, serviceNamed }: ServiceContext): Promise<Service> {
+export async function start({ broker, facts, logger, properties, serviceNamed }: ServiceContext): Promise<Service> {
   checkServiceUrls(properties, facts.forClients.protocol === 'SASL_SSL')
   const { world } = broker
   const { addresses, metricsUrl } = facts
@@ -28,6 +28,6 @@ export async function start({ broker, facts, log, properties, serviceNamed }: Se
     ...asVisitor(world, facts),
   }
   const settings = new Map(Object.entries(own).filter(([key]) => connectClusterOf(key) === undefined))
-  const server = new ConsoleServer({ world, log, scheme, isLoopback, properties: settings, clusters: [cluster] })
+  const server = new ConsoleServer({ world, logger, scheme, isLoopback, properties: settings, clusters: [cluster] })
   return { accept: (connection) => server.accept(connection), close: () => server.close() }
 }

@@ -4,7 +4,7 @@ import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 import { asVisitor } from './visitors.ts'
 
-export function start({ broker, facts, log, properties }: ServiceContext): Service {
+export function start({ broker, facts, logger, properties }: ServiceContext): Service {
   const { 'schema.registry.url': givenUrl, 'authentication.method': _method, ...config } = properties
   const { login, web } = asVisitor(broker.world, facts)
   const mustEncrypt = facts.forClients.protocol === 'SASL_SSL'
@@ -16,7 +16,7 @@ export function start({ broker, facts, log, properties }: ServiceContext): Servi
     registry: url === undefined ? undefined : { url, web },
     login,
     config,
-    log,
+    logger,
   })
   return { accept: (connection) => gateway.accept(connection), close: () => gateway.close() }
 }

@@ -80,8 +80,8 @@ class HostedServices {
     const [facts, module] = await Promise.all([broker.link.call('facts'), MODULES[name]()])
     const own = [...facts.properties].filter(([key]) => key.startsWith(`${name}.`) && key !== `${name}.listener`)
     const properties = Object.fromEntries(own.map(([key, value]) => [key.slice(name.length + 1), value]))
-    const log = broker.logging.logger(`samsa.${name}`)
-    const service = await module.start({ broker, facts, log, properties, serviceNamed: (other) => this.named(other) })
+    const logger = broker.logging.logger(`samsa.${name}`)
+    const service = await module.start({ broker, facts, logger, properties, serviceNamed: (other) => this.named(other) })
     if (COLLECTS_EARLY.includes(name)) setTimeout(tidyAfterStart, 0)
     setTimeout(tidyAfterStart, COLLECT_AFTER_MS)
     return service

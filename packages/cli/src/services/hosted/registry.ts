@@ -3,7 +3,7 @@ import { Registry } from '@samsa/registry'
 import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 
-export function start({ broker, facts, log }: ServiceContext): Service {
+export function start({ broker, facts, logger }: ServiceContext): Service {
   const {
     address: { scheme, host, port },
     allowedHosts,
@@ -15,7 +15,7 @@ export function start({ broker, facts, log }: ServiceContext): Service {
     authenticate: broker.authenticate,
     allowedHosts,
     runWithin,
-    log,
+    logger,
   })
   return { accept: (connection) => registry.accept(connection), failed: registry.failed, close: () => registry.close() }
 }

@@ -17,7 +17,7 @@ export interface Service {
 export interface ServiceContext {
   readonly broker: BrokerLink
   readonly facts: NodeFacts
-  readonly log: Logger
+  readonly logger: Logger
   /** The keys of the node that start with the name of the service, without that prefix and without `listener`. */
   readonly properties: Readonly<Record<string, string>>
   /** Another service of this thread, which is started if necessary. */

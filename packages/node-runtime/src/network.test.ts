@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
+import { connect } from 'node:net'
 import { describe, test } from 'node:test'
 
 import type { Connection, ConnectionHandler, Listener, NetworkError } from '@samsa/ports'
@@ -239,4 +240,26 @@ test('a port in use has the error EADDRINUSE', async () => {
   })
   assert.equal(code, 'EADDRINUSE')
   await closeListener(server)
+})
+
+test('a read goes to the target of the handler, and the next one to the shared buffer again', async () => {
+  const target = new Uint8Array(3)
+  const chunks: [string, boolean][] = []
+  const done = Promise.withResolvers<void>()
+  const server = await serve('shared', (connection) => ({
+    data(chunk) {
+      if (chunks.push([Buffer.from(chunk).toString(), chunk.buffer === target.buffer]) === 1) connection.write([Uint8Array.of(0)])
+    },
+    readTarget: () => (chunks.length === 1 ? target : undefined),
+    closed: () => done.resolve(),
+  }))
+  const socket = connect(server.port, '127.0.0.1')
+  socket.once('data', () => socket.end('bcdef')).write('a')
+  await done.promise
+  await closeListener(server)
+  assert.deepEqual(chunks, [
+    ['a', false],
+    ['bcd', true],
+    ['ef', false],
+  ])
 })

@@ -77,7 +77,7 @@ function plainConnection(accepted: Socket, readMode: ReadMode): NodeConnection {
   const remote = { host: accepted.remoteAddress ?? '', port: accepted.remotePort ?? 0, connected: true }
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
   let socket = accepted
-  if (readMode === 'shared') socket = withSharedRead(accepted, deliver)
+  if (readMode === 'shared') socket = withSharedRead(accepted, deliver, () => connection.handler.readTarget?.())
   else accepted.on('data', deliver)
   const connection = new NodeConnection(counted(socket), remote)
   return connection

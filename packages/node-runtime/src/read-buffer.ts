@@ -7,6 +7,8 @@ import type { OnReadOpts, SocketConstructorOpts } from 'node:net'
  */
 const readBuffer: Uint8Array = Buffer.allocUnsafeSlow(512 * 1024)
 
+type ReadTarget = () => Uint8Array | undefined
+
 /** Gives `deliver` the bytes of each read as a view of the shared buffer. */
 export function sharedRead(deliver: (chunk: Uint8Array) => void): OnReadOpts {
   return {
@@ -19,19 +21,32 @@ export function sharedRead(deliver: (chunk: Uint8Array) => void): OnReadOpts {
   }
 }
 
+/** As `sharedRead`, but a read goes to the memory that `target` returns after the previous one, if any. */
+function targetedRead(deliver: (chunk: Uint8Array) => void, target: ReadTarget): OnReadOpts {
+  let hasRead = false
+  return {
+    buffer: () => (hasRead ? target() : undefined) ?? readBuffer,
+    callback(length, buffer) {
+      hasRead = true
+      deliver(buffer.subarray(0, length))
+      return true
+    },
+  }
+}
+
 /**
  * Makes an accepted socket read into the shared buffer, if this version of Node allows it. `onread` is a public option only for outgoing
  * sockets. For an accepted one its handle is moved to a new socket with two undocumented names, `_handle` and the option `handle`. If they
  * do not exist, returns the socket itself, with `'data'` events. The socket must not have started to read (`pauseOnConnect`).
  */
-export function withSharedRead(accepted: Socket, deliver: (chunk: Uint8Array) => void): Socket {
+export function withSharedRead(accepted: Socket, deliver: (chunk: Uint8Array) => void, target: ReadTarget): Socket {
   const handle: unknown = Reflect.get(accepted, '_handle')
   if (typeof handle !== 'object' || handle === null || !('readStart' in handle) || !('reading' in handle)) {
     accepted.on('data', deliver)
     return accepted
   }
   Reflect.set(accepted, '_handle', null)
-  const options: SocketConstructorOpts = { onread: sharedRead(deliver) }
+  const options: SocketConstructorOpts = { onread: targetedRead(deliver, target) }
   Reflect.set(options, 'handle', handle)
   const socket = new Socket(options)
   // Without its handle the old socket is only an entry in the server's count of connections.

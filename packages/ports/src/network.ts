@@ -64,6 +64,11 @@ export interface ConnectionHandler {
    * so whatever must live longer is copied (or consumed, e.g. written to a file) before returning.
    */
   data(chunk: Uint8Array): void
+  /**
+   * May be called after `data`. Returns memory into which the next bytes may be read, which saves a copy. It must not be empty, and is lent
+   * to the network until the next `data`, or for ever if none follows.
+   */
+  readTarget?(): Uint8Array | undefined
   /** The kernel has accepted all pending bytes after `write` returned false. */
   drained?(): void
   /** The connection was closed by either side or by an error. Called exactly once, as the last callback. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { BufferPool } from './buffer-pool.ts'
@@ -119,4 +120,34 @@ test('stopping inside the receiver drops the rest of the chunk', () => {
   })
   reader.push(Buffer.concat([framed(Buffer.from('a')), framed(Buffer.from('b'))]))
   assert.equal(frames, 1)
+})
+
+test('large frames that are read into the lent targets arrive whole', () => {
+  const sizes = fc.array(fc.constantFrom(0, 100, 70_000, 300_000, 2 ** 20, 2 ** 20 + 1), { maxLength: 6 })
+  fc.assert(
+    fc.property(sizes, fc.integer({ min: 10_000, max: 600_000 }), (lengths, readBytes) => {
+      const bodies = lengths.map((length) => randomBytes(length))
+      const stream = Buffer.concat(bodies.map(framed))
+      const seen: Buffer[] = []
+      const reader = new FrameReader(2 ** 21, new BufferPool(), (frame) => seen.push(Buffer.from(frame)))
+      const shared = Buffer.alloc(readBytes)
+      for (let at = 0; at < stream.length;) {
+        const target = reader.lendTarget() ?? shared
+        const length = stream.copy(target, 0, at, at + readBytes)
+        assert.ok(length > 0)
+        at += reader.push(target.subarray(0, length))
+      }
+      assert.ok(seen.length === bodies.length && seen.every((frame, index) => frame.equals(bodies[index]!)))
+    }),
+    { numRuns: 40 },
+  )
+})
+
+test('a buffer into which the network may still write does not return to the pool', () => {
+  const pool = new BufferPool()
+  const reader = new FrameReader(2 ** 21, pool, () => assert.fail())
+  reader.push(framed(Buffer.alloc(300_000)).subarray(0, 100_004))
+  assert.equal(reader.lendTarget()?.byteLength, 200_000)
+  reader.stop()
+  assert.equal(pool.heldBytes, 0)
 })

@@ -11,6 +11,10 @@ export type FrameReceiver = (frame: Uint8Array, gathered: boolean) => void
 /** Up to this size the memory of a frame is allocated at once. Larger frames get it while their bytes arrive. */
 const EAGER_BYTES = 64 * 1024
 const GROWTH = 4
+/** A frame of this size is probably followed by another that does not arrive in one chunk. */
+const LARGE_BYTES = 256 * 1024
+/** For the first bytes of such a frame, which are copied. All readers share it, because a chunk is consumed before the next read. */
+const HEAD = Buffer.allocUnsafeSlow(16 * 1024)
 
 /**
  * Splits a byte stream into Kafka's frames, which are an int32 length and that many bytes. A frame that is completely in one chunk is not
@@ -30,6 +34,9 @@ export class FrameReader {
   #gatheredBytes = 0
   /** The size of the last gathered frame. The next one gets as much at once, which saves the copies of growing. */
   #lastGatheredBytes = 0
+  #expectsLarge = false
+  /** Whether the network may write into `#gathered`. */
+  #isLent = false
   /** Whether `admit` has accepted the current frame. */
   #isAdmitted = false
   #isHeld = false
@@ -57,7 +64,7 @@ export class FrameReader {
   push(chunk: Uint8Array): number {
     let at = 0
     const end = chunk.byteLength
-    this.#isHeld = false
+    this.#isHeld = this.#isLent = false
     while (at < end && !this.#stopped && !this.#isHeld) {
       if (this.#frameBytes < 0) {
         if (this.#sizeBytesRead === 0 && end - at >= 4) {
@@ -84,6 +91,19 @@ export class FrameReader {
     return at
   }
 
+  /**
+   * The best place for the bytes that follow the last `push`: the rest of the current frame's buffer, so that they need no copy. Undefined
+   * if any place is as good.
+   */
+  lendTarget(): Uint8Array | undefined {
+    const gathered = this.#gathered
+    if (gathered === undefined) return this.#expectsLarge ? HEAD : undefined
+    const end = Math.min(gathered.byteLength, this.#frameBytes)
+    // The rest of a small frame is read together with the frames behind it.
+    this.#isLent = this.#frameBytes >= LARGE_BYTES && end > this.#gatheredBytes
+    return this.#isLent ? gathered.subarray(this.#gatheredBytes, end) : undefined
+  }
+
   /** Called by the receiver: `push` stops after the current frame. */
   hold(): void {
     this.#isHeld = true
@@ -94,17 +114,20 @@ export class FrameReader {
     const frameBytes = this.#frameBytes
     if (this.#gathered === undefined && end - at >= frameBytes) {
       this.#frameBytes = -1
+      this.#expectsLarge = false
       this.#receive(chunk.subarray(at, at + frameBytes), false)
       return at + frameBytes
     }
     const taken = Math.min(end - at, frameBytes - this.#gatheredBytes)
     const into = this.#room(this.#gatheredBytes + taken)
-    into.set(at === 0 && taken === end ? chunk : chunk.subarray(at, at + taken), this.#gatheredBytes)
+    const isInPlace = chunk.buffer === into.buffer && chunk.byteOffset + at === into.byteOffset + this.#gatheredBytes
+    if (!isInPlace) into.set(at === 0 && taken === end ? chunk : chunk.subarray(at, at + taken), this.#gatheredBytes)
     this.#gatheredBytes += taken
     if (this.#gatheredBytes === frameBytes) {
       this.#gathered = undefined
       this.#gatheredBytes = 0
       this.#lastGatheredBytes = frameBytes
+      this.#expectsLarge = frameBytes >= LARGE_BYTES
       this.#frameBytes = -1
       this.#isAdmitted = false
       this.#receive(into.subarray(0, frameBytes), true)
@@ -134,7 +157,7 @@ export class FrameReader {
   /** Drops the incomplete frame and ignores later bytes. May be called by the receiver. */
   stop(): void {
     this.#stopped = true
-    if (this.#gathered !== undefined) this.#pool.give(this.#gathered)
+    if (this.#gathered !== undefined && !this.#isLent) this.#pool.give(this.#gathered)
     this.#gathered = undefined
   }
 }

@@ -177,6 +177,10 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#goOn()
   }
 
+  readTarget(): Uint8Array | undefined {
+    return this.#unserved.byteLength === 0 ? this.#frames.lendTarget() : undefined
+  }
+
   /** Continues with the bytes that arrived earlier. */
   takeTurn(): void {
     this.#awaitsTurn = false

@@ -172,6 +172,7 @@ export class SocketServer {
     return {
       opened: () => this.#handshakeEnded(own),
       data: (chunk) => own.data(chunk),
+      readTarget: () => own.readTarget(),
       drained: () => own.drained(),
       closed: (error) => {
         if (error?.code === TLS_FAILED) logger.info(`Failed authentication with ${host} (SSL handshake failed: ${error.message})`)

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 
 import type { ConnectionHandler, ListenAddress, Listener, ListenHandlers, Network, RemoteAddress } from '@samsa/ports'
 
+import { noteConnection } from './connection-flood.ts'
 import { NodeConnection } from './connection.ts'
 import { descriptorLimit, growDescriptorTable } from './descriptors.ts'
 import { networkError } from './network-error.ts'
@@ -60,6 +61,7 @@ const KEPT_FOR_FILES = 5120
 const MANY_CONNECTIONS = 16
 
 function accept(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
+  noteConnection()
   const limit = descriptorLimit()
   if (acceptedCount === MANY_CONNECTIONS) growDescriptorTable()
   if (acceptedCount >= limit - Math.min(limit / 2, KEPT_FOR_FILES)) {

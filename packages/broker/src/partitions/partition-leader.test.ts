@@ -115,3 +115,18 @@ test('with fewer in-sync replicas than min.insync.replicas only batches with ack
     assert.deepEqual([partition.meters.failedProduceRequests.count, partition.meters.messagesIn.count], [2, 1])
   })
 })
+
+test('a gap behind a batch that was refused just before the election gets a retriable error, for a short time', async () => {
+  await onLedPartition(1_000_000, async ({ partition }) => {
+    const errorOf = (sequence: number, nowMs: number): number => {
+      const outcome = partition.leader.produce(batch('a', sequence), undefined, { ...options, nowMs }, -1)
+      return outcome === undefined || 'baseOffset' in outcome ? 0 : outcome.errorCode
+    }
+    assert.deepEqual([errorOf(0, 0), errorOf(2, 0)], [0, code.OUT_OF_ORDER_SEQUENCE_NUMBER])
+    partition.isLeader = false
+    assert.equal(errorOf(1, 10), code.NOT_LEADER_OR_FOLLOWER)
+    partition.isLeader = true
+    assert.deepEqual([errorOf(2, 20), errorOf(1, 120), errorOf(2, 120)], [code.NOT_LEADER_OR_FOLLOWER, 0, 0])
+    assert.equal(errorOf(4, 2010), code.OUT_OF_ORDER_SEQUENCE_NUMBER)
+  })
+})

@@ -26,6 +26,9 @@ const ORDINARY_REFUSALS: ReadonlySet<number> = new Set([
   code.KAFKA_STORAGE_ERROR,
 ])
 
+/** Twice the default of `retry.backoff.max.ms`. */
+const RETRY_WINDOW_MS = 2000
+
 /**
  * Writes to a partition that this broker leads (the leader's part of Kafka's Partition). All writes go through this class: those of
  * producers, transaction markers and coordinators. It advances the high watermark, and runs the callbacks that wait for committed offsets.
@@ -43,6 +46,8 @@ export class PartitionLeader {
   #localWaiters: CommitWaiters | undefined
   #replicas: LedReplicas | undefined
   #resignations = 0
+  /** When a producer was last refused because this node did not lead. */
+  #refusedAsFollowerMs = -Infinity
 
   constructor(partition: Partition, parts: LeaderParts) {
     this.#partition = partition
@@ -105,10 +110,21 @@ export class PartitionLeader {
    */
   produce(records: Uint8Array, checked: CheckedRecords | undefined, options: AppendOptions, acks: number): AppendOutcome | undefined {
     const log = this.#writableLog(options.leaderEpoch, acks)
+    if (log === code.NOT_LEADER_OR_FOLLOWER) this.#refusedAsFollowerMs = options.nowMs
     if (typeof log === 'number') return this.#refuse(log, records)
     if (this.#partition.remote?.isOutOfSpace === true) return this.#refuse(code.KAFKA_STORAGE_ERROR, records)
     const outcome = checked === undefined ? log.appendBriefly(records, options) : log.appendChecked(checked, options)
-    return outcome === undefined ? undefined : this.#appended(log, outcome, records)
+    if (outcome === undefined) return undefined
+    if (!('baseOffset' in outcome) && this.#followsOwnRefusal(outcome, options)) return this.#refuse(code.NOT_LEADER_OR_FOLLOWER, records)
+    return this.#appended(log, outcome, records)
+  }
+
+  /**
+   * A producer can learn of this leader from another broker, just before this one does. Its first batch is then refused, and its next one has a gap.
+   * That one gets the same error, because OUT_OF_ORDER_SEQUENCE_NUMBER can be fatal for librdkafka.
+   */
+  #followsOwnRefusal({ errorCode }: RefusedBatch, { nowMs }: AppendOptions): boolean {
+    return errorCode === code.OUT_OF_ORDER_SEQUENCE_NUMBER && Math.abs(nowMs - this.#refusedAsFollowerMs) < RETRY_WINDOW_MS
   }
 
   /** The appends that wait for replicas or for a flush. */

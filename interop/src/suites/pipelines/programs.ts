@@ -64,7 +64,8 @@ export const programs: readonly Program[] = [
     title: 'Quix Streams with state and transactions',
     delivery: 'exactly once',
     counts: true,
-    command: python('quix', ['quixstreams==3.28.1'], 'quix_counter.py'),
+    // The transactions of librdkafka 2.12.2 hang in `pipelines-cluster` on both brokers (its issue 5511).
+    command: python('quix', ['quixstreams==3.28.1', 'confluent-kafka==2.9.0'], 'quix_counter.py'),
   },
   { name: 'kafka-ts-classic', title: 'kafka-ts in a classic group', delivery: 'at least once', command: kafkaTs },
   { name: 'kafka-ts-consumer', title: 'kafka-ts in a group of KIP-848', delivery: 'at least once', command: kafkaTs },

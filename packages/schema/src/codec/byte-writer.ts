@@ -32,6 +32,8 @@ export class ByteWriter {
   view = new DataView(this.bytes.buffer)
   capacity = 0
   at = 0
+  /** Never read; see `#grow`. */
+  ballast: unknown
   #slab = this.bytes.buffer
   /** The start of the current payload. */
   #start = 0
@@ -209,6 +211,10 @@ export class ByteWriter {
     this.#slab = bytes.buffer
     this.view = new DataView(bytes.buffer)
     this.capacity = bytes.length
+    // Slabs are outside V8's heap, and a young collection frees them. Without this weight on the heap it would come so late that 64 MiB of them
+    // start a full collection, which took a third of the CPU of a program that only serializes.
+    // oxlint-disable-next-line unicorn/no-new-array -- `Array.from` would visit each element
+    this.ballast = new Array(SLAB_BYTES / 8)
   }
 }
 

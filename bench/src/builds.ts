@@ -16,9 +16,9 @@ type Workload = (session: Session, topic: string) => Promise<Measures>
 const named = (name: string, { seconds, cpuSeconds }: Cost): Measures => ({ [`${name}, time`]: seconds, [`${name}, CPU`]: cpuSeconds })
 
 const produceAndConsume =
-  (size: number, bytes = TURN_BYTES): Workload =>
+  (size: number): Workload =>
   async (session, topic) => {
-    const count = Math.round(bytes / size)
+    const count = Math.round(TURN_BYTES / size)
     const produced = await session.measured(() => session.produce(topic, size, count, 'none'))
     const consumed = await session.measured(() => session.consume(topic, PARTITIONS, count))
     return { ...named(`produce ${size} B`, produced), ...named(`consume ${size} B`, consumed) }
@@ -33,7 +33,7 @@ const replay =
   }
 
 const workloads = new Map([
-  ['100', produceAndConsume(100, TURN_BYTES / 4)],
+  ['100', produceAndConsume(100)],
   ['1024', produceAndConsume(1024)],
   ['10240', produceAndConsume(10_240)],
   ['replay-100', replay(100, 1200, 800)],

@@ -13,11 +13,15 @@ import { encodeRequestFrame, MetadataRequest, SaslAuthenticateRequest, SaslHands
 import { sleep } from '../../harness/children.ts'
 import { freePort } from '../../harness/nodes.ts'
 import type { Suite } from '../../harness/suite.ts'
+import type { Latency } from './neighbour.ts'
 import { SCRAM_USERS } from './site.ts'
 import type { Storm } from './strangers.ts'
 
 const STRANGERS = 2000
-const ROUNDS = 6
+const ROUNDS = 8
+/** The node closes the connections of the last round meanwhile. */
+const SETTLE_MS = 1500
+const QUIET_MS = 3000
 const MAX_GROWTH_MIB = 32
 const HEAD = { correlationId: 1, clientId: 'stranger' }
 
@@ -89,21 +93,34 @@ export const loginStorm: Suite = {
       return Number((await once(strangers, 'message', { signal: AbortSignal.timeout(300_000) }))[0])
     }
     await using neighbour = new Worker(new URL(import.meta.resolve('./neighbour.ts')), { workerData: `127.0.0.1:${port}` })
-    const latency = async (): Promise<string> => {
+    const latency = async (): Promise<Latency> => {
       neighbour.postMessage('report')
-      return String(await once(neighbour, 'message'))
+      return (await once(neighbour, 'message'))[0]
     }
     await latency()
-    await sleep(5000)
-    log.note(`quiet: ${await latency()}`)
     const residentMib: number[] = []
+    const ratios = { logins: [] as number[], handshakes: [] as number[] }
     for (let round = 1; round <= ROUNDS; round++) {
+      // A shared machine changes its speed within a minute, so each round has its own reference.
+      await sleep(SETTLE_MS)
+      await latency()
+      await sleep(QUIET_MS)
+      const quiet = await latency()
       for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 20_000), STRANGERS)
       for (const bytes of Object.values(UNFINISHED)) await storm(port, bytes, 200)
       const duringLogins = await latency()
       await storm(tlsPort, await clientHello(), 2000)
       residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
-      log.note(`round ${round}: ${residentMib.at(-1)} MiB; logins: ${duringLogins}; TLS handshakes: ${await latency()}`)
+      const duringHandshakes = await latency()
+      ratios.logins.push(duringLogins.p99 / quiet.p99)
+      ratios.handshakes.push(duringHandshakes.p99 / quiet.p99)
+      const phases = Object.entries({ quiet, logins: duringLogins, 'TLS handshakes': duringHandshakes })
+      const texts = phases.map(([name, { p50, p99 }]) => `${name}: p50 ${p50.toFixed(2)} ms, p99 ${p99.toFixed(2)} ms`)
+      log.note(`round ${round}: ${residentMib.at(-1)} MiB; ${texts.join('; ')}`)
+    }
+    for (const [name, each] of Object.entries(ratios)) {
+      const sorted = each.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2))
+      log.note(`p99 during ${name} to the quiet one: median ${sorted[ROUNDS / 2]} (${sorted[0]} to ${sorted.at(-1)}; goal: 2)`)
     }
     // The heap grows to its working size in the first rounds.
     log.check(

@@ -7,6 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 import { Kafka } from '@samsa/client'
 
+/** In milliseconds. */
+export interface Latency {
+  readonly p50: number
+  readonly p99: number
+}
+
 execFileSync('taskset', ['-pc', '1', basename(readlinkSync('/proc/thread-self'))])
 
 const WARM_UP_RECORDS = 1000
@@ -17,7 +23,7 @@ for (let sent = 0; sent < WARM_UP_RECORDS; sent++) await producer.send(record)
 
 const nanoseconds = createHistogram()
 parentPort?.on('message', () => {
-  parentPort?.postMessage([50, 99, 100].map((rank) => `p${rank} ${(nanoseconds.percentile(rank) / 1e6).toFixed(2)} ms`).join(', '))
+  parentPort?.postMessage({ p50: nanoseconds.percentile(50) / 1e6, p99: nanoseconds.percentile(99) / 1e6 } satisfies Latency)
   nanoseconds.reset()
 })
 // Until the suite terminates the thread.

@@ -11,7 +11,7 @@ import { operator } from './cluster/operator.ts'
 import { choosePlan, someOf } from './cluster/plan.ts'
 import type { Plan } from './cluster/plan.ts'
 import { idempotentProducer, plainProducer } from './cluster/producers.ts'
-import { newTopic } from './cluster/topics.ts'
+import { isWorkloadTopic, newTopic } from './cluster/topics.ts'
 import type { Topic } from './cluster/topics.ts'
 import { copier, transactionalProducer } from './cluster/transactions.ts'
 import { WatchedCluster } from './cluster/watched-cluster.ts'
@@ -45,7 +45,7 @@ export interface Variant {
   readonly allFaults?: { readonly count: number }
   /** Runs after the topics of the workloads are created, and before the faults. */
   prepare?(clients: Clients): Promise<void>
-  /** Runs when the clients of the workloads have recovered. Afterwards nothing may write any more. */
+  /** Runs when the nodes, and the clients and topics of the workloads, have recovered. Afterwards nothing may write any more. */
   quieten?(): Promise<void>
   /** The last checks, on the settled cluster. */
   finish(clients: Clients): Promise<void>
@@ -96,8 +96,11 @@ export async function runCluster(
   const checks = workloads.map((workload) => workload.start(clients))
   await schedule.run([...ownFaults, ...(variant?.faults ?? [])], variant?.allFaults?.count ?? FAULTS)
   clients.isCalm = true
+  if (variant?.quieten !== undefined) {
+    await recover(cluster, clients, isWorkloadTopic)
+    await variant.quieten()
+  }
   await recover(cluster, clients)
-  if (variant?.quieten !== undefined) await variant.quieten().then(() => recover(cluster, clients))
 
   cluster.checkEqual()
   const contents = new Map(AUDITED.filter((topic) => topics.includes(topic)).map((topic) => [topic, emptyContents(topic)]))
@@ -110,14 +113,14 @@ export async function runCluster(
   return cluster.simulation.nowMs
 }
 
-async function recover(cluster: WatchedCluster, clients: Clients): Promise<void> {
+async function recover(cluster: WatchedCluster, clients: Clients, isIdle?: (topic: string) => boolean): Promise<void> {
   const { running } = clients
   const { simulation } = cluster
   const deadlineMs = simulation.nowMs + RECOVERY_MS
-  while (running.size > 0 || cluster.unsettled() !== undefined) {
+  while (running.size > 0 || cluster.unsettled(isIdle) !== undefined) {
     assert(
       simulation.nowMs < deadlineMs,
-      () => `no recovery: ${cluster.unsettled() ?? 'the nodes are settled'}; clients at work: ${[...running].join()}`,
+      () => `no recovery: ${cluster.unsettled(isIdle) ?? 'the nodes are settled'}; clients at work: ${[...running].join()}`,
     )
     await simulation.run(200)
     await electAfterLostDisks(cluster, clients)

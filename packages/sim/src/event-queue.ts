@@ -5,29 +5,52 @@ export interface Event {
   readonly atMs: number
   /** Orders events at the same time by the order in which they were scheduled. */
   readonly order: number
-  readonly fire: () => void
+  /** The process that has scheduled it, if any. */
+  readonly owner: object | undefined
+  fire: () => void
   cancelled: boolean
 }
+
+const LEAST_SWEEP = 1000
+
+function nothing(): void {}
 
 /** The events in virtual time, which advances only from one event to the next. */
 export class EventQueue {
   nowMs = 0
   #order = 0
+  #cancelledSinceSweep = 0
   readonly #heap = new Heap<Event>((a, b) => a.atMs - b.atMs || a.order - b.order)
 
   get size(): number {
     return this.#heap.size
   }
 
-  at(atMs: number, fire: () => void): Event {
+  at(atMs: number, fire: () => void, owner?: object): Event {
     this.#order += 1
-    const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order, fire, cancelled: false }
+    const event = { atMs: Math.max(atMs, this.nowMs), order: this.#order, owner, fire, cancelled: false }
     this.#heap.push(event)
     return event
   }
 
-  after(delayMs: number, fire: () => void): Event {
-    return this.at(this.nowMs + Math.max(0, delayMs), fire)
+  after(delayMs: number, fire: () => void, owner?: object): Event {
+    return this.at(this.nowMs + Math.max(0, delayMs), fire, owner)
+  }
+
+  /** Most timeouts are cancelled long before they are due, so they are removed early. */
+  cancel(event: Event): void {
+    event.cancelled = true
+    event.fire = nothing
+    if (++this.#cancelledSinceSweep < Math.max(LEAST_SWEEP, this.#heap.size / 2)) return
+    this.#cancelledSinceSweep = 0
+    const live = [...this.#heap.values()].filter(({ cancelled }) => !cancelled)
+    this.#heap.clear()
+    for (const each of live) this.#heap.push(each)
+  }
+
+  /** Makes the events of a process that has ended do nothing. One long timer would otherwise keep all of its memory. */
+  release(owner: object): void {
+    for (const event of this.#heap.values()) if (event.owner === owner) event.fire = nothing
   }
 
   /** The time of the next event; undefined if there is none. */

@@ -95,5 +95,6 @@ export class SimNode {
     process.alive = false
     process.resume()
     this.#simulation.network.ended(process, polite)
+    this.#simulation.queue.release(process)
   }
 }

@@ -10,6 +10,8 @@ export class SimBucket {
   latencyMs = 10
   /** The number of calls of `get`. */
   reads = 0
+  /** Called after each `put` and `delete` that has taken effect. */
+  changed: ((key: string) => void) | undefined
 
   /** The store for one process. Calls of a process that has ended have no further effect. */
   open({ clock, random }: World): ObjectStore {
@@ -24,7 +26,7 @@ export class SimBucket {
     }
     return {
       url: 'sim:',
-      put: (key, content) => call(key, () => void this.objects.set(key, bytesOf(content))),
+      put: (key, content) => call(key, () => this.#change(key, bytesOf(content))),
       get: (key, { position, length } = { position: 0, length: Infinity }) =>
         call(key, () => {
           this.reads++
@@ -35,9 +37,15 @@ export class SimBucket {
           const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix)).sort()
           return keys.map((key) => ({ key, sizeBytes: this.objects.get(key)?.length ?? 0 }))
         }),
-      delete: (key) => call(key, () => void this.objects.delete(key)),
+      delete: (key) => call(key, () => this.#change(key, undefined)),
       close() {},
     }
+  }
+
+  #change(key: string, bytes: Uint8Array | undefined): void {
+    if (bytes === undefined) this.objects.delete(key)
+    else this.objects.set(key, bytes)
+    this.changed?.(key)
   }
 }
 

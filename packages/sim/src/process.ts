@@ -28,10 +28,8 @@ export class SimProcess {
       trace.add(queue.nowMs, kind, this.node.name, 0)
       fire()
     }
-    const event = queue.after(delayMs, due)
-    return () => {
-      event.cancelled = true
-    }
+    const event = queue.after(delayMs, due, this)
+    return () => queue.cancel(event)
   }
 
   get isPaused(): boolean {

@@ -34,6 +34,11 @@ export class Heap<T> {
     return least
   }
 
+  /** In no particular order. */
+  values(): IteratorObject<T> {
+    return this.#items.values()
+  }
+
   clear(): void {
     this.#items.length = 0
   }

@@ -13,16 +13,17 @@ export class QuorumWatch {
   /** The broker epochs of processes that end without a clean shutdown. */
   readonly #crashed = new Set<number>()
   /** The process that leads each epoch. */
-  readonly #leaders = new Map<number, QuorumHost['raft']>()
-  /** The metadata logs of all processes that a node has had. */
-  readonly #logs = new Map<number, PartitionLog[]>()
+  readonly #leaders = new Map<number, symbol>()
+  /** The metadata log of each node, and the highest offset below which its earlier processes have flushed theirs. */
+  readonly #logs = new Map<number, { readonly log: PartitionLog; readonly earlierEnd: number }>()
   /** The first image that was published at each offset. */
   readonly #images = new Map<number, MetadataImage>()
 
   watch(nodeId: number, quorum: QuorumHost, log: PartitionLog): void {
-    this.#logs.set(nodeId, [...(this.#logs.get(nodeId) ?? []), log])
+    const process = Symbol()
+    this.#logs.set(nodeId, { log, earlierEnd: this.#flushedEnd(nodeId) })
     quorum.onLeaderChange(() => {
-      if (quorum.raft.isLeader) this.#elected(nodeId, quorum, log)
+      if (quorum.raft.isLeader) this.#elected(nodeId, process, quorum, log)
     })
     quorum.publishTo({
       name: 'quorum watch',
@@ -46,13 +47,13 @@ export class QuorumWatch {
     assert(different.size === 0, () => `metadata differs: node ${nodeId} at offset ${offset}, in ${[...different].join('\n')}`)
   }
 
-  #elected(nodeId: number, { raft }: QuorumHost, log: PartitionLog): void {
+  #elected(nodeId: number, process: symbol, { raft }: QuorumHost, log: PartitionLog): void {
     const { epoch } = raft
     assert(
-      (this.#leaders.get(epoch) ?? raft) === raft,
+      (this.#leaders.get(epoch) ?? process) === process,
       () => `two leaders: node ${nodeId} leads epoch ${epoch} of the quorum after another process`,
     )
-    this.#leaders.set(epoch, raft)
+    this.#leaders.set(epoch, process)
     // Delayed votes can elect the leader of an epoch that is over.
     if (epoch < this.leader.epoch) return
     this.leader = { id: nodeId, epoch }
@@ -71,12 +72,17 @@ export class QuorumWatch {
     const { lastContainedOffset: offset, lastContainedEpoch: epoch } = provenance
     assert(epoch === raft.epoch, () => `committed too early: offset ${offset} of epoch ${epoch} by the leader of epoch ${raft.epoch}`)
     const voters = raft.voters.ids()
-    // The records before the start of a log are in a snapshot.
-    const flushed = voters.filter((id) => this.#logs.get(id)?.some((log) => Math.max(log.recoveryPoint, log.logStartOffset) > offset))
+    const flushed = voters.filter((id) => this.#flushedEnd(id) > offset)
     assert(
       2 * flushed.length > voters.length,
       () => `committed too early: ${flushed.length} of ${voters.length} voters have flushed offset ${offset}`,
     )
+  }
+
+  #flushedEnd(nodeId: number): number {
+    const known = this.#logs.get(nodeId)
+    // The records before the start of a log are in a snapshot.
+    return known === undefined ? 0 : Math.max(known.earlierEnd, known.log.recoveryPoint, known.log.logStartOffset)
   }
 
   /** Two logs with the same epoch at an offset are equal up to there (Raft, 5.3). */

@@ -17,8 +17,8 @@ interface History {
   endOffset: number
   /** The end of the last of `batches`, with its leader epoch. */
   last: EpochEnd
-  /** Also those that were deleted or whose process has ended: they may have committed records since the last check. */
-  readonly logs: Set<PartitionLog>
+  /** With their nodes. Also those that were deleted or whose process has ended: they may have committed records since the last check. */
+  readonly logs: Map<PartitionLog, number>
   /** By leader epoch. */
   readonly leaders: Map<number, number>
 }
@@ -62,7 +62,7 @@ export class ReplicaWatch {
     )
     if (topic === 'unclean') return
     if (isReadable && !this.#isCleaned(log)) this.#compare(nodeId, name, log, history)
-    history.logs.add(log)
+    history.logs.set(log, nodeId)
     history.endOffset = Math.max(history.endOffset, highWatermark)
     const { last } = history
     const diverges = last.endOffset > logStartOffset && divergingEpoch(log, last.endOffset, last.epoch) !== undefined
@@ -77,25 +77,36 @@ export class ReplicaWatch {
   }
 
   /** Includes the high watermark of this replica in `committedOffset`. */
-  remember(partition: Partition): void {
+  remember(nodeId: number, partition: Partition): void {
     if (partition.openedLog === undefined) return
     const history = this.#historyOf(partition)
-    history.logs.add(partition.openedLog)
+    history.logs.set(partition.openedLog, nodeId)
     // A former leader takes over the high watermark of its successor, which may be lower.
     history.endOffset = Math.max(history.endOffset, partition.openedLog.highWatermark)
+  }
+
+  /** Keeps only the high watermarks of the node's earlier processes. Their logs would hold whole brokers in memory. */
+  forget(nodeId: number): void {
+    for (const history of this.#histories.values().flatMap((topic) => Object.values(topic))) {
+      for (const [log, id] of history.logs) {
+        if (id !== nodeId) continue
+        history.endOffset = Math.max(history.endOffset, log.highWatermark)
+        history.logs.delete(log)
+      }
+    }
   }
 
   committedOffset(topicId: string, index: number): number {
     const history = this.#histories.get(topicId)?.[index]
     if (history === undefined) return 0
-    history.endOffset = Math.max(history.endOffset, ...Array.from(history.logs, (log) => log.highWatermark))
+    history.endOffset = Math.max(history.endOffset, ...Array.from(history.logs.keys(), (log) => log.highWatermark))
     return history.endOffset
   }
 
   #historyOf({ topicId, index }: Partition): History {
     let topic = this.#histories.get(topicId)
     if (topic === undefined) this.#histories.set(topicId, (topic = []))
-    return (topic[index] ??= { batches: new Map(), endOffset: 0, last: { epoch: -1, endOffset: 0 }, logs: new Set(), leaders: new Map() })
+    return (topic[index] ??= { batches: new Map(), endOffset: 0, last: { epoch: -1, endOffset: 0 }, logs: new Map(), leaders: new Map() })
   }
 
   #compare(nodeId: number, name: string, log: PartitionLog, history: History): void {

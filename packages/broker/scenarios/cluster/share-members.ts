@@ -3,7 +3,7 @@ import { assert } from '@samsa/stdx'
 import { valueOf } from './clients.ts'
 import type { ClientProcess, Clients, Contents, Workload } from './clients.ts'
 import { emptyContents } from './consumers.ts'
-import { committedShareStates, firstOpenOffset, isDecided } from './share-states.ts'
+import { committedShareStates, firstOpenOffset, isDecided, startOffsetOf } from './share-states.ts'
 
 const DELIVERY_LIMIT = 4
 const GROUP_CONFIGS = Object.entries({
@@ -33,7 +33,8 @@ export const shareGroup: Workload = {
 class Members {
   readonly #clients: Clients
   readonly #accepted = emptyContents('ledger')
-  readonly #confirmed: { readonly partition: number; readonly offset: number }[] = []
+  /** By partition and offset. */
+  readonly #confirmed: boolean[][] = []
 
   constructor(clients: Clients) {
     this.#clients = clients
@@ -74,9 +75,15 @@ class Members {
 
   #acknowledged({ partition, offsets, error }: AcknowledgementResult, released: ReadonlySet<string>): void {
     if (error !== undefined) return
-    for (const offset of offsets) if (!released.has(`${partition}:${offset}`)) this.#confirmed.push({ partition, offset })
+    for (const offset of offsets) if (!released.has(`${partition}:${offset}`)) (this.#confirmed[partition] ??= [])[offset] = true
     const states = committedShareStates(this.#clients.cluster)
-    const lost = states && this.#confirmed.find((each) => !isDecided(states.get(each.partition), each.offset))
-    assert(lost === undefined, () => `acknowledgement lost: the committed state lacks ${lost?.offset} of ledger-${lost?.partition}`)
+    if (states === undefined) return
+    this.#confirmed.forEach((confirmed, index) => {
+      const history = states.get(index)
+      for (let offset = startOffsetOf(history); offset < confirmed.length; offset++) {
+        const isKept = confirmed[offset] !== true || isDecided(history, offset)
+        assert(isKept, () => `acknowledgement lost: the committed state lacks ${offset} of ledger-${index}`)
+      }
+    })
   }
 }

@@ -41,15 +41,20 @@ export function isDecided(history: History | undefined, offset: number): boolean
 
 /** The first record that still needs a delivery or a dead letter. */
 export function firstOpenOffset(history: History | undefined): number {
-  let offset = 0
+  let offset = startOffsetOf(history)
   while (statesOf(history, offset)?.some((state) => state !== AVAILABLE && state !== ARCHIVING) ?? true) offset++
   return offset
+}
+
+/** All records below it are decided. */
+export function startOffsetOf(history: History | undefined): number {
+  return Math.max(0, history?.at(-1)?.startOffset ?? 0)
 }
 
 /** Undefined below the start offset. */
 function statesOf(history: History | undefined, offset: number): number[] | undefined {
   if (history === undefined) return []
-  if (offset < (history.at(-1)?.startOffset ?? 0)) return undefined
+  if (offset < startOffsetOf(history)) return undefined
   const batches = history
     .flatMap(({ stateBatches }) => stateBatches)
     .filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)

@@ -64,11 +64,20 @@ export const coldReader: Workload = {
 
 /** Compares the replicas with the objects in the store. */
 export class TierWatch {
-  readonly #bucket: SimBucket
-  readonly #parsed = new WeakMap<Uint8Array, StoredSegment>()
+  /** By key. */
+  readonly #segments = new Map<string, StoredSegment>()
+  /** The results of `#storedEnd`, until the objects of the partition change. */
+  readonly #storedEnds = new Map<string, number>()
 
   constructor(bucket: SimBucket) {
-    this.#bucket = bucket
+    bucket.changed = (key) => {
+      if (!key.endsWith('.log')) return
+      const bytes = bucket.objects.get(key)
+      const segment = parseSegment(key, bytes ?? new Uint8Array())
+      if (bytes === undefined) this.#segments.delete(key)
+      else this.#segments.set(key, segment)
+      this.#storedEnds.delete(segment.name)
+    }
   }
 
   readonly workload: Workload = {
@@ -106,11 +115,8 @@ export class TierWatch {
   }
 
   #checkNothingIsLost(cluster: WatchedCluster): void {
-    const segments = this.#segments()
     for (const state of cluster.partitions().filter(({ topic }) => KEPT.has(topic))) {
-      let storedEnd = 0
-      for (const { startOffset, nextOffset } of segments.filter(({ name }) => name === `${state.topic}-${state.partition}`))
-        if (startOffset <= storedEnd) storedEnd = Math.max(storedEnd, nextOffset)
+      const storedEnd = this.#storedEnd(`${state.topic}-${state.partition}`)
       for (const id of state.replicas) {
         const { logStartOffset = 0, localLogStartOffset = 0 } = cluster.logOf(id, state) ?? {}
         assert(
@@ -137,20 +143,19 @@ export class TierWatch {
         if (log.sizeInBytes > limitBytes) return `node ${id} keeps ${log.sizeInBytes} bytes of ${name}`
       }
     }
-    const garbage = this.#segments().find(({ folder, nextOffset }) => nextOffset <= (starts.get(folder) ?? Infinity))
+    const garbage = this.#segments.values().find(({ folder, nextOffset }) => nextOffset <= (starts.get(folder) ?? Infinity))
     return garbage && `the store keeps ${garbage.key}`
   }
 
-  /** By start offset. */
-  #segments(): StoredSegment[] {
-    const segments: StoredSegment[] = []
-    for (const [key, bytes] of this.#bucket.objects) {
-      if (!key.endsWith('.log')) continue
-      const segment = this.#parsed.get(bytes) ?? parseSegment(key, bytes)
-      this.#parsed.set(bytes, segment)
-      segments.push(segment)
-    }
-    return segments.sort((a, b) => a.startOffset - b.startOffset)
+  /** The offset up to which the store has the partition without a gap. */
+  #storedEnd(name: string): number {
+    let end = this.#storedEnds.get(name)
+    if (end !== undefined) return end
+    end = 0
+    const segments = [...this.#segments.values()].filter((each) => each.name === name).sort((a, b) => a.startOffset - b.startOffset)
+    for (const { startOffset, nextOffset } of segments) if (startOffset <= end) end = Math.max(end, nextOffset)
+    this.#storedEnds.set(name, end)
+    return end
   }
 }
 

@@ -48,7 +48,11 @@ export class WatchedCluster {
       }),
       hooksOf: (id) => ({
         ...plan.hooks,
-        serving: (parts) => void this.#brokers.set(id, parts),
+        serving: (parts) => {
+          for (const partition of this.#brokers.get(id)?.partitions.all() ?? []) this.#replicas.remember(id, partition)
+          this.#replicas.forget(id)
+          this.#brokers.set(id, parts)
+        },
         quorumOpened: (quorum, log) => {
           this.#quorumHosts.set(id, quorum)
           this.quorum.watch(id, quorum, log)
@@ -56,7 +60,7 @@ export class WatchedCluster {
           quorum.publishTo({
             name: 'replica watch',
             onMetadataUpdate: () => {
-              for (const partition of this.#brokers.get(id)?.partitions.all() ?? []) this.#replicas.remember(partition)
+              for (const partition of this.#brokers.get(id)?.partitions.all() ?? []) this.#replicas.remember(id, partition)
             },
           })
         },
@@ -101,7 +105,7 @@ export class WatchedCluster {
       for (const partition of partitions.all()) {
         if (isReady) this.#replicas.check(id, partition, this.quorum.image, isReadable)
         // Just before it ended, the node may have moved a log and committed records to the new one.
-        else this.#replicas.remember(partition)
+        else this.#replicas.remember(id, partition)
       }
     }
   }
@@ -109,9 +113,9 @@ export class WatchedCluster {
   /** The highest high watermark that any replica of the partition has had. */
   committedOffset(topic: string, index: number): number {
     if (this.plan.checkIntervalMs === undefined) this.checkReplicas()
-    for (const { partitions } of this.#brokers.values()) {
+    for (const [id, { partitions }] of this.#brokers) {
       const partition = partitions.get(topic, index)
-      if (partition !== undefined) this.#replicas.remember(partition)
+      if (partition !== undefined) this.#replicas.remember(id, partition)
     }
     return this.#replicas.committedOffset(this.quorum.image.topics.byName.get(topic)?.id ?? '', index)
   }
@@ -133,8 +137,8 @@ export class WatchedCluster {
     return behind && `node ${id} is not in the ISR of ${behind.topic}-${behind.partition} (${behind.isr.join()})`
   }
 
-  /** What still has to happen until all nodes have the same data and no work is open; undefined if nothing. */
-  unsettled(): string | undefined {
+  /** What still has to happen until all nodes have the same data and no work is open; undefined if nothing. Only the offsets of idle topics are compared. */
+  unsettled(isIdle: (topic: string) => boolean = () => true): string | undefined {
     for (const [id, { loader }] of this.#quorumHosts) {
       const problem = this.unrecovered(id)
       if (problem !== undefined) return problem
@@ -150,6 +154,7 @@ export class WatchedCluster {
         const log = this.logOf(id, state)
         if (log === undefined) return `${name} is offline on node ${id}`
         if (this.#brokers.get(id)?.store.futureLog(state.topic, state.partition)) return `${name} is moving on node ${id}`
+        if (!isIdle(state.topic)) continue
         for (const key of ['logEndOffset', 'highWatermark', 'lastStableOffset'] as const) {
           if (log[key] !== endOffset) return `${key} of ${name} is ${log[key]} on node ${id}, its leader ends at ${endOffset}`
         }

@@ -19,7 +19,7 @@ export class StoredDirectory {
   readonly kind = 'directory'
   readonly entries = new Map<string, Stored>()
   modifiedMs = 0
-  #durable = new Map<string, Stored>()
+  readonly #durable = new Map<string, Stored>()
   #journal: Change[] = []
   /** The directories with moves from or to this one. As in a journal, a flush of one also covers the others. */
   #tied = new Set<StoredDirectory>()
@@ -46,8 +46,8 @@ export class StoredDirectory {
     if (this.#journal.length === 0 && this.#tied.size === 0) return
     const tied = [...this.#tied]
     this.#tied.clear()
+    for (const change of this.#journal) this.#makeDurable(change)
     this.#journal = []
-    this.#durable = new Map(this.entries)
     for (const directory of tied) directory.flush()
   }
 
@@ -59,11 +59,7 @@ export class StoredDirectory {
 
   /** Second step: restores the durable entries and applies the surviving changes. */
   applySurvivors(): void {
-    for (const { name, entry, carriedBy, survives } of this.#journal) {
-      if (!(carriedBy?.survives ?? survives)) continue
-      if (entry === undefined) this.#durable.delete(name)
-      else this.#durable.set(name, entry)
-    }
+    for (const change of this.#journal) if ((change.carriedBy ?? change).survives) this.#makeDurable(change)
     this.#journal = []
     this.#tied.clear()
     this.entries.clear()
@@ -78,6 +74,11 @@ export class StoredDirectory {
       yield child
       if (child.kind === 'directory') yield* child.everything()
     }
+  }
+
+  #makeDurable({ name, entry }: Change): void {
+    if (entry === undefined) this.#durable.delete(name)
+    else this.#durable.set(name, entry)
   }
 
   #change(name: string, entry: Stored | undefined, carriedBy: Change | undefined): Change {

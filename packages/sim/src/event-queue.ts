@@ -6,7 +6,7 @@ export interface Event {
   /** Orders events at the same time by the order in which they were scheduled. */
   readonly order: number
   /** The process that has scheduled it, if any. */
-  readonly owner: object | undefined
+  owner: object | undefined
   fire: () => void
   cancelled: boolean
 }
@@ -50,7 +50,7 @@ export class EventQueue {
 
   /** Makes the events of a process that has ended do nothing. One long timer would otherwise keep all of its memory. */
   release(owner: object): void {
-    for (const event of this.#heap.values()) if (event.owner === owner) event.fire = nothing
+    for (const event of this.#heap.values()) if (event.owner === owner) Object.assign(event, { owner: undefined, fire: nothing })
   }
 
   /** The time of the next event; undefined if there is none. */

@@ -8,7 +8,10 @@ const AVAILABLE = 0
 const ARCHIVING = 3
 
 /** The last snapshot of a share partition, and the updates after it. */
-type History = readonly ShareUpdateValue[]
+interface History {
+  startOffset: number
+  readonly batches: ShareUpdateValue['stateBatches'][number][]
+}
 
 /** Reads the committed state of the only share group from a replica's log, by partition. Undefined if no running replica has all of it, undamaged. */
 export function committedShareStates(cluster: WatchedCluster): ReadonlyMap<number, History> | undefined {
@@ -18,7 +21,7 @@ export function committedShareStates(cluster: WatchedCluster): ReadonlyMap<numbe
     state &&
     cluster.plan.brokers.map((id) => cluster.logOf(id, state)).find((each) => each?.isOffline === false && each.highWatermark >= endOffset)
   if (log === undefined) return undefined
-  const histories = new Map<number, ShareUpdateValue[]>()
+  const histories = new Map<number, History>()
   for (let offset = log.logStartOffset; offset < endOffset;) {
     const read = log.read(offset, 1 << 20, { isolation: 'highWatermark', minOneMessage: true })
     const batches = 'records' in read ? [...readBatches(read.records.bytes())] : []
@@ -27,8 +30,11 @@ export function committedShareStates(cluster: WatchedCluster): ReadonlyMap<numbe
       offset = each.offset + 1
       const record = each.key === null ? undefined : decodeShareRecord(each.key, each.value)
       if (record === undefined || record.value === null) continue
-      if (record.type === 'ShareSnapshot') histories.set(record.key.partition, [])
-      histories.get(record.key.partition)?.push(record.value)
+      if (record.type === 'ShareSnapshot') histories.set(record.key.partition, { startOffset: 0, batches: [] })
+      const history = histories.get(record.key.partition)
+      if (history === undefined) continue
+      history.startOffset = record.value.startOffset
+      history.batches.push(...record.value.stateBatches)
     }
   }
   return histories
@@ -48,15 +54,13 @@ export function firstOpenOffset(history: History | undefined): number {
 
 /** All records below it are decided. */
 export function startOffsetOf(history: History | undefined): number {
-  return Math.max(0, history?.at(-1)?.startOffset ?? 0)
+  return Math.max(0, history?.startOffset ?? 0)
 }
 
 /** Undefined below the start offset. */
 function statesOf(history: History | undefined, offset: number): number[] | undefined {
   if (history === undefined) return []
   if (offset < startOffsetOf(history)) return undefined
-  const batches = history
-    .flatMap(({ stateBatches }) => stateBatches)
-    .filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)
+  const batches = history.batches.filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)
   return batches.map(({ deliveryState }) => deliveryState)
 }

@@ -20,6 +20,9 @@ import { Stage } from './stage.ts'
 /** The mean time from one fault to the next. */
 const FAULT_EVERY_MS = 700
 const CLOCK_SYNC_MS = 20_000
+const LONG_FAULTS = 1000
+/** Under faults the smallest segments roll faster than they are copied. Over minutes that leaves a backlog that no recovery can clear in time. */
+const LONG_SEGMENT_SCALE = 5
 
 const CONFIG = {
   ...ACCESS_CONFIG,
@@ -38,7 +41,7 @@ function sizeOf(seed: number): { readonly faults: number; readonly services: rea
   const all = Object.entries(SERVICES)
   if (seed < 100) return { faults: 8, services: [] }
   if (seed < 1000) return { faults: 25, services: all.filter((_, at) => at === seed % all.length) }
-  return { faults: seed % 10 === 0 ? 1000 : 60, services: all }
+  return { faults: seed % 10 === 0 ? LONG_FAULTS : 60, services: all }
 }
 
 /** Makes the segments of the coordinators' and the services' topics roll, so that they too are compacted or tiered, and can rot. */
@@ -79,8 +82,8 @@ function syncClocks(cluster: WatchedCluster): void {
 }
 
 function everything(seed: number, prng: Prng): Variant {
-  const tiers = tiered(prng)
   const size = sizeOf(seed)
+  const tiers = tiered(prng, size.faults === LONG_FAULTS ? LONG_SEGMENT_SCALE : 1)
   let stage: Stage | undefined
   const ownFaults: [string, Fault][] = [
     ['rot in closed segments', rotInClosedSegments],

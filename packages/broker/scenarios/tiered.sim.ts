@@ -12,8 +12,8 @@ import { copier, transactionalProducer } from './cluster/transactions.ts'
 
 const WORKLOADS = [transactionalProducer, copier, shareGroup, plainProducer('expiring'), plainProducer('unclean')]
 
-/** Segments of a few batches, of which one or two stay on the disks. */
-export function tiered(prng: Prng): Variant {
+/** Segments of a few batches, of which one or two stay on the disks. `scale` multiplies their size. */
+export function tiered(prng: Prng, scale = 1): Variant {
   const bucket = new SimBucket()
   const watch = new TierWatch(bucket)
   const chunkBytes = prng.pick([128, 300, 4096])
@@ -31,7 +31,7 @@ export function tiered(prng: Prng): Variant {
   }
   const topicConfigs = {
     'remote.storage.enable': 'true',
-    'internal.segment.bytes': `${prng.pick([400, 800])}`,
+    'internal.segment.bytes': `${scale * prng.pick([400, 800])}`,
     'index.interval.bytes': '100',
     'local.retention.bytes': `${prng.pick([1, 1, 700])}`,
   }

@@ -105,11 +105,15 @@ const streams: Service = (stage, hosts) => {
 /** The operator moves replicas too. In the end the balancers must come to rest, and leave no throttle behind. */
 const balancer: Service = (stage, hosts) => {
   const settings = balanceSettings({ 'interval.ms': '8000', 'grace.ms': '3000', throttle: '50000' })
-  stage.serve(hosts, (world, name) => {
+  const run = (world: World, name: string): Promise<void> => {
     const logger = stage.logging(name).logger('balancer')
     return new Balancer(new Cluster(stage.options(world)), { name, settings, report: (line) => logger.info(line) }).runContinuously()
-  })
+  }
   stage.play('balancer-user', async (world, suffer) => {
+    // The balancer would create it with min.insync.replicas=1, which does not survive the replaced disks of this scenario.
+    const configs = { 'cleanup.policy': 'compact', 'message.timestamp.type': 'LogAppendTime' }
+    ;(await new Kafka(stage.config(world)).admin().createTopics([{ name: '_samsa_balance', partitions: 1, configs }])).all()
+    stage.serve(hosts, run)
     await suffer()
     const throttles = (): string[] =>
       [...stage.cluster.quorum.image.configs.values()].flatMap(({ values }) =>

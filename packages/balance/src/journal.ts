@@ -22,8 +22,9 @@ export class Journal {
   readonly topic: StateTopic
 
   constructor(cluster: Cluster) {
-    // The balancer must be able to empty brokers that have failed.
-    this.topic = new StateTopic(cluster, TOPIC, { 'min.insync.replicas': '1' })
+    // The balancer must be able to empty brokers that have failed. With one required replica there is no ELR (KIP-966), so a
+    // replica that has lost power can be elected, and must have flushed all records.
+    this.topic = new StateTopic(cluster, TOPIC, { 'min.insync.replicas': '1', 'flush.messages': '1' })
   }
 
   get batch(): readonly Step[] | undefined {

@@ -21,7 +21,7 @@ import { Stage } from './stage.ts'
 const FAULT_EVERY_MS = 700
 const CLOCK_SYNC_MS = 20_000
 const LONG_FAULTS = 1000
-/** Under faults the smallest segments roll faster than they are copied. Over minutes that leaves a backlog that no recovery can clear in time. */
+/** Under faults the smallest segments roll faster than they are copied or cleaned. Over minutes the backlog would outlast the recovery. */
 const LONG_SEGMENT_SCALE = 5
 
 const CONFIG = {

@@ -40,6 +40,7 @@ export function tiered(prng: Prng, scale = 1): Variant {
       ...plan,
       config: { ...plan.config, ...Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)])) },
       topicConfigs,
+      compactedConfigs: { 'internal.segment.bytes': `${scale * 600}` },
       producerConfig: { batchSize: 300 },
       hooks: { tieredStorage: (parts) => openTieredStorage(parts, bucket.open(parts.world)) },
     }),

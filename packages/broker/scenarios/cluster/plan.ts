@@ -16,6 +16,8 @@ export interface Plan {
   readonly config: Readonly<Record<string, string>>
   /** For all topics of the workloads, except the compacted one. */
   readonly topicConfigs?: Readonly<Record<string, string>>
+  /** For the compacted one. */
+  readonly compactedConfigs?: Readonly<Record<string, string>>
   /** For producers whose batches could be larger than a segment. */
   readonly producerConfig?: { readonly batchSize: number }
   readonly hooks?: NodeHooks

@@ -117,7 +117,8 @@ export class DeadLetterQueue {
       minOneMessage: true,
       lastOffset: this.#due.at(-1)?.lastOffset,
     })
-    if (read instanceof Promise) return this.#retry('the records are being loaded from remote storage')
+    // After a backoff the cache may have dropped the records again.
+    if (read instanceof Promise) return void read.then(() => this.#attemptAfter(0))
     if (!('records' in read)) return this.#retry(`the records cannot be read: ${errorByCode(read.errorCode).name}`)
     if (read.records.sizeBytes === 0 && this.#source.isRemote(log, offset)) return this.#retry('reads from remote storage are throttled')
     const bytes = new Uint8Array(read.records.sizeBytes)
@@ -143,8 +144,10 @@ export class DeadLetterQueue {
       if (error.code === 0) this.#count('RecordCount', count)
       else this.#count('FailedProduceRequestsPerSec', 1)
       const isSplit = count > 1 && (error.code === code.MESSAGE_TOO_LARGE || error.code === code.RECORD_LIST_TOO_LARGE)
-      if (isSplit) this.#maxLetters = Math.ceil(count / 2)
-      if (isSplit || error.retriable) this.#retry(error.name)
+      if (isSplit) {
+        this.#maxLetters = Math.ceil(count / 2)
+        this.#attemptAfter(0)
+      } else if (error.retriable) this.#retry(error.name)
       else this.#end(count, error.code === 0 ? undefined : error.name)
     })
   }

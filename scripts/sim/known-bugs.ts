@@ -41,7 +41,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
     file: 'log/src/partition/stored-log.ts',
     code: 'this.#epochs.truncateFromEnd(logEndOffset)',
     broken: '',
-    seed: 11,
+    seed: 42,
   },
   'KAFKA-13141': {
     what: 'the leader counts the fetch offset of a follower that diverges',

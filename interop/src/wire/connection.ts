@@ -41,6 +41,10 @@ export class Connection {
     })
   }
 
+  get receivedBytes(): number {
+    return this.#socket.bytesRead
+  }
+
   /** Sends bytes as they are. */
   write(bytes: Uint8Array): void {
     if (!this.closed) this.#socket.write(bytes)

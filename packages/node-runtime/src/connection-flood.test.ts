@@ -1,27 +1,78 @@
+// The state of a flood belongs to the process, so each test has its own.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { test } from 'node:test'
 
-/** Prints the number of collections for the same work, before and during a flood. */
-const PROGRAM = `
-  import { PerformanceObserver } from 'node:perf_hooks'
-  import { setImmediate } from 'node:timers/promises'
-  import { noteConnection } from '${import.meta.resolve('./connection-flood.ts')}'
-  let collections = 0
-  new PerformanceObserver((list) => (collections += list.getEntries().length)).observe({ entryTypes: ['gc'] })
-  async function work(connections) {
-    for (let count = 0; count < connections; count++) noteConnection()
-    collections = 0
-    for (let turn = 0; turn < 1000; turn++) {
-      globalThis.kept = new Array(5000).fill(turn)
-      await setImmediate()
-    }
-    return collections
-  }
-  console.log(JSON.stringify([await work(100), await work(400)]))`
+function outputOf(program: string): unknown {
+  const prelude = `
+    import { setImmediate, setTimeout } from 'node:timers/promises'
+    import { inNextGap, noteConnection, noteRead } from '${import.meta.resolve('./connection-flood.ts')}'
+    import { Newcomers } from '${import.meta.resolve('./newcomers.ts')}'
+    const flood = () => { for (let count = 0; count < 400; count++) noteConnection() }
+    const print = (...values) => console.log(JSON.stringify(values))
+    let nowMs = 1000
+    performance.now = () => nowMs
+    async function turns(count) { while (count-- > 0) await setImmediate() }
+    // Timers never fire, unless a test restores them.
+    const realTimeout = globalThis.setTimeout
+    globalThis.setTimeout = (fire) => realTimeout(fire, 60_000).unref()`
+  const flags = ['--expose-gc', '--min-semi-space-size=4', '--max-semi-space-size=4', '--input-type=module']
+  return JSON.parse(execFileSync(process.execPath, [...flags, '--eval', `${prelude}\n${program}`], { encoding: 'utf8' }))
+}
 
-test('V8 collects its young generation earlier during a flood of connections', () => {
-  const flags = ['--min-semi-space-size=4', '--max-semi-space-size=4', '--input-type=module']
-  const [usual, flooded] = JSON.parse(execFileSync(process.execPath, [...flags, '--eval', PROGRAM], { encoding: 'utf8' }))
-  assert.ok(usual > 0 && flooded > 2 * usual, `${usual} and ${flooded} collections`)
+test('work waits until another client has been served and has paused, and each gap takes one piece', () => {
+  const done = outputOf(`
+    flood()
+    noteRead(100)
+    let done = 0
+    for (let count = 0; count < 3; count++) inNextGap(() => done++)
+    await turns(5)
+    const beforeGap = done
+    gc()
+    nowMs += 0.3
+    await turns(5)
+    print(beforeGap, done)`)
+  assert.deepEqual(done, [0, 1])
+})
+
+test('work does not wait for the reads of newcomers, and is also done if no gap comes', () => {
+  const done = outputOf(`
+    flood()
+    let done = 0
+    noteRead(1)
+    inNextGap(() => done++)
+    await turns(1)
+    const alone = done
+    globalThis.setTimeout = realTimeout
+    noteRead(100)
+    await Promise.all([new Promise(inNextGap), new Promise(inNextGap)])
+    nowMs += 1
+    print(alone)`)
+  assert.deepEqual(done, [1])
+})
+
+test('a gap is used to collect the young generation before it is full', () => {
+  const freed = outputOf(`
+    const { getHeapStatistics } = await import('node:v8')
+    flood()
+    noteRead(100)
+    gc()
+    for (let count = 0; count < 30; count++) globalThis.kept = new Array(5000).fill(count)
+    const before = getHeapStatistics().used_heap_size
+    nowMs += 0.3
+    await turns(2)
+    print(before - getHeapStatistics().used_heap_size > 500_000)`)
+  assert.deepEqual(freed, [true])
+})
+
+test('connections start at once, and in a flood in their order, without waiting for those of another listener', () => {
+  const started = outputOf(`
+    const [crowded, other] = [new Newcomers(), new Newcomers()]
+    const started = []
+    for (let index = 0; index < 500; index++) crowded.add(() => started.push(index))
+    const atOnce = started.length
+    other.add(() => started.push('other'))
+    await turns(200)
+    print(atOnce, started.indexOf('other'), started.filter((each) => each !== 'other').every((each, index) => each === index), started.length)`)
+  assert.deepEqual(started, [199, 201, true, 501])
 })

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import type { Connection, ConnectionHandler, NetworkError, OutgoingBytes } from '@samsa/ports'
 
 import { keepTime } from './clock.ts'
+import { isFlooded, noteRead } from './connection-flood.ts'
 import { FileSender } from './file-sender.ts'
 import { networkError } from './network-error.ts'
 import { systemSendFile } from './system-sendfile.ts'
@@ -45,6 +46,7 @@ export class NodeConnection implements Connection {
   #ending = false
   #closed = false
   #error: NetworkError | undefined
+  #readsInFloods = 0
 
   constructor(socket: Socket, remote: { host: string; port: number; connected: boolean }) {
     this.#socket = socket
@@ -100,6 +102,7 @@ export class NodeConnection implements Connection {
   /** Passes received bytes to the handler. */
   deliver(chunk: Uint8Array): void {
     keepTime()
+    if (isFlooded()) noteRead(++this.#readsInFloods)
     if (!this.#ending) this.handler.data(chunk)
   }
 

@@ -3,10 +3,10 @@ import type { Socket } from 'node:net'
 
 import type { ConnectionHandler, ListenAddress, Listener, ListenHandlers, Network, RemoteAddress } from '@samsa/ports'
 
-import { noteConnection } from './connection-flood.ts'
 import { NodeConnection } from './connection.ts'
 import { descriptorLimit, growDescriptorTable } from './descriptors.ts'
 import { networkError } from './network-error.ts'
+import { Newcomers } from './newcomers.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
@@ -40,7 +40,20 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
     const bound = server.address()
     handlers.listening(typeof bound === 'object' && bound !== null ? bound.port : address.port)
   })
-  server.on('connection', (accepted) => accept(accepted, address, handlers, readMode))
+  const newcomers = new Newcomers()
+  server.on('connection', (accepted) => {
+    if (!hasRoom()) {
+      accepted.destroy()
+      return handlers.crowded?.(acceptedCount)
+    }
+    acceptedCount++
+    newcomers.add(() => {
+      acceptedCount--
+      // A connection that its peer has reset has no address.
+      if (closing || accepted.remoteAddress === undefined) accepted.destroy()
+      else start(accepted, address, handlers, readMode)
+    })
+  })
   const { host, port, backlog = 50 } = address
   server.listen(host === '' ? { port, backlog } : { port, backlog, host })
   return {
@@ -60,15 +73,13 @@ const KEPT_FOR_FILES = 5120
 /** Below this, as in most tests, a process does not prepare for more. */
 const MANY_CONNECTIONS = 16
 
-function accept(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
-  noteConnection()
+function hasRoom(): boolean {
   const limit = descriptorLimit()
   if (acceptedCount === MANY_CONNECTIONS) growDescriptorTable()
-  if (acceptedCount >= limit - Math.min(limit / 2, KEPT_FOR_FILES)) {
-    accepted.destroy()
-    handlers.crowded?.(acceptedCount)
-    return
-  }
+  return acceptedCount < limit - Math.min(limit / 2, KEPT_FOR_FILES)
+}
+
+function start(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
   const connection =
     tls === undefined ? plainConnection(accepted, readMode) : new AcceptedTlsConnection(counted(accepted), tls, allowsPlaintext)
   connection.handler = handlers.accepted(connection)

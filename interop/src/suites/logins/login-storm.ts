@@ -88,8 +88,8 @@ export const loginStorm: Suite = {
     // Linux tends to wake a client on the core of its sender, where it would wait for the end of the node's time slice.
     execFileSync('taskset', ['-pc', '0', `${node.pid}`])
     using strangers = startStrangers()
-    const storm = async (to: number, bytes: Buffer, limitMs: number): Promise<number> => {
-      strangers.send({ port: to, count: STRANGERS, bytes, limitMs } satisfies Storm)
+    const storm = async (to: number, bytes: Buffer, awaits: Storm['awaits']): Promise<number> => {
+      strangers.send({ port: to, count: STRANGERS, bytes, awaits } satisfies Storm)
       return Number((await once(strangers, 'message', { signal: AbortSignal.timeout(300_000) }))[0])
     }
     await using neighbour = new Worker(new URL(import.meta.resolve('./neighbour.ts')), { workerData: `127.0.0.1:${port}` })
@@ -106,10 +106,10 @@ export const loginStorm: Suite = {
       await latency()
       await sleep(QUIET_MS)
       const quiet = await latency()
-      for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 20_000), STRANGERS)
-      for (const bytes of Object.values(UNFINISHED)) await storm(port, bytes, 200)
+      for (const [name, bytes] of Object.entries(REFUSED)) log.equal(`closed after ${name}`, await storm(port, bytes, 'close'), STRANGERS)
+      for (const [name, bytes] of Object.entries(UNFINISHED)) log.equal(`answered ${name}`, await storm(port, bytes, 'answer'), STRANGERS)
       const duringLogins = await latency()
-      await storm(tlsPort, await clientHello(), 2000)
+      log.equal('answered half a handshake', await storm(tlsPort, await clientHello(), 'answer'), STRANGERS)
       residentMib.push(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10)
       const duringHandshakes = await latency()
       ratios.logins.push(duringLogins.p99 / quiet.p99)

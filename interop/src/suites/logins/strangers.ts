@@ -1,4 +1,4 @@
-// A process that opens many connections, sends the same bytes on all at once, and answers with the number that the node has closed.
+// A process that opens many connections, sends the same bytes on all at once, and answers with the number that got what they wait for.
 import { sleep } from '../../harness/children.ts'
 import { Connection } from '../../wire/connection.ts'
 
@@ -6,16 +6,18 @@ export interface Storm {
   readonly port: number
   readonly count: number
   readonly bytes: Buffer
-  readonly limitMs: number
+  readonly awaits: 'close' | 'answer'
 }
 
-async function storm({ port, count, bytes, limitMs }: Storm): Promise<void> {
+const LIMIT_MS = 20_000
+
+async function storm({ port, count, bytes, awaits }: Storm): Promise<void> {
   const connections: Connection[] = []
   while (connections.length < count) connections.push(await Connection.open(port))
   for (const connection of connections) connection.write(bytes)
-  const closed = (): number => connections.filter((connection) => connection.closed).length
-  for (let waitedMs = 0; waitedMs < limitMs && closed() < count; waitedMs += 20) await sleep(20)
-  const result = closed()
+  const served = (): number => connections.filter((each) => each.closed || (awaits === 'answer' && each.receivedBytes > 0)).length
+  for (let waitedMs = 0; waitedMs < LIMIT_MS && served() < count; waitedMs += 20) await sleep(20)
+  const result = served()
   for (const connection of connections) connection.end()
   process.send?.(result)
 }

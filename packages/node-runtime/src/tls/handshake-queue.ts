@@ -1,5 +1,7 @@
 import type { Clock } from '@samsa/ports'
 
+import { inNextGap } from '../connection-flood.ts'
+
 /** Starts a handshake, and calls `ended` when it has succeeded or failed. */
 export type Handshake = (ended: () => void) => void
 
@@ -7,7 +9,7 @@ const MAX_UNDER_WAY = 64
 /** After this time a handshake no longer counts, so that silent clients cannot keep the others out. */
 const STALLED_MS = 200
 
-/** Node computes handshakes on the event loop, in about a millisecond each. This queue starts one per turn. */
+/** Node computes handshakes on the event loop, in about a millisecond each. This queue starts one per turn at most. */
 export class HandshakeQueue {
   readonly #clock: Clock
   readonly #waiting = new Set<Handshake>()
@@ -31,7 +33,7 @@ export class HandshakeQueue {
   #schedule(): void {
     if (this.#isScheduled || this.#waiting.size === 0 || this.#underWay.size >= MAX_UNDER_WAY) return
     this.#isScheduled = true
-    this.#clock.after(0, () => {
+    inNextGap(() => {
       const [next] = this.#waiting
       if (next !== undefined) this.#start(next)
       this.#isScheduled = false

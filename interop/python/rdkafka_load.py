@@ -1,4 +1,5 @@
 """librdkafka with idempotence and otherwise default settings, as a load. src/load/load-client.ts describes the input and the output."""
+import logging
 import os
 import queue
 import sys
@@ -10,12 +11,24 @@ PLAIN, TRANSACTIONAL = 'librdkafka-idempotent', 'librdkafka-transactional'
 PARTITIONS = range(3)
 VALUE = '.' * 200
 common = {'bootstrap.servers': sys.argv[1]}
-producer = Producer({**common, 'enable.idempotence': True})
 transactions = queue.Queue()
 
 
 def say(*parts):
     os.write(1, (' '.join(map(str, parts)) + '\n').encode())
+
+
+class EpochChanges(logging.Handler):
+    """With a new epoch, librdkafka sends batches again that may have been written (its issue 4953)."""
+
+    def emit(self, record):
+        if 'ERRSEQ' in record.getMessage() or 'bumped epoch' in record.getMessage():
+            say('error', record.getMessage())
+
+
+logger = logging.Logger('librdkafka')
+logger.addHandler(EpochChanges())
+producer = Producer({**common, 'enable.idempotence': True, 'debug': 'eos'}, logger=logger)
 
 
 def delivered(error, message):

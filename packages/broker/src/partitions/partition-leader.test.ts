@@ -8,6 +8,7 @@ import type { LedPartition } from '../../test/led-partition.ts'
 import { code } from '../error-codes.ts'
 import type { Partition } from './partition.ts'
 
+const { NOT_LEADER_OR_FOLLOWER: NOT_LEADER, OUT_OF_ORDER_SEQUENCE_NUMBER: GAP } = code
 const LEADER_EPOCH = 3
 const options: AppendOptions = { origin: 'client', leaderEpoch: LEADER_EPOCH, nowMs: 0 }
 
@@ -116,17 +117,45 @@ test('with fewer in-sync replicas than min.insync.replicas only batches with ack
   })
 })
 
-test('a gap behind a batch that was refused just before the election gets a retriable error, for a short time', async () => {
+/** Produces one record for each sequence number, and returns the error codes. */
+function errorsOf({ leader }: Partition, sequences: readonly number[], nowMs = 0): (number | undefined)[] {
+  return sequences.map((sequence) => leader.produce(batch('a', sequence), undefined, { ...options, nowMs }, -1)?.errorCode)
+}
+
+function refuseAsFollower(partition: Partition, sequence: number): void {
+  partition.isLeader = false
+  assert.deepEqual(errorsOf(partition, [sequence]), [NOT_LEADER])
+  partition.isLeader = true
+}
+
+test('the batches in flight behind a refused one get its error, also after they have waited', async () => {
   await onLedPartition(1_000_000, async ({ partition }) => {
-    const errorOf = (sequence: number, nowMs: number): number => {
-      const outcome = partition.leader.produce(batch('a', sequence), undefined, { ...options, nowMs }, -1)
-      return outcome === undefined || 'baseOffset' in outcome ? 0 : outcome.errorCode
-    }
-    assert.deepEqual([errorOf(0, 0), errorOf(2, 0)], [0, code.OUT_OF_ORDER_SEQUENCE_NUMBER])
-    partition.isLeader = false
-    assert.equal(errorOf(1, 10), code.NOT_LEADER_OR_FOLLOWER)
-    partition.isLeader = true
-    assert.deepEqual([errorOf(2, 20), errorOf(1, 120), errorOf(2, 120)], [code.NOT_LEADER_OR_FOLLOWER, 0, 0])
-    assert.equal(errorOf(4, 2010), code.OUT_OF_ORDER_SEQUENCE_NUMBER)
+    assert.deepEqual(errorsOf(partition, [0, 2]), [0, GAP])
+    refuseAsFollower(partition, 1)
+    assert.deepEqual(errorsOf(partition, [2, 3, 1, 2, 3], 20_000), [NOT_LEADER, NOT_LEADER, 0, 0, 0])
+    partition.registration = { ...partition.registration, replicas: [1, 2] }
+    partition.minInSyncReplicas = 2
+    assert.deepEqual(errorsOf(partition, [4]), [code.NOT_ENOUGH_REPLICAS])
+    partition.minInSyncReplicas = 1
+    assert.deepEqual(errorsOf(partition, [5, 4, 5]), [code.NOT_ENOUGH_REPLICAS, 0, 0])
+  })
+})
+
+test('a gap is reported as such if it is repeated, is not in flight with the refused batch, or comes much later', async () => {
+  await onLedPartition(1_000_000, async ({ partition }) => {
+    errorsOf(partition, [0])
+    refuseAsFollower(partition, 1)
+    assert.deepEqual(errorsOf(partition, [2, 2]), [NOT_LEADER, GAP])
+    refuseAsFollower(partition, 1)
+    assert.deepEqual(errorsOf(partition, [2, 3, 4, 5, 6]), [NOT_LEADER, NOT_LEADER, NOT_LEADER, NOT_LEADER, GAP])
+    refuseAsFollower(partition, 1)
+    assert.deepEqual(errorsOf(partition, [2], 61_000), [GAP])
+  })
+})
+
+test("a producer's second batch does not overtake its first one, which was refused", async () => {
+  await onLedPartition(1_000_000, async ({ partition }) => {
+    refuseAsFollower(partition, 0)
+    assert.deepEqual(errorsOf(partition, [1, 0, 1]), [NOT_LEADER, 0, 0])
   })
 })

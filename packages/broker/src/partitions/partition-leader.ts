@@ -8,6 +8,7 @@ import type { LedReplicas } from '../replication/led-replicas.ts'
 import type { TopicMeters } from '../metrics/topic-meters.ts'
 import { CommitWaiters } from './commit-waiters.ts'
 import type { Partition } from './partition.ts'
+import { RefusedSequences } from './refused-sequences.ts'
 
 /** The parts that the leaders of all partitions share. */
 export interface LeaderParts {
@@ -26,9 +27,6 @@ const ORDINARY_REFUSALS: ReadonlySet<number> = new Set([
   code.KAFKA_STORAGE_ERROR,
 ])
 
-/** Twice the default of `retry.backoff.max.ms`. */
-const RETRY_WINDOW_MS = 2000
-
 /**
  * Writes to a partition that this broker leads (the leader's part of Kafka's Partition). All writes go through this class: those of
  * producers, transaction markers and coordinators. It advances the high watermark, and runs the callbacks that wait for committed offsets.
@@ -46,8 +44,7 @@ export class PartitionLeader {
   #localWaiters: CommitWaiters | undefined
   #replicas: LedReplicas | undefined
   #resignations = 0
-  /** When a producer was last refused because this node did not lead. */
-  #refusedAsFollowerMs = -Infinity
+  #refusedSequences: RefusedSequences | undefined
 
   constructor(partition: Partition, parts: LeaderParts) {
     this.#partition = partition
@@ -110,21 +107,22 @@ export class PartitionLeader {
    */
   produce(records: Uint8Array, checked: CheckedRecords | undefined, options: AppendOptions, acks: number): AppendOutcome | undefined {
     const log = this.#writableLog(options.leaderEpoch, acks)
-    if (log === code.NOT_LEADER_OR_FOLLOWER) this.#refusedAsFollowerMs = options.nowMs
-    if (typeof log === 'number') return this.#refuse(log, records)
-    if (this.#partition.remote?.isOutOfSpace === true) return this.#refuse(code.KAFKA_STORAGE_ERROR, records)
+    if (typeof log === 'number') return this.#refuseForNow(log, records, options)
+    if (this.#partition.remote?.isOutOfSpace === true) return this.#refuseForNow(code.KAFKA_STORAGE_ERROR, records, options)
+    const earlier = this.#refusedSequences?.before(records, options.nowMs)
+    if (earlier?.wasFirst === true) return this.#refuseForNow(earlier.errorCode, records, options)
     const outcome = checked === undefined ? log.appendBriefly(records, options) : log.appendChecked(checked, options)
     if (outcome === undefined) return undefined
-    if (!('baseOffset' in outcome) && this.#followsOwnRefusal(outcome, options)) return this.#refuse(code.NOT_LEADER_OR_FOLLOWER, records)
+    if (earlier !== undefined && outcome.errorCode === code.OUT_OF_ORDER_SEQUENCE_NUMBER) {
+      return this.#refuseForNow(earlier.errorCode, records, options)
+    }
     return this.#appended(log, outcome, records)
   }
 
-  /**
-   * A producer can learn of this leader from another broker, just before this one does. Its first batch is then refused, and its next one has a gap.
-   * That one gets the same error, because OUT_OF_ORDER_SEQUENCE_NUMBER can be fatal for librdkafka.
-   */
-  #followsOwnRefusal({ errorCode }: RefusedBatch, { nowMs }: AppendOptions): boolean {
-    return errorCode === code.OUT_OF_ORDER_SEQUENCE_NUMBER && Math.abs(nowMs - this.#refusedAsFollowerMs) < RETRY_WINDOW_MS
+  #refuseForNow(errorCode: number, records: Uint8Array, { nowMs }: AppendOptions): RefusedBatch {
+    this.#refusedSequences ??= new RefusedSequences()
+    this.#refusedSequences.add(records, errorCode, nowMs)
+    return this.#refuse(errorCode, records)
   }
 
   /** The appends that wait for replicas or for a flush. */

@@ -188,6 +188,7 @@ async function readBothTiers({ simulation }: WatchedCluster, replica: Partition,
       await simulation.run(25)
       continue
     }
+    attempts = 0
     const [batch] = readBatches(read.records.bytes())
     assert(
       batch !== undefined && batch.baseOffset <= offset && batch.isCrcValid,

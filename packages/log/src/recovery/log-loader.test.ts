@@ -82,6 +82,15 @@ test('a log that ends before its start offset begins there, without epochs and p
   assert.deepEqual([log.logEndOffset, log.producerIdCount, offsetsOf(world, '.log'), storedEpochs(world)], [9, 0, [9], []])
 })
 
+test('records that come back with an earlier start offset after a crash have their epochs', () => {
+  const world = written()
+  world.log.deleteRecordsBefore(5)
+  assert.deepEqual(storedEpochs(world), ['2 5'])
+  world.crash()
+  const log = world.open(false, 6, 0)
+  assert.deepEqual([log.logStartOffset, log.endOffsetForEpoch(1)], [0, { leaderEpoch: 1, endOffset: 4 }])
+})
+
 test('epochs and snapshots follow the start of the log', () => {
   const world = written()
   world.log.deleteRecordsBefore(4)

@@ -56,9 +56,10 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
       partition: options.topicPartition,
       reason: unusable,
     })
-  if (options.isTiered && !options.wasCleanShutdown && beginsBeforeEpochs(options, names)) epochs.clear()
+  const lacksEpochs = !options.wasCleanShutdown && beginsBeforeEpochs(options, names)
+  if (lacksEpochs) epochs.clear()
   // Without epochs nothing of a tiered log can be copied, or found in remote storage.
-  yield* openSegments(options, names, unusable !== undefined || (options.isTiered && epochs.latest === undefined))
+  yield* openSegments(options, names, unusable !== undefined || lacksEpochs || (options.isTiered && epochs.latest === undefined))
   producerState.reloadSnapshots(names.filter((name) => !name.endsWith(DELETED_SUFFIX)))
   yield* repairTransactionIndexes(options)
   log.recoveryPoint = options.recoveryPoint
@@ -91,7 +92,10 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
   return logStartOffset
 }
 
-/** The checkpoint of epochs follows a new log start offset at once. That offset is written later, so a crash can bring records back without epochs. */
+/**
+ * The checkpoint of epochs follows a new log start offset at once. That offset is written later, so a crash can bring records back without
+ * epochs. A leader would then not notice that a follower has other records there.
+ */
 function beginsBeforeEpochs({ epochs, logStartOffset }: LoaderOptions, names: readonly string[]): boolean {
   const epochsStart = epochs.entries[0]?.startOffset ?? 0
   return logStartOffset < epochsStart && names.some((name) => name.endsWith(LOG_SUFFIX) && (offsetOfName(name) ?? Infinity) < epochsStart)

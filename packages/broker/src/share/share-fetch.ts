@@ -50,6 +50,8 @@ export class ShareFetch {
   readonly #done: Done
   readonly #sources: Source[] = []
   readonly #results = new Map<string, FetchResult>()
+  /** These wait for remote storage. Reading them again meanwhile would multiply the reads with each wake. */
+  readonly #loading = new Set<Source>()
   #state: 'waiting' | 'reading' | 'done' = 'waiting'
   #isOverdue: boolean
   #timer: Timer | undefined
@@ -128,7 +130,7 @@ export class ShareFetch {
       const { log, topic } = led.partition
       if (led.failure !== undefined) this.#fail(target, led.failure.errorCode)
       const plan = led.plan(this.#demand(maxRecords))
-      if (plan === undefined || log === undefined) continue
+      if (plan === undefined || log === undefined || this.#loading.has(source)) continue
       const read = led.partition.read(log, plan.firstOffset, maxBytes - bytes, {
         isolation,
         minOneMessage: bytes === 0,
@@ -136,7 +138,7 @@ export class ShareFetch {
       })
       // An ACL may have been removed while the fetch waited.
       if (!access.has('Read', 'Topic', topic)) this.#fail(target, code.TOPIC_AUTHORIZATION_FAILED)
-      else if (read instanceof Promise) void read.then(() => this.#parts.turn.run(() => this.wake()))
+      else if (read instanceof Promise) this.#wakeAfter(read, source)
       else if (read === BEING_REPAIRED) continue
       else if (!('records' in read)) this.#fail(target, read.errorCode)
       else if (read.records.sizeBytes > 0) {
@@ -148,6 +150,14 @@ export class ShareFetch {
     }
     const { minBytes } = this.#request
     return { reads, bytes, isEnough: bytes >= minBytes && (bytes > 0 || this.#sources.every(({ led }) => led.isLoaded)) }
+  }
+
+  #wakeAfter(loaded: Promise<void>, source: Source): void {
+    this.#loading.add(source)
+    void loaded.then(() => {
+      this.#loading.delete(source)
+      this.#parts.turn.run(() => this.wake())
+    })
   }
 
   #wait(): void {

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { unrestricted } from '@samsa/auth'
 import { Cluster } from '@samsa/client'
-import { exchange, HttpServer, Logins } from '@samsa/http'
+import { exchange, HttpServer, Logins, Router } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
 import { errors, RestError } from './errors.ts'
@@ -9,10 +9,10 @@ import { METRICS_MEDIA_TYPE, RegistryMetrics } from './metrics.ts'
 import { defaultSettings, urlOf } from './options.ts'
 import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
 import { Call, Write } from './rest/call.ts'
-import type { Permissions } from './rest/call.ts'
+import type { Permissions, Routes } from './rest/call.ts'
 import { bodyOf, checkMediaTypes, hasBody, MEDIA_TYPE, withMediaType } from './rest/messages.ts'
-import { Router } from './rest/router.ts'
 import { allRoutes } from './rest/routes.ts'
+import { findTarget } from './rest/target.ts'
 import { SchemaParser } from './rules/schema-parser.ts'
 import type { RegistryView } from './rules/schema-parser.ts'
 import { Catalog } from './state/catalog.ts'
@@ -36,7 +36,7 @@ export class Registry implements AsyncDisposable {
   readonly #reader: LogReader
   readonly #election: Election
   readonly #writer: LogWriter
-  readonly #router: Router
+  readonly #router: Router<Routes[string]>
   readonly #logins: Logins<Permissions> | undefined
   readonly #metrics: RegistryMetrics
   readonly #server: HttpServer
@@ -107,7 +107,7 @@ export class Registry implements AsyncDisposable {
     if (permissions === undefined) throw errors.unauthorized()
     if (url === '/metrics' && method === 'GET')
       return { status: 200, body: this.#metrics.expose(), headers: ['Content-Type', METRICS_MEDIA_TYPE] }
-    const target = this.#router.find(method, url)
+    const target = findTarget(this.#router, method, url)
     checkMediaTypes(request)
     const body = hasBody(request) ? await bodyOf(request) : ''
     if (this.#state === 'loading') await this.ready.catch((error: unknown) => Promise.reject(errors.store(error)))

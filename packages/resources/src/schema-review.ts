@@ -1,6 +1,6 @@
 import { normalizeSchema } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
-import { parseStored, RegistryError } from '@samsa/serde'
+import { parseStored, unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, SchemaInfo, SchemaRegistryClient } from '@samsa/serde'
 import type { SchemaResource } from './resources.ts'
 import { breakages, changedLines } from './schema-changes.ts'
@@ -77,16 +77,6 @@ export async function registrationOf(
 
 export function configPath(subject: string): string {
   return `/config/${encodeURIComponent(subject)}`
-}
-
-/** Undefined if the registry reports that the subject or its setting does not exist. A plain 404 is a wrong URL, and stays an error. */
-export async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
-  try {
-    return await response
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
-    throw error
-  }
 }
 
 function isSame(a: Schema, b: Schema): boolean {

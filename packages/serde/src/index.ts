@@ -1,6 +1,6 @@
 export { SchemaRegistryClient } from './registry-client.ts'
 export type * from './registry-entities.ts'
-export { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
+export { RegistryError, RegistryUnavailableError, unlessMissing } from './registry-errors.ts'
 export type { RegistryConfig } from './registry-transport.ts'
 export { InvalidSchemaError, InvalidValueError } from '@samsa/schema'
 export { UnknownSchemaError } from './decoder-cache.ts'

@@ -13,6 +13,16 @@ export class RegistryError extends Error {
   }
 }
 
+/** Undefined if the registry reports that the subject or its setting does not exist. A plain 404 is a wrong URL, and stays an error. */
+export async function unlessMissing<T>(response: Promise<T>): Promise<T | undefined> {
+  try {
+    return await response
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
+    throw error
+  }
+}
+
 /** No node of the registry has processed a request, also after retries. `cause` is the last failure. */
 export class RegistryUnavailableError extends Error {
   override readonly name = 'RegistryUnavailableError'

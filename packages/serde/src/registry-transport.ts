@@ -1,5 +1,6 @@
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
 
 export interface RegistryConfig {
@@ -77,7 +78,7 @@ export class RegistryTransport {
         }
       }
       if (attempt >= maxRetries) break
-      const waitMs = this.#random.below(Math.min(LONGEST_WAIT_MS, retriesWaitMs * 2 ** attempt) + 1)
+      const waitMs = this.#random.below(exponentialDelayMs(attempt, { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }) + 1)
       await new Promise<void>((resolve) => this.clock.after(waitMs, resolve))
     }
     const urls = this.#nodes.map(({ url }) => url)

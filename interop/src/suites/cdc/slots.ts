@@ -40,7 +40,7 @@ export const slots: Suite = {
 
     await worker.request('PUT', '/connectors/slot/pause')
     await fillSegments(3)
-    await logged(worker, /The replication slot slot retains \d+ MiB of WAL. After \d+ MiB more it is lost/)
+    await logged(worker, /The replication slot slot retains [\d.]+ MiB of WAL. After [\d.]+ \w+ more it is lost/)
     await whileStopped(worker, 'slot', async () => {
       await accounts.change()
       await fillSegments(6)

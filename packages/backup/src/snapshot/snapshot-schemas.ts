@@ -1,6 +1,6 @@
 import { readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { RegistryError } from '@samsa/serde'
+import { unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, SchemaRegistryClient, SubjectVersion } from '@samsa/serde'
 import { decodeBytes } from './snapshot-file.ts'
 import type { Snapshot, SnapshotBytes } from './snapshot-file.ts'
@@ -70,14 +70,4 @@ export async function importSchemas(registry: SchemaRegistryClient, schemas: rea
   for (const { subject, version, deleted } of schemas.toReversed())
     if (deleted) await unlessMissing(registry.deleteVersion(subject, version))
   for (const subject of subjects) await unlessMissing(registry.request('DELETE', `/mode/${encodeURIComponent(subject)}`))
-}
-
-/** A plain 404 is a wrong URL, and stays an error. */
-async function unlessMissing<Result>(response: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await response
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
-    throw error
-  }
 }

@@ -26,8 +26,8 @@ test('a slot continues only between its confirmed position and the end of the WA
 
 test("a slot warns at the configured size, or at half of the server's limit", () => {
   assert.equal(growthWarning('s', { ...slot, safeBytes: 10 * MIB }, 10 * MIB), undefined)
-  assert.match(growthWarning('s', slot, 9 * MIB) ?? '', /retains 9 MiB.*fill the disk/)
-  assert.match(growthWarning('s', { ...slot, safeBytes: 8 * MIB }, 10 * MIB) ?? '', /After 8 MiB more/)
+  assert.match(growthWarning('s', slot, 9 * MIB) ?? '', /retains 9\.0 MiB.*fill the disk/)
+  assert.match(growthWarning('s', { ...slot, safeBytes: 8 * MIB }, 10 * MIB) ?? '', /After 8\.0 MiB more/)
 })
 
 test('an offset of Debezium continues at its last commit', () => {

@@ -1,5 +1,6 @@
 // A replication slot makes the server keep its WAL from the confirmed position on.
 import { ConnectError, RetriableError } from '@samsa/connect'
+import { formatBytes } from '@samsa/stdx'
 import type { CaptureContext } from '../capture/database.ts'
 import { Connection } from './connection.ts'
 import { formatLsn } from './lsn.ts'
@@ -57,15 +58,13 @@ export function gapOf(name: string, slot: Slot | undefined, lsn: number): string
   return undefined
 }
 
-const mebibytes = (bytes: number): string => `${Math.max(0, Math.round(bytes / 2 ** 20))} MiB`
-
 export function growthWarning(name: string, { retainedBytes, safeBytes }: Slot, warningBytes: number): string | undefined {
   if (retainedBytes < Math.min(warningBytes, safeBytes ?? Infinity)) return undefined
   const outlook =
     safeBytes === null
       ? 'It can fill the disk of the database, because max_slot_wal_keep_size is not set.'
-      : `After ${mebibytes(safeBytes)} more it is lost, and a new snapshot is needed.`
-  return `The replication slot ${name} retains ${mebibytes(retainedBytes)} of WAL. ${outlook} Look for a paused connector or a long transaction.`
+      : `After ${formatBytes(Math.max(0, safeBytes))} more it is lost, and a new snapshot is needed.`
+  return `The replication slot ${name} retains ${formatBytes(retainedBytes)} of WAL. ${outlook} Look for a paused connector or a long transaction.`
 }
 
 /** Checks the slot until the task stops. It has its own connection, because a slot grows when the task does not poll. */

@@ -1,4 +1,5 @@
 import type { LogFields } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
 import type { ConfigOf } from '../api/settings.ts'
@@ -127,7 +128,7 @@ export class ErrorPolicy<Original> {
       } catch (error) {
         const leftMs = deadlineMs - world.clock.monotonicMs()
         if (!(error instanceof RetriableError) || leftMs <= 0) throw error
-        const delayMs = FIRST_DELAY_MS * 2 ** attempt
+        const delayMs = exponentialDelayMs(attempt, { firstMs: FIRST_DELAY_MS, largestMs: Infinity })
         await sleep(Math.min(leftMs, delayMs <= maxDelayMs ? delayMs : (maxDelayMs * (1 + world.random.below(1000))) / 1000))
         if (signal.aborted) throw error
         this.#reporting.counters['total-record-failures']++

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Access } from '@samsa/auth'
 import { ConfigException } from '@samsa/config-value'
-import { HttpServer, Logins, readBody } from '@samsa/http'
+import { HttpServer, Logins, readBody, Router } from '@samsa/http'
 import type { Authenticate, Reply } from '@samsa/http'
 import type { Connection, ConnectionHandler, Listener } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
@@ -15,7 +15,7 @@ import type { Endpoint } from './listeners.ts'
 import { credentialsIn, REQUEST_TIMEOUT_MS } from './peers.ts'
 import { RestError, WrongWorker } from './rest-error.ts'
 import { flag, json, matchPath } from './route.ts'
-import type { Call, Need, Routes } from './route.ts'
+import type { Call, Need, Route, Routes } from './route.ts'
 import type { Serve, SharedListeners } from './shared-listeners.ts'
 import { adminRoutes, workerRoutes } from './worker-routes.ts'
 
@@ -64,7 +64,7 @@ export class RestServer {
   async listen(): Promise<Endpoint[]> {
     const { listeners, 'admin.listeners': adminListeners } = this.#services.config.values
     const { internalOnly, hosted } = this.#options
-    const serving = (routes: Routes): Serve => this.#serve.bind(this, routes)
+    const serving = (routes: Routes): Serve => this.#serve.bind(this, new Router(routes))
     const listen = (serve: Serve): Promise<Endpoint[]> => Promise.all(listeners.map((text) => this.#listen('listeners', text, serve)))
     if (internalOnly !== undefined)
       return await internalOnly.listeners.join(internalOnly.path, serving(internalRoutes), (serve) => ({
@@ -124,13 +124,13 @@ export class RestServer {
     return new HttpServer(world.clock, respond, allowedHosts && withOwnHosts(config, allowedHosts))
   }
 
-  async #serve(routes: Routes, url: string, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
+  async #serve(router: Router<Route>, url: string, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
     const { method = '', headers } = request
     const [path = ''] = url.split('?')
     const query = new URLSearchParams(url.slice(path.length))
     const refused = refuseAmbiguous(method, origin, path, query)
     if (refused !== undefined) return refused
-    const { methods, name, task } = matchPath(routes, path)
+    const { methods, name, task } = matchPath(router, path)
     if (method === 'OPTIONS') return { status: 200, body: '', headers: ['Allow', [...methods.keys(), method].join(',')] }
     const route = methods.get(method === 'HEAD' ? 'GET' : method)
     if (route === undefined) throw new RestError(405, 'HTTP 405 Method Not Allowed')

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import type { Reply } from '@samsa/http'
+import { segmentsOf } from '@samsa/http'
+import type { Reply, Router } from '@samsa/http'
 import type { RawConfig } from '../config/worker-config.ts'
 import { isObject, isTextMap, jsonText, parseJsonAsTexts } from '../storage/json.ts'
 import type { JsonObject } from '../storage/json.ts'
@@ -61,19 +62,9 @@ export function asObject(value: unknown, fields: readonly string[]): JsonObject 
 }
 
 /** The routes of a path by method, with its parameters. Throws status 404 if it has none. */
-export function matchPath(routes: Routes, path: string): { methods: Map<string, Route>; name: string; task: number } {
-  const segments = path.replace(/\/$/, '').split('/')
-  const match = { methods: new Map<string, Route>(), name: '', task: 0 }
-  const fits = (part: string, segment = ''): boolean =>
-    part === ':name' ? segment !== '' : part === ':task' ? /^\d{1,9}$/.test(segment) : part === segment
-  for (const [key, route] of Object.entries(routes)) {
-    const [method = '', pattern = ''] = key.split(' ')
-    const parts = pattern.replace(/\/$/, '').split('/')
-    if (parts.length !== segments.length || !parts.every((part, at) => fits(part, segments[at]))) continue
-    match.methods.set(method, route)
-    match.name = decodeURIComponent(segments[parts.indexOf(':name')] ?? '')
-    match.task = Number(segments[parts.indexOf(':task')])
-  }
-  if (match.methods.size === 0) throw new RestError(404, 'HTTP 404 Not Found')
-  return match
+export function matchPath(router: Router<Route>, path: string): { methods: ReadonlyMap<string, Route>; name: string; task: number } {
+  const resource = router.find(segmentsOf(path))
+  const { name, task } = resource?.parameters ?? {}
+  if (resource === undefined || name === '' || !/^\d{1,9}$/.test(task ?? '0')) throw new RestError(404, 'HTTP 404 Not Found')
+  return { methods: resource.methods, name: name ?? '', task: Number(task) }
 }

@@ -1,4 +1,4 @@
-import { messageOf, Sequence } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf, Sequence } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import type { Membership } from '../group/membership.ts'
 import type { Peers } from '../rest/peers.ts'
@@ -158,7 +158,11 @@ export class Leader {
         return await asLeader().catch(forward)
       } catch (error) {
         if (attempt === ATTEMPTS) throw error
-        await sleepUntilAbort(this.#services.world.clock, FIRST_RETRY_MS * 2 ** (attempt - 1), signal)
+        await sleepUntilAbort(
+          this.#services.world.clock,
+          exponentialDelayMs(attempt - 1, { firstMs: FIRST_RETRY_MS, largestMs: Infinity }),
+          signal,
+        )
       }
     }
   }

@@ -15,13 +15,13 @@ export const configRoutes: Routes = {
     zookeeper: {},
     httpserver: {},
   }),
-  'GET /v3/config/*'(call, coordinator) {
+  'GET /v3/config/:coordinator'(call, coordinator) {
     const modules = ownValue(modulesOf(call), coordinator)
     return modules === undefined
       ? refusal(404, 'invalid request type')
       : { message: 'module list returned', coordinator, modules: Object.keys(modules) }
   },
-  'GET /v3/config/*/*': moduleDetail,
+  'GET /v3/config/:coordinator/:module': moduleDetail,
   'GET /v3/admin/loglevel': (call) => ({ message: 'log level returned', level: levelOf(call) }),
   'POST /v3/admin/loglevel'({ logging, body }) {
     const level = ownValue(LEVELS, String(body['level']).toLowerCase())

@@ -11,31 +11,31 @@ const NO_CLUSTER = refusal(404, 'cluster not found')
 
 export const burrowRoutes: Routes = {
   'GET /v3/kafka': ({ settings }) => ({ message: 'cluster list returned', clusters: [settings.clusterName] }),
-  'GET /v3/kafka/*': (call, cluster) => moduleDetail(call, 'cluster', cluster),
-  'GET /v3/kafka/*/topic': (call, cluster) =>
+  'GET /v3/kafka/:cluster': (call, cluster) => moduleDetail(call, 'cluster', cluster),
+  'GET /v3/kafka/:cluster/topic': (call, cluster) =>
     isOurs(call, cluster) ? { message: 'topic list returned', topics: call.topics.names } : NO_CLUSTER,
-  'GET /v3/kafka/*/topic/*'(call, cluster, topic) {
+  'GET /v3/kafka/:cluster/topic/:topic'(call, cluster, topic) {
     const offsets = call.topics.partitionsOf(topic).map(({ endOffset }) => endOffset)
     return isOurs(call, cluster) && offsets.length > 0
       ? { message: 'topic offsets returned', offsets }
       : refusal(404, 'cluster or topic not found')
   },
-  'GET /v3/kafka/*/topic/*/consumers'(call, cluster, topic) {
+  'GET /v3/kafka/:cluster/topic/:topic/consumers'(call, cluster, topic) {
     const consumers = groupIds(call, (group) => group.topics().includes(topic))
     return isOurs(call, cluster) ? { message: 'consumers of topic returned', consumers } : NO_CLUSTER
   },
-  'GET /v3/kafka/*/consumer': (call, cluster) =>
+  'GET /v3/kafka/:cluster/consumer': (call, cluster) =>
     isOurs(call, cluster) ? { message: 'consumer list returned', consumers: groupIds(call, hasCommits) } : NO_CLUSTER,
-  'GET /v3/kafka/*/consumer/*'(call, cluster, groupId) {
+  'GET /v3/kafka/:cluster/consumer/:group'(call, cluster, groupId) {
     const group = groupOf(call, cluster, groupId)
     if (group === undefined) return refusal(404, 'cluster or consumer not found')
     const detailOf = (topic: string): object[] => call.topics.partitionsOf(topic).map((source) => partitionDetail(call, group, source))
     return { message: 'consumer detail returned', topics: Object.fromEntries(group.topics().map((topic) => [topic, detailOf(topic)])) }
   },
-  'GET /v3/kafka/*/consumer/*/status': (call, cluster, groupId) => consumerStatus(call, cluster, groupId, false),
-  'GET /v3/kafka/*/consumer/*/lag': (call, cluster, groupId) => consumerStatus(call, cluster, groupId, true),
-  'DELETE /v3/kafka/*/consumer/*': forget,
-  'DELETE /v3/kafka/*/consumer/*/topic/*': forget,
+  'GET /v3/kafka/:cluster/consumer/:group/status': (call, cluster, groupId) => consumerStatus(call, cluster, groupId, false),
+  'GET /v3/kafka/:cluster/consumer/:group/lag': (call, cluster, groupId) => consumerStatus(call, cluster, groupId, true),
+  'DELETE /v3/kafka/:cluster/consumer/:group': forget,
+  'DELETE /v3/kafka/:cluster/consumer/:group/topic/:topic': forget,
 }
 
 function isOurs({ settings }: Call, cluster: string): boolean {

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { CLUSTER_NAME, unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
-import { HttpServer, Logins, readBody } from '@samsa/http'
+import { HttpServer, Logins, readBody, Router, segmentsOf } from '@samsa/http'
 import type { Authenticate, Reply } from '@samsa/http'
 import type { Connection, ConnectionHandler, LoggerLevels } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
@@ -11,7 +11,7 @@ import { configRoutes } from './burrow-config.ts'
 import { burrowRoutes } from './burrow-routes.ts'
 import { lagMetrics } from './lag-metrics.ts'
 import { reportRoutes } from './report-routes.ts'
-import { findRoute, refusal } from './route.ts'
+import { refusal } from './route.ts'
 import type { Answer, Call } from './route.ts'
 
 type Permissions = Pick<Access, 'allows' | 'changed'>
@@ -26,6 +26,7 @@ export interface MonitorApiOptions {
 }
 
 const ROUTES = { ...burrowRoutes, ...configRoutes, ...reportRoutes }
+const ROUTER = new Router(ROUTES)
 const INDEX = { message: 'Samsa lag monitor', routes: [...Object.keys(ROUTES), 'GET /metrics'] }
 const MAX_BODY_BYTES = 16 * 1024
 
@@ -77,10 +78,11 @@ export class MonitorApi {
     await monitor.ready
     if (path === '/') return INDEX
     if (path === '/metrics') return text(200, lagMetrics(monitor), 'text/plain; version=0.0.4')
-    const route = findRoute(ROUTES, method, path)
-    if (route === undefined) return json(404, { error: true, message: 'invalid request type', result: {} })
+    const resource = ROUTER.find(segmentsOf(path))
+    const route = resource?.methods.get(method)
+    if (resource === undefined || route === undefined) return json(404, { error: true, message: 'invalid request type', result: {} })
     const body = method === 'POST' ? await objectIn(request) : {}
-    const answer = await route({ ...monitor.watched, monitor, logging: this.#logging, body })
+    const answer = await route({ ...monitor.watched, monitor, logging: this.#logging, body }, ...Object.values(resource.parameters))
     if (need === 'Alter' && answer['error'] !== true) access.changed?.(`lag monitor: ${method} ${path} ${JSON.stringify(body)}`)
     return answer
   }

@@ -5,12 +5,12 @@ import type { Routes } from './route.ts'
 
 export const reportRoutes: Routes = {
   'GET /groups': ({ monitor }) => ({ message: 'groups returned', problem: monitor.problem, groups: monitor.groups() }),
-  'GET /groups/*'({ monitor }, groupId) {
+  'GET /groups/:group'({ monitor }, groupId) {
     const group = monitor.group(groupId)
     return group === undefined ? refusal(404, 'group not found') : { message: 'group returned', group, history: monitor.history(groupId) }
   },
   'GET /flows': async ({ monitor }) => ({ message: 'flows returned', flows: await monitor.flows() }),
-  'GET /flows/*': async ({ monitor, topics }, topic) =>
+  'GET /flows/:topic': async ({ monitor, topics }, topic) =>
     topics.partitionsOf(topic).length === 0
       ? refusal(404, 'topic not found')
       : { message: 'flows returned', flows: await monitor.flows([topic]) },
@@ -21,6 +21,6 @@ export const reportRoutes: Routes = {
     const silence: NewSilence = { group: '', durationMs: 0, ...body }
     return { httpStatus: 201, message: 'silence added', silence: await monitor.silence(silence) }
   },
-  'DELETE /silences/*': async ({ monitor }, id) =>
+  'DELETE /silences/:id': async ({ monitor }, id) =>
     (await monitor.unsilence(id)) ? { message: 'silence removed' } : refusal(404, 'silence not found'),
 }

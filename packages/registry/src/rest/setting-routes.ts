@@ -6,7 +6,7 @@ import { configShape, modeShape } from '../state/settings.ts'
 import { contextName, contextOf, GLOBAL_CONTEXT, isValidSubject } from '../state/subject-name.ts'
 import { Write } from './call.ts'
 import type { Call, Routes } from './call.ts'
-import { contextIn } from './router.ts'
+import { contextIn } from './target.ts'
 
 /** Configurations, modes and contexts. */
 export function settingRoutes(canChangeModes: boolean): Routes {

@@ -1,10 +1,11 @@
 import type { Schema } from '@samsa/schema'
+import { unlessMissing } from '@samsa/serde'
 import type { CompatibilityLevel, SchemaRegistryClient } from '@samsa/serde'
 import type { Comparison, Kind, Memo } from '../kind.ts'
 import { ResourceError } from '../resources.ts'
 import type { SchemaResource } from '../resources.ts'
 import { breakageLines } from '../schema-changes.ts'
-import { configPath, latestVersion, registrationOf, reviewSchema, unlessMissing, versionWith } from '../schema-review.ts'
+import { configPath, latestVersion, registrationOf, reviewSchema, versionWith } from '../schema-review.ts'
 
 export const schemas: Kind<{ readonly subject: string }, SchemaResource> = {
   name: 'schema',

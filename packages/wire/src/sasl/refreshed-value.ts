@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
 
 /** A value with its times in milliseconds since the epoch. */
 export interface Lease<Value> {
@@ -69,7 +70,7 @@ export class RefreshedValue<Value> {
         return lease.value
       },
       (error: unknown) => {
-        load.nextMs = clock.monotonicMs() + Math.min(maxBackoffMs, backoffMs * 2 ** this.#failures++)
+        load.nextMs = clock.monotonicMs() + exponentialDelayMs(this.#failures++, { firstMs: backoffMs, largestMs: maxBackoffMs })
         throw error
       },
     )

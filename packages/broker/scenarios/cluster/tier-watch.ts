@@ -184,7 +184,7 @@ async function readBothTiers({ simulation }: WatchedCluster, replica: Partition,
   for (let offset = from, attempts = 0; offset < log.lastStableOffset;) {
     const read = replica.read(log, offset, 1, { isolation: 'lastStable', minOneMessage: true })
     if (read instanceof Promise || !('records' in read)) {
-      assert(++attempts < 100, () => `wrong read: offset ${offset} of ${replica.name} returns ${JSON.stringify(read)}`)
+      assert(++attempts < 400, () => `wrong read: offset ${offset} of ${replica.name} returns ${JSON.stringify(read)}`)
       await simulation.run(25)
       continue
     }

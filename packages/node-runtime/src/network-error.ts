@@ -20,7 +20,9 @@ const TLS_ADVICE: readonly (readonly [RegExp, string])[] = [
 export function networkError(cause: unknown, socket?: Socket): NetworkError {
   const code = systemCode(cause) ?? 'EIO'
   const message = messageOf(cause)
-  const refusedServer = socket !== undefined && 'authorizationError' in socket && Boolean(socket.authorizationError)
+  // With `rejectUnauthorized: false` a socket keeps the reason, and may end much later for another one.
+  const refusal = socket !== undefined && 'authorizationError' in socket ? socket.authorizationError : undefined
+  const refusedServer = refusal === code || refusal === message
   const tlsReason = refusedServer ? message : /:SSL routines:[^:]*:([^:]+)/.exec(message)?.[1]
   const error = tlsReason === undefined ? new NetworkError(code, message) : tlsError(tlsReason)
   error.cause = cause

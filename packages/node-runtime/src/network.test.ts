@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { describe, test } from 'node:test'
 
@@ -262,4 +263,20 @@ test('a read goes to the target of the handler, and the next one to the shared b
     ['bcd', true],
     ['ef', false],
   ])
+})
+
+test('the kernel probes an idle outgoing connection within seconds', { skip: process.platform !== 'linux' }, async () => {
+  const server = await serve('shared', echo)
+  const opened = Promise.withResolvers<void>()
+  const connection = createNodeNetwork().connect(
+    { host: '127.0.0.1', port: server.port },
+    { opened: opened.resolve, data() {}, closed() {} },
+  )
+  await opened.promise
+  const [local, remote] = [connection.localPort, server.port].map((port) => port.toString(16).toUpperCase().padStart(4, '0'))
+  // Timer 2 is keep-alive, and its time is in hundredths of a second (proc_net(5)).
+  const [, left = ''] = new RegExp(`:${local} \\w+:${remote} 01 \\S+ 02:(\\w+)`).exec(readFileSync('/proc/net/tcp', 'utf8')) ?? []
+  connection.destroy()
+  await closeListener(server)
+  assert.ok(Number.parseInt(left, 16) <= 1000, left)
 })

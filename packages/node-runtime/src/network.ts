@@ -101,12 +101,15 @@ function counted(socket: Socket): Socket {
   return socket.once('close', () => acceptedCount--)
 }
 
+/** Node then sends ten probes, one each second. Linux would wait two hours, and JoinGroup five minutes for a broker without power. */
+const KEEP_ALIVE_IDLE_MS = 10_000
+
 function connectTo(address: RemoteAddress, handler: ConnectionHandler): NodeConnection {
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
   const { host, port, tls } = address
   const onread = sharedRead(deliver)
-  const socket =
-    tls === undefined ? connect({ host, port, noDelay: true, keepAlive: true, onread }) : NodeTlsContext.of(tls).connect(host, port, onread)
+  const socket = tls === undefined ? connect({ host, port, onread }) : NodeTlsContext.of(tls).connect(host, port, onread)
+  socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_IDLE_MS)
   const connection = new NodeConnection(socket, { host, port, connected: false })
   connection.handler = handler
   connection.start()

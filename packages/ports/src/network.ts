@@ -8,7 +8,10 @@ import type { TlsContext, TlsSession, TlsSettings } from './tls.ts'
 export interface Network {
   /** Binds and listens; `listening` or `failed` is called later, exactly one of them. Port 0 takes a free port. */
   listen(address: ListenAddress, handlers: ListenHandlers): Listener
-  /** Starts connecting; the handler's `opened` or `closed` is called later. */
+  /**
+   * Starts connecting; the handler's `opened` or `closed` is called later. If the other machine vanishes while all that was sent has
+   * arrived, TCP's keep-alive closes the connection after about 20 seconds.
+   */
   connect(address: RemoteAddress, handler: ConnectionHandler): Connection
   /** Loads keys and certificates. Throws a TlsSettingsError. */
   tlsContext(settings: TlsSettings): TlsContext

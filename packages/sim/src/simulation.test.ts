@@ -211,6 +211,20 @@ describe('network', () => {
     assert.deepEqual([second.text, second.closed], ['y', ['ECONNRESET']])
   })
 
+  test('keep-alive ends an idle connection to a machine that has lost power', async () => {
+    const simulation = new Simulation({ seed: 7 })
+    const [server, client] = [simulation.node('server', (world) => echoServer(world)), simulation.node('client', () => {})]
+    for (const node of [server, client]) node.start()
+    await simulation.run(10)
+    const { closed } = dial(client.world, 'server', 'x')
+    await simulation.run(100)
+    server.losePower()
+    await simulation.run(19_000)
+    assert.equal(closed.length, 0)
+    await simulation.run(2000)
+    assert.deepEqual(closed, ['ETIMEDOUT'])
+  })
+
   test('an ended process gets no timers, completions or bytes', async () => {
     const simulation = new Simulation({ seed: 8 })
     let heard = 0

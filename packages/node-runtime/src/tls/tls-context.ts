@@ -77,8 +77,7 @@ export class NodeTlsContext implements TlsContext {
     }
     this.#sessions.delete(server)
     const socket = nodeTls().connect(options)
-    socket.on('session', (session) => this.#sessions.set(server, session))
-    return socket.setNoDelay(true).setKeepAlive(true)
+    return socket.on('session', (session) => this.#sessions.set(server, session))
   }
 }
 

@@ -11,6 +11,7 @@ const silent: ConnectionHandler = { data() {}, closed() {} }
 export class SimEndpoint implements Connection {
   readonly owner: SimProcess
   handler: ConnectionHandler = silent
+  isOutgoing = false
   remoteHost = ''
   remotePort = 0
   localHost = ''

@@ -18,6 +18,8 @@ export interface NetworkOptions {
   readonly connectTimeoutMs?: number
 }
 
+const KEEP_ALIVE_MS = 20_000
+
 interface SimListener {
   readonly process: SimProcess
   readonly handlers: ListenHandlers
@@ -125,6 +127,7 @@ export class SimNetwork {
 
   connect(process: SimProcess, address: RemoteAddress, handler: ConnectionHandler): SimEndpoint {
     const endpoint = new SimEndpoint(this, process)
+    endpoint.isOutgoing = true
     endpoint.handler = handler
     endpoint.tlsContext = address.tls
     endpoint.remoteHost = address.host
@@ -178,6 +181,7 @@ export class SimNetwork {
       this.#abandoned.push(new WeakRef(endpoint))
       if (!polite) {
         if (out !== undefined) out.segments.length = 0
+        if (peer?.isOutgoing === true) this.#probe(peer)
       } else if (this.#prng.chance(0.5) && out !== undefined) this.finish(out)
       else if (peer !== undefined) this.#reset(endpoint, peer)
     }
@@ -186,6 +190,13 @@ export class SimNetwork {
   /** Reports the end of the connections of all processes that have ended. */
   closeAbandoned(): void {
     for (const endpoint of this.#abandoned.splice(0)) endpoint.deref()?.reportClose(undefined)
+  }
+
+  /** TCP's keep-alive. Bytes that have not arrived are sent again instead. */
+  #probe(endpoint: SimEndpoint): void {
+    this.#queue.after(KEEP_ALIVE_MS, () => {
+      if (endpoint.state === 'open' && endpoint.out?.segments.length === 0) endpoint.fail('ETIMEDOUT')
+    })
   }
 
   #arrive(flow: Flow): void {

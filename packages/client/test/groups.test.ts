@@ -4,7 +4,7 @@ import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { FencedInstanceIdError, SubscriptionPattern, partitionKey } from '../src/index.ts'
-import type { Consumer, ConsumerConfig, Kafka, RebalanceListener, TopicPartition } from '../src/index.ts'
+import type { Assignor, Consumer, ConsumerConfig, Kafka, RebalanceListener, TopicPartition } from '../src/index.ts'
 
 async function createTopics(kafka: Kafka, names: readonly string[], partitions = 4): Promise<void> {
   const admin = kafka.admin()
@@ -314,5 +314,32 @@ test('polls with a timeout of 0 also return records', async () => {
     let count = 0
     while (count < 8) count += (await consumer.poll({ timeoutMs: 0 })).count
     await consumer.close()
+  })
+})
+
+test('a leader that was expelled while its assignor worked does not use that result in the next generation', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await createTopics(kafka, ['t'])
+    const calls: ((partition: number) => void)[] = []
+    const slow: Assignor = {
+      name: 'slow',
+      isCooperative: false,
+      assign: (_topics, members) =>
+        new Promise((resolve) =>
+          calls.push((partition) => resolve(new Map(members.keys().map((id) => [id, [{ topic: 't', partition }]])))),
+        ),
+    }
+    await using consumer = kafka.consumer(config({ partitionAssignmentStrategy: [slow] }))
+    consumer.subscribe(['t'])
+    await pollUntil([consumer], () => calls.length === 1, world)
+    await using admin = kafka.admin()
+    ;(await admin.removeMembersFromConsumerGroup('g', 'all')).all()
+    await pollUntil([consumer], () => calls.length === 2, world)
+    for (const [partition, finish] of calls.entries()) finish(partition)
+    await pollUntil([consumer], () => consumer.assignment().length > 0, world)
+    assert.deepEqual(consumer.assignment(), [{ topic: 't', partition: 1 }])
   })
 })

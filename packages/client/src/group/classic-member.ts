@@ -286,6 +286,7 @@ export class ClassicMember implements GroupMember {
   async #join(memberId: string, reason: string): Promise<void> {
     const { assignors, rackId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs } = this.#settings
     this.meters.joins++
+    const isCurrent = this.#sameJoin()
     try {
       const topics = this.#host.topics()
       const owned = this.#host.owned()
@@ -314,23 +315,27 @@ export class ClassicMember implements GroupMember {
         },
         { timeoutMs: Math.max(this.#cluster.requestTimeoutMs, maxPollIntervalMs + JOIN_GRACE_MS) },
       )
-      this.#run(this.#core.joined(this.#nowMs, answer))
+      if (isCurrent()) this.#run(this.#core.joined(this.#nowMs, answer))
     } catch (error) {
-      this.#unanswered(error, () => this.#core.joinFailed(this.#nowMs))
+      if (isCurrent()) this.#unanswered(error, () => this.#core.joinFailed(this.#nowMs))
     }
     this.#host.ring()
   }
 
   async #divide(effect: ClassicEffect & { do: 'divide' }): Promise<void> {
+    const isCurrent = this.#sameJoin()
     try {
-      this.#run(this.#core.divided(effect.isSkipped ? [] : await this.#division.divide(effect.protocol, effect.members)))
+      const assignments = effect.isSkipped ? [] : await this.#division.divide(effect.protocol, effect.members)
+      if (isCurrent()) this.#run(this.#core.divided(assignments))
     } catch (error) {
+      if (!isCurrent()) return
       this.#failure = error
       this.#host.ring()
     }
   }
 
   async #sync(effect: ClassicEffect & { do: 'sync' }): Promise<void> {
+    const isCurrent = this.#sameJoin()
     try {
       const answer = await this.#coordinator.call(
         SYNC,
@@ -345,12 +350,19 @@ export class ClassicMember implements GroupMember {
         },
         { timeoutMs: Math.max(this.#cluster.requestTimeoutMs, this.#settings.maxPollIntervalMs + JOIN_GRACE_MS) },
       )
+      if (!isCurrent()) return
       this.#division.generation(this.#core.generationId, answer.errorCode === 0 ? answer.assignment : undefined)
       this.#run(this.#core.synced(this.#nowMs, answer))
     } catch (error) {
-      this.#unanswered(error, () => this.#core.syncFailed(this.#nowMs))
+      if (isCurrent()) this.#unanswered(error, () => this.#core.syncFailed(this.#nowMs))
     }
     this.#host.ring()
+  }
+
+  /** A member that is expelled joins again while its last request or its assignor may still be at work. Their results must not count for the new join. */
+  #sameJoin(): () => boolean {
+    const { joins } = this.meters
+    return () => this.meters.joins === joins
   }
 
   async #heartbeat(): Promise<void> {

@@ -23,6 +23,8 @@ const CLOCK_SYNC_MS = 20_000
 const LONG_FAULTS = 1000
 /** Under faults the smallest segments roll faster than they are copied or cleaned. Over minutes the backlog would outlast the recovery. */
 const LONG_SEGMENT_SCALE = 5
+/** With one batch for each fetch, so would an empty replica of a long log. */
+const LONG_CONFIG = { 'replica.fetch.max.bytes': '4000' }
 
 const CONFIG = {
   ...ACCESS_CONFIG,
@@ -83,7 +85,8 @@ function syncClocks(cluster: WatchedCluster): void {
 
 function everything(seed: number, prng: Prng): Variant {
   const size = sizeOf(seed)
-  const tiers = tiered(prng, size.faults === LONG_FAULTS ? LONG_SEGMENT_SCALE : 1)
+  const isLong = size.faults === LONG_FAULTS
+  const tiers = tiered(prng, isLong ? LONG_SEGMENT_SCALE : 1)
   let stage: Stage | undefined
   const ownFaults: [string, Fault][] = [
     ['rot in closed segments', rotInClosedSegments],
@@ -92,7 +95,7 @@ function everything(seed: number, prng: Prng): Variant {
   return {
     plan(chosen) {
       const plan = tiers.plan(chosen)
-      return { ...plan, config: { ...plan.config, ...CONFIG }, loginOf, cleansAll: true, checkIntervalMs: 100 }
+      return { ...plan, config: { ...plan.config, ...CONFIG, ...(isLong && LONG_CONFIG) }, loginOf, cleansAll: true, checkIntervalMs: 100 }
     },
     workloads: [access, ...WORKLOADS, shareGroup, operator, tuner, ...tiers.workloads],
     faults: [...tiers.faults, ...ownFaults, ...ownFaults, ...ownFaults],

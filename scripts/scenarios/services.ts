@@ -73,7 +73,7 @@ const connect: Service = async (stage, hosts, lengthMs) => {
   })
 }
 
-const streams: Service = (stage, hosts) => {
+const streams: Service = (stage, hosts, lengthMs) => {
   const chosen = chooseConfig(stage.cluster.simulation.prng.fork())
   const run = async (world: World, applicationId: string, clientId: string, own = {}): Promise<void> => {
     const instance = new KafkaStreams(
@@ -97,7 +97,7 @@ const streams: Service = (stage, hosts) => {
     const kafka = new Kafka(stage.config(world))
     await openShop(kafka, world)
     stage.serve(hosts, (own, host) => run(own, 'app', host, chosen))
-    await Promise.all([suffer(), feedShop(kafka.producer(), world, 6000, () => stage.isCalm)])
+    await Promise.all([suffer(), feedShop(kafka.producer({ deliveryTimeoutMs: lengthMs + PATIENCE_MS }), world, 6000, () => stage.isCalm)])
     await Promise.race([run(world, 'calm', 'calm'), checkShop(kafka, chosen, (what, check) => until(world, what, check))])
   })
 }

@@ -5,6 +5,7 @@ import { Kafka, toolkit } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
 import { Gateway } from '../src/index.ts'
 import { PORT, readEvents, useSocket } from './web-clients.ts'
 import type { Message, Visit } from './web-clients.ts'
@@ -142,12 +143,15 @@ async function writeInTransactions(story: Story, kafka: Kafka): Promise<void> {
 
 async function storedRecords(kafka: Kafka): Promise<Stored[]> {
   await using consumer = kafka.consumer({ isolationLevel: 'read_committed', autoOffsetReset: 'earliest' })
-  consumer.assign([0, 1, 2].map((partition) => ({ topic: 'news', partition })))
+  const partitions = [0, 1, 2].map((partition) => ({ topic: 'news', partition }))
+  consumer.assign(partitions)
+  const ends = await consumer.endOffsets(partitions)
   const stored: Stored[] = []
-  for (let emptyPolls = 0; emptyPolls < 4;) {
-    const records = [...(await consumer.poll({ timeoutMs: 1000 }))]
-    if (records.length === 0) emptyPolls++
-    for (const { partition, offset, value } of records) stored.push({ partition, offset, value: String(value) })
+  for (const each of partitions) {
+    while ((await consumer.position(each)) < (ends.get(partitionName(each)) ?? 0)) {
+      const records = await consumer.poll({ timeoutMs: 1000 })
+      for (const { partition, offset, value } of records) stored.push({ partition, offset, value: String(value) })
+    }
   }
   return stored.sort((a, b) => a.partition - b.partition)
 }

@@ -91,6 +91,20 @@ test('records that come back with an earlier start offset after a crash have the
   assert.deepEqual([log.logStartOffset, log.endOffsetForEpoch(1)], [0, { leaderEpoch: 1, endOffset: 4 }])
 })
 
+test('a crash while the epochs are read again leaves no part of them behind', () => {
+  const world = written()
+  world.log.deleteRecordsBefore(5)
+  world.disk.settle()
+  world.crash()
+  const { disk } = world
+  const open = disk.open.bind(disk)
+  disk.open = (path, ...rest) => (path.endsWith('2.log') ? assert.fail('the process ends') : open(path, ...rest))
+  assert.throws(() => world.open(false, 6, 0), /the process ends/)
+  disk.settle()
+  world.crash()
+  assert.deepEqual(world.open(false, 6, 0).endOffsetForEpoch(0), { leaderEpoch: 0, endOffset: 2 })
+})
+
 test('epochs and snapshots follow the start of the log', () => {
   const world = written()
   world.log.deleteRecordsBefore(4)

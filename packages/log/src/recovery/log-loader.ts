@@ -13,7 +13,7 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/file-name.ts'
-import type { LeaderEpochs } from '../partition/leader-epochs.ts'
+import type { EpochStart, LeaderEpochs } from '../partition/leader-epochs.ts'
 import type { Loading } from './loading.ts'
 import { rebuildProducerState, replayBatch } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
@@ -57,9 +57,9 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
       reason: unusable,
     })
   const lacksEpochs = !options.wasCleanShutdown && beginsBeforeEpochs(options, names)
-  if (lacksEpochs) epochs.clear()
+  yield* openSegments(options, names)
   // Without epochs nothing of a tiered log can be copied, or found in remote storage.
-  yield* openSegments(options, names, unusable !== undefined || lacksEpochs || (options.isTiered && epochs.latest === undefined))
+  if (unusable !== undefined || lacksEpochs || (options.isTiered && epochs.latest === undefined)) yield* rereadEpochs(options)
   producerState.reloadSnapshots(names.filter((name) => !name.endsWith(DELETED_SUFFIX)))
   yield* repairTransactionIndexes(options)
   log.recoveryPoint = options.recoveryPoint
@@ -166,7 +166,7 @@ function swappedRange(log: SegmentedLog, swaps: readonly string[]): { from: numb
   return { from, to }
 }
 
-function* openSegments(options: LoaderOptions, names: readonly string[], rereadEpochs: boolean): Loading<void> {
+function* openSegments(options: LoaderOptions, names: readonly string[]): Loading<void> {
   const { log, logger, topicPartition } = options
   const { disk, folder } = log.home
   const present = new Set(names)
@@ -195,14 +195,22 @@ function* openSegments(options: LoaderOptions, names: readonly string[], rereadE
       segment.seal()
       yield undefined
     }
-    if (rereadEpochs) {
-      segment.file.scanHeaders(0, segment.sizeBytes, (bytes, at) => {
-        noteEpoch(options.epochs, bytes, at)
-        return true
-      })
-      yield undefined
-    }
   }
+}
+
+/** The checkpoint is replaced only at the end: after another crash a part of it would look complete. */
+function* rereadEpochs({ log, epochs }: LoaderOptions): Loading<void> {
+  const found: EpochStart[] = []
+  for (const segment of log.segments.all()) {
+    segment.file.scanHeaders(0, segment.sizeBytes, (bytes, at) => {
+      const epoch = batchHeader.leaderEpoch(bytes, at)
+      if (epoch > (found.at(-1)?.epoch ?? -1)) found.push({ epoch, startOffset: batchHeader.baseOffset(bytes, at) })
+      return true
+    })
+    yield undefined
+  }
+  if (found.length > 0) epochs.replace(found)
+  else epochs.clear()
 }
 
 /** Both are there, with whole entries. Their content is checked when it is used. */

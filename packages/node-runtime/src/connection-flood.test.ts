@@ -65,6 +65,35 @@ test('a gap is used to collect the young generation before it is full', () => {
   assert.deepEqual(freed, [true])
 })
 
+test('collections leave every second gap to newcomers', () => {
+  const done = outputOf(`
+    flood()
+    let done = 0
+    for (let gap = 0; gap < 6; gap++) {
+      noteRead(100)
+      inNextGap(() => done++)
+      for (let count = 0; count < 30; count++) globalThis.kept = new Array(5000).fill(count)
+      nowMs += 0.3
+      await turns(2)
+    }
+    print(done)`)
+  assert.deepEqual(done, [3])
+})
+
+test('only a backlog prolongs a flood', () => {
+  const counts = outputOf(`
+    let refreshes = 0
+    globalThis.setTimeout = () => ({ unref: () => ({ refresh: () => refreshes++ }), refresh() {} })
+    flood()
+    noteRead(100)
+    inNextGap(() => {}, 1)
+    const forOne = refreshes
+    inNextGap(() => {}, 100)
+    nowMs += 1
+    print(forOne, refreshes)`)
+  assert.deepEqual(counts, [0, 1])
+})
+
 test('connections start at once, and in a flood in their order, without waiting for those of another listener', () => {
   const started = outputOf(`
     const [crowded, other] = [new Newcomers(), new Newcomers()]

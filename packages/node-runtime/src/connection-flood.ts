@@ -5,7 +5,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 /** This many new connections within the window are a flood. */
 const FLOOD_CONNECTIONS = 200
 const WINDOW_MS = 1000
-/** Logins and closes follow the last connection of a flood, and the last work that had to wait. */
+/** Logins and closes follow the last connection of a flood, and the end of its backlog. */
 const AFTERMATH_MS = 5000
 /** A login takes no more reads than this. */
 const READS_OF_A_NEWCOMER = 8
@@ -15,6 +15,7 @@ const GAP_AFTER_MS = 0.2
 const SILENCE_MS = 20
 /** Without gaps, one piece of work is done at this interval. */
 const MAX_WAIT_MS = 3
+const LEAST_BACKLOG = 16
 const EARLY_COLLECTION_BYTES = 768 * 1024
 const HEAP_GROWTH_PERCENT = 200
 
@@ -23,6 +24,7 @@ let connections = 0
 let aftermath: NodeJS.Timeout | undefined
 let servedMs = -Infinity
 let isLookingForGap = false
+let hasJustCollected = false
 const waiting: (() => void)[] = []
 let deadline: NodeJS.Timeout | undefined
 
@@ -50,18 +52,23 @@ export function noteRead(count: number): void {
   if (!isLookingForGap) lookForGap()
 }
 
-/** Does work for a newcomer in a later turn. If other clients are active during a flood, that is a gap between their requests. */
-export function inNextGap(work: () => void): void {
+/**
+ * Does work for a newcomer in a later turn. If other clients are active during a flood, that is a gap between their requests.
+ * `backlog`: the number of newcomers that wait at the caller.
+ */
+export function inNextGap(work: () => void, backlog: number): void {
   if (performance.now() - servedMs > SILENCE_MS) return void setImmediate(work)
-  aftermath?.refresh()
+  if (backlog >= LEAST_BACKLOG) aftermath?.refresh()
   waiting.push(work)
   deadline ??= setTimeout(workOnce, MAX_WAIT_MS)
 }
 
 function lookForGap(): void {
   isLookingForGap = performance.now() - servedMs < GAP_AFTER_MS
-  if (isLookingForGap) setImmediate(lookForGap)
-  else if (collectEarly()) deadline?.refresh()
+  if (isLookingForGap) return void setImmediate(lookForGap)
+  // At most every second gap, because the other clients may allocate enough for each.
+  hasJustCollected = !hasJustCollected && collectEarly()
+  if (hasJustCollected) deadline?.refresh()
   else workOnce()
 }
 

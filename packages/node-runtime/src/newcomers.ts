@@ -23,6 +23,6 @@ export class Newcomers {
         start()
       }
       if (this.#waiting.size > 0) this.#schedule()
-    })
+    }, this.#waiting.size)
   }
 }

@@ -38,7 +38,7 @@ export class HandshakeQueue {
       if (next !== undefined) this.#start(next)
       this.#isScheduled = false
       this.#schedule()
-    })
+    }, this.#waiting.size)
   }
 
   #start(handshake: Handshake): void {

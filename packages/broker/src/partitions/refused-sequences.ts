@@ -14,6 +14,7 @@ export interface EarlierRefusal {
 
 interface Chain extends EarlierRefusal {
   readonly producerEpoch: number
+  readonly refusedMs: number
   lastSequence: number
   following: number
 }
@@ -25,7 +26,6 @@ interface Chain extends EarlierRefusal {
  */
 export class RefusedSequences {
   readonly #chains = new Map<number, Chain>()
-  #lastRefusalMs = 0
 
   /** Notes a refused batch. */
   add(batch: Uint8Array, errorCode: number, nowMs: number): void {
@@ -33,14 +33,18 @@ export class RefusedSequences {
     if (producerId < 0) return
     const chain = this.#continued(batch, nowMs)
     const lastSequence = batchHeader.lastSequence(batch, 0)
-    this.#lastRefusalMs = nowMs
     if (chain !== undefined) {
       chain.lastSequence = lastSequence
       chain.following++
-    } else if (this.#chains.size < MAX_PRODUCERS) {
-      const wasFirst = batchHeader.baseSequence(batch, 0) === 0
-      this.#chains.set(producerId, { errorCode, wasFirst, producerEpoch: batchHeader.producerEpoch(batch, 0), lastSequence, following: 0 })
+      return
     }
+    // A producer that has continued at another broker never comes back to end its chain.
+    for (const [oldest, { refusedMs }] of this.#chains) {
+      if (this.#chains.size < MAX_PRODUCERS && Math.abs(nowMs - refusedMs) <= KEPT_MS) break
+      this.#chains.delete(oldest)
+    }
+    const [producerEpoch, wasFirst] = [batchHeader.producerEpoch(batch, 0), batchHeader.baseSequence(batch, 0) === 0]
+    this.#chains.set(producerId, { errorCode, wasFirst, producerEpoch, refusedMs: nowMs, lastSequence, following: 0 })
   }
 
   /** The refusal of the batch directly before this one. Any other batch of the producer, such as the retry, ends what is known of it. */
@@ -50,13 +54,12 @@ export class RefusedSequences {
 
   #continued(batch: Uint8Array, nowMs: number): Chain | undefined {
     if (this.#chains.size === 0) return undefined
-    if (Math.abs(nowMs - this.#lastRefusalMs) > KEPT_MS) this.#chains.clear()
     const producerId = producerOf(batch)
     const chain = this.#chains.get(producerId)
     if (chain === undefined) return undefined
     const follows =
       chain.producerEpoch === batchHeader.producerEpoch(batch, 0) && batchHeader.baseSequence(batch, 0) === chain.lastSequence + 1
-    if (follows && chain.following < MAX_FOLLOWING) return chain
+    if (follows && chain.following < MAX_FOLLOWING && Math.abs(nowMs - chain.refusedMs) <= KEPT_MS) return chain
     this.#chains.delete(producerId)
     return undefined
   }

@@ -47,12 +47,14 @@ export class ClassicDivision {
     this.#remembered = this.#pending ?? this.#remembered
   }
 
-  async divide(protocol: string, members: readonly JoinedMember[]): Promise<MemberAssignment[]> {
+  /** Assigns nothing if the generation is no longer current when the metadata has arrived. */
+  async divide(protocol: string, members: readonly JoinedMember[], isCurrent: () => boolean): Promise<MemberAssignment[]> {
     const assignor = this.#assignors.find((each) => each.name === protocol)
     if (assignor === undefined) throw new Error(`Coordinator selected invalid assignment protocol: ${protocol}`)
     const subscriptions = new Map(members.map((each) => [each.memberId, decodeSubscription(each.metadata, each.groupInstanceId)]))
     const topics = [...new Set([...subscriptions.values()].flatMap((each) => each.topics))]
     await this.#refresh(topics)
+    if (!isCurrent()) return []
     const counts = new Map<string, number>()
     const assignable = new Map<string, AssignablePartition[]>()
     for (const topic of topics) {

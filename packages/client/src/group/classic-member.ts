@@ -325,7 +325,7 @@ export class ClassicMember implements GroupMember {
   async #divide(effect: ClassicEffect & { do: 'divide' }): Promise<void> {
     const isCurrent = this.#sameJoin()
     try {
-      const assignments = effect.isSkipped ? [] : await this.#division.divide(effect.protocol, effect.members)
+      const assignments = effect.isSkipped ? [] : await this.#division.divide(effect.protocol, effect.members, isCurrent)
       if (isCurrent()) this.#run(this.#core.divided(assignments))
     } catch (error) {
       if (!isCurrent()) return

@@ -35,20 +35,29 @@ test('work waits until another client has been served and has paused, and each g
   assert.deepEqual(done, [0, 1])
 })
 
-test('work does not wait for the reads of newcomers, and is also done if no gap comes', () => {
+test('work does not wait for the reads of newcomers', () => {
   const done = outputOf(`
     flood()
     let done = 0
     noteRead(1)
     inNextGap(() => done++)
     await turns(1)
-    const alone = done
+    print(done)
+    nowMs += 1`)
+  assert.deepEqual(done, [1])
+})
+
+test('work is also done if no gap comes', () => {
+  const done = outputOf(`
+    flood()
     globalThis.setTimeout = realTimeout
     noteRead(100)
-    await Promise.all([new Promise(inNextGap), new Promise(inNextGap)])
-    nowMs += 1
-    print(alone)`)
-  assert.deepEqual(done, [1])
+    let done = 0
+    for (let count = 0; count < 2; count++) inNextGap(() => done++)
+    for (let waits = 0; done < 2 && waits < 500; waits++) await setTimeout(10)
+    print(done)
+    nowMs += 1`)
+  assert.deepEqual(done, [2])
 })
 
 test('a gap is used to collect the young generation before it is full', () => {

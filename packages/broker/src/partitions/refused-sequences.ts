@@ -6,13 +6,11 @@ const MAX_PRODUCERS = 1000
 /** Twice the default of `request.timeout.ms`: a batch can wait that long behind others on its connection. */
 const KEPT_MS = 60_000
 
-export interface EarlierRefusal {
+/** A refused batch, and those that have followed it. */
+export interface Chain {
   readonly errorCode: number
   /** The refused batch was the first of its producer. The log would accept any sequence number in its place, and then never that batch. */
   readonly wasFirst: boolean
-}
-
-interface Chain extends EarlierRefusal {
   readonly producerEpoch: number
   readonly refusedMs: number
   lastSequence: number
@@ -31,7 +29,7 @@ export class RefusedSequences {
   add(batch: Uint8Array, errorCode: number, nowMs: number): void {
     const producerId = producerOf(batch)
     if (producerId < 0) return
-    const chain = this.#continued(batch, nowMs)
+    const chain = this.before(batch, nowMs)
     const lastSequence = batchHeader.lastSequence(batch, 0)
     if (chain !== undefined) {
       chain.lastSequence = lastSequence
@@ -48,11 +46,7 @@ export class RefusedSequences {
   }
 
   /** The refusal of the batch directly before this one. Any other batch of the producer, such as the retry, ends what is known of it. */
-  before(batch: Uint8Array, nowMs: number): EarlierRefusal | undefined {
-    return this.#continued(batch, nowMs)
-  }
-
-  #continued(batch: Uint8Array, nowMs: number): Chain | undefined {
+  before(batch: Uint8Array, nowMs: number): Chain | undefined {
     if (this.#chains.size === 0) return undefined
     const producerId = producerOf(batch)
     const chain = this.#chains.get(producerId)

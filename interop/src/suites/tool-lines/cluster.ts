@@ -15,7 +15,7 @@ export const clusterMembers = (target: Target): Member[] =>
 
 const THIRD_DIRECTORY = Buffer.alloc(16, 3).toString('base64url')
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
-const noNumbers: TwinOptions = { clean: (text) => text.replaceAll(/(?<![\w-])(A[\w-]{21}|-?\d+) */g, 'N') }
+const noNumbers: TwinOptions = { clean: (text) => text.replaceAll(/(?<![\w-])(A[\w-]{21}|-?\d+)( ms ago)? */g, 'N$2') }
 const noEpochs: TwinOptions = { clean: (text) => text.replaceAll(/(Epoch: |epoch=)\d+/g, '$1N') }
 const reassign = (verb: string, plan: string): string => `kafka-reassign-partitions ${verb} --reassignment-json-file <dir>/${plan}.json`
 const DESCRIBE = 'kafka-topics --describe --topic moved'

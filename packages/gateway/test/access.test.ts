@@ -62,6 +62,12 @@ describe('access', () => {
     assert.match(await alice.send('/tickets', { read: ['secrets'] }), /^403/)
   })
 
+  test('clients at one address do not share a login, also if the gateway uses its own connections', async () => {
+    await using shared = await start({ login: undefined })
+    await shared.with(as('alice')).ticket({ read: ['news'] })
+    for (const visitor of [shared, shared.with(as('stranger'))]) assert.match(await visitor.send('/tickets', { read: ['news'] }), /^401/)
+  })
+
   test('a ticket is only good for its topics, its first address and its time', async () => {
     const ticket = await web.with(as('alice')).ticket({ read: ['news'] })
     using stream = await web.events(`/topics/news/events?ticket=${ticket}`)

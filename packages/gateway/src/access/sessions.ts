@@ -38,7 +38,7 @@ export class Sessions {
   }
 
   async of(connection: Connection, authorization: string | undefined): Promise<Session> {
-    const credential = this.#options.login && httpCredentialOf(authorization)
+    const credential = (this.#options.authenticate ?? this.#options.login) && httpCredentialOf(authorization)
     const key = hash('sha256', JSON.stringify([connection.remoteHost, connection.tls?.peerSubject, credential]))
     const known = this.#known.get(key)?.session
     if (known !== undefined) return known

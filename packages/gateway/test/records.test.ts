@@ -175,6 +175,25 @@ describe('records', () => {
     await assert.rejects(web.with({ 'last-event-id': id ?? '' }).events('/topics/reborn/events'), /410/)
   })
 
+  test('a new stream reads a topic that was created again after its last use', async () => {
+    await kafka.createTopic('reused')
+    await web.send('/topics/reused/records', { value: 'old' })
+    await kafka.deleteTopic('reused')
+    await kafka.createTopic('reused')
+    await kafka.produce('reused', 'new')
+    using stream = await web.events('/topics/reused/events?from=earliest')
+    assert.deepEqual([(await stream.next()).type, (await stream.next()).data.value], ['ready', 'new'])
+  })
+
+  test('a record can name a partition that was added after the last use of its topic', async () => {
+    await kafka.createTopic('grown')
+    await web.send('/topics/grown/records', { value: 'old' })
+    const admin = kafka.client().admin()
+    await admin.createPartitions({ grown: { total: 2 } })
+    await until(async () => (await admin.describeTopics(['grown'])).one('grown').partitions.length === 2)
+    assert.equal(await web.send('/topics/grown/records', { partition: 1, value: 'new' }), '200 {"partition":1,"offset":0}')
+  })
+
   test('the samples of docs/gateway.md print the documented output', async () => {
     await kafka.createTopic('orders')
     const page = readFileSync(new URL('../../../docs/gateway.md', import.meta.url), 'utf8')

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
-import { isPlainObject } from '@samsa/stdx'
+import { isPlainObject, sumOf } from '@samsa/stdx'
 import type { Clients } from '../access/clients.ts'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
@@ -39,10 +39,13 @@ export async function produce(
   const { partitions } = await clients.cluster.topic(topic)
   const encoders = { key: await encoderOf(clients, topic, 'key', formats), value: await encoderOf(clients, topic, 'value', formats) }
   const records = request.records.map((each) => recordOf(topic, fieldsIn('A record', each, RECORD_NAMES), encoders))
-  const stray = records.find(({ partition = 0 }) => partition >= partitions.length)
-  if (stray !== undefined) refuse(404, `The topic ${topic} has no partition ${stray.partition}`)
-  const bytes = records.reduce((sum, record) => sum + sizeOf(record), 0)
-  await quotas.admit(user, 'producer_byte_rate', bytes, closingOf(socket))
+  const named = Math.max(...records.map(({ partition = 0 }) => partition))
+  if (named >= partitions.length) {
+    // The topic may have grown since its metadata was read.
+    clients.cluster.forget(topic)
+    if (named >= (await clients.cluster.topic(topic)).partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
+  }
+  await quotas.admit(user, 'producer_byte_rate', sumOf(records, sizeOf), closingOf(socket))
   grant.check('Write', topic)
   return records.map((record) =>
     clients.producer.send(record).then(({ partition, offset }) => {

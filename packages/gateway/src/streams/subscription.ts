@@ -71,8 +71,8 @@ export class Subscription {
     try {
       if (usesSchemas(formats)) await this.#grant.session.clients.schemas()
       const named = Math.max(partition ?? 0, ...(resume?.keys() ?? []))
-      // The client may know a new partition from another gateway.
-      if (named >= (this.#cluster.known(topic)?.partitions.length ?? Infinity)) this.#cluster.forget(topic)
+      // Known metadata can have any age. The topic may have grown since, or may have been created again.
+      this.#cluster.forget(topic)
       const { partitions, topicId } = await this.#cluster.topic(topic)
       if (named >= partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
       this.#topicId = topicId

@@ -25,6 +25,7 @@ export class StateTopic {
   readonly #configs: Readonly<Record<string, string>>
   readonly #entries = new Map<string, StateEntry>()
   readonly #reader: PartitionReader
+  #topicId: string | undefined
   #nextOffset: number | undefined
   #latestTimeMs = 0
   readonly #reads = new Sequence()
@@ -66,7 +67,7 @@ export class StateTopic {
     }
   }
 
-  /** Reads to the end. A topic that does not exist is empty. */
+  /** Reads to the end. If the topic does not exist, the entries stay as they are. */
   async read(): Promise<void> {
     if (await this.#exists()) await this.#reach((await offsetsFor(this.cluster, this.name, [0], 'latest')).get(0) ?? 0)
   }
@@ -92,7 +93,19 @@ export class StateTopic {
     if (KafkaClientError.is(found, 'TOPIC_AUTHORIZATION_FAILED'))
       throw new KafkaClientError(found.code, `Not authorized to access the topic ${this.name}`)
     if (found instanceof Error) throw found
+    if (found?.topicId !== this.#topicId) await this.#reads.run(() => this.#beginWith(found?.topicId))
     return true
+  }
+
+  /** A topic that was deleted and created again has other records at the same offsets. */
+  #beginWith(topicId: string | undefined): void {
+    if (this.#topicId !== undefined && this.#topicId !== topicId) {
+      this.cluster.forget(this.name)
+      this.#entries.clear()
+      this.#nextOffset = undefined
+      this.#latestTimeMs = 0
+    }
+    this.#topicId = topicId
   }
 
   #reach(endOffset: number): Promise<void> {

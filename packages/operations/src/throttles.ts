@@ -1,6 +1,6 @@
 // The configuration changes that limit the traffic of reassignments (KIP-73, KIP-113).
 import type { ConfigAlteration, PartitionReassignment } from '@samsa/client'
-import { partitionName } from '@samsa/stdx'
+import { compareText, partitionName } from '@samsa/stdx'
 
 export const LEADER_RATE = 'leader.replication.throttled.rate'
 const FOLLOWER_RATE = 'follower.replication.throttled.rate'
@@ -73,7 +73,7 @@ function movementsOf(moving: readonly PartitionReassignment[], targets: readonly
     const sources = movements.get(name)?.sources ?? presentOf.get(name) ?? []
     movements.set(name, { topic, partition, sources, destinations: wanted.filter((each) => !sources.includes(each)) })
   }
-  return [...movements.values()].toSorted((a, b) => Number(a.topic > b.topic) - Number(a.topic < b.topic))
+  return [...movements.values()].toSorted((a, b) => compareText(a.topic, b.topic))
 }
 
 /** `0:1,0:2`: partition and broker, ordered as texts. */

@@ -7,7 +7,7 @@ import { aclsOf, StateTopic } from '@samsa/operations'
 import { parseSchema } from '@samsa/schema'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
-import { applyResources, ConnectClient, MARKS_TOPIC, planResources, planText } from './index.ts'
+import { applyResources, ConnectClient, importResources, MARKS_TOPIC, planResources, planText } from './index.ts'
 import type { ApplyOptions, Resources } from './index.ts'
 
 const kafka = await startKafka({
@@ -117,4 +117,38 @@ test('a DENY exists before and after the ALLOW that it limits', async () => {
 test('the refusal of a secret does not quote it', async () => {
   const config = { type: 'BROKER', entity: '', key: 'log.retention.ms', value: 'sesame', isSecret: true } as const
   assert.match(await plan({ owner: 'i', configs: [config] }), /^! invalid config(?![^]*sesame)/)
+})
+
+test('a throttle of a topic is compared only if it is declared', async () => {
+  const throttled = { owner: 'j', topics: [{ name: 'slow', configs: { 'leader.replication.throttled.replicas': '*' } }] }
+  await admin.createTopics([{ name: 'slow', configs: { 'follower.replication.throttled.replicas': '0:1' } }])
+  await apply(throttled)
+  assert.equal(await plan(throttled), '')
+  assert.deepEqual((await importResources({ cluster }, 'j', 'slow')).topics[0]?.configs, {})
+})
+
+test('the config of a broker that has left the cluster is a problem, and can be removed from the declaration', async () => {
+  const ref = { type: 'BROKER', entity: '99', key: 'log.cleaner.threads' } as const
+  await using impatient = new Cluster({ world: cluster.world, bootstrapServers: kafka.bootstrapServers, apiTimeoutMs: 5000 })
+  const marks = new StateTopic(cluster, MARKS_TOPIC)
+  await marks.create()
+  await marks.write(`config/${JSON.stringify(ref)}`, { owner: 'k', origin: 'created', memo: {} })
+  await marks.close()
+  const declared = await planResources({ cluster: impatient }, { owner: 'k', configs: [{ ...ref, value: '2' }] })
+  assert.match(planText(declared), /^! invalid config .*\n {4}There is no broker 99\n$/)
+  assert.equal(planText(await applyResources({ cluster: impatient }, { owner: 'k' })), '')
+})
+
+test('a state topic that was created again has none of its old entries', async () => {
+  const [state, other] = [new StateTopic(cluster, 'state'), new StateTopic(cluster, 'state')]
+  await state.create()
+  for (const key of ['a', 'b']) await state.write(key, true)
+  await admin.deleteTopics(['state'])
+  while (await exists('state'));
+  await other.create()
+  await other.write('c', true)
+  await state.read()
+  await state.write('d', true)
+  await Promise.all([state.close(), other.close()])
+  assert.deepEqual([...state.entries.keys()], ['c', 'd'])
 })

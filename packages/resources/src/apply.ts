@@ -42,7 +42,10 @@ export async function applyResources(target: Target, resources: Resources, optio
     const { clock } = target.cluster.world
     const endMs = clock.monotonicMs() + SETTLE_MS
     // The login of this run may be among the changes, so an error here is no failure of it.
-    const isVisible = () => draft().then((next) => next.plan.changes.length === 0, Boolean)
+    const isVisible = () =>
+      draft()
+        .then((next) => next.plan.changes.length === 0)
+        .catch(() => true)
     while (plan.changes.length > 0 && !(await isVisible()) && clock.monotonicMs() < endMs) await sleep(clock, PAUSE_MS)
     return plan
   } finally {

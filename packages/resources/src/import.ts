@@ -10,7 +10,7 @@ import { configs, readConfigs } from './kinds/configs.ts'
 import { connectors, CREATOR_KEY, readConnectors, validateConnector } from './kinds/connectors.ts'
 import { quotas } from './kinds/quotas.ts'
 import { ownLevel, schemas } from './kinds/schemas.ts'
-import { readTopics, topics } from './kinds/topics.ts'
+import { isThrottle, readTopics, topics } from './kinds/topics.ts'
 import { users } from './kinds/users.ts'
 import { markKey, marksOf, marksTopicOf } from './marks.ts'
 import type { ConfigKeyResource, ConnectorResource, Declared, Resources, SchemaResource, Target, TopicResource } from './resources.ts'
@@ -59,7 +59,7 @@ async function existingTopics(admin: Admin, isWanted: Filter): Promise<TopicReso
     name,
     partitions: partitions.length,
     replicationFactor,
-    configs: Object.fromEntries([...entries].map(([key, { value }]) => [key, value])),
+    configs: Object.fromEntries([...entries].filter(([key]) => !isThrottle(key)).map(([key, { value }]) => [key, value])),
   }))
 }
 

@@ -113,7 +113,7 @@ function writeStep(
       await marks.write(key, { owner, origin: exists ? origin : 'creating', memo } satisfies Mark)
       check()
       const written = await comparison.write().catch(async (error: unknown) => {
-        if (!exists && isRefusal(error)) await marks.write(key, before)
+        if (!exists && hadNoEffect(error)) await marks.write(key, before)
         throw error
       })
       await marks.write(key, { owner, origin, memo: written } satisfies Mark)
@@ -121,8 +121,8 @@ function writeStep(
   }
 }
 
-/** Whether the request certainly had no effect. */
-function isRefusal(error: unknown): boolean {
+/** False if that is not certain. */
+function hadNoEffect(error: unknown): boolean {
   return error instanceof KafkaClientError
     ? !error.retriable
     : error instanceof ConnectRestError && error.status >= 400 && error.status < 500

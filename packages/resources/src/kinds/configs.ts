@@ -1,5 +1,6 @@
 import { Admin, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry } from '@samsa/client'
+import { describeBrokers } from '@samsa/operations'
 import type { Kind } from '../kind.ts'
 import type { ConfigKeyResource } from '../resources.ts'
 import { fingerprintOf, hasFingerprint, looksSecret, shown, withoutSecrets } from '../secrets.ts'
@@ -20,7 +21,10 @@ export const configs: Kind<Ref, ConfigKeyResource> = {
   nameOf: ({ type, entity, key }) => `${key} of ${entity === '' ? 'all brokers' : `${LABELS[type]} ${entity}`}`,
   async read({ cluster }, refs) {
     const admin = new Admin(cluster)
-    const entriesOf = await readConfigs(admin, refs)
+    // Only a broker itself reports its keys, so a request for one that has left the cluster would time out.
+    const brokers = ['', ...(await describeBrokers(admin)).nodes.map(({ id }) => `${id}`)]
+    const isKnown = ({ type, entity }: Ref): boolean => type !== 'BROKER' || brokers.includes(entity)
+    const entriesOf = await readConfigs(admin, refs.filter(isKnown))
     const entryOf = (ref: Ref): ConfigEntry | undefined => entriesOf(ref).find(({ name }) => name === ref.key)
     const alter = ({ type, entity }: Ref, change: AlterConfigOp, validateOnly = false) =>
       admin.incrementalAlterConfigs([{ type, name: entity, configs: [change] }], { validateOnly })
@@ -33,10 +37,12 @@ export const configs: Kind<Ref, ConfigKeyResource> = {
         const change = { name: key, operation: 'SET', value } as const
         const before = entry === undefined ? '' : `${shown(key, entry.value, isHidden || config.isSecret)} -> `
         const secrets = config.isSecret === true || looksSecret(key, value) ? [value] : []
+        const validate = async (): Promise<string[]> =>
+          isKnown(config) ? withoutSecrets(await refusals(alter(config, change, true)), secrets) : [`There is no broker ${config.entity}`]
         return {
           exists: entry !== undefined,
           details: isEqual ? [] : [before + shown(key, value, config.isSecret)],
-          problems: isEqual ? [] : withoutSecrets(await refusals(alter(config, change, true)), secrets),
+          problems: isEqual ? [] : await validate(),
           memo: isEqual ? memo : {},
           async write() {
             ;(await alter(config, change)).all()

@@ -1,4 +1,4 @@
-import { nearestName } from '@samsa/stdx'
+import { compareText, nearestName } from '@samsa/stdx'
 import { connectorPath, ConnectRestError } from '../connect-client.ts'
 import type { ConnectClient } from '../connect-client.ts'
 import type { Comparison, Kind, Memo } from '../kind.ts'
@@ -57,7 +57,7 @@ function configOf({ name, config: { [CREATOR_KEY]: _copied, ...config } }: Conne
 }
 
 function textOf(config: Config): string {
-  return JSON.stringify(Object.entries(config).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return JSON.stringify(Object.entries(config).sort(([a], [b]) => compareText(a, b)))
 }
 
 export async function readConnectors(client: ConnectClient): Promise<Map<string, StoredConnector>> {

@@ -8,7 +8,7 @@ import { hasValue, refusals } from './config-values.ts'
 export interface StoredTopic extends TopicDescription {
   /** Without the replicas that a reassignment adds for a while. */
   readonly replicationFactor: number
-  /** The topic's own configs, without the throttles of reassignments. */
+  /** Those that are set on the topic itself. */
   readonly configs: ReadonlyMap<string, ConfigEntry>
 }
 
@@ -48,11 +48,16 @@ export async function readTopics(admin: Admin, names: readonly string[]): Promis
     if (isMissing(topic) || isMissing(entries)) continue
     if (topic instanceof Error) throw new Error(`Cannot describe the topic ${name}: ${topic.message}`)
     if (entries instanceof Error) throw new Error(`Cannot describe the configs of the topic ${name}: ${entries.message}`)
-    const own = entries.filter((each) => each.source === 'DYNAMIC_TOPIC_CONFIG' && !each.name.endsWith('.replication.throttled.replicas'))
+    const own = entries.filter((each) => each.source === 'DYNAMIC_TOPIC_CONFIG')
     const replicationFactor = topic.partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity)
     stored.set(name, { ...topic, replicationFactor, configs: new Map(own.map((each) => [each.name, each])) })
   }
   return stored
+}
+
+/** Reassignments set and remove these keys, so they only count if they are declared. */
+export function isThrottle(key: string): boolean {
+  return key.endsWith('.replication.throttled.replicas')
 }
 
 function valuesOf({ configs = {} }: TopicResource): [string, string][] {
@@ -109,7 +114,7 @@ async function alteration(admin: Admin, topic: TopicResource, stored: StoredTopi
       ...(configs.length > 0 ? await refusals(alter(true)) : []),
     ],
     foreign: [...stored.configs.keys()]
-      .filter((key) => wanted[key] === undefined && !ownKeys.includes(key))
+      .filter((key) => wanted[key] === undefined && !ownKeys.includes(key) && !isThrottle(key))
       .map((key) => `${key}: ${current(key)} is set, but not declared`),
     // Until the write is confirmed, the mark has both the old keys and the new ones.
     memo: { id: stored.topicId, keys: [...new Set([...keysOf(topic), ...unwanted])].sort() },

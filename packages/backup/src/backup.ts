@@ -48,7 +48,7 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
   const { chunkBytes = 16 * 1024 * 1024, waitMs = 70_000 } = options
   const { clock } = cluster.world
   const store = retrying(target, clock)
-  const admin = new Admin(cluster, async () => {})
+  const admin = new Admin(cluster)
   const newestFirst = (await listRuns(store)).reverse()
   const [lastRun] = newestFirst
   const names = options.topics ?? (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))

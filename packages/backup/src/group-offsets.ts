@@ -1,6 +1,6 @@
-import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
+import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { asError } from '@samsa/stdx'
+import { asError, partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
 /** Where a group is in one partition. For a share group it is the start offset: records above it may be delivered again. */
@@ -59,7 +59,7 @@ export async function commitOffsets(admin: Admin, topic: string, offsets: readon
       const present = (await listOffsets(admin, { [group]: null }, isShare)).get(group)
       const wanted = own
         .map(({ partition, offset, metadata = '' }) => ({ topic, partition, offset, metadata }))
-        .filter((each) => each.offset > (present?.get(partitionKey(each.topic, each.partition))?.offset ?? -1))
+        .filter((each) => each.offset > (present?.get(partitionName(each))?.offset ?? -1))
       if (wanted.length > 0)
         (await (isShare ? admin.alterShareGroupOffsets(group, wanted) : admin.alterConsumerGroupOffsets(group, wanted))).all()
     } catch (error) {

@@ -2,6 +2,7 @@ import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import type { ObjectStore } from '@samsa/ports'
 import type { RecordBatch } from '@samsa/protocol'
+import { awaitedLater } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 import { withOnly } from './batch-rebuilding.ts'
 import { fetchCommitted } from './partition-requests.ts'
@@ -153,8 +154,7 @@ export class PartitionBackup {
     this.#pendingBytes = 0
     this.#chunkOffset = this.#offset
     await this.#upload
-    this.#upload = checkIdentity().then(() => putChunk(store, topic, range, bytes))
     // The next flush or the end of the run throws its error.
-    this.#upload.catch(() => {})
+    this.#upload = awaitedLater(checkIdentity().then(() => putChunk(store, topic, range, bytes)))
   }
 }

@@ -1,6 +1,7 @@
-import { KafkaClientError, partitionKey, toolkit } from '@samsa/client'
+import { KafkaClientError, toolkit } from '@samsa/client'
 import type { BrokerConnection, Cluster, TopicPartition } from '@samsa/client'
 import { BatchReader, controlRecordTypeOf, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
+import { partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
 const FETCH = { request: FetchRequest, response: FetchResponse }
@@ -37,8 +38,7 @@ export function atLeader<Result>(
 
 /** Throws for an error code other than 0. */
 export function checkCode(errorCode: number, place: TopicPartition, detail?: string | null): void {
-  if (errorCode !== 0)
-    throw new KafkaClientError(errorCode, `${partitionKey(place.topic, place.partition)}: ${detail ?? errorByCode(errorCode).message}`)
+  if (errorCode !== 0) throw new KafkaClientError(errorCode, `${partitionName(place)}: ${detail ?? errorByCode(errorCode).message}`)
 }
 
 /** One fetch with `read_committed`, of batches that begin below `endOffset`. Unlike a consumer it keeps the batches whole, and the commit markers. */
@@ -78,5 +78,5 @@ function isCommitMarker(batch: RecordBatch): boolean {
 }
 
 function damaged(place: TopicPartition, offset: number): BackupError {
-  return new BackupError(`The records of ${partitionKey(place.topic, place.partition)} at offset ${offset} are damaged in the cluster`)
+  return new BackupError(`The records of ${partitionName(place)} at offset ${offset} are damaged in the cluster`)
 }

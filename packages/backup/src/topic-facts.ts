@@ -1,5 +1,6 @@
-import { KafkaClientError, partitionKey } from '@samsa/client'
+import { KafkaClientError } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
+import { partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
 export type Configs = Readonly<Record<string, string>>
@@ -54,8 +55,8 @@ export async function offsetRanges(admin: Admin, places: readonly TopicPartition
   const starts = await list('earliest')
   const ends = await list('latest')
   return (place) => ({
-    startOffset: starts.one(partitionKey(place.topic, place.partition)).offset,
-    endOffset: ends.one(partitionKey(place.topic, place.partition)).offset,
+    startOffset: starts.one(partitionName(place)).offset,
+    endOffset: ends.one(partitionName(place)).offset,
   })
 }
 

@@ -60,7 +60,7 @@ export async function sampleKeys(cluster: Cluster, { topic, partition }: TopicPa
     if (KafkaClientError.is(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined
     throw error
   }
-  const total = sumOf([...bytesByKey.values()], (bytes) => bytes)
+  const total = sumOf(bytesByKey, ([, bytes]) => bytes)
   const heaviest = [...bytesByKey].sort(([, a], [, b]) => b - a).slice(0, SHOWN_KEYS)
   return {
     records,

@@ -33,8 +33,9 @@ export function balanceSettings(properties: Readonly<Record<string, string>> = {
   }
   const number = (key: string, least: number, most = Infinity): number | undefined => {
     const text = read(key)
+    if (text === undefined) return undefined
     const value = text === '' ? NaN : Number(text)
-    if (text === undefined || (value >= least && value <= most)) return text === undefined ? undefined : value
+    if (value >= least && value <= most) return value
     throw new BalanceError(
       `${key} must be a number ${most === Infinity ? `of at least ${least}` : `from ${least} to ${most}`}, not '${text}'`,
     )

@@ -2,7 +2,7 @@ import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { failures, isMoving, readClusterState, STATE_TOPICS } from '@samsa/operations'
 import type { Assignment, BrokerState, ClusterState } from '@samsa/operations'
-import { Conditions } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import { formatBytes, listed, partitionName, sumOf } from '@samsa/stdx'
 import { Journal } from './journal.ts'
 import type { BrokerModel, ClusterModel } from './planner/model.ts'
@@ -53,11 +53,7 @@ export class Survey {
 
   /** With `isWakeful` it ends when the balancer is stopped. */
   async sleep(durationMs: number, isWakeful = true): Promise<void> {
-    const conditions = new Conditions(this.#cluster.world.clock)
-    const wake = (): void => conditions.changed()
-    this.#signal?.addEventListener('abort', wake)
-    await conditions.until(() => isWakeful && this.isStopped, durationMs)
-    this.#signal?.removeEventListener('abort', wake)
+    await sleep(this.#cluster.world.clock, durationMs, isWakeful ? this.#signal : undefined).catch(() => undefined)
   }
 
   /** Reads the cluster, which is also a sample of its traffic. */

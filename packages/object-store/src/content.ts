@@ -36,7 +36,5 @@ export function memoryFor(length: number, spare: Uint8Array | undefined): Uint8A
 }
 
 export function storeError(action: string, url: string, cause: unknown): ObjectStoreError {
-  // A refused connection to a name with several addresses is an AggregateError without a message.
-  const reason = cause instanceof AggregateError ? cause.errors[0] : cause
-  return new ObjectStoreError(`Cannot ${action} ${url}: ${messageOf(reason)}`, { cause })
+  return new ObjectStoreError(`Cannot ${action} ${url}: ${messageOf(cause)}`, { cause })
 }

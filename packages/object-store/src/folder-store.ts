@@ -1,5 +1,6 @@
 import { DiskError, sleep } from '@samsa/ports'
 import type { ByteRange, Completion, FileRange, ListedObject, ObjectStore, World } from '@samsa/ports'
+import { compareText } from '@samsa/stdx'
 
 import { checkKey, piecesOf, readRange, storeError } from './content.ts'
 
@@ -71,7 +72,7 @@ export class FolderStore implements ObjectStore {
     } catch (error) {
       throw storeError('list', `${this.url}/${prefix}`, error)
     }
-    return found.sort((a, b) => (a.key < b.key ? -1 : 1))
+    return found.sort((a, b) => compareText(a.key, b.key))
   }
 
   delete(key: string): Promise<void> {

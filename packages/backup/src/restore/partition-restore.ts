@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
-import { offsetsFor, partitionKey } from '@samsa/client'
+import { offsetsFor } from '@samsa/client'
 import type { Cluster, TopicPartition } from '@samsa/client'
 import { errorCodes, ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { Record, RecordBatch } from '@samsa/protocol'
+import { partitionName } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import { eachRecord } from '../batch-rebuilding.ts'
 import { atLeader, checkCode } from '../partition-requests.ts'
@@ -99,7 +100,7 @@ function checkLastRecord(target: TargetPartition, expected: Record | undefined):
 
 function otherRestore(target: TargetPartition): BackupError {
   return new BackupError(
-    `${partitionKey(target.topic, target.partition)} has the records of a restore from another run or time. Repeat that one with its --run and --at, or restore into a new topic.`,
+    `${partitionName(target)} has the records of a restore from another run or time. Repeat that one with its --run and --at, or restore into a new topic.`,
   )
 }
 

@@ -1,6 +1,7 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import type { ObjectStore } from '@samsa/ports'
+import { sumOf } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import { commitOffsets } from '../group-offsets.ts'
 import { sideBySide } from '../side-by-side.ts'
@@ -66,7 +67,7 @@ interface Task {
  */
 export async function restore(cluster: Cluster, from: ObjectStore, options: RestoreOptions = {}): Promise<RestoreReport> {
   const store = retrying(from, cluster.world.clock)
-  const admin = new Admin(cluster, async () => {})
+  const admin = new Admin(cluster)
   const runs = (await readRuns(store)).filter(({ timeMs }) => timeMs <= (options.runMs ?? Infinity))
   const lastRun = runs.at(-1)
   if (lastRun === undefined) throw new BackupError(`${store.url} has no run at or before that time`)
@@ -161,7 +162,7 @@ async function restoreTopic(cluster: Cluster, admin: Admin, task: Task, options:
   const errors = await commitOffsets(admin, name, translated)
   for (const [group, { message }] of errors) report.failures.push(`The group ${group} has not got its offsets in ${name}: ${message}`)
   report.warnings.push(...warningsOf(task.plan, target, partitions, options, cluster.world.clock.nowMs()))
-  const sum = (key: 'records' | 'written'): number => partitions.reduce((total, each) => total + each[key], 0)
+  const sum = (key: 'records' | 'written'): number => sumOf(partitions, (each) => each[key])
   const counts = { partitions: partitions.length, records: sum('records'), written: sum('written') }
   report.topics.push({ name, source: source.name, ...counts, groups: new Set(groups.map(({ group }) => group)).size - errors.size })
 }

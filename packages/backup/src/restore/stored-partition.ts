@@ -1,5 +1,6 @@
 import type { ObjectStore } from '@samsa/ports'
 import type { RecordBatch } from '@samsa/protocol'
+import { awaitedLater } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import { withOnly } from '../batch-rebuilding.ts'
 import { readChunk } from '../store/chunks.ts'
@@ -86,10 +87,8 @@ export class StoredPartition {
 
   #preload(index: number): void {
     if (index >= this.#chain.length || this.#loaded.has(index)) return
-    const loading = this.#read(index)
     // Its error is thrown when the chunk is used.
-    loading.catch(() => {})
-    this.#loaded.set(index, loading)
+    this.#loaded.set(index, awaitedLater(this.#read(index)))
   }
 
   async #read(index: number): Promise<RecordBatch[]> {

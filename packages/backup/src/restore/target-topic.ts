@@ -1,7 +1,8 @@
-import { KafkaClientError, partitionKey } from '@samsa/client'
+import { KafkaClientError } from '@samsa/client'
 import type { Admin, Cluster, TopicPartition } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import { crc32c, MetadataRequest, MetadataResponse } from '@samsa/protocol'
+import { partitionName } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import { fetchCommitted } from '../partition-requests.ts'
 import { sideBySide } from '../side-by-side.ts'
@@ -50,7 +51,7 @@ export async function inspectTarget(cluster: Cluster, admin: Admin, { name, sour
       return { ...place, startOffset, endOffset, lastRecord: undefined }
     const batch = startOffset < endOffset ? (await fetchCommitted(cluster, place, endOffset - 1, endOffset)).batches[0] : undefined
     if (batch?.producerId !== producerIdFor(source) || batch.lastSequence !== (endOffset - 1) % 2 ** 31) {
-      throw new BackupError(`The topic ${name} exists, and ${partitionKey(place.topic, place.partition)} has been written to. ${advice}`)
+      throw new BackupError(`The topic ${name} exists, and ${partitionName(place)} has been written to. ${advice}`)
     }
     return { ...place, startOffset, endOffset, lastRecord: [...batch.records()].at(-1) }
   }

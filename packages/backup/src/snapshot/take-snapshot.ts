@@ -30,11 +30,10 @@ export interface SnapshotOptions {
 
 /** Reads the committed records of a range, with the offsets of the groups. `schemasOf` finds the schemas. */
 export async function takeSnapshot(cluster: Cluster, options: SnapshotOptions): Promise<Snapshot> {
-  const { topic, maxBytes = 64 * 1024 * 1024 } = options
-  const { from, to } = options
+  const { topic, from, to, maxBytes = 64 * 1024 * 1024 } = options
   const isReversed = typeof from === 'object' && typeof to === 'object' ? from.atOrAfterMs > to.atOrAfterMs : Number(from) > Number(to)
   if (isReversed) throw new BackupError('The range ends before it begins: --to is less than --from')
-  const admin = new Admin(cluster, async () => {})
+  const admin = new Admin(cluster)
   const [facts] = (await describeTopics(admin, [topic])) as [TopicFacts]
   const unknown = options.partitions?.find((partition) => partition >= facts.partitionCount)
   if (unknown !== undefined) throw new BackupError(`The topic ${topic} has no partition ${unknown}`)

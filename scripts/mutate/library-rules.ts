@@ -411,7 +411,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'lag/position.ts', code: 'offset === this.offset || this.isSeenAt(nowMs)', broken: 'offset === this.offset' }],
     },
     { line: 'counts as sent', faults: [{ file: 'alerts/channels.ts', code: 'status >= 300', broken: 'false' }] },
-    { line: 'outlives', faults: [{ file: 'monitor.ts', code: 'await this.#state.catchUp().catch(failed)', broken: '' }] },
+    { line: 'outlives', faults: [{ file: 'monitor.ts', code: 'await this.#store.catchUp().catch(failed)', broken: '' }] },
   ],
   balance: [
     { line: 'breaks a hard goal', faults: [{ file: 'planner/layout.ts', code: 'this.effect(rank, changes) > 0', broken: 'false' }] },

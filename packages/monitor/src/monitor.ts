@@ -2,11 +2,11 @@ import { Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import type { Logger, Timer } from '@samsa/ports'
 import { messageOf, present } from '@samsa/stdx'
+import { AlertStore } from './alerts/alert-store.ts'
 import { channelsOf } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
 import { Notifier } from './alerts/notifier.ts'
 import { Silences } from './alerts/silences.ts'
-import { StateTopic } from './alerts/state-topic.ts'
 import { GroupWatch } from './collect/group-watch.ts'
 import { RecordTimes } from './collect/record-times.ts'
 import { topicFlows } from './collect/topic-flows.ts'
@@ -48,7 +48,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   readonly #groups: GroupWatch
   readonly #recordTimes: RecordTimes
   readonly #history: LagHistory
-  readonly #state: StateTopic
+  readonly #store: AlertStore
   readonly #silences: Silences
   readonly #incidents: Incidents
   readonly #notifiers: readonly Notifier[]
@@ -65,10 +65,10 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.#groups = new GroupWatch(cluster, topics, settings)
     this.#recordTimes = new RecordTimes(cluster)
     this.#history = new LagHistory(settings.historyMs)
-    this.#state = new StateTopic(cluster, topics, settings.stateTopic)
-    this.#silences = new Silences(cluster.world, this.#state)
+    this.#store = new AlertStore(cluster, topics, settings.stateTopic)
+    this.#silences = new Silences(cluster.world, this.#store)
     this.#incidents = new Incidents(settings)
-    const parts = { incidents: this.#incidents, silences: this.#silences, state: this.#state, repeatMs: settings.alertRepeatMs }
+    const parts = { incidents: this.#incidents, silences: this.#silences, store: this.#store, repeatMs: settings.alertRepeatMs }
     this.#notifiers = channelsOf(cluster.world, settings).map((channel) => new Notifier(channel, parts))
     this.watched = { cluster, settings, topics, groups: this.#groups.byId, updatedAtMs: undefined }
     this.ready = this.refresh()
@@ -145,7 +145,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   async #update(nowMs: number, failed: (error: unknown) => void): Promise<void> {
     await this.watched.topics.updateMetadata()
     await this.#groups.update(nowMs, failed)
-    await this.#state.catchUp().catch(failed)
+    await this.#store.catchUp().catch(failed)
     const groups = [...this.#groups.byId.values()]
     const positions = groups.flatMap((group) => [...group.positions.values()])
     await this.#recordTimes.update(positions, nowMs)

@@ -2,7 +2,7 @@ import type { World } from '@samsa/ports'
 import { present, urlAuthorization } from '@samsa/stdx'
 import type { Settings } from '../settings.ts'
 import type { Incident } from './incidents.ts'
-import type { ChannelName } from './state-topic.ts'
+import type { ChannelName } from './alert-store.ts'
 
 const TIMEOUT_MS = 10_000
 

@@ -2,7 +2,7 @@ import { messageOf } from '@samsa/stdx'
 import type { Channel } from './channels.ts'
 import type { Incident, Incidents } from './incidents.ts'
 import type { Silences } from './silences.ts'
-import type { StateTopic } from './state-topic.ts'
+import type { AlertStore } from './alert-store.ts'
 
 /** The others follow in the next rounds. */
 const MAX_ALERTS_PER_MESSAGE = 100
@@ -10,7 +10,7 @@ const MAX_ALERTS_PER_MESSAGE = 100
 interface Parts {
   readonly incidents: Incidents
   readonly silences: Silences
-  readonly state: StateTopic
+  readonly store: AlertStore
   readonly repeatMs: number
 }
 
@@ -47,7 +47,7 @@ export class Notifier {
         if (sent === null) this.#table.delete(id)
         else this.#table.set(id, sent)
       }
-      await this.#parts.state.write(name, changes)
+      await this.#parts.store.write(name, changes)
       this.problem = undefined
     } catch (error) {
       this.problem = `Alerts by ${name} cannot be ${step}: ${messageOf(error)}`
@@ -55,8 +55,8 @@ export class Notifier {
     this.#isSending = false
   }
 
-  get #table(): StateTopic['tables']['mail'] {
-    return this.#parts.state.tables[this.#channel.name]
+  get #table(): AlertStore['tables']['mail'] {
+    return this.#parts.store.tables[this.#channel.name]
   }
 
   #dueIncidents(nowMs: number): Incident[] {

@@ -1,6 +1,6 @@
 import type { World } from '@samsa/ports'
 import type { NewSilence, Silence } from '../reports.ts'
-import type { StateTopic } from './state-topic.ts'
+import type { AlertStore } from './alert-store.ts'
 
 const MAX_DURATION_MS = 366 * 86_400_000
 const MAX_TEXT_LENGTH = 1000
@@ -8,16 +8,16 @@ const MAX_TEXT_LENGTH = 1000
 /** A silence keeps the alerts of groups from being sent. */
 export class Silences {
   readonly #world: World
-  readonly #state: StateTopic
+  readonly #store: AlertStore
 
-  constructor(world: World, state: StateTopic) {
+  constructor(world: World, store: AlertStore) {
     this.#world = world
-    this.#state = state
+    this.#store = store
   }
 
   active(): Silence[] {
     const nowMs = this.#world.clock.nowMs()
-    return [...this.#state.tables.silence.values()].filter(({ endsAtMs }) => endsAtMs > nowMs)
+    return [...this.#store.tables.silence.values()].filter(({ endsAtMs }) => endsAtMs > nowMs)
   }
 
   covers(groupId: string): boolean {
@@ -40,14 +40,14 @@ export class Silences {
       comment,
       createdBy,
     }
-    const ended = [...this.#state.tables.silence.values()].filter(({ endsAtMs }) => endsAtMs <= nowMs)
-    await this.#state.write('silence', [[silence.id, silence], ...ended.map(({ id }) => [id, null] as const)])
+    const ended = [...this.#store.tables.silence.values()].filter(({ endsAtMs }) => endsAtMs <= nowMs)
+    await this.#store.write('silence', [[silence.id, silence], ...ended.map(({ id }) => [id, null] as const)])
     return silence
   }
 
   async remove(id: string): Promise<boolean> {
-    if (!this.#state.tables.silence.has(id)) return false
-    await this.#state.write('silence', [[id, null]])
+    if (!this.#store.tables.silence.has(id)) return false
+    await this.#store.write('silence', [[id, null]])
     return true
   }
 }

@@ -1,7 +1,7 @@
 import type { Cluster } from '@samsa/client'
 import { DESCRIBE_TOPIC_CLIENTS } from '@samsa/protocol'
 import type { DescribeTopicClientsResponse } from '@samsa/protocol'
-import { chunksOf } from '@samsa/stdx'
+import { chunksOf, compareText, sumOf } from '@samsa/stdx'
 import type { WatchedGroup } from '../lag/watched-group.ts'
 import type { TopicClient, TopicFlow } from '../reports.ts'
 import type { TopicWatch } from './topic-watch.ts'
@@ -30,7 +30,7 @@ export async function topicFlows(
     const seen = clients.get(topic) ?? []
     return {
       topic,
-      producedPerSecond: topics.partitionsOf(topic).reduce((sum, { produced }) => sum + produced.perSecond, 0),
+      producedPerSecond: sumOf(topics.partitionsOf(topic), ({ produced }) => produced.perSecond),
       writers: isReported ? distinct(seen.filter(({ isWriter }) => isWriter)) : null,
       readers: isReported ? distinct(seen.filter(({ isWriter }) => !isWriter)) : null,
       groups: Array.from(ofTopic, ([groupId, lag]) => ({ groupId, lag })),
@@ -55,5 +55,5 @@ function distinct(seen: readonly Seen[]): TopicClient[] {
   const latest = new Map<string, TopicClient>()
   for (const { clientId, principal, host, lastSeenAtMs } of seen.toSorted((a, b) => a.lastSeenAtMs - b.lastSeenAtMs))
     latest.set(JSON.stringify([clientId, principal, host]), { clientId, principal, host, lastSeenAtMs })
-  return [...latest.values()].sort((a, b) => (a.clientId < b.clientId ? -1 : 1))
+  return [...latest.values()].sort((a, b) => compareText(a.clientId, b.clientId))
 }

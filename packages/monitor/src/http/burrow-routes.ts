@@ -1,4 +1,5 @@
 // /v3/kafka of Burrow 1.9.
+import { sumOf } from '@samsa/stdx'
 import { groupStatus } from '../lag/status-rules.ts'
 import type { Commit } from '../lag/status-rules.ts'
 import type { WatchedGroup } from '../lag/watched-group.ts'
@@ -72,7 +73,7 @@ function consumerStatus(call: Call, cluster: string, groupId: string, showsAll: 
     partitions: all.filter((each) => showsAll || each.status !== 'OK'),
     partition_count: all.length,
     maxlag: all.toSorted((a, b) => b.current_lag - a.current_lag)[0] ?? null,
-    totallag: all.reduce((sum, each) => sum + each.current_lag, 0),
+    totallag: sumOf(all, (each) => each.current_lag),
   }
   return { httpStatus: group === undefined ? 404 : 200, message: 'consumer status returned', status }
 }

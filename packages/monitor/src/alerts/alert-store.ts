@@ -10,8 +10,8 @@ export type ChannelName = 'webhook' | 'mail'
 /** The values by table. A channel's table has the open incidents that it has sent. */
 type Tables = { silence: Silence } & Record<ChannelName, { readonly incident: Incident; readonly sentAtMs: number }>
 
-/** What outlives a monitor, in a compacted topic. A key is `TABLE/ID`, and a value is JSON. */
-export class StateTopic {
+/** Silences and sent alerts, which outlive a monitor in a compacted topic. A key is `TABLE/ID`, and a value is JSON. */
+export class AlertStore {
   readonly tables: { readonly [Name in keyof Tables]: Map<string, Tables[Name]> } = {
     silence: new Map(),
     webhook: new Map(),

@@ -26,7 +26,9 @@ export async function exchange(
   const { promise, resolve, reject } = Promise.withResolvers<Reply>()
   const stream = new ConnectionStream((handler) => network.connect({ host, port }, handler))
   const timer = clock.after(timeoutMs, () => reject(new Error(`no response within ${timeoutMs} ms`)))
-  const headers = { 'content-type': 'application/json', connection: 'keep-alive', ...outgoing.headers }
+  // Node sends the body of a GET or DELETE without its length, and the server would take it for another request.
+  const length = body === '' ? {} : { 'content-length': Buffer.byteLength(body) }
+  const headers = { 'content-type': 'application/json', connection: 'keep-alive', ...length, ...outgoing.headers }
   stream.on('error', reject).once('opened', () => stream.uncork())
   stream.cork()
   try {

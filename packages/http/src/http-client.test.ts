@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { exchange } from './http-client.ts'
+import { HttpServer, readBody } from './http-server.ts'
+
+test('the body of every method arrives as a body, and not as another request', async (t) => {
+  const { network, clock } = createNodeWorld()
+  const server = new HttpServer(clock, async (request) => ({ status: 200, body: await readBody(request, 100) }))
+  const { promise, resolve: listening, reject: failed } = Promise.withResolvers<number>()
+  const listener = network.listen(
+    { host: '127.0.0.1', port: 0, backlog: 8 },
+    { listening, failed, accepted: (each) => server.accept(each) },
+  )
+  t.after(() => {
+    listener.close(() => {})
+    server.close()
+  })
+  const address = { host: '127.0.0.1', port: await promise }
+  for (const method of ['POST', 'DELETE', 'GET']) {
+    for (const body of ['', '{"name":"é"}', 'DELETE /other HTTP/1.1\r\nHost: a\r\n\r\n'])
+      assert.deepEqual(await exchange(network, clock, address, { method, path: '/', body }), { status: 200, body }, method)
+  }
+})

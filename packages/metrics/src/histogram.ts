@@ -49,7 +49,6 @@ export class Histogram {
   #sum = 0
   #min = Number.POSITIVE_INFINITY
   #max = Number.NEGATIVE_INFINITY
-  #mean = 0
   readonly #clock: DecayClock
   #epoch: number
   /** The buckets up to the largest value so far. Most values are small, and there are many histograms. */
@@ -61,11 +60,10 @@ export class Histogram {
   }
 
   update(value: number): void {
-    const count = ++this.count
+    this.count++
     this.#sum += value
     if (value < this.#min) this.#min = value
     if (value > this.#max) this.#max = value
-    this.#mean += (value - this.#mean) / count
     const index = bucketOf(value)
     if (index >= this.#buckets.length) this.#grow(index)
     const buckets = this.#current()
@@ -77,7 +75,7 @@ export class Histogram {
   }
 
   get mean(): number {
-    return this.#mean
+    return this.count === 0 ? 0 : this.#sum / this.count
   }
 
   /** The smallest value; 0 if there is none, as in Kafka. */

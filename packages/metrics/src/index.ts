@@ -1,5 +1,4 @@
-export { labelText } from './exposition.ts'
-export { Exposition } from './exposition.ts'
+export { Exposition, labelText } from './exposition.ts'
 export type { Sample } from './exposition.ts'
 export { Histogram } from './histogram.ts'
 export { Meter } from './meter.ts'

@@ -66,6 +66,18 @@ test('the same name and labels return the same meter until it is removed', () =>
   assert.equal(registry.expose(), '')
 })
 
+test('a removal takes all attributes of a bean, and none of a client with a longer id', () => {
+  const registry = new MetricRegistry()
+  const name = 'kafka.server:type=Fetch'
+  for (const id of ['listener', 'listener#0'])
+    for (const attribute of ['byte-rate', 'throttle-time']) registry.attribute(name, attribute, () => 1, { 'client-id': id })
+  registry.remove(name, { 'client-id': 'listener' })
+  assert.deepEqual(samples(registry), [
+    'kafka_server_fetch_byte_rate{client_id="listener#0"} 1',
+    'kafka_server_fetch_throttle_time{client_id="listener#0"} 1',
+  ])
+})
+
 test('label values and non-finite numbers have the required format', () => {
   const registry = new MetricRegistry()
   registry.gauge('samsa.test:type=Odd,name=Value', () => Number.POSITIVE_INFINITY, { path: 'C:\\a "b"\nc' })

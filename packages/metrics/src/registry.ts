@@ -36,7 +36,7 @@ export class MetricRegistry {
   readonly #meters = new Map<string, Entry<Meter>>()
   readonly #histograms = new Map<string, Entry<Histogram>>()
   readonly #gauges = new Map<string, Entry<() => number>>()
-  readonly #attributes = new Map<string, Entry<Read> & { readonly attribute: string }>()
+  readonly #attributes = new Map<string, Entry<Map<string, Read>>>()
   readonly #collectors: ((into: Exposition) => void)[] = []
   readonly #decay: DecayClock
   #nowMs: number
@@ -70,7 +70,7 @@ export class MetricRegistry {
    * becomes a label of a metric that ends with `_info`.
    */
   attribute(objectName: string, attribute: string, read: Read, labels: Labels = noLabels): void {
-    this.#attributes.set(`${keyOf(objectName, labels)}#${attribute}`, { objectName, labels, attribute, metric: read })
+    made(this.#attributes, objectName, labels, () => new Map()).set(attribute, read)
   }
 
   /** Adds an attribute with the rate per second at which a counter grows from 0, over about a minute. It costs nothing between scrapes. */
@@ -95,7 +95,7 @@ export class MetricRegistry {
     this.#meters.delete(key)
     this.#histograms.delete(key)
     this.#gauges.delete(key)
-    for (const name of this.#attributes.keys()) if (name.startsWith(`${key}#`)) this.#attributes.delete(name)
+    this.#attributes.delete(key)
   }
 
   /** Updates the rates and the decay. Call it about every 5 seconds. */
@@ -150,17 +150,17 @@ export class MetricRegistry {
         if (!Number.isNaN(value)) into.add(name, kind, objectName, labels, value)
       }
     }
-    for (const { objectName, labels, attribute, metric } of this.#attributes.values()) {
-      yield () => {
-        const value = metric()
-        const { name, kind } = attributeName(objectName, attribute)
-        const help = `${objectName} ${attribute}`
-        if (objectName in STRIMZI_PREFIXES) exposeForStrimzi(into, objectName, attribute, value)
-        if (typeof value === 'string') into.add(`${name}_info`, 'gauge', help, { ...labels, [lastWord(attribute)]: value }, 1)
-        else if (!Number.isNaN(value)) into.add(name, kind, help, labels, value)
-      }
-    }
+    for (const bean of this.#attributes.values())
+      for (const [attribute, read] of bean.metric) yield () => exposeAttribute(into, bean, attribute, read())
   }
+}
+
+function exposeAttribute(into: Exposition, { objectName, labels }: Entry<unknown>, attribute: string, value: number | string): void {
+  const { name, kind } = attributeName(objectName, attribute)
+  const help = `${objectName} ${attribute}`
+  if (objectName in STRIMZI_PREFIXES) exposeForStrimzi(into, objectName, attribute, value)
+  if (typeof value === 'string') into.add(`${name}_info`, 'gauge', help, { ...labels, [lastWord(attribute)]: value }, 1)
+  else if (!Number.isNaN(value)) into.add(name, kind, help, labels, value)
 }
 
 function exposeForStrimzi(into: Exposition, objectName: string, attribute: string, value: number | string): void {

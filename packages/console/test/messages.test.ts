@@ -214,7 +214,8 @@ describe('messages', () => {
     const [topic, dead] = [await newTopic('cards'), await newTopic('rejected')]
     const value = '{"cards":[{"number":4111}],"lastName":"Åb 1","shop":"a"}'
     await kafka.produce(topic, [{ key: value, value, headers: { Number: '4111' } }, { value: value.slice(1) }])
-    await kafka.produce(dead, { value, headers: origin(topic) })
+    const ofSpring = ['kafka_dlt-exception-message', 'kafka_exception-stacktrace'].map((name) => [name, 'bad card 4111'])
+    await kafka.produce(dead, { value, headers: { ...origin(topic), ...Object.fromEntries(ofSpring) } })
     const masked = '{"cards":[{"number":"********"}],"lastName":"Xx n","shop":"a"}'
     assert.deepEqual(await page.values(topic, { valueFormat: 'hex' }), [masked, '********'])
     assert.deepEqual(await page.values(dead), [masked])

@@ -13,7 +13,7 @@ export interface MaskRule {
 export const HIDDEN = '********'
 const MAX_DEPTH = 100
 /** The headers of dead letters that can quote the record. */
-const ERROR_TEXT = /^samsa-error(-message|-stack)?$|^__\w+\.errors\..*(message|stacktrace)$/
+const ERROR_TEXT = /^samsa-error(-message|-stack)?$|^(__\w+\.errors\.|kafka_(dlt-)?(key-)?exception-).*(message|stacktrace)$/
 
 /** Content without fields could contain a masked one, so it is hidden as a whole. Only a key that is a text or a number stays. */
 export function maskContent(rules: readonly MaskRule[], content: Content, part: 'key' | 'value'): Content {

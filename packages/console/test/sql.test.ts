@@ -15,16 +15,18 @@ async function sql(visitor: Visitor, query: string): Promise<SqlResult> {
 describe('sql', () => {
   const running = new AsyncDisposableStack()
   let kafka: TestKafka
+  let root: Visitor
   let alice: Visitor
 
   before(async () => {
-    kafka = running.use(await startKafka({ ...WITH_LOGINS, topics: ['shop', 'shop-dead', 'salaries'] }))
+    kafka = running.use(await startKafka({ ...WITH_LOGINS, topics: ['shop', 'shop-dead', 'salaries', 'bonuses'] }))
     const payment = { value: '{"id":1,"card":4242}', headers: { card: '4242' } }
     await kafka.produce('shop', [payment])
     await kafka.produce('shop-dead', [{ ...payment, headers: { '__connect.errors.topic': 'shop' } }])
     const login = { world, bootstrapServers: kafka.bootstrapServersOf('PEOPLE'), mechanisms: ['SCRAM-SHA-256'] }
-    const root = running.use(await visit(kafka))
-    alice = running.use(await visit(kafka, { 'mask.a.topics': 'shop', 'mask.a.fields': 'card', 'sql.memory.mib': '32' }, { login }))
+    root = running.use(await visit(kafka))
+    const settings = { 'mask.a.topics': 'shop', 'mask.a.fields': 'card', 'sql.memory.mib': '32', 'audit.reads': 'true' }
+    alice = running.use(await visit(kafka, settings, { login }))
     await root.call('saveUser', { user: 'alice', password: 'looking-glass' })
     await root.call('alterAcls', { create: await root.call('roleAcls', { principal: 'alice', role: 'reader', topics: 'shop*' }) })
     await alice.call('logIn', { user: 'alice', password: 'looking-glass' })
@@ -41,6 +43,21 @@ describe('sql', () => {
   test('a query has the ACLs of the person, and no files', async () => {
     await assert.rejects(sql(alice, 'from salaries'), /salaries does not exist, or you may not see it/)
     await assert.rejects(sql(alice, "from read_text('/etc/hostname')"), /read_text is not available/)
+  })
+
+  test('a query is audited as denied if the person may not see or read a topic', async () => {
+    await kafka.produce('bonuses', { value: '{"cents":1}' })
+    await root.call('alterAcls', { create: await root.call('roleAcls', { principal: 'alice', role: 'viewer', topics: 'bonuses' }) })
+    const outcomes = {
+      'from salaries': 'denied',
+      'from bonuses': 'denied',
+      'from "shop-typo"': 'failed',
+      "select error('Cannot read the topic salaries: ' || id) from shop": 'failed',
+    }
+    for (const [query, outcome] of Object.entries(outcomes)) {
+      await assert.rejects(sql(alice, query))
+      assert.partialDeepStrictEqual((await root.call('audit'))[0], { user: 'alice', operation: 'sql', details: { query }, outcome })
+    }
   })
 
   test('a query is stopped in time, and only so many run', async () => {

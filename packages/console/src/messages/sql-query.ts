@@ -1,10 +1,12 @@
 // A query runs in a confined process without credentials. It gets the records that the person's own connection returns, after the masks.
+import { ANSWER_MS } from '@samsa/operations'
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { runQuery } from '@samsa/sql'
 import type { PlainRecord, QuerySources } from '@samsa/sql'
+import { messageOf } from '@samsa/stdx'
 import type { Output, SqlResult } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
-import { refuse } from '../server/failure.ts'
+import { refuse, statusOf } from '../server/failure.ts'
 import type { Settings } from '../server/settings.ts'
 import type { Content } from './formats.ts'
 import { RecordDecoder } from './record-decoder.ts'
@@ -13,6 +15,8 @@ const PROGRESS_MS = 250
 const CONFINEMENT = { diskMiB: 1024, maxRows: 1000, maxCharacters: 500_000 }
 /** The records that are masked in one turn of the event loop. */
 const RECORDS_PER_TURN = 100
+/** At the start of the message, where neither the query nor a record can put it. */
+const UNREADABLE_TOPIC = /^(?:Cannot read the|The) topic ([\w.-]+)(?::| does not exist)/
 const ID_HEADERS: readonly string[] = Object.values(SCHEMA_ID_HEADERS)
 
 /** The running queries of each console. */
@@ -35,11 +39,22 @@ export async function* sqlQuery(call: Call, query: string): Output<'sql'> {
   try {
     // A closed page is only noticed when something is sent.
     while (!(await Promise.race([ended, call.clients.pause(PROGRESS_MS)]))) yield { type: 'progress' }
-    yield await result
+    yield await result.catch(async (error: unknown) =>
+      (await isDenied(call, error)) ? refuse(403, messageOf(error)) : Promise.reject(error),
+    )
   } finally {
     timer.cancel()
     controller.abort()
   }
+}
+
+/** The error of a query has only a text, so the brokers are asked about the topic that it names. */
+async function isDenied({ admin }: Call, error: unknown): Promise<boolean> {
+  const topic = UNREADABLE_TOPIC.exec(messageOf(error))?.[1]
+  if (topic === undefined) return false
+  const options = { includeAuthorizedOperations: true, timeoutMs: ANSWER_MS }
+  const found = (await admin.describeTopics([topic], options).catch(() => undefined))?.get(topic)
+  return found instanceof Error ? statusOf(found) === 403 : found?.authorizedOperations?.includes('READ') === false
 }
 
 async function resultOf(call: Call, query: string, signal: AbortSignal): Promise<SqlResult> {

@@ -9,6 +9,8 @@ import { promisify } from 'node:util'
 const PACKAGE = join(import.meta.dirname, '../..')
 /** An archive has the page beside its bundled code. */
 const PACKED = join(import.meta.dirname, 'web')
+/** The folders from which the page imports code. */
+const SOURCES = ['web', '../stdx/src']
 const BUILD_TIMEOUT_MS = 120_000
 
 /** The files below an absolute folder, relative to it and sorted. */
@@ -21,7 +23,8 @@ export async function filesIn(folder: string): Promise<string[]> {
 
 /** The folder for the build of the current sources. Its name is their hash; package.json stands for the libraries. */
 export async function buildFolder(packageFolder = PACKAGE): Promise<string> {
-  const paths = ['package.json', ...(await filesIn(join(packageFolder, 'web'))).map((path) => `web/${path}`)]
+  const paths = ['package.json']
+  for (const folder of SOURCES) paths.push(...(await filesIn(join(packageFolder, folder))).map((path) => `${folder}/${path}`))
   const hash = createHash('sha256').update(paths.join())
   for (const content of await Promise.all(paths.map((path) => readFile(join(packageFolder, path))))) hash.update(content)
   return join(packageFolder, '.cache/web', hash.digest('hex').slice(0, 16))

@@ -60,10 +60,12 @@ test('a failed build is reported and tried again, once for all waiting requests'
 })
 
 test('a change of a source or of a library needs another build', async () => {
-  using folder = folderWith({ 'package.json': '1', 'web/views/a.tsx': '1', 'src/server.ts': '1' })
-  for (const [path, matters] of Object.entries({ 'package.json': true, 'web/views/a.tsx': true, 'src/server.ts': false })) {
-    const before = await buildFolder(folder.path)
+  const files = { 'console/package.json': true, 'console/web/views/a.tsx': true, 'stdx/src/words.ts': true, 'console/src/server.ts': false }
+  using folder = folderWith(Object.fromEntries(Object.keys(files).map((path) => [path, '1'])))
+  const current = (): Promise<string> => buildFolder(join(folder.path, 'console'))
+  for (const [path, matters] of Object.entries(files)) {
+    const before = await current()
     writeFileSync(join(folder.path, path), '2')
-    assert.equal((await buildFolder(folder.path)) !== before, matters, path)
+    assert.equal((await current()) !== before, matters, path)
   }
 })

@@ -6,7 +6,7 @@ import fc from 'fast-check'
 
 import { Entries } from '../../web/text/entries.ts'
 import { csvLine, messagesAsJsonLines } from '../../web/text/exports.ts'
-import { bytes, counted, duration, exactTime, sum } from '../../web/text/figures.ts'
+import { bytes, counted, duration, exactTime, sumIfKnown } from '../../web/text/figures.ts'
 import { indented, tokensOf } from '../../web/text/json.ts'
 import { draftOf } from '../../web/views/messages/formats.ts'
 import type { Payload } from '../api/api.ts'
@@ -32,10 +32,10 @@ test('the tokens of a text that is cut off lose nothing', () => {
 })
 
 test('figures have units, and unknown ones are not shown as 0', () => {
-  assert.deepEqual([0, 1023, 1536, 2 ** 40, null].map(bytes), ['0 B', '1,023 B', '1.5 KiB', '1 TiB', '–'])
+  assert.deepEqual([0, 1023, 1536, 2 ** 40, null].map(bytes), ['0 B', '1023 B', '1.5 KiB', '1.0 TiB', '–'])
   assert.deepEqual([0, 999, 90_000, 604_800_000].map(duration), ['0 s', '999 ms', '1.5 min', '7 d'])
   assert.deepEqual(
-    [[1], [1, 2], [1, null]].map((each) => counted(sum(each), 'record')),
+    [[1], [1, 2], [1, null]].map((each) => counted(sumIfKnown(each), 'record')),
     ['1 record', '3 records', 'an unknown number of records'],
   )
   assert.deepEqual([new Date(2026, 0, 31, 12).getTime(), -1, 9e15].map(exactTime), ['2026-01-31 12:00:00.000', '–', '9000000000000000'])

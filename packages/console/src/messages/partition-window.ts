@@ -1,6 +1,6 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
-import { present, Ring } from '@samsa/stdx'
+import { present, Ring, sumOf } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
 import type { Range } from './ranges.ts'
 import { RecordRun } from './record-run.ts'
@@ -87,7 +87,7 @@ export class PartitionWindow {
 
   #keep(runs: RecordRun[], excessBytes: number): void {
     runs[0]?.shorten(runs[0].sizeBytes - excessBytes)
-    const bytes = runs.reduce((sum, run) => sum + run.sizeBytes, 0)
+    const bytes = sumOf(runs, (run) => run.sizeBytes)
     if (bytes > this.#memory.length) this.#memory = Buffer.allocUnsafeSlow(Math.ceil(bytes * 1.2))
     let at = 0
     for (const run of runs) {

@@ -1,7 +1,7 @@
 import { PartitionReader } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { sleep } from '@samsa/ports'
-import { Heap } from '@samsa/stdx'
+import { Heap, sumOf } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
 import { PartitionWindow } from './partition-window.ts'
 import type { Range } from './ranges.ts'
@@ -26,7 +26,7 @@ const SCAN_BYTES = 32 * 1024 * 1024
 const PIECE_BYTES = 96 * 1024
 const PARALLEL_FETCHES = 8
 
-const offsetsIn = (ranges: readonly Range[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0)
+const offsetsIn = (ranges: readonly Range[]): number => sumOf(ranges, ({ start, end }) => end - start)
 
 /** Merges the partitions by timestamp. Each partition keeps the order of its offsets. */
 export class HistoryScan implements Scan {
@@ -60,7 +60,7 @@ export class HistoryScan implements Scan {
   }
 
   get bytesRead(): number {
-    return this.#windows.reduce((sum, window) => sum + window.bytesRead, 0)
+    return sumOf(this.#windows, (window) => window.bytesRead)
   }
 
   async next(): Promise<RawRecord[]> {

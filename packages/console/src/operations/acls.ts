@@ -1,7 +1,7 @@
 import { KafkaClientError } from '@samsa/client'
 import type { AclBindingFilter } from '@samsa/client'
 import { aclsOf, principalOf } from '@samsa/operations'
-import { messageOf } from '@samsa/stdx'
+import { compareText, messageOf } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Acl } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'
@@ -103,7 +103,7 @@ async function aclsByLine({ admin }: Call, filter?: AclBindingFilter): Promise<M
 }
 
 function byLine(acls: readonly Acl[]): Map<string, Acl> {
-  return new Map(acls.map((acl) => [lineOf(acl), acl] as const).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return new Map(acls.map((acl) => [lineOf(acl), acl] as const).sort(([a], [b]) => compareText(a, b)))
 }
 
 function lineOf(acl: Acl): string {

@@ -1,7 +1,7 @@
 import { configResourceKey } from '@samsa/client'
 import type { QuorumReplica } from '@samsa/client'
 import { ANSWER_MS, describeBrokers, isRefusal } from '@samsa/operations'
-import { isLoopback, messageOf, sum } from '@samsa/stdx'
+import { compareText, isLoopback, messageOf, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Broker, Config, ConfigTarget, Output, QuorumMember } from '../api/api.ts'
 import { passedOn, refuse, resultOf } from '../server/failure.ts'
@@ -80,7 +80,7 @@ export const brokerOperations: Operations<
 
 export async function configsOf({ admin }: Call, resource: ConfigTarget): Promise<Config[]> {
   const outcomes = await admin.describeConfigs([resource], { includeSynonyms: true, includeDocumentation: true })
-  return outcomes.one(configResourceKey(resource)).sort((a, b) => (a.name < b.name ? -1 : 1))
+  return outcomes.one(configResourceKey(resource)).sort((a, b) => compareText(a.name, b.name))
 }
 
 async function readBrokers(call: Call): Promise<Broker[]> {

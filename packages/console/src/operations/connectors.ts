@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { mapValues } from '@samsa/stdx'
+import { compareText, mapValues } from '@samsa/stdx'
 import type { ConnectApi, Connector, ConnectorField, ConnectorSummary, Output, WorkState } from '../api/api.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import { ifAvailable, refuse } from '../server/failure.ts'
@@ -89,7 +89,7 @@ export async function listConnectors(connect: ConnectCluster): Promise<Connector
   const found = (await ifAvailable(list('expand=status&expand=info'))) ?? (await list('expand=status'))
   return Object.entries(found)
     .map(([name, { status, info }]) => summaryOf(connect, name, status, info?.config))
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .sort((a, b) => compareText(a.name, b.name))
 }
 
 export async function connectorsOfTopic(call: Call, topic: string): Promise<string[]> {

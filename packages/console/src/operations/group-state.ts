@@ -2,7 +2,7 @@
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } from '@samsa/client'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
-import { partitionName } from '@samsa/stdx'
+import { comparePartitions, compareText, partitionName } from '@samsa/stdx'
 import type { Group, Lag, Member } from '../api/api.ts'
 import { refuse, resultOf, statusOf } from '../server/failure.ts'
 import { offsetsAt, sumOfKnown } from './lookups.ts'
@@ -24,7 +24,7 @@ const TYPES = { Classic: 'classic', Consumer: 'consumer', Share: 'share', Stream
 export async function listGroups({ admin }: Call): Promise<GroupListing[]> {
   const { groups, errors } = await admin.listGroups()
   if (groups.length === 0 && errors[0] !== undefined) throw errors[0]
-  return groups.toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1))
+  return groups.toSorted((a, b) => compareText(a.groupId, b.groupId))
 }
 
 export async function readGroup(call: Call, groupId: string): Promise<Group> {
@@ -124,7 +124,7 @@ function groupOf(
       memberId: owners.get(key) ?? null,
       ...lagOf(lag, position && figures.get(key)),
     }
-  }).sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+  }).sort(comparePartitions)
   return {
     group: listing.groupId,
     type: TYPES[listing.type ?? 'Classic'],

@@ -2,7 +2,7 @@
 import type { AclOperation, OffsetSpec, TopicPartition } from '@samsa/client'
 import { ANSWER_MS } from '@samsa/operations'
 import type { Assignment } from '@samsa/operations'
-import { partitionName, sum } from '@samsa/stdx'
+import { compareText, partitionName, sum } from '@samsa/stdx'
 import { refuse, resultOf } from '../server/failure.ts'
 import type { Call } from './operation.ts'
 
@@ -28,7 +28,7 @@ export async function visibleTopics({ clients: { cluster } }: Call): Promise<Top
         isr: each.isrNodes,
       })),
     }))
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .sort((a, b) => compareText(a.name, b.name))
 }
 
 /** Leaves out the partitions whose leader does not answer. */

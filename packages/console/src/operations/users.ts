@@ -1,5 +1,6 @@
 import { quotaEntityKey } from '@samsa/client'
 import type { ScramMechanism } from '@samsa/client'
+import { compareText } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { AuditEntry } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'
@@ -16,7 +17,7 @@ export const userOperations: Operations<'users' | 'saveUser' | 'deleteUser' | 'q
     kind: 'read',
     input: nothing,
     run: async (call) =>
-      Array.from(await usersOf(call), ([user, mechanisms]) => ({ user, mechanisms })).sort((a, b) => (a.user < b.user ? -1 : 1)),
+      Array.from(await usersOf(call), ([user, mechanisms]) => ({ user, mechanisms })).sort((a, b) => compareText(a.user, b.user)),
   },
   saveUser: {
     kind: 'change',

@@ -37,10 +37,6 @@ export async function* stream<Name extends 'search' | 'analyze' | 'sql' | 'ksqlQ
   }
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
-}
-
 function noAnswer(cause: unknown): never {
   throw new Error("The console's server does not answer. Check that it is running.", { cause })
 }

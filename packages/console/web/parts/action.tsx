@@ -1,10 +1,10 @@
 // Every change goes through this file, so each has the same confirmation, errors and refresh, and none is offered in read-only mode.
+import { messageOf } from '@samsa/stdx'
 import { use, useState } from 'react'
 import type { ReactNode } from 'react'
 import { useNavigate } from 'react-router'
 
 import { queries, useSession } from '../data/queries.ts'
-import { messageOf } from '../data/requests.ts'
 import { Entries } from '../text/entries.ts'
 import { Dialog } from './dialog.tsx'
 import { Field } from './fields.tsx'

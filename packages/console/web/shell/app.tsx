@@ -1,9 +1,9 @@
+import { messageOf } from '@samsa/stdx'
 import { Component, Suspense } from 'react'
 import type { ReactNode } from 'react'
 import { useLocation } from 'react-router'
 
 import { SELDOM, Session, useApi } from '../data/queries.ts'
-import { messageOf } from '../data/requests.ts'
 import { ErrorNotice, Loaded, Loading } from '../parts/status.tsx'
 import { Toasts } from '../parts/toast.tsx'
 import { Login } from './login.tsx'

@@ -1,7 +1,8 @@
+import { messageOf } from '@samsa/stdx'
 import { useState } from 'react'
 
 import { useSession } from '../data/queries.ts'
-import { call, messageOf } from '../data/requests.ts'
+import { call } from '../data/requests.ts'
 import { Field } from '../parts/fields.tsx'
 import { ErrorNotice } from '../parts/status.tsx'
 import { Entries } from '../text/entries.ts'

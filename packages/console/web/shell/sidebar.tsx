@@ -1,9 +1,10 @@
+import { messageOf } from '@samsa/stdx'
 import { use, useEffect, useState } from 'react'
 import { Link, NavLink, useLocation } from 'react-router'
 
 import { pathTo } from '../data/address.ts'
 import { useSession } from '../data/queries.ts'
-import { call, messageOf } from '../data/requests.ts'
+import { call } from '../data/requests.ts'
 import { Select } from '../parts/fields.tsx'
 import { Icon } from '../parts/icon.tsx'
 import { Badge } from '../parts/status.tsx'

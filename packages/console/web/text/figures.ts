@@ -1,10 +1,11 @@
 // Figures as the views show them. An unknown figure is a dash.
+import { counted as countedNumber, formatBytes } from '@samsa/stdx'
+
 type Figure = number | null | undefined
 
 const UNKNOWN = '–'
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 const tenths = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']
 const TIME_UNITS = [
   ['d', 86_400_000],
   ['h', 3_600_000],
@@ -20,10 +21,7 @@ export const decimal = orDash((value) => value.toLocaleString('en'))
 export const rate = orDash((perSecond) => `${short(perSecond)}/s`)
 export const percent = orDash((share) => `${Math.round(share * 100)} %`)
 
-export const bytes = orDash((value) => {
-  const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), BYTE_UNITS.length - 1)
-  return `${short(value / 1024 ** power)} ${BYTE_UNITS[power]}`
-})
+export const bytes = orDash(formatBytes)
 
 export const duration = orDash((ms) => {
   const [unit, unitMs] = TIME_UNITS.find(([, size]) => ms >= size) ?? [ms === 0 ? 's' : 'ms', 1]
@@ -41,11 +39,11 @@ export const time = orDash((ms) => exactTime(ms).replace(/\.\d+$/, ''))
 
 /** `1 topic`, `2 topics`. */
 export function counted(value: Figure, noun: string): string {
-  return `${typeof value === 'number' ? count(value) : 'an unknown number of'} ${noun}${value === 1 ? '' : 's'}`
+  return typeof value === 'number' ? countedNumber(value, noun) : `an unknown number of ${noun}s`
 }
 
 /** Null if a figure is unknown. */
-export function sum(figures: readonly (number | null)[]): number | null {
+export function sumIfKnown(figures: readonly (number | null)[]): number | null {
   return figures.reduce((total, figure) => (total === null || figure === null ? null : total + figure), 0)
 }
 

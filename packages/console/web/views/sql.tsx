@@ -1,9 +1,10 @@
+import { messageOf } from '@samsa/stdx'
 import { useEffect, useState } from 'react'
 import type { KeyboardEvent } from 'react'
 
 import { useParameter } from '../data/address.ts'
 import type { SqlResult } from '../data/api.ts'
-import { messageOf, stream } from '../data/requests.ts'
+import { stream } from '../data/requests.ts'
 import type { Column } from '../parts/columns.tsx'
 import { TextArea } from '../parts/fields.tsx'
 import { Page } from '../parts/page.tsx'

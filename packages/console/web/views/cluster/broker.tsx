@@ -1,3 +1,5 @@
+import { sumOf } from '@samsa/stdx'
+
 import { pathTo, useName } from '../../data/address.ts'
 import type { Directory } from '../../data/api.ts'
 import { useApi } from '../../data/queries.ts'
@@ -7,7 +9,7 @@ import { Select } from '../../parts/fields.tsx'
 import { Page, Tabs } from '../../parts/page.tsx'
 import { Badge, Loaded } from '../../parts/status.tsx'
 import { Table } from '../../parts/table.tsx'
-import { bytes, counted, sum } from '../../text/figures.ts'
+import { bytes, counted } from '../../text/figures.ts'
 import { Configuration } from '../configuration.tsx'
 
 export function BrokerPage() {
@@ -34,7 +36,7 @@ function Directories({ broker }: { broker: number }) {
               column.prose('Path', (row) => row.path),
               { title: 'State', cell: ({ error }) => <Badge tone={error ? 'critical' : 'good'}>{error ?? 'Online'}</Badge> },
               column.figure('Replicas', (row) => row.replicas.length),
-              column.figure('Size', (row) => sum(row.replicas.map(({ sizeBytes }) => sizeBytes)), bytes),
+              column.figure('Size', (row) => sumOf(row.replicas, (replica) => replica.sizeBytes), bytes),
               column.figure('Free', (row) => row.usableBytes, bytes),
               column.figure('Disk', (row) => row.totalBytes, bytes),
             ]}

@@ -1,3 +1,5 @@
+import { sumOf } from '@samsa/stdx'
+
 import type { Move } from '../../data/api.ts'
 import { useApi } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
@@ -8,7 +10,7 @@ import { Field } from '../../parts/fields.tsx'
 import { Loaded, Notice } from '../../parts/status.tsx'
 import { Table } from '../../parts/table.tsx'
 import type { Entries } from '../../text/entries.ts'
-import { bytes, counted, percent, sum } from '../../text/figures.ts'
+import { bytes, counted, percent } from '../../text/figures.ts'
 
 const MIB = 2 ** 20
 const COLUMNS = columnsOf<Move>((column) => [
@@ -70,7 +72,7 @@ export function Reassignments() {
 
 function CancelMoves({ label, moves }: { label: string; moves: Move[] }) {
   const partitions = moves.map(({ topic, partition }) => ({ topic, partition }))
-  const copied = bytes(sum(moves.map(({ copiedBytes }) => copiedBytes)))
+  const copied = bytes(sumOf(moves, (move) => move.copiedBytes))
   return (
     <Action
       label={label}
@@ -116,7 +118,7 @@ async function plan(form: Entries): Promise<Preview> {
   const content = (
     <>
       <Notice tone="note">
-        This moves {counted(moves.length, 'partition')} and copies {bytes(sum(planned.map(({ totalBytes }) => totalBytes)))}.
+        This moves {counted(moves.length, 'partition')} and copies {bytes(sumOf(planned, (move) => move.totalBytes))}.
       </Notice>
       {shrinking > 0 && (
         <Notice tone="warning">{counted(shrinking, 'partition')} will have fewer replicas and survive fewer failures.</Notice>

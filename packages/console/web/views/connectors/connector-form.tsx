@@ -1,11 +1,12 @@
 // The worker describes the fields of a plugin when it validates a configuration, so the form needs no knowledge of any plugin.
+import { messageOf } from '@samsa/stdx'
 import { keepPreviousData } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 
 import { pathTo } from '../../data/address.ts'
 import type { Connector, ConnectorField } from '../../data/api.ts'
 import { ONCE, useApi, useSession } from '../../data/queries.ts'
-import { call, messageOf } from '../../data/requests.ts'
+import { call } from '../../data/requests.ts'
 import { Action } from '../../parts/action.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../parts/fields.tsx'
 import { Badge, Loaded } from '../../parts/status.tsx'

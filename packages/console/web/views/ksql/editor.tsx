@@ -1,10 +1,11 @@
+import { messageOf } from '@samsa/stdx'
 import { useEffect, useRef, useState } from 'react'
 import type { KeyboardEvent } from 'react'
 
 import { useParameter } from '../../data/address.ts'
 import type { KsqlAnswer, KsqlRows } from '../../data/api.ts'
 import { useSession } from '../../data/queries.ts'
-import { call, messageOf, stream } from '../../data/requests.ts'
+import { call, stream } from '../../data/requests.ts'
 import { Action } from '../../parts/action.tsx'
 import { Code } from '../../parts/code.tsx'
 import type { Column } from '../../parts/columns.tsx'

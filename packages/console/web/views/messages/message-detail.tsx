@@ -1,3 +1,4 @@
+import { messageOf } from '@samsa/stdx'
 import { useState } from 'react'
 import { Link } from 'react-router'
 
@@ -5,7 +6,7 @@ import { messagePath, useParameter } from '../../data/address.ts'
 import type { DeadLetterFacts, Payload, Place } from '../../data/api.ts'
 import { download } from '../../data/download.ts'
 import { ONCE, useApi } from '../../data/queries.ts'
-import { call, messageOf } from '../../data/requests.ts'
+import { call } from '../../data/requests.ts'
 import type { Sent } from '../../data/requests.ts'
 import { Code } from '../../parts/code.tsx'
 import { Dialog } from '../../parts/dialog.tsx'

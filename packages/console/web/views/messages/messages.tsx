@@ -1,9 +1,9 @@
+import { messageOf } from '@samsa/stdx'
 import { useState } from 'react'
 import { useSearchParams } from 'react-router'
 
 import { useParameter } from '../../data/address.ts'
 import { download } from '../../data/download.ts'
-import { messageOf } from '../../data/requests.ts'
 import type { Sent } from '../../data/requests.ts'
 import { ErrorNotice } from '../../parts/status.tsx'
 import { Entries } from '../../text/entries.ts'

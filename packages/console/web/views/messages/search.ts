@@ -1,7 +1,8 @@
+import { messageOf, sumOf } from '@samsa/stdx'
 import { useEffect, useState, useSyncExternalStore } from 'react'
 
 import type { Message, SearchEvent } from '../../data/api.ts'
-import { messageOf, stream } from '../../data/requests.ts'
+import { stream } from '../../data/requests.ts'
 import type { Sent } from '../../data/requests.ts'
 
 /** The browser keeps no more than this. A live search drops its oldest messages; any other stops. */
@@ -128,5 +129,5 @@ export const idOf = ({ partition, offset }: Message): string => `${partition}-${
 
 function charactersOf(messages: readonly Message[]): number {
   const texts = messages.flatMap(({ key, value, headers }) => [key?.text, value?.text, ...headers.map((header) => header.value)])
-  return texts.reduce((total, text) => total + (text?.length ?? 0), 0)
+  return sumOf(texts, (text) => text?.length ?? 0)
 }

@@ -1,3 +1,4 @@
+import { sumOf } from '@samsa/stdx'
 import { useId, useMemo } from 'react'
 import { Link } from 'react-router'
 
@@ -7,7 +8,7 @@ import { useApi } from '../../data/queries.ts'
 import { Card, Page } from '../../parts/page.tsx'
 import { Loaded, Notice, State } from '../../parts/status.tsx'
 import { Table } from '../../parts/table.tsx'
-import { count, counted, rate, sum } from '../../text/figures.ts'
+import { count, counted, rate } from '../../text/figures.ts'
 import { LagFigures, statusBadge } from '../groups/lag.tsx'
 import { draw, LINE_HEIGHT } from './layout.ts'
 import type { Box } from './layout.ts'
@@ -106,7 +107,7 @@ function Diagram({ subtopology: { id, nodes }, partitions }: { subtopology: Subt
 
 function captionOf(partitions: GroupPartition[]): string {
   if (partitions.length === 0) return 'topic'
-  const total = (figure: 'lag' | 'readPerSecond'): number | null => sum(partitions.map((each) => each[figure] ?? 0))
+  const total = (figure: 'lag' | 'readPerSecond'): number => sumOf(partitions, (each) => each[figure] ?? 0)
   const hasRates = partitions.some(({ readPerSecond }) => readPerSecond !== null)
   return `${hasRates ? `${rate(total('readPerSecond'))} · ` : ''}lag ${count(total('lag'))}`
 }

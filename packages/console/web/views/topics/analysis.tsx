@@ -1,7 +1,8 @@
+import { messageOf } from '@samsa/stdx'
 import { useEffect, useState } from 'react'
 
 import type { Analysis } from '../../data/api.ts'
-import { messageOf, stream } from '../../data/requests.ts'
+import { stream } from '../../data/requests.ts'
 import { Chart } from '../../parts/chart.tsx'
 import { Card, Facts } from '../../parts/page.tsx'
 import { ErrorNotice } from '../../parts/status.tsx'

@@ -5,7 +5,7 @@ import { Action } from '../../parts/action.tsx'
 import { Field, Select, TextArea } from '../../parts/fields.tsx'
 import { Notice } from '../../parts/status.tsx'
 import type { Entries } from '../../text/entries.ts'
-import { bytes, counted, sum, words } from '../../text/figures.ts'
+import { bytes, counted, sumIfKnown, words } from '../../text/figures.ts'
 
 const DAY_MS = 86_400_000
 const RETENTIONS = new Map([
@@ -74,8 +74,8 @@ interface Chosen {
 const subjectOf = (topics: TopicSummary[]): string => (topics.length === 1 ? (topics[0]?.name ?? '') : `${topics.length} topics`)
 
 function lossOf(topics: TopicSummary[]): string {
-  const records = counted(sum(topics.map((topic) => topic.records)), 'record')
-  const size = sum(topics.map((topic) => topic.sizeBytes))
+  const records = counted(sumIfKnown(topics.map((topic) => topic.records)), 'record')
+  const size = sumIfKnown(topics.map((topic) => topic.sizeBytes))
   return `You lose ${records}${size ? ` (${bytes(size)})` : ''} in ${topics.map(({ name }) => name).join(', ')}. This cannot be undone.`
 }
 

@@ -114,7 +114,11 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
 
   /** The first step of `start`, for a program that sends records before its listeners start. */
   async declareTopics(): Promise<void> {
-    await (this.#declared ??= Promise.all((this.#options.topics ?? []).map((topic) => this.#environment.topics.declare(topic))))
+    const { topics = [] } = this.#options
+    await (this.#declared ??= Promise.all(topics.map((topic) => this.#environment.topics.declare(topic))).catch((error: unknown) => {
+      this.#declared = undefined
+      throw error
+    }))
   }
 
   /** Creates the declared topics and starts the listeners. If it rejects, the application is closed. */

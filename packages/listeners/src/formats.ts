@@ -1,6 +1,7 @@
 import { deserializers, serializers } from '@samsa/client'
 import type { Deserializer, DeserializerContext, DeserializerName, ProducerConfig, Serializer, SerializerName } from '@samsa/client'
 import type { StandardSchema, TopicSerdes } from '@samsa/serde'
+import { isBytes } from '@samsa/stdx'
 import type { ListenerOptions } from './listener-options.ts'
 
 /** A key or value that is sent as it is, whatever the format of its topic. */
@@ -53,7 +54,7 @@ export class Formats {
       if (value instanceof Serialized) return value.bytes
       const schemas = this.#schemasOf(context.topic)
       if (schemas !== undefined) return schemas.serializer(value, context)
-      return value instanceof Uint8Array ? value : plain(value, context)
+      return isBytes(value) ? value : plain(value, context)
     }
   }
 

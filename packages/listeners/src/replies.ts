@@ -95,7 +95,8 @@ export class ReplyInbox {
   /** Sends a request and collects replies until there are `count`, or the time is over. Rejects if there is none by then. */
   async exchange(send: (headers: OutgoingHeader[]) => Promise<unknown>, count: number, options: RequestOptions): Promise<AnyRecord[]> {
     const { clock, random } = this.#environment
-    const { timeoutMs = 5000 } = options
+    const { timeoutMs = 5000, signal } = options
+    signal?.throwIfAborted()
     const id = Buffer.from(random.bytes(16)).toString('hex')
     const replies: AnyRecord[] = []
     const { promise, resolve, reject } = Promise.withResolvers<void>()
@@ -113,8 +114,10 @@ export class ReplyInbox {
     try {
       request().catch(reject)
       const closable = unlessAborted(promise, this.#closing.signal)
-      await (options.signal === undefined ? closable : unlessAborted(closable, options.signal))
+      await (signal === undefined ? closable : unlessAborted(closable, signal))
     } finally {
+      // After an abort, this removes the listener from the signal of the inbox.
+      resolve()
       timer.cancel()
       this.#waiting.delete(id)
     }

@@ -10,6 +10,7 @@ import type {
   TopicPartitionOffset,
 } from '@samsa/client'
 import type { TopicMap, TypedProducerRecord } from '@samsa/serde'
+import { awaitedLater } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import type { AnyRecord } from './listener-options.ts'
 import type { AnyProducer } from './producers.ts'
@@ -117,8 +118,7 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
   #sending<T>(send: (producer: AnyProducer) => Promise<T>): Promise<T> {
     const { producers } = this.#environment
     const sent = producers.join(() => send(producers.current))
-    if (producers.isInTransaction) sent.catch(() => undefined)
-    return sent
+    return producers.isInTransaction ? awaitedLater(sent) : sent
   }
 }
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { getEventListeners } from 'node:events'
 import { test } from 'node:test'
+import { runInNewContext } from 'node:vm'
 import type { TestKafka } from '@samsa/testing'
 import { BatchFailedError, ReplyError, ReplyTimeoutError } from '../src/index.ts'
 import { fixture, numbers, until } from './fixture.ts'
@@ -109,4 +111,38 @@ test('a transaction that has timed out is not a failure of its record either', a
   await app.start()
   await until(async () => (await committed()) === 1)
   assert.deepEqual([calls, listener.status().counts.failed], [2, 0])
+})
+
+test('a request with an aborted signal is not sent, and one that is aborted later leaves no listener', async (t) => {
+  const { kafka, application } = await fixture(t)
+  const app = application({ replyTopic: 'replies' })
+  await app.start()
+  await assert.rejects(app.template.request({ topic: 'orders', value: 1 }, { signal: AbortSignal.abort() }), { name: 'AbortError' })
+
+  const controller = new AbortController()
+  const { mock } = t.mock.method(EventTarget.prototype, 'addEventListener')
+  const request = app.template.request({ topic: 'orders', value: 2 }, { signal: controller.signal })
+  mock.restore()
+  const [first] = await kafka.records('orders', { atLeast: 1 })
+  assert.equal(first?.value, '2')
+  controller.abort()
+  await assert.rejects(request, { name: 'AbortError' })
+  await app.template.flush()
+  const inbox = mock.calls[0]?.this as AbortSignal
+  assert.deepEqual(getEventListeners(inbox, 'abort'), [])
+})
+
+test('bytes of another realm, as under Jest, are sent as they are', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await application().template.send({ topic: 'orders', value: runInNewContext('Uint8Array.of(104, 105)') })
+  assert.deepEqual(await visible(kafka, 'orders'), ['hi'])
+})
+
+test('declareTopics can be repeated after a failure', async (t) => {
+  const { application } = await fixture(t)
+  const app = application({ topics: [{ name: 'invoices', partitions: 2 }] })
+  t.mock.method(app.admin, 'describeTopics', () => Promise.reject(new Error('no broker')), { times: 1 })
+  await assert.rejects(app.declareTopics(), /no broker/)
+  await app.declareTopics()
+  assert.equal((await app.template.partitionsFor('invoices')).length, 2)
 })

@@ -8,7 +8,7 @@ import type { SchemaDefinition } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { runQuery } from './index.ts'
-import type { QueryEvent, QueryOptions } from './index.ts'
+import type { QueryEvent, QueryOptions, QuerySources } from './index.ts'
 
 describe('queries', { concurrency: 2 }, () => {
   let kafka: TestKafka
@@ -109,6 +109,18 @@ describe('queries', { concurrency: 2 }, () => {
 
   test('a query that fails after its first rows reports that', async () => {
     await assert.rejects(query("select if(range = 200000, error('late'), 1) from range(300000)"), /late/)
+  })
+
+  test('a query whose client is closed fails, and does not return a part of its result', async () => {
+    for (let batch = 0; batch < 3; batch++) await kafka.produce('large', [JSON.stringify({ text: 'x'.repeat(100_000) })])
+    const own = new Cluster({ world: createNodeWorld(), bootstrapServers: kafka.bootstrapServers })
+    const sources: QuerySources = {
+      cluster: own,
+      registry: () => Promise.resolve(registry),
+      rewrite: (_topic, _partition, records) => own.close().then(() => records),
+    }
+    const counting = runQuery('select count(*) from large', sources, { cells: 'text' }, new AbortController().signal)
+    await assert.rejects(Array.fromAsync(counting), /Cannot read the topic large: the client is closed/)
   })
 
   test('a confined query reads no file', async () => {

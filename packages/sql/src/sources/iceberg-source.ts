@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type * as Iceberg from '@samsa/iceberg'
-import { present } from '@samsa/stdx'
+import { chunksOf, present } from '@samsa/stdx'
 import type { Serving } from '../calls.ts'
 
 const PARALLEL_DOWNLOADS = 4
@@ -31,8 +31,7 @@ export function icebergSource(
         return path
       }
       const found: string[] = []
-      for (let at = 0; at < locations.length; at += PARALLEL_DOWNLOADS)
-        found.push(...(await Promise.all(locations.slice(at, at + PARALLEL_DOWNLOADS).map(pathOf))))
+      for (const some of chunksOf(locations, PARALLEL_DOWNLOADS)) found.push(...(await Promise.all(some.map(pathOf))))
       return found
     },
   }

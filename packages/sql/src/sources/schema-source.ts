@@ -14,13 +14,12 @@ export function schemaSource(open: () => Promise<Registry>): Serving<'schemaById
     subject: string,
     request: (registry: Registry) => Promise<serde.SchemaInfo>,
   ): Promise<SchemaText | undefined> {
-    const { parseStored, RegistryError } = await import('@samsa/serde')
+    const { parseStored, unlessMissing } = await import('@samsa/serde')
     try {
       const registry = await (opened ??= open())
-      return textOf(await parseStored(registry, { subject, ...(await request(registry)) }))
+      const schema = await unlessMissing(request(registry).then((stored) => parseStored(registry, { subject, ...stored })))
+      return schema && textOf(schema)
     } catch (error) {
-      // The plain code 404 comes from a wrong URL.
-      if (error instanceof RegistryError && error.status === 404 && error.errorCode !== 404) return undefined
       throw new QueryError(`Cannot get ${what} from the schema registry: ${messageOf(error)}`, { cause: error })
     }
   }

@@ -1,7 +1,6 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
-import { errorCodes } from '@samsa/protocol'
-import { messageOf, present } from '@samsa/stdx'
+import { awaitedLater, messageOf, present } from '@samsa/stdx'
 import type { Piece, PlainRecord, Range, Serving } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 
@@ -82,9 +81,7 @@ class Scan {
     const isFirst = this.#fetchBytes === FIRST_FETCH_BYTES
     const read = (): Promise<Piece[] | undefined> => explained(this.#topic, () => this.#read())
     const pieces = await (this.#ahead ?? read())
-    this.#ahead = isFirst ? undefined : read()
-    // The next call gets the error, if there is one.
-    this.#ahead?.catch(() => {})
+    this.#ahead = isFirst ? undefined : awaitedLater(read())
     return pieces
   }
 
@@ -94,7 +91,8 @@ class Scan {
     const readCommitted = this.#options.uncommitted !== true
     const reader = new PartitionReader(this.#cluster, { maxBytes, maxPartitionBytes: maxBytes, readCommitted })
     this.#fetchBytes = Math.min(2 * maxBytes, LARGEST_FETCH_BYTES)
-    for (const endMs = clock.monotonicMs() + STALL_MS; this.#ranges.length > 0 && !this.#cluster.isClosed;) {
+    for (const endMs = clock.monotonicMs() + STALL_MS; this.#ranges.length > 0;) {
+      if (this.#cluster.isClosed) throw new QueryError('the client is closed')
       await reader.assign(this.#ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))
       const fetched = await reader.poll().catch((error: unknown) => this.#skipDeleted(error))
       const before = new Map(this.#ranges.map((range) => [range.partition, range]))
@@ -136,7 +134,7 @@ class Scan {
 
   /** Retention can delete records while a query runs. */
   async #skipDeleted(error: unknown): Promise<FetchedRecords[]> {
-    if (!(error instanceof KafkaClientError) || error.code !== errorCodes.OFFSET_OUT_OF_RANGE) throw error
+    if (!KafkaClientError.is(error, 'OFFSET_OUT_OF_RANGE')) throw error
     const starts = await offsetsFor(
       this.#cluster,
       this.#topic,

@@ -37,3 +37,15 @@ test('names that differ only in their case get numbers', () => {
     ['id', 'ID_1', '_KEY_1', '_'],
   )
 })
+
+test('a day that does not exist is no time', () => {
+  assert.deepEqual(
+    ['2024-02-29T00:00:00Z', '2026-02-29T00:00:00Z'].map((text) => inferredType(text)),
+    ['timestamptz', 'string'],
+  )
+  assert.deepEqual(['1970-01-31', '1970-04-31'].map(cellConverter('date')), [30, undefined])
+})
+
+test('a column of JSON keeps NaN', () => {
+  assert.equal(cellConverter('json')({ ratio: NaN }), '{"ratio":"NaN"}')
+})

@@ -3,7 +3,6 @@ import type { ColumnType } from './column-type.ts'
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/
 const MAX_EXACT_DEPTH = 200
-const rawJson = (JSON as unknown as { rawJSON: (text: string) => unknown }).rawJSON
 
 /** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
 export function parseJson(text: string): unknown {
@@ -25,19 +24,13 @@ function hasUnsafeNumber(value: unknown, depth = 0): boolean {
   return false
 }
 
-/** Bytes become base64. */
-export function printJson(root: unknown): string {
-  return JSON.stringify(root, function (this: Record<string, unknown>, key, value: unknown) {
-    const original = this[key]
-    if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
-    return typeof value === 'bigint' ? rawJson(String(value)) : value
-  })
-}
+/** Whether a text such as `2026-01-31` is a day. `Date.parse` takes February 30 for a day in March. */
+export const isDay = (text: string): boolean => text.slice(8) <= '28' || new Date(text).getUTCDate() === Number(text.slice(8))
 
 /** The microseconds of a time with a zone (RFC 3339). */
 export function microsOfText(text: string): bigint | undefined {
   const match = ISO_TIME.exec(text)
-  const ms = match === null ? NaN : Date.parse(`${match[1]}T${match[2]}${match[4]?.toUpperCase()}`)
+  const ms = match === null || !isDay(match[1] ?? '') ? NaN : Date.parse(`${match[1]}T${match[2]}${match[4]?.toUpperCase()}`)
   return Number.isNaN(ms) ? undefined : BigInt(ms) * 1000n + BigInt((match?.[3] ?? '').padEnd(6, '0').slice(0, 6))
 }
 

@@ -2,6 +2,7 @@ import { ConnectError } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
 import { markOf } from '@samsa/iceberg'
 import type { Table } from '@samsa/iceberg'
+import { partitionKey } from '@samsa/stdx'
 
 /** By `TOPIC-PARTITION`: the offset of the next record, and the highest timestamp before it. */
 type Stored = Record<string, readonly [offset: number, timestampMs: number] | undefined>
@@ -13,7 +14,7 @@ interface Position {
   timestampMs: number
 }
 
-export const originOf = (record: SinkRecord): string => `${record.originalTopic}-${record.originalPartition}`
+export const originOf = (record: SinkRecord): string => partitionKey(record.originalTopic, record.originalPartition)
 
 /** How far one table has the partitions of a task. Each snapshot of the connector holds the offsets of all its tasks. */
 export class Positions {

@@ -100,7 +100,9 @@ function numberOf(given: Value): number | undefined {
 function microsOf(value: Value, schema: Schema | null): bigint | undefined {
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? undefined : BigInt(value.getTime()) * 1000n
   if (typeof value === 'string') {
-    const [, day, time = '00:00', fraction = '', zone = 'Z'] = ISO_TIME.exec(value) ?? []
+    const [, day = '', time = '00:00', fraction = '', zone = 'Z'] = ISO_TIME.exec(value) ?? []
+    // `Date.parse` takes February 30 for a day in March.
+    if (day === '' || (day.slice(8) > '28' && new Date(day).getUTCDate() !== Number(day.slice(8)))) return undefined
     const ms = Date.parse(`${day}T${time}${zone}`)
     return Number.isNaN(ms) ? undefined : BigInt(ms) * 1000n + BigInt(fraction.padEnd(6, '0'))
   }
@@ -116,9 +118,10 @@ const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
     return integer === undefined ? undefined : Number(integer)
   },
   long: (value) => integerOf(value, 64),
-  float(value) {
+  float(value, schema) {
     const number = numberOf(value)
-    return number === undefined ? undefined : Math.fround(number)
+    if (number === undefined || Math.fround(number) === number) return number
+    return (schema?.type ?? typeOf(value))?.startsWith('int') === true ? undefined : Math.fround(number)
   },
   double: numberOf,
   string(given) {

@@ -275,3 +275,13 @@ test('an integer is not rounded to fit a column of doubles', async () => {
   await lake.task().put([recordAt(0, fromJsonText('{"n":0.5}')), recordAt(1, fromJsonText('{"n":9007199254740993}'))])
   assert.match(lake.refused.join(), /^1 .*does not fit the column's type double/)
 })
+
+test('an integer is not rounded to fit a column of floats, and a day that does not exist is not moved', async () => {
+  using lake = new Lake()
+  const schema = Schema.struct({ n: Schema.float32(), at: Schema.timestamp() })
+  const task = lake.task()
+  await task.put([recordAt(0, Struct.of(schema, { n: 0.5, at: new Date(0) }), schema)])
+  const texts = ['{"n":16777216,"at":"2024-02-29"}', '{"n":16777217}', '{"at":"2026-02-29"}']
+  await task.put(texts.map((text, at) => recordAt(at + 1, fromJsonText(text))))
+  assert.match(lake.refused.join('\n'), /^2 .*type float\n3 .*type timestamptz$/)
+})

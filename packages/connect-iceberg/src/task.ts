@@ -2,7 +2,7 @@ import { RetriableError } from '@samsa/connect'
 import type { SinkOffset, SinkRecord, SinkTask, SinkTaskContext, TopicPartition } from '@samsa/connect'
 import { UnavailableError } from '@samsa/iceberg'
 import type { Catalog } from '@samsa/iceberg'
-import { partitionName } from '@samsa/stdx'
+import { partitionName, sumOf } from '@samsa/stdx'
 import { originOf } from './positions.ts'
 import type { IcebergConfig } from './settings.ts'
 import { StaleRowsError, TableWriter } from './table-writer.ts'
@@ -109,7 +109,7 @@ export class IcebergSinkTask implements SinkTask {
   async #limitMemory(): Promise<void> {
     const limit = this.#config['iceberg.buffer.max.bytes']
     const files = [...this.#writers.values()].flatMap((writer) => [...(writer.files?.openFiles ?? [])])
-    const total = (): number => files.reduce((sum, file) => sum + file.memoryBytes, 0)
+    const total = (): number => sumOf(files, (file) => file.memoryBytes)
     if (total() > limit) {
       for (const file of files) file.encode()
       files.sort((a, b) => b.memoryBytes - a.memoryBytes)

@@ -1,5 +1,6 @@
 import { Exposition } from '@samsa/metrics'
 import type { Labels } from '@samsa/metrics'
+import { sum } from '@samsa/stdx'
 import { SCHEMA_TYPES } from './rules/schema-parser.ts'
 import type { Catalog } from './state/catalog.ts'
 import type { Election } from './store/election.ts'
@@ -46,12 +47,7 @@ export class RegistryMetrics {
     ] as const) {
       const counts = this.#catalog.counts[change]
       const help = `Versions that the records of the topic have ${change}`
-      add(
-        'counter',
-        totalName,
-        help,
-        counts.values().reduce((sum, count) => sum + count, 0),
-      )
+      add('counter', totalName, help, sum([...counts.values()]))
       for (const type of SCHEMA_TYPES) add('counter', `${type.toLowerCase()}_schemas_${change}`, help, counts.get(type) ?? 0)
     }
     return [...into.parts()].join('')

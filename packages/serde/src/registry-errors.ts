@@ -1,3 +1,5 @@
+import { messageOf } from '@samsa/stdx'
+
 /** The registry has refused a request. */
 export class RegistryError extends Error {
   override readonly name = 'RegistryError'
@@ -28,12 +30,6 @@ export class RegistryUnavailableError extends Error {
   override readonly name = 'RegistryUnavailableError'
 
   constructor(urls: readonly string[], cause: unknown) {
-    super(`The schema registry at ${urls.join(', ')} is not available: ${reasonOf(cause)}`, { cause })
+    super(`The schema registry at ${urls.join(', ')} is not available: ${messageOf(cause)}`, { cause })
   }
-}
-
-/** A failed connection to a name with several addresses is an AggregateError without a message. */
-function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return error.errors.map(reasonOf).join(', ')
-  return error instanceof Error ? error.message : String(error)
 }

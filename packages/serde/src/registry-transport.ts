@@ -1,6 +1,7 @@
 import { createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
 import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
-import { exponentialDelayMs } from '@samsa/stdx'
+import { basicAuthorization, exponentialDelayMs, urlAuthorization } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
 
 export interface RegistryConfig {
@@ -79,7 +80,7 @@ export class RegistryTransport {
       }
       if (attempt >= maxRetries) break
       const waitMs = this.#random.below(exponentialDelayMs(attempt, { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }) + 1)
-      await new Promise<void>((resolve) => this.clock.after(waitMs, resolve))
+      await sleep(this.clock, waitMs)
     }
     const urls = this.#nodes.map(({ url }) => url)
     throw new RegistryUnavailableError(urls, failure)
@@ -108,7 +109,7 @@ export class RegistryTransport {
   async #authorization(): Promise<string | undefined> {
     const { basicAuth, bearerToken } = this.#config
     if (bearerToken !== undefined) return `Bearer ${typeof bearerToken === 'string' ? bearerToken : await bearerToken()}`
-    return basicAuth === undefined ? undefined : basic(`${basicAuth.username}:${basicAuth.password}`)
+    return basicAuth === undefined ? undefined : basicAuthorization(basicAuth.username, basicAuth.password)
   }
 }
 
@@ -116,12 +117,8 @@ function nodeOf(text: string): RegistryNode {
   const url = URL.parse(text.trim())
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new TypeError(`The URL of a registry must begin with http:// or https://, not '${text.replace(/.*@/, '…@')}'`)
-  const authorization = url.username === '' ? undefined : basic(decodeURIComponent(`${url.username}:${url.password}`))
+  const authorization = url.username === '' ? undefined : urlAuthorization(url)
   return { url: url.origin + url.pathname.replace(/\/$/, ''), authorization }
-}
-
-function basic(userInfo: string): string {
-  return `Basic ${Buffer.from(userInfo).toString('base64')}`
 }
 
 function queryString(query: NonNullable<RequestParts['query']>): string {

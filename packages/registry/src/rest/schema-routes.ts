@@ -1,8 +1,8 @@
+import { uuidText } from '@samsa/stdx'
 import { errors } from '../errors.ts'
 import { versionsWithId } from '../rules/lookup.ts'
 import { SCHEMA_TYPES } from '../rules/schema-parser.ts'
 import { rulesOf } from '../state/data-contract.ts'
-import { asUuid } from '../state/schema-content.ts'
 import type { SchemaVersion } from '../state/schema-content.ts'
 import { contextName, contextOf, hasPrefix, qualified } from '../state/subject-name.ts'
 import { integerOf } from './call.ts'
@@ -40,7 +40,7 @@ function byId(call: Call): SchemaVersion {
 }
 
 function withGuid({ catalog, parameters }: Call): readonly SchemaVersion[] {
-  return catalog.withGuid(asUuid((parameters['guid'] ?? '').toLowerCase().replaceAll('-', '')))
+  return catalog.withGuid(uuidText((parameters['guid'] ?? '').toLowerCase().replaceAll('-', '')))
 }
 
 function firstReadable(call: Call, versions: readonly SchemaVersion[], id: number | string | undefined): SchemaVersion {

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { formatSchema, InvalidSchemaError, normalizeSchema, parseSchema } from '@samsa/schema'
 import type { Schema, SchemaType } from '@samsa/schema'
+import { compareText } from '@samsa/stdx'
 import { errors, RestError } from '../errors.ts'
 import type { Catalog } from '../state/catalog.ts'
 import { contentOf } from '../state/schema-content.ts'
@@ -47,7 +48,7 @@ export class SchemaParser {
     const given = this.#parse(subject, content, validate, 0)
     const parsed = normalize ? withRestError(given.type, () => normalizeSchema(given)) : given
     const references = content.references?.map((each) => ({ ...each, version: this.#target(subject, each, validate).version }))
-    if (normalize) references?.sort((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1))
+    if (normalize) references?.sort((a, b) => compareText(a.subject, b.subject) || a.version - b.version)
     return { ...contentOf(content), references, schema: parsed.text, parsed }
   }
 

@@ -1,6 +1,7 @@
 // The records of the topic `_schemas`, in the JSON format of Confluent's registry and of Karapace.
+import { uuidText } from '@samsa/stdx'
 import { flag, int, objectOf, parseJson, text } from './json-shape.ts'
-import { asUuid, contentOf, guidOf, versionMembers } from './schema-content.ts'
+import { contentOf, guidOf, versionMembers } from './schema-content.ts'
 import type { SchemaVersion } from './schema-content.ts'
 import { configShape, modeShape } from './settings.ts'
 import type { Config, Mode } from './settings.ts'
@@ -110,6 +111,6 @@ function schemaVersionOf(subject: string, version: number, value: ReturnType<typ
   const { id, md5, schemaType = 'AVRO', references, metadata, ruleSet, schema, deleted = false } = value
   if (id === undefined || schema === undefined) throw new Error('The value has no id or no schema')
   const guid =
-    md5 === undefined ? guidOf({ schemaType, references, metadata, ruleSet, schema }) : asUuid(Buffer.from(md5, 'base64').toString('hex'))
+    md5 === undefined ? guidOf({ schemaType, references, metadata, ruleSet, schema }) : uuidText(Buffer.from(md5, 'base64').toString('hex'))
   return { subject, version, id, guid, schemaType, references, metadata, ruleSet, schema, ts, deleted }
 }

@@ -1,5 +1,6 @@
 import { createHash, hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
+import { uuidText } from '@samsa/stdx'
 import { errors } from '../errors.ts'
 import { metadataShape, ruleSetShape, rulesOf } from './data-contract.ts'
 import type { Metadata, Rule, RuleSet } from './data-contract.ts'
@@ -64,7 +65,7 @@ export function isSameContent(a: SchemaContent, b: SchemaContent): boolean {
 
 /** The guid that Confluent's registry gives to the same content: an MD5 digest of its parts, without separators. */
 export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
-  if ((references ?? metadata ?? ruleSet) === undefined) return asUuid(hash('md5', schema))
+  if ((references ?? metadata ?? ruleSet) === undefined) return uuidText(hash('md5', schema))
   const digest = createHash('md5').update(schema)
   for (const { name, subject, version } of references ?? [])
     digest.update(name + subject).update(version.toString(16).padStart(8, '0'), 'hex')
@@ -72,13 +73,9 @@ export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent)
     metadata && ['\x01', sortedEntries(metadata.tags), sortedEntries(metadata.properties), metadata.sensitive],
     ruleSet && ['\x01', rulesOf(ruleSet).map(digestText), ruleSet.enableAt],
   ]
-  return asUuid(digest.update(parts.flat(4).join('')).digest('hex'))
+  return uuidText(digest.update(parts.flat(4).join('')).digest('hex'))
 }
 
 function digestText({ name, doc, kind, mode, type, tags, params, expr, onSuccess, onFailure, disabled }: Rule): string {
   return [name, doc, kind, mode, type, tags, sortedEntries(params), expr, onSuccess, onFailure, disabled ? '\x01' : ''].flat(2).join('')
-}
-
-export function asUuid(hex: string): string {
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-')
 }

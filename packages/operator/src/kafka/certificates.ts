@@ -38,6 +38,12 @@ export async function renewed(
   return await issueCertificate(authority, { subject, hosts, nowMs, days: periods.validityDays })
 }
 
+/** The parts of a component's `keystore.pem`, in which the certificate follows the key. */
+export function credentialsIn(keystore = ''): Credentials | undefined {
+  const at = keystore.indexOf('-----BEGIN CERTIFICATE')
+  return at < 0 ? undefined : { key: keystore.slice(0, at), certificate: keystore.slice(at) }
+}
+
 /** Undefined if its Secret does not exist. */
 export async function readAuthority({ api }: Context, names: Names, side: 'cluster' | 'clients'): Promise<Credentials | undefined> {
   const name = names.of(`${side}-ca`)
@@ -58,9 +64,7 @@ export async function ensureCertificates(context: Context, kafka: Kafka, names: 
   const issue = (component: Component, hosts: readonly string[] = []) =>
     updateSecret(api, kafka, names.of(`${component}-certs`), async (before) => {
       const request = { authority, subject: subjectOf(component), hosts, periods: spec.certificates, nowMs: world.clock.nowMs() }
-      const keystore = before['keystore.pem'] ?? ''
-      const at = keystore.indexOf('-----BEGIN CERTIFICATE')
-      const { key, certificate } = await renewed(at < 0 ? {} : { key: keystore.slice(0, at), certificate: keystore.slice(at) }, request)
+      const { key, certificate } = await renewed(credentialsIn(before['keystore.pem']) ?? {}, request)
       return { 'keystore.pem': key + certificate, 'cluster-ca.crt': authority.certificate, 'clients-ca.crt': clients.certificate }
     })
   const services = [...names.aliases('kafka-bootstrap'), names.host('kafka-controllers'), `*.${names.host('kafka-brokers')}`]

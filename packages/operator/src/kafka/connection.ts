@@ -2,14 +2,15 @@ import { Cluster, clusterOptionsOf } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import type { Context } from '../context.ts'
 import { readSecret } from '../kubernetes/secrets.ts'
+import { credentialsIn } from './certificates.ts'
 import { PORTS } from './names.ts'
 import type { Names } from './names.ts'
 
 /** Connects as the operator. The world of the result has that certificate for all its connections. */
 export async function connectTo({ api, world }: Context, names: Names, settings: Partial<ClusterOptions> = {}): Promise<Cluster> {
   const { 'keystore.pem': keystore, 'cluster-ca.crt': authority } = (await readSecret(api, names.of('operator-certs'))) ?? {}
-  if (keystore === undefined || authority === undefined) throw new Error(`The Kafka ${names.cluster} has no certificates yet`)
-  const at = keystore.indexOf('-----BEGIN CERTIFICATE')
+  const own = credentialsIn(keystore)
+  if (own === undefined || authority === undefined) throw new Error(`The Kafka ${names.cluster} has no certificates yet`)
   const properties = {
     'bootstrap.servers': `${names.host('kafka-bootstrap')}:${PORTS.replication}`,
     'client.id': 'samsa-operator',
@@ -17,8 +18,8 @@ export async function connectTo({ api, world }: Context, names: Names, settings:
     'request.timeout.ms': '15000',
     'security.protocol': 'SSL',
     'ssl.keystore.type': 'PEM',
-    'ssl.keystore.key': keystore.slice(0, at),
-    'ssl.keystore.certificate.chain': keystore.slice(at),
+    'ssl.keystore.key': own.key,
+    'ssl.keystore.certificate.chain': own.certificate,
     'ssl.truststore.type': 'PEM',
     'ssl.truststore.certificates': authority,
   }

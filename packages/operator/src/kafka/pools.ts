@@ -76,16 +76,14 @@ export function nodesOf(names: Names, pools: readonly Pool[], pods: readonly Pod
       const state = containerStatuses.find(({ name }) => name === CONTAINER)?.state
       const changedAt = conditions.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp
       const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')?.message
+      const reason = state?.waiting?.reason ?? unscheduled
       const revision = pool.set?.status?.updateRevision
       return {
         ...common,
         isReady: isReady(pod),
         isOutdated: revision !== undefined && pod.metadata.labels?.['controller-revision-hash'] !== revision,
         isStuck: !isReady(pod) && (state?.running === undefined || nowMs - Date.parse(changedAt) > STUCK_MS),
-        trouble: `is not ready${[state?.waiting?.reason ?? unscheduled ?? []]
-          .flat()
-          .map((reason) => ` (${reason})`)
-          .join('')}`,
+        trouble: reason === undefined ? 'is not ready' : `is not ready (${reason})`,
       }
     }),
   )

@@ -1,4 +1,4 @@
-import { asMap, DataError, Struct, unsized } from '@samsa/connect'
+import { asMap, DataError, DAY_MS, Struct, unsized } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
 import { shortName } from './settings.ts'
 import type { S3Config } from './settings.ts'
@@ -17,7 +17,7 @@ export class Partitioner {
     this.#config = config
     const name = shortName(config['partitioner.class'])
     if (name === 'field') this.#fields = config['partition.field.name']
-    if (name === 'daily') this.folderAt = timePath(DAY, 86_400_000, config.timezone)
+    if (name === 'daily') this.folderAt = timePath(DAY, DAY_MS, config.timezone)
     if (name === 'hourly') this.folderAt = timePath(`${DAY}/'hour'=HH`, 3_600_000, config.timezone)
     if (name === 'timebased') this.folderAt = timePath(config['path.format'], config['partition.duration.ms'], config.timezone)
   }

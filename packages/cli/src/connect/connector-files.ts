@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { parseProperties } from '@samsa/config'
 import { loadWorkerTools } from '@samsa/connect'
 import type { RawConfig } from '@samsa/connect'
-import { messageOf } from '@samsa/stdx'
+import { isPlainObject, messageOf } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
 
 const STATES = ['RUNNING', 'PAUSED', 'STOPPED'] as const
@@ -33,11 +33,11 @@ function filesAt(path: string): string[] {
 
 /** A file has properties, a JSON object of them, or the body of `POST /connectors`. */
 async function readConnector(path: string): Promise<ConnectorFile> {
-  const { parseJsonAsTexts, isObject, isTextMap } = await loadWorkerTools()
+  const { parseJsonAsTexts, isTextMap } = await loadWorkerTools()
   const text = readFileSync(path, 'utf8')
   const content = text.trimStart().startsWith('{') ? parseJsonAsTexts(text) : Object.fromEntries(parseProperties(text))
-  const { name, config: nested, initial_state: state } = isObject(content) ? content : {}
-  const config = isObject(nested) ? nested : content
+  const { name, config: nested, initial_state: state } = isPlainObject(content) ? content : {}
+  const config = isPlainObject(nested) ? nested : content
   const initialState = STATES.find((each) => each === String(state).toUpperCase())
   if (!isTextMap(config)) throw new Error('the values of a configuration must be strings, numbers or booleans')
   if (typeof name !== 'string') throw new Error('the connector has no name')

@@ -1,4 +1,4 @@
-import { DataError } from '@samsa/connect'
+import { DataError, refuseRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext } from '@samsa/connect'
 import { hasFault } from '../databases/database.ts'
 import { inTransaction } from '../databases/session.ts'
@@ -122,15 +122,15 @@ export class RowWriter {
   }
 
   #refuse(record: SinkRecord, error: unknown): void {
-    if (!isRefusal(error)) throw error
-    if (this.#reportError !== undefined) return this.#reportError(record, new DataError(error.message, { cause: error }))
-    throw new DataError(`Cannot write ${record.originalTopic}-${record.originalPartition} at offset ${record.offset}: ${error.message}`, {
-      cause: error,
-    })
+    refuseRecord(
+      { reportError: this.#reportError },
+      record,
+      hasFault(error, 'row') ? new DataError(error.message, { cause: error }) : error,
+    )
   }
 }
 
-function isRefusal(error: unknown): error is Error {
+function isRefusal(error: unknown): boolean {
   return error instanceof DataError || hasFault(error, 'row')
 }
 

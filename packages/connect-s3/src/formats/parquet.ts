@@ -1,5 +1,5 @@
 import { gzipSync, zstdCompressSync } from 'node:zlib'
-import { asMap, DataError, Decimal, isList, logicalNames, perSchema, Struct } from '@samsa/connect'
+import { asMap, DataError, DAY_MS, Decimal, isList, logicalNames, perSchema, Struct } from '@samsa/connect'
 import type { PrimitiveSchema, PrimitiveType, Schema, StructSchema, Value } from '@samsa/connect'
 import { parquetWriteBuffer } from 'hyparquet-writer'
 import type { SchemaElement } from 'hyparquet-writer'
@@ -121,7 +121,7 @@ function primitiveOf({ type, converted_type: logical, scale = 0, precision = 0 }
   }
   if (logical !== undefined) {
     if (!(value instanceof Date) || Number.isNaN(value.getTime())) return undefined
-    if (logical === 'DATE') return Math.floor(value.getTime() / 86_400_000)
+    if (logical === 'DATE') return Math.floor(value.getTime() / DAY_MS)
     return type === 'INT64' ? BigInt(value.getTime()) : value.getTime()
   }
   if (type === 'BOOLEAN') return typeof value === 'boolean' ? value : undefined

@@ -3,6 +3,7 @@ import { ConfigException, invalidValue } from '@samsa/config-value'
 import { inJavaOrder, javaBucketCount, javaHashCode } from '@samsa/stdx'
 import { setting } from '../api/settings.ts'
 import type { Properties, Setting } from '../api/settings.ts'
+import { conditionSettings } from '../pipeline/setup.ts'
 import type { Installed, PluginCatalog } from '../plugins/catalog.ts'
 import { connectorSettings } from './connector-settings.ts'
 import type { ValidationReport } from './validation-report.ts'
@@ -21,11 +22,6 @@ export const CHAINS = [
   { key: 'transforms', kind: 'transformation', title: 'Transforms' },
   { key: 'predicates', kind: 'predicate', title: 'Predicates' },
 ] as const
-
-const conditionSettings = {
-  predicate: setting.string({ default: null, doc: 'The transform only applies to records that match this predicate.' }),
-  negate: setting.boolean({ default: false, doc: 'Whether it applies to the other records instead.' }),
-}
 
 export function aliasesAt(properties: Properties, key: string): string[] {
   const text = properties[key]?.trim() ?? ''

@@ -1,6 +1,5 @@
-import { partitionKey } from '@samsa/client'
 import type { Consumer, ConsumerRecords, Producer, ProducerRecord, TopicPartition } from '@samsa/client'
-import { messageOf, partitionName, present } from '@samsa/stdx'
+import { messageOf, partitionKey, partitionName, present } from '@samsa/stdx'
 import type { SinkOffset } from '../api/sink.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { createIfMissing } from '../storage/topics.ts'

@@ -1,4 +1,4 @@
-import { ConfigException } from '@samsa/config-value'
+import { invalidValue, missingRequired } from '@samsa/config-value'
 import type { PluginDescription, TaskContext } from '../api/connector.ts'
 import type { Converter, ConverterPlugin, HeaderConverter, HeaderConverterPlugin } from '../api/converter.ts'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
@@ -34,9 +34,9 @@ export interface Converters {
 
 function pluginAt<K extends keyof Plugins>({ find }: PipelineSetup, kind: K, properties: Properties, key: string): Plugins[K] {
   const name = properties[key]?.trim()
-  if (name === undefined) throw new ConfigException(`Missing required configuration "${key}" which has no default value.`)
+  if (name === undefined) throw missingRequired(key)
   const plugin = find(kind, name)
-  if (plugin?.kind !== kind) throw new ConfigException(`Invalid value ${name} for configuration ${key}: Class ${name} could not be found.`)
+  if (plugin?.kind !== kind) throw invalidValue(key, name, `Class ${name} could not be found.`)
   return plugin as Plugins[K]
 }
 
@@ -60,9 +60,9 @@ export async function convertersOf(setup: PipelineSetup): Promise<Converters> {
   }
 }
 
-const conditionSettings = {
-  predicate: setting.string({ default: '', doc: 'The alias of the predicate that selects the records for this transform.' }),
-  negate: setting.boolean({ default: false, doc: 'Whether the transform applies to the records that the predicate refuses.' }),
+export const conditionSettings = {
+  predicate: setting.string({ default: null, doc: 'The transform only applies to records that match this predicate.' }),
+  negate: setting.boolean({ default: false, doc: 'Whether it applies to the other records instead.' }),
 }
 
 /** The connector's transforms in order, each with its predicate. */
@@ -73,7 +73,7 @@ export function transformsOf(setup: PipelineSetup): Named<Transform>[] {
     const properties = withPrefix(setup.properties, `transforms.${alias}.`)
     const transform = plugin.create(...argumentsOf(plugin, properties, setup))
     const { predicate, negate } = parseSettings(conditionSettings, properties)
-    if (predicate === '') return { className: plugin.className, instance: transform }
+    if (!predicate) return { className: plugin.className, instance: transform }
     const matches = predicateOf(setup, predicate)
     return { className: plugin.className, instance: (record) => (matches(record) === negate ? record : transform(record)) }
   })

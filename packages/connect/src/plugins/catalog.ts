@@ -1,4 +1,5 @@
 import { ConfigException } from '@samsa/config-value'
+import { compareText } from '@samsa/stdx'
 import type { Properties } from '../api/settings.ts'
 import { isKind } from './plugin.ts'
 import type { Connector, Plugin, PluginKind } from './plugin.ts'
@@ -46,9 +47,7 @@ export class PluginCatalog {
     const kinds = Object.keys(SUFFIXES)
     const nameOf = ({ plugin }: Installed): string => `${kinds.indexOf(plugin.kind)} ${plugin.className}`
     const unique = new Map([...this.#all, ...installed].map((each) => [`${nameOf(each)} ${each.version}`, each]))
-    this.#all = [...unique.values()].sort((a, b) =>
-      nameOf(a) === nameOf(b) ? compareVersions(a.version, b.version) : nameOf(a) < nameOf(b) ? -1 : 1,
-    )
+    this.#all = [...unique.values()].sort((a, b) => compareText(nameOf(a), nameOf(b)) || compareVersions(a.version, b.version))
   }
 
   /** All kinds and versions of the plugin with this name. A short name only counts if it is unambiguous. */

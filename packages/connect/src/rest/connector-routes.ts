@@ -1,11 +1,10 @@
 import type { Reply } from '@samsa/http'
-import { inJavaOrder, javaBucketCount, javaHashCode, ownValue, parseJson } from '@samsa/stdx'
+import { inJavaOrder, isPlainObject, javaBucketCount, javaHashCode, ownValue, parseJson } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import { workId } from '../group/work.ts'
 import type { WorkId } from '../group/work.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { TargetState } from '../storage/config-state.ts'
-import { isObject } from '../storage/json.ts'
 import { isConfigFailure } from '../task/failure.ts'
 import { deleteConnector, putConnector, setTargetState } from '../worker/connector-changes.ts'
 import type { PutOptions } from '../worker/connector-changes.ts'
@@ -161,7 +160,7 @@ function offsetsIn(body: string): GivenOffset[] {
   if (offsets.length === 0) throw new RestError(400, 'Partitions / offsets need to be provided for an alter offsets request')
   return offsets.map((each) => {
     const { partition = null, offset = null } = asObject(each, ['partition', 'offset'])
-    if ((partition === null || isObject(partition)) && (offset === null || isObject(offset))) return { partition, offset }
+    if ((partition === null || isPlainObject(partition)) && (offset === null || isPlainObject(offset))) return { partition, offset }
     throw unreadable('partition and offset must be objects or null')
   })
 }

@@ -2,13 +2,12 @@ import { hostname } from 'node:os'
 import { sslConfigOf, worldWithTls } from '@samsa/client'
 import { ConfigException, invalidValue } from '@samsa/config-value'
 import type { Network } from '@samsa/ports'
-import { addressText } from '@samsa/stdx'
+import { addressText, isLoopback } from '@samsa/stdx'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import { matching } from '../config/worker-config.ts'
 import type { WorkerConfig } from '../config/worker-config.ts'
 import type { Services } from '../worker/services.ts'
 
-const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/i
 const WILDCARDS = ['', '0.0.0.0', '::']
 
 const clientAuthSettings = {
@@ -25,7 +24,7 @@ export interface Endpoint {
 export function parseListener(key: string, text: string, mayBeOpen: boolean): Endpoint {
   const [, scheme, host = '', port] = /^(https?):\/\/\[?([\w.:%-]*?)\]?:(\d{1,5})\/?$/i.exec(text) ?? []
   if (scheme === undefined || Number(port) > 65_535) throw invalidValue(key, text, 'Expected http://host:port or https://host:port')
-  if (!mayBeOpen && host !== '' && !LOOPBACK.test(host))
+  if (!mayBeOpen && host !== '' && !isLoopback(host))
     throw new ConfigException(
       `Without logins the worker listens only on loopback. To open ${text} to everyone, set authentication.method=NONE`,
     )

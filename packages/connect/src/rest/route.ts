@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { segmentsOf } from '@samsa/http'
 import type { Reply, Router } from '@samsa/http'
+import { isPlainObject, printJson } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
-import { isObject, isTextMap, jsonText, parseJsonAsTexts } from '../storage/json.ts'
+import { isTextMap, parseJsonAsTexts } from '../storage/json.ts'
 import type { JsonObject } from '../storage/json.ts'
 import type { WorkerParts } from '../worker/worker-parts.ts'
 import { RestError } from './rest-error.ts'
@@ -28,7 +29,7 @@ export const NO_CONTENT: Reply = { status: 204, body: '' }
 export const ACCEPTED: Reply = { status: 202, body: '' }
 
 export function json(value: unknown, status = 200): Reply {
-  return { status, body: jsonText(value) }
+  return { status, body: printJson(value) }
 }
 
 export function flag(query: URLSearchParams, name: string, initial = false): boolean {
@@ -50,12 +51,12 @@ export function parseBody(body: string, parse = parseJsonAsTexts): unknown {
 
 export function asConfig(value: unknown): RawConfig {
   if (isTextMap(value)) return value
-  const nested = isObject(value) ? Object.keys(value).find((key) => value[key] instanceof Object) : undefined
+  const nested = isPlainObject(value) ? Object.keys(value).find((key) => value[key] instanceof Object) : undefined
   throw unreadable(nested === undefined ? 'expected a configuration, as an object' : `the value of "${nested}" must be a string`)
 }
 
 export function asObject(value: unknown, fields: readonly string[]): JsonObject {
-  if (!isObject(value)) throw unreadable(`expected an object with ${fields.join(', ')}`)
+  if (!isPlainObject(value)) throw unreadable(`expected an object with ${fields.join(', ')}`)
   const unknown = Object.keys(value).find((field) => !fields.includes(field))
   if (unknown !== undefined) throw unreadable(`the field "${unknown}" is not one of ${fields.join(', ')}`)
   return value

@@ -1,7 +1,6 @@
-import { inJavaOrder, javaHashCode, parseJson } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode, parseJson, printJson } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
-import { jsonText } from './json.ts'
 import { checkPosition, partitionIdentity } from './source-position.ts'
 import type { Entry, StateLog } from './state-log.ts'
 
@@ -24,7 +23,7 @@ export class OffsetState {
       checkPosition(partition)
       checkPosition(offset)
       const known = this.#connectors.get(connector)?.get(partitionIdentity(partition))?.keys
-      return Array.from(known ?? [jsonText([connector, partition && inHashOrder(partition)])], (key): Entry => [key, offset])
+      return Array.from(known ?? [printJson([connector, partition && inHashOrder(partition)])], (key): Entry => [key, offset])
     })
   }
 

@@ -1,16 +1,16 @@
+import { compareText, isPlainObject, printJson } from '@samsa/stdx'
 import { DataError } from '../data/errors.ts'
 import type { SourcePosition } from '../data/record.ts'
-import { isObject, jsonText } from './json.ts'
 
 /** The same text for equal source partitions, whatever the order of their fields. */
 export function partitionIdentity(partition: SourcePosition | null): string {
-  return jsonText(partition && Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1)))
+  return printJson(partition && Object.entries(partition).sort(([a], [b]) => compareText(a, b)))
 }
 
 /** Throws a DataError unless it is null or a flat object. */
 export function checkPosition(position: unknown): asserts position is SourcePosition | null {
   if (position === null) return
-  if (!isObject(position)) throw new DataError('Offsets must be specified as a Map')
+  if (!isPlainObject(position)) throw new DataError('Offsets must be specified as a Map')
   const nested = Object.keys(position).find((field) => typeof position[field] === 'object' && position[field] !== null)
   if (nested !== undefined) throw new DataError(`Offsets may only contain primitive types as values, but field ${nested} does not`)
 }

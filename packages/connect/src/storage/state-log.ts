@@ -2,8 +2,7 @@ import { fsync } from 'node:fs'
 import { open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { parseJson, Sequence } from '@samsa/stdx'
-import { isObject, jsonText } from './json.ts'
+import { isPlainObject, parseJson, printJson, Sequence } from '@samsa/stdx'
 import type { JsonObject } from './json.ts'
 
 /** A key with its new value; null removes the key. */
@@ -29,7 +28,7 @@ export async function openLocalLog(apply: Apply, path = ''): Promise<StateLog> {
   const append = async (entries: readonly Entry[]): Promise<void> => {
     if (path !== '') {
       const changed = new Map([...new Map([...stored, ...entries])].filter(([, value]) => value !== null))
-      await replaceFile(path, jsonText(Object.fromEntries(changed)))
+      await replaceFile(path, printJson(Object.fromEntries(changed)))
       stored = changed
     }
     for (const entry of entries) apply(entry, offset++)
@@ -43,7 +42,7 @@ async function readEntries(path: string): Promise<Entry[]> {
   const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? '' : Promise.reject(error)))
   if (text === '') return []
   const content = text.startsWith('{') ? parseJson(text) : undefined
-  if (isObject(content)) return Object.entries(content).map(([key, value]) => [key, isObject(value) ? value : null])
+  if (isPlainObject(content)) return Object.entries(content).map(([key, value]) => [key, isPlainObject(value) ? value : null])
   throw new Error(
     `${path} is not an offset file of Samsa. To continue a standalone worker of Apache Connect, copy its offsets with samsa connect offsets`,
   )

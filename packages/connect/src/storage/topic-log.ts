@@ -2,11 +2,10 @@ import { partitionKey } from '@samsa/client'
 import type { Admin, Consumer, ConsumerRecord, Kafka, Producer, TopicPartition } from '@samsa/client'
 import { Conditions } from '@samsa/ports'
 import type { Clock, Logger } from '@samsa/ports'
-import { parseJson } from '@samsa/stdx'
+import { isPlainObject, parseJson, printJson } from '@samsa/stdx'
 import type { Properties } from '../api/settings.ts'
 import type { ClientKind } from '../config/worker-config.ts'
 import { ConnectError } from '../data/errors.ts'
-import { isObject, jsonText } from './json.ts'
 import type { Apply, Entry, StateLog } from './state-log.ts'
 import { checkCompacted, createIfMissing, partitionCount } from './topics.ts'
 import type { TopicSpec } from './topics.ts'
@@ -28,10 +27,13 @@ export interface TopicLogOptions {
 }
 
 export function recordsOf(entries: readonly Entry[]): { key: string; value: string | null }[] {
-  return entries.map(([key, value]) => ({ key, value: value && jsonText(value) }))
+  return entries.map(([key, value]) => ({ key, value: value && printJson(value) }))
 }
 
-/** A compacted topic that the worker reads whole and keeps reading. */
+/**
+ * A compacted topic that the worker reads whole and keeps reading. It uses a consumer, because a poll of PartitionReader waits for the
+ * leaders of all partitions, and the offset topic of a connector is read with that connector's consumer settings.
+ */
 export class TopicLog implements StateLog {
   readonly topic: string
   readonly #options: TopicLogOptions
@@ -148,7 +150,7 @@ export class TopicLog implements StateLog {
     this.#applied++
     try {
       const parsed = value && parseJson(String(value))
-      if (parsed !== null && !isObject(parsed)) throw new TypeError('the value is not an object')
+      if (parsed !== null && !isPlainObject(parsed)) throw new TypeError('the value is not an object')
       this.#apply([String(key), parsed], offset)
     } catch (error) {
       // The message of a SyntaxError quotes the record, which may contain passwords.

@@ -1,6 +1,5 @@
 import type { LogFields, Logger, LogLevel } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
-import { jsonText } from '../storage/json.ts'
+import { messageOf, printJson } from '@samsa/stdx'
 
 export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 
@@ -19,7 +18,7 @@ export function loggerOver(name: string, enabled: Logger['enabled'], write: Writ
 function plain(value: unknown): unknown {
   if (value === undefined || typeof value === 'number' || typeof value === 'boolean') return value
   try {
-    return typeof value === 'object' && !(value instanceof Error) ? jsonText(value) : messageOf(value)
+    return typeof value === 'object' && !(value instanceof Error) ? printJson(value) : messageOf(value)
   } catch {
     return '[circular]'
   }

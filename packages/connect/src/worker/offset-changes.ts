@@ -1,12 +1,12 @@
 // Reads, changes and resets the offsets of connectors (KIP-875).
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
+import { printJson } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SinkConnector, SinkOffset } from '../api/sink.ts'
 import type { SourceConnector, SourceOffset } from '../api/source.ts'
 import { RestError } from '../rest/rest-error.ts'
-import { jsonText } from '../storage/json.ts'
 import type { JsonObject } from '../storage/json.ts'
 import { checkPosition } from '../storage/source-position.ts'
 import { untilStopped } from './connector-changes.ts'
@@ -123,7 +123,7 @@ function sinkOffsetOf({ partition, offset }: GivenOffset): TopicPartition & { of
 function textAt(fields: JsonObject | null, key: string): string {
   const value = fields?.[key] ?? null
   if (value === null) throw new RestError(400, `An offset of a sink connector needs a value for '${key}'`)
-  return typeof value === 'string' ? value : jsonText(value)
+  return typeof value === 'string' ? value : printJson(value)
 }
 
 function integerAt(fields: JsonObject | null, key: string): number {

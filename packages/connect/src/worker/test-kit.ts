@@ -1,10 +1,10 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import type { LogLine } from '@samsa/node-runtime'
 import { sleep } from '@samsa/ports'
+import { printJson } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceOffset } from '../api/source.ts'
-import { jsonText } from '../storage/json.ts'
 import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
 import { runWorker } from './worker.ts'
 
@@ -103,7 +103,7 @@ export class TestConnect implements AsyncDisposable {
       if (result !== false && result !== undefined) return result
       await sleep(this.#clock, CHECK_MS)
     }
-    const lines = this.logs.slice(-10).map(({ logger, message, fields }) => `${logger}: ${message} ${jsonText(fields)}`)
+    const lines = this.logs.slice(-10).map(({ logger, message, fields }) => `${logger}: ${message} ${printJson(fields)}`)
     throw new Error([`Not true after ${WAIT_MS} ms: ${String(check)}`, ...lines].join('\n'))
   }
 
@@ -112,7 +112,7 @@ export class TestConnect implements AsyncDisposable {
     return fetch(this.worker.url + path, {
       method,
       headers: { 'content-type': 'application/json' },
-      body: body === undefined ? null : jsonText(body),
+      body: body === undefined ? null : printJson(body),
     })
   }
 

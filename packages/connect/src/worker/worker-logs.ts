@@ -1,4 +1,5 @@
 import type { Clock, LogFields, Logger, LoggerLevels, LogLevel } from '@samsa/ports'
+import { compareText } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
 import { LOG_LEVELS, loggerOver } from '../task/task-logger.ts'
 import type { WriteLine } from '../task/task-logger.ts'
@@ -56,7 +57,7 @@ export class WorkerLogs {
   }
 
   levels(): Map<string, { level: LogLevel; last_modified: number | null }> {
-    const sorted = [...this.#logging.levels()].sort(([a], [b]) => (a < b ? -1 : 1))
+    const sorted = [...this.#logging.levels()].sort(([a], [b]) => compareText(a, b))
     return new Map(sorted.map(([name, level]) => [name, { level, last_modified: this.#modifiedAtMs.get(name) ?? null }]))
   }
 

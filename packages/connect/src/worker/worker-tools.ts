@@ -1,5 +1,5 @@
 export { WorkerConfig } from '../config/worker-config.ts'
 export { shortNames } from '../plugins/catalog.ts'
 export { loadLocation, locationsAt } from '../plugins/discovery.ts'
-export { isObject, isTextMap, parseJsonAsTexts } from '../storage/json.ts'
+export { isTextMap, parseJsonAsTexts } from '../storage/json.ts'
 export { blameConnector } from './plugin-scope.ts'

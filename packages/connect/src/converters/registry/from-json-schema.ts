@@ -1,5 +1,6 @@
 import { allReferences } from '@samsa/schema'
 import type { JsonSchema } from '@samsa/schema'
+import { ownValue } from '@samsa/stdx'
 import { fits, scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
@@ -10,7 +11,7 @@ import type { PrimitiveSchema, PrimitiveType, SchemaOptions } from '../../data/s
 import { Struct } from '../../data/value.ts'
 import type { SchemaAndValue, Value } from '../../data/value.ts'
 import { fromJsonText } from '../json/reader.ts'
-import { exactNumber, incomingArray, incomingMap, incomingStruct, member, readPlain, TypeWalk, unchanged, withOptions } from './mapping.ts'
+import { exactNumber, incomingArray, incomingMap, incomingStruct, readPlain, TypeWalk, unchanged, withOptions } from './mapping.ts'
 import type { Incoming, Plain } from './mapping.ts'
 import { parseExactly } from './to-json-schema.ts'
 
@@ -127,7 +128,7 @@ class JsonTypes {
     const document = name === '' ? current : this.#documents.get(name)
     const [anchor, ...steps] = decodeURIComponent(pointer).split('/')
     const target = steps.reduce(
-      (node: unknown, step) => node && member(node as Plain, step.replaceAll('~1', '/').replaceAll('~0', '~')),
+      (node: unknown, step) => node && ownValue(node as Plain, step.replaceAll('~1', '/').replaceAll('~0', '~')),
       document,
     )
     if (document === undefined || !target || anchor !== '')

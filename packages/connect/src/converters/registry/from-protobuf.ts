@@ -1,8 +1,9 @@
 import { compileDecoder, protoMessages, recordNameOfPayload } from '@samsa/schema'
 import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
+import { ownValue } from '@samsa/stdx'
 import { logicalNames, Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
-import { incomingArray, incomingMap, incomingStruct, member, PRECISION, readPlain, TypeWalk, unchanged, withOptions } from './mapping.ts'
+import { incomingArray, incomingMap, incomingStruct, PRECISION, readPlain, TypeWalk, unchanged, withOptions } from './mapping.ts'
 import type { Incoming, Plain } from './mapping.ts'
 import { isWrapper, logicalMessages } from './protobuf-types.ts'
 import type { Nullables } from './protobuf-types.ts'
@@ -46,7 +47,7 @@ class ProtoTypes {
       [...groups].filter(([name]) => name !== undefined).map(([name, members], index) => [`${name}_${index}`, members]),
     )
     const pick = (plain: Plain, name: string): unknown =>
-      oneofs.get(name)?.some((field) => member(plain, field.name) !== undefined) ? plain : member(plain, name)
+      oneofs.get(name)?.some((field) => ownValue(plain, field.name) !== undefined) ? plain : ownValue(plain, name)
     return this.#walk.enter(message, message.name, () => {
       const unions = Array.from(
         oneofs,

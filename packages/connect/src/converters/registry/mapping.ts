@@ -1,4 +1,5 @@
 // What the three formats share. A "plain" value is one that the codecs of @samsa/schema take and give with `logicalTypes: false`.
+import { ownValue } from '@samsa/stdx'
 import { decimalBytes, fits, misfit } from '../../data/checks.ts'
 import { dateToNumber } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
@@ -102,12 +103,12 @@ export function withOptions({ schema, read }: Incoming, options: SchemaOptions):
   }
 }
 
-export function member(plain: Plain, name: string): unknown {
-  return Object.hasOwn(plain, name) ? plain[name] : undefined
-}
-
 /** `pick` finds the plain value of a field. */
-export function incomingStruct(fields: readonly (readonly [string, Incoming])[], options: SchemaOptions, pick = member): Incoming {
+export function incomingStruct(
+  fields: readonly (readonly [string, Incoming])[],
+  options: SchemaOptions,
+  pick = ownValue<unknown>,
+): Incoming {
   const schema = Schema.struct(
     fields.map(([name, field]) => [name, field.schema] as const),
     options,

@@ -33,6 +33,10 @@ test('a record that would fail its whole request is refused before', () => {
   assert.throws(() => lines({}, 'k', null), /behavior\.on\.null\.values/)
 })
 
+test('an integer beyond 64 bits keeps its sign and size', () => {
+  assert.match(lines({}, 'k', '{"n":[9223372036854775807,18446744073709551615]}') ?? '', /\[9223372036854775807,1\.8446744073709552E19]/)
+})
+
 test('only new fields are mapped', () => {
   const schema = Schema.struct({ id: Schema.string(), lines: Schema.array(Schema.struct({ a: Schema.int8(), b: Schema.decimal(2) })) })
   const existing = { properties: { id: { type: 'keyword' }, lines: { type: 'nested', properties: { a: { type: 'long' } } } } }

@@ -120,24 +120,29 @@ export class JsonCursor {
     return this.at === at ? BigInt(text.slice(start, at)) : text.slice(start, this.at)
   }
 
-  /** Reads a value without a schema: integers are int64, other numbers float64, and objects are Maps. */
-  any(depth = 1): Value {
+  /**
+   * Reads a value without a schema: integers are int64, other numbers float64, and objects are Maps. With `wraps`, a larger integer keeps
+   * its low bits, as in Kafka's JsonConverter. Otherwise it is a float64.
+   */
+  any(wraps = true, depth = 1): Value {
     const kind = this.kind()
     if (kind === 'STRING') return this.string()
     if (kind === 'NUMBER') {
       const number = this.number()
-      return typeof number === 'string' ? sized('float64', Number(number) + 0) : BigInt.asIntN(64, BigInt(number))
+      if (typeof number === 'number') return BigInt(number)
+      if (typeof number === 'bigint' && (wraps || number === BigInt.asIntN(64, number))) return BigInt.asIntN(64, number)
+      return sized('float64', Number(number) + 0)
     }
     if (this.accept('null')) return null
     if (kind === 'BOOLEAN') return this.accept('true') || !this.accept('false')
     if (depth > MAX_DEPTH) this.fail(`at most ${MAX_DEPTH} levels of nesting`)
     if (kind === 'ARRAY') {
       const items: Value[] = []
-      for (let more = this.open(ARRAY_END); more; more = this.more(ARRAY_END)) items.push(this.any(depth + 1))
+      for (let more = this.open(ARRAY_END); more; more = this.more(ARRAY_END)) items.push(this.any(wraps, depth + 1))
       return items
     }
     const members = new Map<Value, Value>()
-    for (let more = this.open(OBJECT_END); more; more = this.more(OBJECT_END)) members.set(this.name(), this.any(depth + 1))
+    for (let more = this.open(OBJECT_END); more; more = this.more(OBJECT_END)) members.set(this.name(), this.any(wraps, depth + 1))
     return members
   }
 

@@ -14,10 +14,10 @@ import type { JsonKind } from './cursor.ts'
 export type JsonReader = (cursor: JsonCursor) => Value
 type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => Value
 
-/** Reads JSON without a schema: integers become bigints, and objects Maps. Throws DataError. */
+/** Reads JSON without a schema: integers that fit into 64 bits become bigints, other numbers doubles, and objects Maps. Throws DataError. */
 export function fromJsonText(text: string): Value {
   const cursor = new JsonCursor(text)
-  const value = cursor.any()
+  const value = cursor.any(false)
   return cursor.peek() < 0 ? value : cursor.fail('the end of the text')
 }
 

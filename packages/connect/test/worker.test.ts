@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
-import { RetriableError, testConnect } from '../src/index.ts'
+import { defineTransform, RetriableError, testConnect } from '../src/index.ts'
 import type { Diagnostics, Plugin, Properties, TestConnect } from '../src/index.ts'
 import { counter, numbered, sinkOf, sourceOf } from './plugins.ts'
 
@@ -113,7 +113,7 @@ test('sinks', async (t) => {
 })
 
 test('sources', async (t) => {
-  await using kafka = await startKafka({ topics: ['large', 'lines', 'paused'] })
+  await using kafka = await startKafka({ topics: ['large', 'lines', 'paused', 'named', 'versions'] })
   const valuesOf = async (topic: string, atLeast = 0) => (await kafka.records(topic, { atLeast })).map(({ value }) => value)
 
   await t.test('no offset passes a record that was not written, unless errors are tolerated', async () => {
@@ -130,6 +130,36 @@ test('sources', async (t) => {
     await connect.run('tolerant', { ...SOURCE, 'errors.tolerance': 'all' })
     await connect.until(async () => (await offsetsOf(connect, 'tolerant'))[0] === 3)
     assert.deepEqual(heard, [0, 1, undefined, 2])
+  })
+
+  await t.test('a record for an invalid topic is a bad record', async () => {
+    const source = sourceOf(() => {
+      const records = ['a b', '..', 'named'].map((topic, at) => numbered(topic, at))
+      return { poll: () => records.splice(0) }
+    })
+    await using connect = await testConnect(kafka, { plugins: [source], properties: TEXTS })
+    await connect.run('invalid', { ...SOURCE, 'errors.tolerance': 'all' })
+    assert.deepEqual(await valuesOf('named', 1), ['a:2'])
+    await connect.stop('invalid')
+    assert.deepEqual(await (await connect.request('GET', '/connectors/invalid/topics')).json(), { invalid: { topics: ['named'] } })
+  })
+
+  await t.test('each transform has its own version, and a predicate must be listed', async () => {
+    const stamps = ['1', '2'].map((version) =>
+      defineTransform({
+        className: 'Stamp',
+        version,
+        settings: {},
+        create: () => (record) => ({ ...record, value: `${record.value as string} v${version}` }),
+      }),
+    )
+    await using connect = await testConnect(kafka, { plugins: [counter, ...stamps], properties: TEXTS })
+    const chain = { 'transforms.old.type': 'Stamp', 'transforms.old.plugin.version': '1', 'transforms.new.type': 'Stamp' }
+    const config = { 'connector.class': 'Counter', topic: 'versions', transforms: 'old,new', ...chain }
+    await connect.run('versions', config)
+    assert.equal((await valuesOf('versions', 1))[0], 'a:1 v1 v2')
+    await connect.worker.putConnector('unlisted', { ...config, 'transforms.new.predicate': 'p', 'predicates.p.type': 'RecordIsTombstone' })
+    assert.match(await connect.failure('unlisted'), /transforms\.new\.predicate: Expected a name that the key predicates lists/)
   })
 
   await t.test('records that a poll returns during a pause wait for the end of the pause', async () => {

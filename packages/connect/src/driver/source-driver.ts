@@ -1,5 +1,5 @@
 import type { DeliveryCallback, Producer, ProducerRecord } from '@samsa/client'
-import { asError, present, Sequence } from '@samsa/stdx'
+import { asError, invalidTopicName, present, Sequence } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import { matching } from '../config/worker-config.ts'
 import type { SourcePosition } from '../data/record.ts'
@@ -98,7 +98,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
       }
     await this.#enqueuing.run(() => this.#enqueue(packed, callbackOf))
     await settled.promise
-    if (failures.size < packed.count) this.#parts.moved(packed.topics)
+    if (failures.size < packed.count) this.#parts.moved(packed.topics.filter((topic) => this.#partitionCounts.has(topic)))
     return { failures, places }
   }
 
@@ -186,7 +186,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   /** An invalid name is the fault of its records, which then fail one by one. Other errors fail the task. */
   async #prepareTopic(topic: string): Promise<void> {
     const { services, properties } = this.#parts
-    if (!/^[\w.-]{1,249}$/.test(topic) || this.#failure !== undefined) return
+    if (invalidTopicName(topic) !== undefined || this.#failure !== undefined) return
     try {
       if (this.#newTopic !== undefined) {
         await using admin = services.adminOf(properties)

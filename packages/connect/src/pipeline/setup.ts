@@ -9,8 +9,8 @@ import type { Predicate, PredicatePlugin, Transform, TransformPlugin } from '../
 export interface PipelineSetup extends Pick<TaskContext, 'connectorName' | 'taskId' | 'properties' | 'log' | 'world' | 'signal' | 'sleep'> {
   /** Holds the converters that apply where the connector names none. */
   readonly workerProperties: Properties
-  /** Finds a plugin of this kind by any of its names. */
-  readonly find: (kind: keyof Plugins, name: string) => PluginDescription | undefined
+  /** Finds the plugin that `key` names. Two keys with the same name can have different versions. */
+  readonly find: (kind: keyof Plugins, name: string, key: string) => PluginDescription | undefined
 }
 
 interface Plugins {
@@ -35,7 +35,7 @@ export interface Converters {
 function pluginAt<K extends keyof Plugins>({ find }: PipelineSetup, kind: K, properties: Properties, key: string): Plugins[K] {
   const name = properties[key]?.trim()
   if (name === undefined) throw missingRequired(key)
-  const plugin = find(kind, name)
+  const plugin = find(kind, name, key)
   if (plugin?.kind !== kind) throw invalidValue(key, name, `Class ${name} could not be found.`)
   return plugin as Plugins[K]
 }

@@ -10,10 +10,10 @@ import type { Failure } from './failure.ts'
 import type { Link } from './link.ts'
 import type { PackedRecords } from './packed-records.ts'
 
-/** A plugin under the name that the configuration gives it. It is only passed as an object within one thread. */
+/** A plugin with the key of the configuration that names it. It is only passed as an object within one thread. */
 export interface PluginReference {
   readonly kind: PluginKind
-  readonly name: string
+  readonly key: string
   readonly source: Plugin | { readonly module: string; readonly className: string }
 }
 

@@ -77,7 +77,7 @@ export class TaskHost implements TaskCalls {
   async #start(spec: TaskSpec): Promise<Runner> {
     const plugins = await Promise.all(spec.plugins.map(load))
     const context = this.#contextOf(spec)
-    const find: PipelineSetup['find'] = (kind, name) => plugins[spec.plugins.findIndex((each) => each.kind === kind && each.name === name)]
+    const find: PipelineSetup['find'] = (_kind, _name, key) => plugins[spec.plugins.findIndex((each) => each.key === key)]
     const parts: RunnerParts = {
       spec,
       context,

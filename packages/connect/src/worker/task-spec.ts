@@ -1,7 +1,8 @@
+import { invalidValue } from '@samsa/config-value'
 import { parseSettings } from '../api/settings.ts'
-import { checkFileAccess } from '../config/file-access.ts'
 import type { Properties } from '../api/settings.ts'
 import { sourceSettings } from '../config/connector-settings.ts'
+import { checkFileAccess } from '../config/file-access.ts'
 import { aliasesAt, CHAINS, CONVERTERS } from '../config/plugin-validation.ts'
 import { matching } from '../config/worker-config.ts'
 import type { Installed } from '../plugins/catalog.ts'
@@ -15,6 +16,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   const stored = stores.configs.connectors.get(connectorName)
   const properties = config.resolve({ ...stored?.config, ...stored?.tasks[taskId], name: connectorName })
   checkFileAccess(config, properties)
+  checkPredicates(properties)
   const converterKeys = matching(config.properties, (key) => CONVERTERS.some((each) => key.startsWith(each.key)))
   const workerProperties = { 'header.converter': config.values['header.converter'], ...converterKeys }
   const plugins = pluginsOf(services, properties, workerProperties)
@@ -33,15 +35,23 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   }
 }
 
+/** Only the predicates that are listed are validated and loaded. */
+function checkPredicates(properties: Properties): void {
+  for (const key of aliasesAt(properties, 'transforms').map((alias) => `transforms.${alias}.predicate`)) {
+    const name = properties[key]?.trim()
+    if (name && !aliasesAt(properties, 'predicates').includes(name))
+      throw invalidValue(key, name, 'Expected a name that the key predicates lists')
+  }
+}
+
 /** A missing plugin is left out. The pipeline reports it. */
 function pluginsOf({ plugins }: Services, properties: Properties, workerProperties: Properties): PluginReference[] {
   const find = (kind: PluginKind, from: Properties, key: string, versionKey: string): PluginReference[] => {
-    const name = from[key]?.trim() ?? ''
-    const found = plugins.find([kind], name, from[versionKey])
-    return found === undefined ? [] : [referenceTo(found, name)]
+    const found = plugins.find([kind], from[key] ?? '', from[versionKey])
+    return found === undefined ? [] : [referenceTo(found, key)]
   }
   return [
-    referenceTo(plugins.connectorOf(properties), ''),
+    referenceTo(plugins.connectorOf(properties), 'connector.class'),
     ...CONVERTERS.flatMap(({ key, kind }) => find(kind, key in properties ? properties : workerProperties, key, `${key}.plugin.version`)),
     ...CHAINS.flatMap(({ key, kind }) =>
       aliasesAt(properties, key).flatMap((alias) => find(kind, properties, `${key}.${alias}.type`, `${key}.${alias}.plugin.version`)),
@@ -49,6 +59,6 @@ function pluginsOf({ plugins }: Services, properties: Properties, workerProperti
   ]
 }
 
-function referenceTo({ plugin, module }: Installed, name: string): PluginReference {
-  return { kind: plugin.kind, name, source: module === undefined ? plugin : { module, className: plugin.className } }
+function referenceTo({ plugin, module }: Installed, key: string): PluginReference {
+  return { kind: plugin.kind, key, source: module === undefined ? plugin : { module, className: plugin.className } }
 }

@@ -80,9 +80,9 @@ export class NodeServices {
   /** Connectors and the demo use the registry until they have stopped. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    for (const name of ['demo', 'connect', 'balance']) await this.#threads.get(name)?.close()
+    for (const name of ['demo', 'connect', 'balance']) await this.#threads.get(name)?.stop()
     for (const listener of this.#listeners) listener.close(() => {})
-    await Promise.all(Array.from(this.#threads.values(), (thread) => thread.close()))
+    await Promise.all(Array.from(this.#threads.values(), (thread) => thread.stop()))
   }
 
   async #listen(service: PlannedService): Promise<string> {

@@ -41,13 +41,13 @@ export type WorkerMethods = SocketEvents & {
   /** The first message. */
   configure(settings: WorkerSettings): void
   start(name: HostedName): void
-  close(): Promise<void>
+  stop(): Promise<void>
 }
 
 /** Longer than a service remembers a login, and than a request lasts. */
 const CALLER_MS = 300_000
 /** Tasks of connectors have 5 s to commit their offsets. */
-const CLOSE_MS = 10_000
+const STOP_MS = 10_000
 
 /** A worker thread for services, so that they cannot hold up the broker. The broker's thread does their TLS, logins and ACLs. */
 export class ServiceThread {
@@ -87,10 +87,10 @@ export class ServiceThread {
     return this.#sockets.accept(name, connection)
   }
 
-  async close(): Promise<void> {
+  async stop(): Promise<void> {
     const end = (): void => void this.#worker.terminate()
-    const timer = setTimeout(end, CLOSE_MS)
-    this.#link.call('close').then(end, end)
+    const timer = setTimeout(end, STOP_MS)
+    this.#link.call('stop').then(end, end)
     await this.ended
     clearTimeout(timer)
   }

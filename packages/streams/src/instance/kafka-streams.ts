@@ -269,7 +269,7 @@ export class KafkaStreams implements AsyncDisposable {
   async #shutDown(operation: LeaveOperation): Promise<void> {
     const hasFailed = this.#failure !== undefined
     this.#enter(hasFailed ? 'PENDING_ERROR' : 'PENDING_SHUTDOWN')
-    for (const outcome of await Promise.allSettled([this.#pool?.stop(operation), this.#monitor.close(), this.#clusterQueries.close()])) {
+    for (const outcome of await Promise.allSettled([this.#pool?.stop(operation), this.#monitor.stop(), this.#clusterQueries.close()])) {
       if (outcome.status === 'rejected') this.#app.logger.warn('A step of the shutdown has failed', { error: outcome.reason })
     }
     this.#enter(hasFailed ? 'ERROR' : 'NOT_RUNNING')

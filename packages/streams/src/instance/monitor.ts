@@ -69,7 +69,7 @@ export class Monitor {
     return [...metrics, ...this.#rates.of(metrics, this.#app.world.clock.monotonicMs())]
   }
 
-  async close(): Promise<void> {
+  async stop(): Promise<void> {
     this.#clients.abort()
     await this.#reporter.close()
     await this.#clients.close()

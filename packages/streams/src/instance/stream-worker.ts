@@ -63,7 +63,7 @@ async function run(start: WorkerStart): Promise<void> {
   report()
   await Promise.race([globals?.start(ignore, (error) => thread.fail(error)), stopped.promise])
   await thread.run()
-  await globals?.close()
+  await globals?.stop()
   // Ends only this worker, also if the application's module has left connections open.
   process.exit(0)
 }

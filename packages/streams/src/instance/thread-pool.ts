@@ -78,7 +78,7 @@ export class ThreadPool {
     this.#isStopping = true
     await Promise.all([...this.#slots.values()].map(async (slot) => await stopSlot(slot, operation)))
     try {
-      await this.globals?.close()
+      await this.globals?.stop()
     } finally {
       this.#directory.close()
     }

@@ -80,7 +80,7 @@ export class GlobalStores {
     return this.#task === undefined ? [] : taskMetrics(this.#task, this.#clients.name)
   }
 
-  async close(): Promise<void> {
+  async stop(): Promise<void> {
     await this.#clients.close()
     try {
       this.#task?.close()

@@ -36,7 +36,7 @@ export function serveBroker(): void {
     sendSasl: (id, message) => broker.sendSasl(id, message),
     configure: (settings) => void (broker.settings = settings),
     start: (name) => void services.named(name),
-    close: () => services.close(),
+    stop: () => services.close(),
   } satisfies WorkerMethods)
 }
 

@@ -253,3 +253,54 @@ test('a second run is rejected, and the first one still only commits handled rec
     await consumer.close()
   })
 })
+
+/** Runs a batch handler that fails on one batch of the retry topic. Its first record has one attempt left and its second has none. */
+async function failRetriedBatch(deadLetterTopic?: string): Promise<{ waitedMs: number; error: string; ends: number[] }> {
+  const cluster = new ClientCluster(4)
+  await cluster.ready()
+  const result = { waitedMs: 0, error: '', ends: [0] }
+  await cluster.client(async (make, { clock }) => {
+    const kafka = make()
+    await withTopics(kafka, ['retry', 'dead'], 1, 0)
+    const producer = kafka.producer()
+    const startMs = clock.nowMs()
+    const headersOf = (attempt: number): { key: string; value: string }[] => [
+      { key: retryHeaders.attempt, value: `${attempt}` },
+      { key: retryHeaders.notBefore, value: `${startMs + attempt * 10_000}` },
+    ]
+    await producer.sendBatch(
+      'retry',
+      [2, 3].map((attempt) => ({ value: 'v', headers: headersOf(attempt) })),
+    )
+    const consumer = kafka.consumer(config)
+    consumer.subscribe(['retry'])
+    const run = consumer.run({
+      retryTopic: 'retry',
+      ...(deadLetterTopic === undefined ? {} : { deadLetterTopic }),
+      producer,
+      onError: () => void run.stop().catch(() => undefined),
+      eachBatch: () => {
+        result.waitedMs = clock.nowMs() - startMs
+        throw new Error('never')
+      },
+    })
+    await run.finished.catch((error: unknown) => (result.error = String(error)))
+    const ends = await kafka.admin().listOffsets(['retry', 'dead'].map((topic) => ({ topic, partition: 0, offset: 'latest' as const })))
+    await kafka.close()
+    result.ends = ['retry-0', 'dead-0'].map((key) => ends.one(key).offset)
+  })
+  return result
+}
+
+test('a batch of the retry topic waits until all its records are due', async () => {
+  assert.ok((await failRetriedBatch('dead')).waitedMs >= 30_000)
+})
+
+test('each record of a failed batch goes where its own attempts lead', async () => {
+  assert.deepEqual((await failRetriedBatch('dead')).ends, [3, 1])
+})
+
+test('without a dead letter topic, any record of a batch that has no attempts left ends the run', async () => {
+  const { error, ends } = await failRetriedBatch()
+  assert.deepEqual([error, ends], ['Error: never', [2, 0]])
+})

@@ -44,7 +44,7 @@ export class HandlerCalls<K, V> {
   /** Returns true if the handler has finished without waiting. */
   handle(work: Work<K, V>, lane: Lane<K, V>): true | Promise<boolean> {
     const { retryTopic } = this.#options
-    if (retryTopic !== undefined && work.topic === retryTopic && !(work instanceof PartitionRecords)) return this.#handleLater(work, lane)
+    if (retryTopic !== undefined && work.topic === retryTopic) return this.#handleLater(work, lane)
     return this.#attempt(work, lane, 0)
   }
 
@@ -72,9 +72,10 @@ export class HandlerCalls<K, V> {
     )
   }
 
-  async #handleLater(work: ConsumerRecord<K, V>, lane: Lane<K, V>): Promise<boolean> {
+  async #handleLater(work: Work<K, V>, lane: Lane<K, V>): Promise<boolean> {
     const { clock } = this.#engine.cluster.world
-    const waitMs = FailedRecords.notBeforeMs(work) - clock.nowMs()
+    const dueMs = recordsOf(work).reduce((latestMs, each) => Math.max(latestMs, FailedRecords.notBeforeMs(each)), 0)
+    const waitMs = dueMs - clock.nowMs()
     if (waitMs > 0) await this.#host.wait(lane, waitMs)
     return await this.#attempt(work, lane, 0)
   }
@@ -100,14 +101,12 @@ export class HandlerCalls<K, V> {
     const unreadable = work instanceof PartitionRecords ? causeOf(error, RecordDeserializationError)?.offset : undefined
     if (work instanceof PartitionRecords && unreadable !== undefined && this.#options.deadLetterTopic !== undefined)
       return await this.#handleWithout(work, unreadable, lane, error)
-    // It is not known which record of the batch has failed, so all of them are sent on.
-    const records = work instanceof PartitionRecords ? work.toArray() : [work]
-    const first = records[0]
-    const outcome = first === undefined ? 'stop' : this.#failed.next(first, isRetriable)
+    // It is not known which record of the batch has failed, so all of them are sent on. Each has its own number of attempts.
+    const steps = recordsOf(work).map((each) => ({ each, to: this.#failed.next(each, isRetriable) }))
+    const outcome = steps.some(({ to }) => to === 'stop') ? 'stop' : (steps[0]?.to ?? 'stop')
     this.#options.onError?.(error, record, outcome)
     if (outcome === 'stop') throw error
-    for (const each of records)
-      await this.#failed.hand(each, this.#failed.next(each, isRetriable) === 'stop' ? 'dead-letter' : outcome, error, clock.nowMs())
+    for (const { each, to } of steps) if (to !== 'stop') await this.#failed.hand(each, to, error, clock.nowMs())
     this.#complete(work, source)
     return true
   }
@@ -129,6 +128,10 @@ export class HandlerCalls<K, V> {
     else if (this.#options.orderedBy === 'key') source.done.complete(work.offset)
     else source.done.completeNext(work.offset)
   }
+}
+
+function recordsOf<K, V>(work: Work<K, V>): ConsumerRecord<K, V>[] {
+  return work instanceof PartitionRecords ? work.toArray() : [work]
 }
 
 /** Whether this is the error with which a `wait` has ended. */

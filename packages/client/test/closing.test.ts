@@ -47,6 +47,27 @@ test('with closeOnSignals a consumer leaves its group at Ctrl-C, and the next on
   assert.equal(await members(), 1, 'without it the member remains until the session timeout')
 })
 
+test('closing a Kafka waits for a producer that is already closing', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })
+  const producer = kafka.producer()
+  const offsets: number[] = []
+  const sent = producer.send({ topic: 't', value: 'waits' }).then(({ offset }) => offsets.push(offset))
+  const closing = producer.close()
+  await kafka.close()
+  assert.deepEqual(offsets, [0])
+  await Promise.all([sent, closing])
+})
+
+test('the timeout of a later close ends the first, and fails the records in flight', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  const producer = new Kafka({ bootstrapServers: broker.bootstrapServers }).producer()
+  const dropped = broker.faults.drop('Produce')
+  const refused = assert.rejects(producer.send({ topic: 't', value: 'waits' }), /closed before the record was acknowledged/)
+  await dropped.done
+  await Promise.all([producer.close(), producer.close({ timeoutMs: 1 }), refused])
+})
+
 test('closing a Kafka only closes its own clients', async () => {
   await using broker = await startKafka({ topics: ['t'] })
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })

@@ -58,6 +58,8 @@ export class Producer<K = Data, V = Data> {
   #firstError: Error | undefined
   /** While it is closing, new calls are refused, and the records of earlier calls are still sent. */
   #phase: 'open' | 'closing' | 'closed' = 'open'
+  #closing: Promise<void> | undefined
+  readonly #closeTimeout = Promise.withResolvers<'late'>()
   #flushing = 0
   #initialized: Promise<void> | undefined
   /** For records that were enqueued without a callback: the next `flush` reports a failure. */
@@ -325,29 +327,36 @@ export class Producer<K = Data, V = Data> {
     })
   }
 
-  /** Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open transaction is aborted. */
-  async close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
-    if (this.#phase !== 'open') return
-    this.#phase = 'closing'
-    const { clock } = this.#cluster.world
-    const timeout = Promise.withResolvers<'late'>()
-    const timer = options.timeoutMs === undefined ? undefined : clock.after(options.timeoutMs, () => timeout.resolve('late'))
+  /**
+   * Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open transaction is aborted.
+   * A later call waits too, but only the first reports an error.
+   */
+  async close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    const timer = timeoutMs === undefined ? undefined : this.#cluster.world.clock.after(timeoutMs, () => this.#closeTimeout.resolve('late'))
     try {
-      const end = await Promise.race([this.#finish(), timeout.promise])
-      if (end === 'late') this.#sender.failWaiting(new KafkaTimeoutError('The producer was closed before the record could be sent'))
+      await (this.#phase === 'open' ? (this.#closing = this.#close()) : this.#closing?.catch(() => undefined))
     } finally {
-      this.#phase = 'closed'
-      this.#appender.isClosed = true
       timer?.cancel()
-      this.#transactions?.close()
-      this.#sender.stop()
-      this.#interceptors.close()
-      await this.#closed?.()
     }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  async #close(): Promise<void> {
+    this.#phase = 'closing'
+    try {
+      const end = await Promise.race([this.#finish(), this.#closeTimeout.promise])
+      if (end === 'late') this.#sender.failWaiting(new KafkaTimeoutError('The producer was closed before the record could be sent'))
+    } finally {
+      this.#phase = 'closed'
+      this.#appender.isClosed = true
+      this.#transactions?.close()
+      this.#sender.stop()
+      this.#interceptors.close()
+      await this.#closed?.()
+    }
   }
 
   async #finish(): Promise<void> {

@@ -248,6 +248,8 @@ export class Sender {
       this.#maybeRest(batch.queue)
     }
     this.#inFlight.set(nodeId, (this.#inFlight.get(nodeId) ?? 1) - 1)
+    // Nothing would retry a batch that was in flight when `close` timed out.
+    if (this.#isStopped) this.failWaiting(new KafkaTimeoutError('The producer was closed before the record was acknowledged'))
     this.wake()
   }
 

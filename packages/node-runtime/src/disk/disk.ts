@@ -2,6 +2,7 @@ import {
   close,
   closeSync,
   constants,
+  existsSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -14,6 +15,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { dirname } from 'node:path'
 
 import type { Disk, Lock } from '@samsa/ports'
 
@@ -84,7 +86,7 @@ export const nodeDisk: Disk = {
   },
 
   makeDirectory(path, mode = 0o777) {
-    attempt(path, 'cannot make directory', () => mkdirSync(path, { recursive: true, mode }))
+    attempt(path, 'cannot make directory', () => makeWithParents(path, mode))
   },
 
   rename(from, to) {
@@ -141,4 +143,15 @@ export const nodeDisk: Disk = {
     holdSpareDescriptors()
     return lockFile(path)
   },
+}
+
+/** Node's `recursive` option can hang instead of failing. */
+function makeWithParents(path: string, mode: number): void {
+  const parent = dirname(path)
+  if (parent !== path && !existsSync(parent)) makeWithParents(parent, mode)
+  try {
+    mkdirSync(path, mode)
+  } catch (cause) {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw cause
+  }
 }

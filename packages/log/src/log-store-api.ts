@@ -1,4 +1,4 @@
-import type { Clock, Compute, Disk, DiskError, LoggerLevels, Random } from '@samsa/ports'
+import type { DiskError, LoggerLevels, World } from '@samsa/ports'
 import type { Refusal } from '@samsa/protocol'
 import type { Compaction } from './cleaning/compaction-api.ts'
 import type { Integrity } from './integrity/integrity-api.ts'
@@ -8,7 +8,7 @@ import type { PartitionLog } from './partition-log-api.ts'
 
 /** The options of a log store; times are broker settings. */
 export interface LogStoreOptions {
-  readonly world: { readonly clock: Clock; readonly disk: Disk; readonly compute: Compute; readonly random: Random }
+  readonly world: Pick<World, 'clock' | 'disk' | 'compute' | 'random' | 'memory'>
   /** The logger `kafka.log.LogManager` is taken from it. */
   readonly logging: LoggerLevels
   /** `log.dirs`, in order. Made if missing. */

@@ -16,6 +16,7 @@ import type { IndexInput, IndexOutput } from './index-job.ts'
 import type { JobFailure } from './job-outcome.ts'
 import { DELETED_SUFFIX, offsetName, SEGMENT_SUFFIXES } from '../files/file-name.ts'
 import { REMOVAL_JOB } from '../files/file-removal.ts'
+import type { MapTable } from './map-tables.ts'
 import { offsetMapSlots } from './offset-map.ts'
 import type { OffsetMapState } from './offset-map.ts'
 import { groupSegments } from './segment-groups.ts'
@@ -46,8 +47,7 @@ export interface LogCleaningOptions {
   readonly firstDirtyOffset: number
   readonly firstUncleanableOffset: number
   readonly nowMs: number
-  /** Memory for that many slots, and whether it was used before. */
-  readonly table: (slots: number) => { readonly table: SharedArrayBuffer; readonly isUsed: boolean }
+  readonly table: (slots: number) => MapTable
   readonly done: (outcome: CleaningOutcome) => void
 }
 

@@ -1,5 +1,5 @@
 import { DiskError } from '@samsa/ports'
-import type { Clock, Compute, Logger } from '@samsa/ports'
+import type { Clock, Compute, Logger, Memory } from '@samsa/ports'
 import type { CleanableLog, CleaningLimits, CleaningOutcome, Compaction } from './compaction-api.ts'
 import { folderName } from '../files/file-name.ts'
 import type { LogDirectory } from '../store/log-directory.ts'
@@ -8,11 +8,12 @@ import { StoredLog } from '../partition/stored-log.ts'
 import { cleanableRange } from './cleanable-range.ts'
 import type { CleanableRange } from './cleanable-range.ts'
 import { LogCleaning } from './log-cleaning.ts'
-import { BYTES_PER_SLOT } from './offset-map.ts'
+import { MapTables } from './map-tables.ts'
 
 export interface StoreCompactionOptions {
   readonly clock: Clock
   readonly compute: Compute
+  readonly memory?: Memory | undefined
   readonly logger: Logger
   readonly directoryOf: (log: StoredLog) => LogDirectory | undefined
   /** Whether a partition of that name is there: others lose their checkpoint. */
@@ -27,13 +28,11 @@ export class StoreCompaction implements Compaction {
   /** By folder: a deleted topic may be created again while the last slice of the old one is running. */
   readonly #running = new Map<string, LogCleaning>()
   readonly #whenIdle: (() => void)[] = []
-  /**
-   * The table of the last round, until the garbage collector takes it. Shared memory does not cause a collection, so new tables for each round would pile up.
-   */
-  #spare: WeakRef<SharedArrayBuffer> | undefined
+  readonly #tables: MapTables
 
   constructor(options: StoreCompactionOptions) {
     this.#options = options
+    this.#tables = new MapTables(options.memory)
   }
 
   examine(log: PartitionLog, nowMs: number): CleanableLog | undefined {
@@ -89,17 +88,14 @@ export class StoreCompaction implements Compaction {
       firstUncleanableOffset,
       nowMs,
       table: (slots) => {
-        const spare = this.#spare?.deref()
-        const isUsed = spare !== undefined && spare.byteLength >= slots * BYTES_PER_SLOT
-        // The next round may need a little more. Pages that are not used cost nothing.
-        table = isUsed ? spare : new SharedArrayBuffer(2 ** Math.ceil(Math.log2(slots * BYTES_PER_SLOT)))
-        this.#spare = undefined
-        return { table, isUsed }
+        const taken = this.#tables.take(slots)
+        table = taken.table
+        return taken
       },
       done: (outcome) => {
         this.#running.delete(folder)
         log.cleaning = undefined
-        if (table !== undefined) this.#spare = new WeakRef(table)
+        if (table !== undefined) this.#tables.give(table)
         if (this.#running.size === 0) for (const idle of this.#whenIdle.splice(0)) idle()
         if (outcome.state === 'cleaned') this.#checkpoint(log, outcome.endOffset)
         done(outcome)

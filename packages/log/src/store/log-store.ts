@@ -88,6 +88,7 @@ class DirectoryLogStore implements LogStore {
     this.compaction = new StoreCompaction({
       clock,
       compute: options.world.compute,
+      memory: options.world.memory,
       logger: options.logging.logger('kafka.log.LogCleaner'),
       directoryOf: (log) => this.#directoryOf(log),
       has: (name) => this.#current.has(name),

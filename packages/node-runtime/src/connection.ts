@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 
 import type { Connection, ConnectionHandler, NetworkError, OutgoingBytes } from '@samsa/ports'
+import { isBytes } from '@samsa/stdx'
 
 import { keepTime } from './clock.ts'
 import { isFlooded, noteRead } from './connection-flood.ts'
@@ -16,6 +17,8 @@ const FLUSH_BYTES = 1024 * 1024
 
 /** A buffer for copies. It is reused, except when the kernel has not taken all of it because the peer is slow. */
 let scratch = Buffer.allocUnsafeSlow(COALESCE_BYTES)
+
+const NO_BYTES = new Uint8Array(0)
 
 const ignore: ConnectionHandler = { data() {}, closed() {} }
 
@@ -106,11 +109,28 @@ export class NodeConnection implements Connection {
     if (!this.#ending) this.handler.data(chunk)
   }
 
-  write(chunks: readonly OutgoingBytes[], released?: () => void): boolean {
+  write(chunks: readonly OutgoingBytes[], released?: () => void, isLast = false): boolean {
     if (this.#ending || this.#closed) {
       released?.()
       return true
     }
+    const [only] = chunks
+    const isAlone = isLast && chunks.length === 1 && released === undefined && this.#queuedBytes === 0
+    if (isAlone && isBytes(only) && this.#keepsUp) this.#writeNow(only)
+    else this.#enqueue(chunks, released)
+    const keepsUp = this.#keepsUp
+    if (!keepsUp) this.#awaitsDrain = true
+    return keepsUp
+  }
+
+  /** Without a callback, a write that the kernel takes at once needs no `process.nextTick`. That matters for small responses. */
+  #writeNow(bytes: Uint8Array): void {
+    const socket = this.#socket
+    socket.write(bytes)
+    if (socket.writableLength > 0) socket.write(NO_BYTES, () => this.#maybeDrained())
+  }
+
+  #enqueue(chunks: readonly OutgoingBytes[], released: (() => void) | undefined): void {
     for (const chunk of chunks) {
       if (chunk.byteLength === 0) continue
       if ('file' in chunk) (this.#mixedQueue ??= [...this.#queue]).push(chunk)
@@ -123,9 +143,6 @@ export class NodeConnection implements Connection {
       this.#flushScheduled = true
       process.nextTick(flushLater, this)
     }
-    const keepsUp = this.#keepsUp
-    if (!keepsUp) this.#awaitsDrain = true
-    return keepsUp
   }
 
   /** Sends all collected writes at the end of the turn. */

@@ -265,6 +265,35 @@ test('a read goes to the target of the handler, and the next one to the shared b
   ])
 })
 
+test('last writes are sent at once and in order, until the peer is too slow; `drained` follows', async () => {
+  const [congested, drained] = [Promise.withResolvers<number>(), Promise.withResolvers<number>()]
+  const server = await serve('shared', (connection) => ({
+    data() {
+      connection.write([Uint8Array.of(0)], undefined, true)
+      const waitingBytes = connection.pendingBytes
+      // This one waits for the end of the turn, so the next must not overtake it.
+      connection.write([Uint8Array.of(1)])
+      connection.write([Uint8Array.of(2)], undefined, true)
+      setImmediate(() => {
+        const keepsUp = connection.write([Buffer.alloc(32 << 20, 3)], undefined, true)
+        congested.resolve(keepsUp ? -1 : waitingBytes)
+      })
+    },
+    drained() {
+      drained.resolve(connection.pendingBytes)
+      connection.end()
+    },
+    closed() {},
+  }))
+  const socket = connect(server.port, '127.0.0.1')
+  socket.write('a')
+  assert.equal(await congested.promise, 0)
+  const received = Buffer.concat(await socket.toArray())
+  await closeListener(server)
+  assert.equal(await drained.promise, 0)
+  assert.deepEqual([received.length, ...received.subarray(0, 4)], [3 + (32 << 20), 0, 1, 2, 3])
+})
+
 test('the kernel probes an idle outgoing connection within seconds', { skip: process.platform !== 'linux' }, async () => {
   const server = await serve('shared', echo)
   const opened = Promise.withResolvers<void>()

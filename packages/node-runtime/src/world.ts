@@ -10,9 +10,21 @@ import { createNodeNetwork } from './network.ts'
 import type { ReadMode } from './network.ts'
 import { nodeWeb } from './web.ts'
 
+/** A call for random bytes takes microseconds, however few they are. So those for ids are fetched together, as `randomUUID` does. */
+const ID_BYTES = 16
+const STOCK_BYTES = 256 * ID_BYTES
+let stock = Buffer.alloc(0)
+
+function idBytes(): Buffer {
+  if (stock.length === 0) stock = randomBytes(STOCK_BYTES)
+  const bytes = Buffer.from(stock.subarray(0, ID_BYTES))
+  stock = stock.subarray(ID_BYTES)
+  return bytes
+}
+
 /** Random numbers of the operating system, which are suitable for keys and ids. */
 const nodeRandom: Random = {
-  bytes: (length) => randomBytes(length),
+  bytes: (length) => (length === ID_BYTES ? idBytes() : randomBytes(length)),
   below: (bound) => randomInt(bound),
 }
 

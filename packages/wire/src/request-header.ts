@@ -1,4 +1,5 @@
-import { MAX_TAGGED_FIELDS } from '@samsa/protocol'
+import { MAX_TAGGED_FIELDS, readInt16, readInt32, readString } from '@samsa/protocol'
+import { asBuffer } from '@samsa/stdx'
 
 /** The fields of a request header, and the position of the body. */
 export interface RequestHeader {
@@ -17,25 +18,20 @@ export interface RequestHeader {
 export type RequestHeaderVersion = (apiKey: number, apiVersion: number) => number
 
 /** Parses a request header without copying. Returns a string with the error if it is malformed. */
-export function parseRequestHeader(
-  frame: Uint8Array,
-  headerVersionOf: RequestHeaderVersion,
-  lastClientId: ClientIdCache,
-): RequestHeader | string {
+export function parseRequestHeader(frame: Uint8Array, headerVersionOf: RequestHeaderVersion): RequestHeader | string {
   if (frame.byteLength < 10) return `Error parsing request header: ${frame.byteLength} bytes are too few`
-  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength)
-  const apiKey = view.getInt16(0)
-  const apiVersion = view.getInt16(2)
-  const correlationId = view.getInt32(4)
+  const apiKey = readInt16(frame, 0)
+  const apiVersion = readInt16(frame, 2)
+  const correlationId = readInt32(frame, 4)
   const headerVersion = headerVersionOf(apiKey, apiVersion)
   if (headerVersion < 0) return `Unknown API key ${apiKey}`
-  const clientIdBytes = view.getInt16(8)
+  const clientIdBytes = readInt16(frame, 8)
   let at = 10
   let clientId = ''
   if (clientIdBytes > 0) {
     at += clientIdBytes
     if (at > frame.byteLength) return malformed(apiKey, 'the client id ends beyond the request')
-    clientId = lastClientId.read(frame, 10, at)
+    clientId = readString(asBuffer(frame), 10, clientIdBytes)
   }
   if (headerVersion >= 2) {
     at = skipTaggedFields(frame, at)
@@ -70,22 +66,4 @@ function skipTaggedFields(frame: Uint8Array, start: number): number {
     if (at > frame.byteLength) return -1
   }
   return at
-}
-
-/** Keeps the last client id as a string, because all requests of a connection normally have the same one. */
-export class ClientIdCache {
-  #bytes: Uint8Array = new Uint8Array(0)
-  #text = ''
-
-  read(frame: Uint8Array, start: number, end: number): string {
-    const length = end - start
-    if (length === this.#bytes.byteLength) {
-      let i = 0
-      while (i < length && this.#bytes[i] === frame[start + i]) i++
-      if (i === length) return this.#text
-    }
-    this.#bytes = new Uint8Array(frame.subarray(start, end))
-    this.#text = Buffer.from(this.#bytes.buffer, this.#bytes.byteOffset, length).toString('utf8')
-    return this.#text
-  }
 }

@@ -7,7 +7,7 @@ import { FrameReader } from './frame-reader.ts'
 import { gather } from './gather.ts'
 import type { ReplyTurn } from './reply-turn.ts'
 import type { MemoryBudget, MemoryHolder } from './memory-budget.ts'
-import { ClientIdCache, parseRequestHeader } from './request-header.ts'
+import { parseRequestHeader } from './request-header.ts'
 import type { RequestHeader, RequestHeaderVersion } from './request-header.ts'
 import type { Session } from './session.ts'
 import { UnservedBytes } from './unserved-bytes.ts'
@@ -100,7 +100,6 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   readonly #traffic: Traffic
   readonly #frames: FrameReader
   readonly #unserved: UnservedBytes
-  readonly #clientIds = new ClientIdCache()
   #current: ServerRequest | undefined
   #serving = false
   /** The turn to which `#usedMs` belongs. */
@@ -330,7 +329,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
             for (const each of released) each()
           }
     const writeMs = this.#environment.monotonicMs()
-    if (this.connection.write(chunks, done)) {
+    if (this.connection.write(chunks, done, true)) {
       const sentMs = this.#environment.monotonicMs()
       for (const request of answered) this.#environment.completed(request, writeMs, sentMs)
     } else {
@@ -428,7 +427,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   /** Serves a request. Returns the time at which its handler returned. */
   #serve(frame: Uint8Array, ownsFrame: boolean): number {
     const isBare = this.#authenticator?.expectsBareMessage === true
-    const header = isBare ? BARE_MESSAGE : parseRequestHeader(frame, this.#environment.headerVersionOf, this.#clientIds)
+    const header = isBare ? BARE_MESSAGE : parseRequestHeader(frame, this.#environment.headerVersionOf)
     if (typeof header === 'string') {
       this.close(header)
       return this.#startedMs

@@ -55,6 +55,7 @@ export class ShardTimers {
    * end of a session must find the session expired.
    */
   fireDue(): void {
+    if (this.#wake !== undefined && this.#wake.atMs > this.#clock.monotonicMs()) return
     for (;;) {
       const next = this.#next()
       if (next === undefined || next.firesMs > this.#clock.monotonicMs()) break

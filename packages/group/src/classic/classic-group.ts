@@ -250,7 +250,7 @@ export class ClassicGroup {
 
   /** The member list that the leader receives to assign partitions. */
   leaderView(): NonNullable<Input<typeof JoinGroupResponse>['members']> {
-    return Array.from(this.members.values(), (member) => ({
+    return [...this.members.values()].map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
       metadata: member.metadata(this.protocolName),
@@ -258,7 +258,7 @@ export class ClassicGroup {
   }
 
   record(assignments: ReadonlyMap<string, Uint8Array>): GroupRecord {
-    const members: GroupMetadataValue['members'] = Array.from(this.members.values(), (member) => ({
+    const members: GroupMetadataValue['members'] = [...this.members.values()].map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
       clientId: member.clientId,
@@ -283,7 +283,7 @@ export class ClassicGroup {
   }
 
   assignments(): Map<string, Uint8Array> {
-    return new Map(Array.from(this.members.values(), (member) => [member.memberId, member.assignment]))
+    return new Map([...this.members.values()].map((member) => [member.memberId, member.assignment]))
   }
 
   #support(member: ClassicMember, by: 1 | -1): void {

@@ -71,6 +71,7 @@ export class AdvanceableClock implements Clock {
   async #advance(durationMs: number): Promise<void> {
     const startMs = this.monotonicMs()
     const targetMs = startMs + durationMs
+    const targetNowMs = this.nowMs() + durationMs
     let reachedMs = startMs
     await this.settle()
     for (let firings = 0; ; firings++) {
@@ -86,6 +87,8 @@ export class AdvanceableClock implements Clock {
       await this.settle()
     }
     this.#moveTo(targetMs)
+    // The wall clock has whole milliseconds, so it can still be one short.
+    this.#offsetMs += Math.max(0, targetNowMs - this.nowMs())
     this.#arm()
   }
 

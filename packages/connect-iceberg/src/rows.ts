@@ -3,6 +3,7 @@ import { asMap, DataError, Decimal, fieldOf, isList, Struct, typeOf, unsized } f
 import type { Schema, SinkRecord, Value } from '@samsa/connect'
 import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
 import type { Field, Literal, TableSchema } from '@samsa/iceberg'
+import { isDay } from '@samsa/stdx'
 import { TIME_TYPES } from './column-types.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
 
@@ -101,8 +102,7 @@ function microsOf(value: Value, schema: Schema | null): bigint | undefined {
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? undefined : BigInt(value.getTime()) * 1000n
   if (typeof value === 'string') {
     const [, day = '', time = '00:00', fraction = '', zone = 'Z'] = ISO_TIME.exec(value) ?? []
-    // `Date.parse` takes February 30 for a day in March.
-    if (day === '' || (day.slice(8) > '28' && new Date(day).getUTCDate() !== Number(day.slice(8)))) return undefined
+    if (!isDay(day)) return undefined
     const ms = Date.parse(`${day}T${time}${zone}`)
     return Number.isNaN(ms) ? undefined : BigInt(ms) * 1000n + BigInt(fraction.padEnd(6, '0'))
   }

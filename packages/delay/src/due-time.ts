@@ -1,4 +1,5 @@
 import type { RecordHeader } from '@samsa/protocol'
+import { isDay } from '@samsa/stdx'
 
 export const DELAY_HEADERS = {
   /** Milliseconds after the record has reached the queue. */
@@ -38,10 +39,7 @@ export function dueTimeOf(timestampMs: number, headers: readonly RecordHeader[])
 
 function parseTime(text: string): number {
   if (MILLISECONDS.test(text)) return Number(text)
-  if (!ISO_TIME.test(text)) return NaN
-  // Date.parse takes February 31 for a day in March.
-  const isDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
-  return isDay ? Date.parse(text) : NaN
+  return ISO_TIME.test(text) && isDay(text.slice(0, 10)) ? Date.parse(text) : NaN
 }
 
 function textOf(headers: readonly RecordHeader[], name: string): string | undefined {

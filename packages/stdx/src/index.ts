@@ -14,6 +14,7 @@ export { chunksOf, compareText, ownValue, pushAll, sum, sumOf } from './collecti
 export { awaitedLater, inMicrotask, isThenable, Sequence } from './promises.ts'
 export { inJavaOrder, javaBucketCount, javaHashCode, topicPartitionHashCode } from './java-hash.ts'
 export { javaPattern, javaReplacement } from './java-regex.ts'
+export { isDay } from './day.ts'
 export { parseDurationMs } from './duration.ts'
 export * from './findings.ts'
 export { counted, formatBytes, listed } from './words.ts'

@@ -176,7 +176,7 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
 
   /**
    * Waits for the handlers of `run`, sends the acknowledgements, releases all other records and leaves the group. Each of the two waits ends after
-   * `timeoutMs`, 30 seconds by default.
+   * `timeoutMs`, 30 seconds by default. A handler may call it, but must not await it.
    */
   async close({ timeoutMs = CLOSE_TIMEOUT_MS }: Pick<OperationOptions, 'timeoutMs'> = {}): Promise<void> {
     await (this.#closing ??= this.#close(timeoutMs))

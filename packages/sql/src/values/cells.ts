@@ -1,9 +1,9 @@
 // Converts decoded values to cells, which have DuckDB's units: days, microseconds, unscaled decimals. A struct becomes an array of its
 // fields' cells, and a map an array of pairs.
 import { formatDecimal, unscaledOf } from '@samsa/schema'
-import { isPlainObject, printJson } from '@samsa/stdx'
+import { isDay, isPlainObject, printJson } from '@samsa/stdx'
 import type { ColumnType, Scalar } from './column-type.ts'
-import { isDay, microsOfText } from './json.ts'
+import { microsOfText } from './json.ts'
 
 /** Returns null for null and undefined, and undefined for a value that does not fit. */
 export type ToCell = (value: unknown) => unknown
@@ -26,8 +26,7 @@ const asMicros: ToCell = (value) => {
 }
 
 function asDays(value: unknown): number | null | undefined {
-  let ms =
-    value instanceof Date ? value.getTime() : typeof value === 'string' && value.length === 10 && isDay(value) ? Date.parse(value) : NaN
+  let ms = value instanceof Date ? value.getTime() : typeof value === 'string' && isDay(value) ? Date.parse(value) : NaN
   if (isPlainObject(value)) {
     // google.type.Date, in which 0 means that a part is not given.
     const { year, month, day } = value as Record<string, number>

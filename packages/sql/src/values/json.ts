@@ -1,3 +1,4 @@
+import { isDay } from '@samsa/stdx'
 import { MAX_DEPTH, merged, structOf } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 
@@ -23,9 +24,6 @@ function hasUnsafeNumber(value: unknown, depth = 0): boolean {
   for (const name in value) if (hasUnsafeNumber((value as Record<string, unknown>)[name], depth + 1)) return true
   return false
 }
-
-/** Whether a text such as `2026-01-31` is a day. `Date.parse` takes February 30 for a day in March. */
-export const isDay = (text: string): boolean => text.slice(8) <= '28' || new Date(text).getUTCDate() === Number(text.slice(8))
 
 /** The microseconds of a time with a zone (RFC 3339). */
 export function microsOfText(text: string): bigint | undefined {

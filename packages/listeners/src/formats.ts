@@ -54,7 +54,8 @@ export class Formats {
       if (value instanceof Serialized) return value.bytes
       const schemas = this.#schemasOf(context.topic)
       if (schemas !== undefined) return schemas.serializer(value, context)
-      return isBytes(value) ? value : plain(value, context)
+      // Other typed arrays are values for the serializer.
+      return isBytes(value) && value[Symbol.toStringTag] === 'Uint8Array' ? value : plain(value, context)
     }
   }
 

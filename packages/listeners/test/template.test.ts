@@ -132,10 +132,11 @@ test('a request with an aborted signal is not sent, and one that is aborted late
   assert.deepEqual(getEventListeners(inbox, 'abort'), [])
 })
 
-test('bytes of another realm, as under Jest, are sent as they are', async (t) => {
+test('bytes of another realm, as under Jest, are sent as they are, but other typed arrays are not', async (t) => {
   const { kafka, application } = await fixture(t)
   await application().template.send({ topic: 'orders', value: runInNewContext('Uint8Array.of(104, 105)') })
-  assert.deepEqual(await visible(kafka, 'orders'), ['hi'])
+  await application().template.send({ topic: 'orders', value: Float32Array.of(1.5) })
+  assert.deepEqual((await visible(kafka, 'orders')).sort(), ['hi', '{"0":1.5}'])
 })
 
 test('declareTopics can be repeated after a failure', async (t) => {

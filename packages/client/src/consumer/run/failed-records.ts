@@ -35,7 +35,7 @@ export class FailedRecords {
 
   /** The wall clock time from which on a record of the retry topic may be handled. */
   static notBeforeMs(record: ConsumerRecord<unknown, unknown>): number {
-    return Number(record.header(HEADERS.notBefore)?.toString() ?? 0)
+    return Number(record.header(HEADERS.notBefore)?.toString()) || 0
   }
 
   next(record: ConsumerRecord<unknown, unknown>, isWorthRetry: boolean): 'retry-topic' | 'dead-letter' | 'stop' {

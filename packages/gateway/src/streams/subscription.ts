@@ -72,7 +72,8 @@ export class Subscription {
       if (usesSchemas(formats)) await this.#grant.session.clients.schemas()
       const named = Math.max(partition ?? 0, ...(resume?.keys() ?? []))
       // Known metadata can have any age. The topic may have grown since, or may have been created again.
-      this.#cluster.forget(topic)
+      // It stays valid meanwhile, because the producers of other users may share it.
+      await this.#cluster.refresh([topic]).catch(() => this.#cluster.forget(topic))
       const { partitions, topicId } = await this.#cluster.topic(topic)
       if (named >= partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
       this.#topicId = topicId

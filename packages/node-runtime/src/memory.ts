@@ -56,7 +56,7 @@ function load(): SystemMemory {
       },
     }
   } catch {
-    // Another C library.
+    // Another C library, such as musl.
     return WITHOUT_SYSTEM
   }
 }

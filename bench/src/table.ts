@@ -51,6 +51,8 @@ const goals: readonly [RegExp, string][] = [
   [/^rebalances .*\/s/, '≥ 1.3'],
   [/heartbeats \/s/, '≥ 1.0'],
   [/^offset commits \/s/, '≥ 1.0'],
+  // No broker can do more than ten of these in a second.
+  [/^transactions of 100 ms \/s/, ''],
   [/^transactions .*\/s/, '≥ 1.3'],
   [/^load of/, '≤ 1.0'],
   [/^cluster: .* MB\/s/, '≥ 1.5'],

@@ -255,7 +255,7 @@ test('a second run is rejected, and the first one still only commits handled rec
 })
 
 /** Runs a batch handler that fails on one batch of the retry topic. Its first record has one attempt left and its second has none. */
-async function failRetriedBatch(deadLetterTopic?: string): Promise<{ waitedMs: number; error: string; ends: number[] }> {
+async function failRetriedBatch(deadLetterTopic?: string, firstDue?: string): Promise<{ waitedMs: number; error: string; ends: number[] }> {
   const cluster = new ClientCluster(4)
   await cluster.ready()
   const result = { waitedMs: 0, error: '', ends: [0] }
@@ -266,7 +266,7 @@ async function failRetriedBatch(deadLetterTopic?: string): Promise<{ waitedMs: n
     const startMs = clock.nowMs()
     const headersOf = (attempt: number): { key: string; value: string }[] => [
       { key: retryHeaders.attempt, value: `${attempt}` },
-      { key: retryHeaders.notBefore, value: `${startMs + attempt * 10_000}` },
+      { key: retryHeaders.notBefore, value: (attempt === 2 ? firstDue : undefined) ?? `${startMs + attempt * 10_000}` },
     ]
     await producer.sendBatch(
       'retry',
@@ -294,6 +294,7 @@ async function failRetriedBatch(deadLetterTopic?: string): Promise<{ waitedMs: n
 
 test('a batch of the retry topic waits until all its records are due', async () => {
   assert.ok((await failRetriedBatch('dead')).waitedMs >= 30_000)
+  assert.ok((await failRetriedBatch('dead', 'soon')).waitedMs >= 30_000)
 })
 
 test('each record of a failed batch goes where its own attempts lead', async () => {

@@ -294,6 +294,22 @@ test('last writes are sent at once and in order, until the peer is too slow; `dr
   assert.deepEqual([received.length, ...received.subarray(0, 4)], [3 + (32 << 20), 0, 1, 2, 3])
 })
 
+test('the memory of a last write is released', async () => {
+  let releases = 0
+  const server = await serve('shared', (connection) => ({
+    data() {
+      connection.write([Uint8Array.of(1)], () => releases++, true)
+      connection.end()
+    },
+    closed() {},
+  }))
+  const socket = connect(server.port, '127.0.0.1')
+  socket.write('a')
+  await socket.toArray()
+  await closeListener(server)
+  assert.equal(releases, 1)
+})
+
 test('the kernel probes an idle outgoing connection within seconds', { skip: process.platform !== 'linux' }, async () => {
   const server = await serve('shared', echo)
   const opened = Promise.withResolvers<void>()

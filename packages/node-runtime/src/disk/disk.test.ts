@@ -70,6 +70,7 @@ test('directories are created with their parents, listed in order, renamed and r
   nodeDisk.makeDirectory(join(top, 'a/b'))
   nodeDisk.writeFile(join(top, 'z'), Buffer.from('1'))
   nodeDisk.writeFile(join(top, 'B'), Buffer.from('22'), 0o600)
+  assert.throws(() => nodeDisk.makeDirectory(join(top, 'z')), DiskError)
   assert.deepEqual(nodeDisk.list(top), ['B', 'a', 'z'])
   nodeDisk.rename(join(top, 'z'), join(top, 'B'))
   assert.equal(nodeDisk.stat(join(top, 'B'))?.sizeBytes, 1)

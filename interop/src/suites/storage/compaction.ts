@@ -274,7 +274,7 @@ interface Partition {
 const readAll = async (writer: Writer, topic: string, startMs: number, compacted: boolean): Promise<string> => {
   const lines: string[] = []
   const producers: number[] = []
-  for (let offset = 0; ;) {
+  for (let offset = 0, emptyResponses = 0; ;) {
     const answer = await writer.ask('Fetch', 11, {
       replicaId: -1,
       maxWaitMs: 100,
@@ -293,7 +293,9 @@ const readAll = async (writer: Writer, topic: string, startMs: number, compacted
       offset = batch.nextOffset
       lines.push(batchText(batch, startMs, producers, compacted))
     }
-    if (offset === before || offset >= partition.highWatermark) return lines.join('\n')
+    // Samsa sends no records while it checks a segment with unexpected gaps. A consumer fetches again.
+    if (offset === before) emptyResponses++
+    if (emptyResponses > 50 || offset >= partition.highWatermark) return lines.join('\n')
   }
 }
 

@@ -4,6 +4,7 @@ import { isPlainObject, sumOf } from '@samsa/stdx'
 import type { Clients } from '../access/clients.ts'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
+import { freshTopic } from '../fresh-topic.ts'
 import { fieldsIn, wholeNumberIn } from '../input.ts'
 import type { Fields } from '../input.ts'
 import { refusalOf, refuse } from '../refusal.ts'
@@ -40,11 +41,8 @@ export async function produce(
   const encoders = { key: await encoderOf(clients, topic, 'key', formats), value: await encoderOf(clients, topic, 'value', formats) }
   const records = request.records.map((each) => recordOf(topic, fieldsIn('A record', each, RECORD_NAMES), encoders))
   const named = Math.max(...records.map(({ partition = 0 }) => partition))
-  if (named >= partitions.length) {
-    // The topic may have grown since its metadata was read.
-    clients.cluster.forget(topic)
-    if (named >= (await clients.cluster.topic(topic)).partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
-  }
+  if (named >= partitions.length && named >= (await freshTopic(clients.cluster, topic)).partitions.length)
+    refuse(404, `The topic ${topic} has no partition ${named}`)
   await quotas.admit(user, 'producer_byte_rate', sumOf(records, sizeOf), closingOf(socket))
   grant.check('Write', topic)
   return records.map((record) =>

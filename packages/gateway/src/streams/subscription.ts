@@ -3,6 +3,7 @@ import type { Cluster, OffsetPosition, TopicMetadata } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
+import { freshTopic } from '../fresh-topic.ts'
 import { usesSchemas } from '../records/formats.ts'
 import { refusalOf, refuse } from '../refusal.ts'
 import type { Waiting } from './backlog.ts'
@@ -71,10 +72,7 @@ export class Subscription {
     try {
       if (usesSchemas(formats)) await this.#grant.session.clients.schemas()
       const named = Math.max(partition ?? 0, ...(resume?.keys() ?? []))
-      // Known metadata can have any age. The topic may have grown since, or may have been created again.
-      // It stays valid meanwhile, because the producers of other users may share it.
-      await this.#cluster.refresh([topic]).catch(() => this.#cluster.forget(topic))
-      const { partitions, topicId } = await this.#cluster.topic(topic)
+      const { partitions, topicId } = await freshTopic(this.#cluster, topic)
       if (named >= partitions.length) refuse(404, `The topic ${topic} has no partition ${named}`)
       this.#topicId = topicId
       const wanted = partition === undefined ? [...partitions.keys()] : [partition]

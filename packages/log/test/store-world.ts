@@ -12,6 +12,8 @@ export class StoreWorld {
   readonly volume = new MemoryVolume()
   readonly config: LogConfig
   readonly failures: string[] = []
+  /** The buffers whose pages the store has returned. */
+  readonly discarded: SharedArrayBuffer[] = []
   disk = this.#mount()
   store: LogStore
   flushes = 0
@@ -96,8 +98,13 @@ export class StoreWorld {
     }
     const compute = manualCompute(clock, () => this.disk)
     const logging: LoggerLevels = { logger: () => logger, levels: () => new Map(), setLevel: () => {}, unsetLevel: () => {} }
+    const discard = (buffer: SharedArrayBuffer, done: () => void): void => {
+      // The content is arbitrary afterwards.
+      this.discarded.push(new Uint8Array(buffer).fill(0xff).buffer)
+      done()
+    }
     return openLogStore({
-      world: { clock, disk, compute, random },
+      world: { clock, disk, compute, random, memory: { freed() {}, discard } },
       logging,
       directories: this.#directories,
       onDirectoryFailed: ({ path }, { code }) => void this.failures.push(`${path} ${code}`),

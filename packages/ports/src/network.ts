@@ -104,7 +104,7 @@ export interface Connection {
   /**
    * Sends the chunks in order, as one gathered write where possible. Ownership: a chunk must not be changed until
    * `released` is called (bytes are with the kernel, or the connection is gone). Returns false when the peer is slower than we are;
-   * `drained` follows. With `isLast`, the caller writes nothing else in this turn, so the bytes need not wait for its end.
+   * `drained` follows. With `isLast`, the caller has already collected its writes, so the bytes need not wait for the end of the turn.
    */
   write(chunks: readonly OutgoingBytes[], released?: () => void, isLast?: boolean): boolean
   /** Stops delivering `data`, so that TCP pushes back on the peer. */

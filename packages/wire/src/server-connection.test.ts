@@ -29,11 +29,13 @@ class Pipe implements Connection {
   readonly localPort = 9092
   pendingBytes = 0
   writes: Buffer[] = []
+  lastWrites = 0
   accepts = true
   state: 'open' | 'ended' | 'destroyed' = 'open'
   isPaused = false
 
-  write(chunks: readonly Uint8Array[], released?: () => void): boolean {
+  write(chunks: readonly Uint8Array[], released?: () => void, isLast = false): boolean {
+    if (isLast) this.lastWrites++
     this.writes.push(Buffer.concat(chunks))
     released?.()
     return this.accepts
@@ -148,9 +150,10 @@ function correlationIds(bytes: Buffer): number[] {
 }
 
 test('the replies to one read are written together, in order', () => {
-  const { connection, answered, received } = server()
+  const { connection, pipe, answered, received } = server()
   connection.data(Buffer.concat([request(1), request(2), request(3)]))
   assert.deepEqual(answered(), [[1, 2, 3]])
+  assert.equal(pipe.lastWrites, 1)
   assert.deepEqual(
     received.map((each) => each.clientId),
     ['me', 'me', 'me'],

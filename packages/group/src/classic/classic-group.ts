@@ -283,7 +283,7 @@ export class ClassicGroup {
   }
 
   assignments(): Map<string, Uint8Array> {
-    return new Map([...this.members.values()].map((member) => [member.memberId, member.assignment]))
+    return new Map(Array.from(this.members.values(), (member) => [member.memberId, member.assignment]))
   }
 
   #support(member: ClassicMember, by: 1 | -1): void {

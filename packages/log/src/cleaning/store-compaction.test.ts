@@ -166,3 +166,15 @@ test('a segment can be cleaned exactly min.compaction.lag.ms after its last reco
     [undefined, 2],
   )
 })
+
+test('the memory of the map is returned after each round, and the next round clears it', () => {
+  const world = new CleanedWorld([[keyed('a'), keyed('a'), keyed('b')]])
+  assert.equal(world.clean()?.state, 'cleaned')
+  const nowMs = world.clock.timeMs
+  world.log.append(buildTestBatch(keyed('b'), nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
+  world.log.roll(nowMs)
+  world.log.updateHighWatermark(world.log.logEndOffset)
+  world.pass(0)
+  assert.equal(world.clean()?.state, 'cleaned')
+  assert.deepEqual([world.offsets(), world.discarded.length, new Set(world.discarded).size], [[1, 3], 2, 1])
+})

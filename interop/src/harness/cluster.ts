@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import type { Admin, PartitionDescription } from '@samsa/client'
 import { eventually } from './eventually.ts'
-import { BrokerNode } from './nodes.ts'
+import { BrokerNode, replicationOn } from './nodes.ts'
 import type { NodeOptions, Settings, Target } from './nodes.ts'
 
 /** One node. Its options replace those of the cluster; its settings are added to them. */
@@ -41,7 +41,7 @@ export class Cluster implements AsyncDisposable {
     const nodes: BrokerNode[] = []
     for (const { target, roles = 'broker,controller', ...own } of described) {
       const settings = { 'node.id': `${nodes.length + 1}`, 'process.roles': roles }
-      nodes.push(await BrokerNode.prepare(target, { cheapJvm: true, ...options, ...own, settings }))
+      nodes.push(await BrokerNode.withoutPeers(target, { cheapJvm: true, ...options, ...own, settings }))
     }
     const cluster = new Cluster(nodes, options)
     for (const [index, node] of nodes.entries())
@@ -177,19 +177,13 @@ export class Cluster implements AsyncDisposable {
     ].join()
     const isStatic = this.#options.quorum === 'static'
     const quorum = this.controllers.map(({ id, controllerAddress }) => (isStatic ? `${id}@${controllerAddress}` : controllerAddress)).join()
-    const replicas = `${Math.min(3, this.brokers.length)}`
-    const minIsr = this.brokers.length >= 3 ? '2' : '1'
     return {
       listeners,
       'advertised.listeners': listeners,
       'controller.quorum.voters': isStatic ? quorum : undefined,
       'controller.quorum.bootstrap.servers': isStatic ? undefined : quorum,
-      'offsets.topic.replication.factor': replicas,
-      'transaction.state.log.replication.factor': replicas,
-      'transaction.state.log.min.isr': minIsr,
+      ...replicationOn(this.brokers.length),
       'transaction.state.log.num.partitions': '3',
-      'share.coordinator.state.topic.replication.factor': replicas,
-      'share.coordinator.state.topic.min.isr': minIsr,
     }
   }
 }

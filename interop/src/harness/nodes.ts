@@ -1,4 +1,4 @@
-// Starts, stops and kills a single node of Apache Kafka or of Samsa, on loopback, in a temporary folder.
+// Starts, stops and kills a node of Apache Kafka or of Samsa, on loopback, in a temporary folder.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -15,11 +15,24 @@ export const CLUSTER_ID = 'Zm9vYmFyYmF6cXV4MDEyMw'
 
 const claimed = new Set<number>()
 
-/** Folders that a run made and that an interrupted run must not leave behind. */
-const temporary = new Set<string>()
-process.on('exit', () => {
-  for (const dir of temporary) rmSync(dir, { recursive: true, force: true, maxRetries: 3 })
-})
+/** The nodes in temporary folders, which an interrupted run must not leave behind. */
+const temporary = new Set<BrokerNode>()
+
+/** Kills and removes the nodes in temporary folders, except one with its peers. */
+export const removeNodes = (except?: BrokerNode): void => {
+  for (const node of temporary) if (node !== except && !except?.peers.includes(node)) node.remove()
+}
+process.on('exit', () => removeNodes())
+
+let peerCount = 0
+
+/** `--nodes 3`: from now on, a node that a suite starts alone is the first of so many. */
+export const useNodes = (count: number): void => {
+  peerCount = count - 1
+}
+
+/** The settings that a node does not share with its peers. */
+const OWN_SETTING = /listeners?$|^node\.id$|^log\.dirs?$/
 
 const canListen = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
@@ -41,6 +54,18 @@ export const freePort = async (): Promise<number> => {
 
 /** Lines of server.properties. `undefined` removes a line. */
 export type Settings = Readonly<Record<string, string | undefined>>
+
+/** How the topics of the coordinators are replicated on so many brokers. */
+export const replicationOn = (brokers: number): Settings => {
+  const [replicas, minIsr] = [`${Math.min(3, brokers)}`, brokers >= 3 ? '2' : '1']
+  return {
+    'offsets.topic.replication.factor': replicas,
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.min.isr': minIsr,
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.min.isr': minIsr,
+  }
+}
 
 /** A JVM with these flags starts with half the CPU time and never reaches full speed. */
 export const CHEAP_JVM = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto']
@@ -102,6 +127,8 @@ export class BrokerNode {
   readonly #options: NodeOptions
   #settings: Settings = {}
   #child: ChildProcessWithoutNullStreams | undefined
+  /** The other nodes of `--nodes 3`. They get its settings and start with it, but continue when it is stopped or killed. */
+  readonly peers: BrokerNode[] = []
   /** Milliseconds from the start of the process to its first answer to ApiVersions. */
   startMs = 0
 
@@ -149,10 +176,17 @@ export class BrokerNode {
 
   /** Prepares the folder and the properties without starting anything. */
   static async prepare(target: Target, options: NodeOptions = {}): Promise<BrokerNode> {
+    const node = await BrokerNode.withoutPeers(target, options)
+    if (peerCount > 0) await node.#addPeers()
+    return node
+  }
+
+  /** `prepare` for the members of a cluster. */
+  static async withoutPeers(target: Target, options: NodeOptions): Promise<BrokerNode> {
     const dir = options.dir ?? mkdtempSync(join(tmpdir(), `samsa-interop-${target}-`))
     mkdirSync(dir, { recursive: true })
-    if (options.dir === undefined) temporary.add(dir)
     const node = new BrokerNode(target, dir, await freePort(), await freePort(), options)
+    if (options.dir === undefined) temporary.add(node)
     const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress}`
     node.configure({
       'process.roles': 'broker,controller',
@@ -164,11 +198,7 @@ export class BrokerNode {
       'inter.broker.listener.name': 'PLAINTEXT',
       'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
       'log.dirs': node.logDirs.join(','),
-      'offsets.topic.replication.factor': '1',
-      'transaction.state.log.replication.factor': '1',
-      'transaction.state.log.min.isr': '1',
-      'share.coordinator.state.topic.replication.factor': '1',
-      'share.coordinator.state.topic.min.isr': '1',
+      ...replicationOn(1),
       'offsets.topic.num.partitions': '3',
       'group.initial.rebalance.delay.ms': '0',
       // The suites' records are of 2023, and the first retention check comes 30 seconds after the start.
@@ -185,11 +215,27 @@ export class BrokerNode {
     return node
   }
 
+  async #addPeers(): Promise<void> {
+    for (let index = 0; index < peerCount; index++) {
+      const options = { cheapJvm: true, logDirs: this.logDirs.length, settings: { 'node.id': `${this.id + index + 1}` } }
+      this.peers.push(await BrokerNode.withoutPeers(this.target, options))
+    }
+    const nodes = [this, ...this.peers]
+    this.configure({
+      ...this.#settings,
+      ...replicationOn(nodes.length),
+      'default.replication.factor': `${nodes.length}`,
+      'controller.quorum.bootstrap.servers': undefined,
+      'controller.quorum.voters': nodes.map(({ id, controllerAddress }) => `${id}@${controllerAddress}`).join(),
+    })
+  }
+
   /** Changes server.properties for the next start. */
   configure(settings: Settings): void {
     this.#settings = { ...this.#settings, ...settings }
     const lines = Object.entries(this.#settings).map(([key, value]) => (value === undefined ? '' : `${key}=${value}\n`))
     writeFileSync(this.properties, lines.join(''))
+    for (const peer of this.peers) peer.configure(Object.fromEntries(Object.entries(settings).filter(([key]) => !OWN_SETTING.test(key))))
   }
 
   /** Adds a listener for the next start, and returns its address. */
@@ -197,12 +243,19 @@ export class BrokerNode {
     const address = `localhost:${port ?? (await freePort())}`
     const listeners = `${this.#settings['listeners']},${name}://${address}`
     const protocols = `${this.#settings['listener.security.protocol.map']},${name}:${protocol}`
+    for (const peer of this.peers) await peer.addListener(name, protocol)
     this.configure({ listeners, 'advertised.listeners': listeners, 'listener.security.protocol.map': protocols })
     return address
   }
 
   /** Formats the directories that are not formatted yet. `flags` are for the storage tool. */
   async format(flags: readonly string[] = ['--standalone']): Promise<void> {
+    const chosen = this.peers.length > 0 ? flags.filter((flag) => flag !== '--standalone') : flags
+    for (const peer of this.peers) peer.target = this.target
+    await Promise.all([this, ...this.peers].map((node) => node.#format(chosen)))
+  }
+
+  async #format(flags: readonly string[]): Promise<void> {
     const args = ['format', ...flags, '--ignore-formatted', '-t', CLUSTER_ID, '-c', this.properties]
     if (this.target === 'kafka') {
       const jars = await kafkaJars()
@@ -224,6 +277,10 @@ export class BrokerNode {
 
   /** Starts the process and waits until it answers ApiVersions. */
   async start(timeoutMs = 300_000): Promise<void> {
+    await Promise.all([this, ...this.peers.filter((peer) => !peer.running)].map((node) => node.#start(timeoutMs)))
+  }
+
+  async #start(timeoutMs: number): Promise<void> {
     const [program = '', ...args] = await this.command()
     const began = performance.now()
     const child = start(program, args, { cwd: this.dir, env: { ...process.env, TZ: 'UTC', ...this.#options.environment } })
@@ -270,8 +327,11 @@ export class BrokerNode {
     await exited(child)
   }
 
+  /** Ends the node and its peers, and deletes their folders. */
   remove(): void {
-    temporary.delete(this.dir)
+    for (const peer of this.peers) peer.remove()
+    this.#child?.kill('SIGKILL')
+    temporary.delete(this)
     rmSync(this.dir, { recursive: true, force: true, maxRetries: 3 })
   }
 

@@ -13,9 +13,9 @@ const directoryIds = (node: BrokerNode): string[] =>
     }
   })
 
-export const normalise = (text: string, node: BrokerNode | undefined): string => {
+export const normalise = (text: string, first: BrokerNode | undefined): string => {
   let result = text
-  if (node) {
+  for (const node of first ? [first, ...first.peers] : []) {
     for (const [index, id] of directoryIds(node).entries()) result = result.replaceAll(id, `<directory ${index}>`)
     result = result
       .replaceAll(node.dir, '<dir>')

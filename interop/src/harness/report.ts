@@ -26,7 +26,7 @@ const stepOf = (text: string): string => text.split(/\n|: not /)[0] ?? ''
 
 const verdict = (result: SuiteResult | undefined, differences: readonly string[] = []): string => {
   if (!result) return '-'
-  if (result.problems.length + differences.length === 0) return 'pass'
+  if (result.problems.length + differences.length === 0) return result.skipped ? 'skipped' : 'pass'
   return `FAIL (${[result.problems.length > 0 ? `${result.problems.length} checks` : '', differences.length > 0 ? `${differences.length} of ${result.steps.length} steps differ` : ''].filter(Boolean).join(', ')})`
 }
 
@@ -54,6 +54,7 @@ export const report = (
       ['samsa', ours],
     ] as const) {
       for (const problem of result?.problems ?? []) details.push(`## ${suite.name} on ${target}: check failed\n${problem}`)
+      if (result?.skipped) details.push(`## ${suite.name} on ${target}: skipped\n${result.skipped}`)
       for (const note of result?.notes ?? []) details.push(`## ${suite.name} on ${target}: note\n${note}`)
     }
     for (const text of differences.filter((each) => whyKnown(suite.name, stepOf(each))))
@@ -66,11 +67,11 @@ export const report = (
     const onSamsa = samsa ? verdict(ours, failing) : '-'
     failed ||= verdict(reference).startsWith('FAIL') || onSamsa.startsWith('FAIL')
     rows.push(
-      `${suite.name.padEnd(16)} ${verdict(reference).padEnd(28)} ${onSamsa.padEnd(36)} ${String(ours?.steps.length ?? reference?.steps.length ?? 0).padStart(5)}  ${(ours?.seconds ?? reference?.seconds ?? 0).toFixed(1)}`,
+      `${suite.name.padEnd(26)} ${verdict(reference).padEnd(28)} ${onSamsa.padEnd(36)} ${String(ours?.steps.length ?? reference?.steps.length ?? 0).padStart(5)}  ${(ours?.seconds ?? reference?.seconds ?? 0).toFixed(1)}`,
     )
   }
   if (details.length > 0) console.log(`${details.join('\n\n')}\n`)
-  const table = `${'suite'.padEnd(16)} ${`Apache Kafka ${kafkaVersion()}`.padEnd(28)} ${'Samsa'.padEnd(36)} steps  seconds\n${rows.join('\n')}\n`
+  const table = `${'suite'.padEnd(26)} ${`Apache Kafka ${kafkaVersion()}`.padEnd(28)} ${'Samsa'.padEnd(36)} steps  seconds\n${rows.join('\n')}\n`
   console.log(table)
   writeFileSync(join(cacheDir, 'report.txt'), `${table}\n${details.join('\n\n')}\n`)
   return failed ? 1 : 0

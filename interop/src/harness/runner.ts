@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { interopDir } from './artifacts.ts'
 import { isIsolated, runIsolated } from './isolation.ts'
-import { BrokerNode } from './nodes.ts'
+import { BrokerNode, removeNodes } from './nodes.ts'
 import type { Target } from './nodes.ts'
 import { kafkaVersion, releaseCache } from './release.ts'
 import { Transcript } from './suite.ts'
@@ -15,6 +15,8 @@ export interface SuiteResult {
   steps: Step[]
   problems: string[]
   notes: string[]
+  /** Why the suite has no result. */
+  skipped?: string | undefined
   seconds: number
 }
 
@@ -22,6 +24,8 @@ export interface Modes {
   smoke: boolean
   nightly: boolean
   verbose: boolean
+  /** 1, or 3 if each single node gets two peers. */
+  nodes: number
 }
 
 /** Apache Kafka's answers in smoke mode as hashes, kept in the repository so that Samsa alone can be checked where Apache Kafka cannot run. */
@@ -52,8 +56,10 @@ export const differsFromRecording = (suite: string, result: SuiteResult): string
   return [...new Set([...Object.keys(expected), ...got.keys()])].filter((name) => expected[name] !== got.get(name))
 }
 
-const transcriptFile = (target: Target, suite: Suite, modes: Modes): string =>
-  join(releaseCache(), 'transcripts', `${target}-${suite.name}${modes.smoke ? '-smoke' : ''}${modes.nightly ? '-nightly' : ''}.json`)
+const transcriptFile = (target: Target, suite: Suite, modes: Modes): string => {
+  const parts = [target, suite.name, modes.smoke && 'smoke', modes.nightly && 'nightly', modes.nodes > 1 && `${modes.nodes}-nodes`]
+  return join(releaseCache(), 'transcripts', `${parts.filter(Boolean).join('-')}.json`)
+}
 
 const readTranscript = (target: Target, suite: Suite, modes: Modes): SuiteResult =>
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by runTarget
@@ -64,7 +70,7 @@ const isolatedResult = async (target: Target, suite: Suite, modes: Modes): Promi
     await suite.isolateAfter?.()
     rmSync(transcriptFile(target, suite, modes), { force: true })
     const flags = (['smoke', 'nightly', 'verbose'] as const).filter((mode) => modes[mode]).map((mode) => `--${mode}`)
-    await runIsolated([suite.name, '--target', target, '--kafka', kafkaVersion(), ...flags])
+    await runIsolated([suite.name, '--target', target, '--kafka', kafkaVersion(), '--nodes', `${modes.nodes}`, ...flags])
     return readTranscript(target, suite, modes)
   } catch (error) {
     return { steps: [], problems: [`the suite did not run in its namespaces: ${String(error)}`], notes: [], seconds: 0 }
@@ -90,15 +96,16 @@ export const runTarget = async (target: Target, suites: readonly Suite[], modes:
         else if (!shared?.running) shared = await BrokerNode.start(target)
         const node = own ?? shared
         if (!node) throw new Error('no node')
-        await suite.run({ target, node, tools, log, smoke: modes.smoke, nightly: modes.nightly, topic: (name) => `${suite.name}-${name}` })
+        await suite.run({ ...modes, target, node, tools, log, topic: (name) => `${suite.name}-${name}` })
         if (!suite.ownNode && !node.running) log.check('the broker lives', false, node.output().slice(-2000))
       } catch (error) {
         log.problems.push(`the suite stopped: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
       } finally {
         await own?.kill()
-        own?.remove()
+        removeNodes(shared)
       }
-      const result = { steps: log.steps, problems: log.problems, notes: log.notes, seconds: (performance.now() - began) / 1000 }
+      const { steps, problems, notes, skipped } = log
+      const result = { steps, problems, notes, skipped, seconds: (performance.now() - began) / 1000 }
       results.set(suite.name, result)
       writeFileSync(transcriptFile(target, suite, modes), JSON.stringify(result, null, 1))
       console.error(

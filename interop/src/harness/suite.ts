@@ -13,6 +13,7 @@ export class Transcript {
   readonly steps: Step[] = []
   readonly problems: string[] = []
   readonly notes: string[] = []
+  skipped: string | undefined
   readonly #names = new Map<string, number>()
   readonly #node: () => BrokerNode | undefined
   readonly verbose: boolean
@@ -61,6 +62,11 @@ export class Transcript {
   note(text: string): void {
     this.notes.push(text)
   }
+
+  /** The suite ends without a result, because this machine lacks something. */
+  skip(reason: string): void {
+    this.skipped = reason
+  }
 }
 
 export interface SuiteContext {
@@ -71,6 +77,8 @@ export interface SuiteContext {
   log: Transcript
   smoke: boolean
   nightly: boolean
+  /** The number of `--nodes`. A `BrokerNode` gets its peers by itself. */
+  nodes: number
   /** Names topics so that suites do not meet. */
   topic(name: string): string
 }

@@ -20,8 +20,7 @@ export const securityJudge: Suite = {
   light: true,
   ownNode: true,
   async run(context) {
-    if (context.target === 'kafka') return
-    if (!existsSync(folder)) return context.log.note('skipped: SECURITY_JUDGE names no folder')
+    if (!existsSync(folder)) return context.log.skip('SECURITY_JUDGE names no folder')
     await compare(context, 'authorizer', rowsOf(readFileSync(join(folder, 'open/decisions.jsonl'), 'utf8')))
     await compare(context, 'quotas', rowsOf(readFileSync(join(folder, 'open/quotas.jsonl'), 'utf8')))
     if (context.smoke) return

@@ -11,8 +11,7 @@ export const analyticsGuide: Suite = {
   name: 'analytics-guide',
   title: 'The commands of docs/analytics.md and their output, on a platform with TLS, logins and ACLs',
   ownNode: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     await using node = new SamsaProcess()
     await using shell = new GuideShell(log)
     const [clients, controller, nodes] = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`)

@@ -43,7 +43,7 @@ function comparable(topic: string, records: TextRecord[]): TextRecord[] {
 }
 
 async function play(kind: DatabaseKind, workload: string, { target, node, log }: SuiteContext): Promise<void> {
-  await startBroker(node)
+  await startBroker(node, 'samsa')
   await using database = await Database.start(
     workload === 'postgres-extensions' ? 'postgresql-18' : kind,
     kind === 'mysql' && workload === 'binlog-features' ? MYSQL_GTIDS : {},

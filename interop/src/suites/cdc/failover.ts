@@ -21,8 +21,7 @@ const dialects = {
   },
 }
 
-async function failOver(kind: keyof typeof dialects, { target, node, log }: SuiteContext): Promise<void> {
-  if (target === 'kafka') return log.note('only for Samsa')
+async function failOver(kind: keyof typeof dialects, { node, log }: SuiteContext): Promise<void> {
   const { settings, follow, reset, otherSource } = dialects[kind]
   await startBroker(node)
   await using first = await Database.start(kind, settings)
@@ -30,7 +29,7 @@ async function failOver(kind: keyof typeof dialects, { target, node, log }: Suit
   // The positions of the second server are lower than those of the first.
   await first.query(`${reset}; FLUSH LOGS; FLUSH LOGS`)
   await second.query(`${reset}; ${follow} ${first.port}; START REPLICA`)
-  await using worker = await startWorker(target, node, EXACTLY_ONCE)
+  await using worker = await startWorker('samsa', node, EXACTLY_ONCE)
   const accounts = await Accounts.create(first, 1000)
   const captureFrom = (database: Database): Promise<void> => {
     accounts.database = database

@@ -14,8 +14,7 @@ export const guide: Suite = {
   name: 'cdc-guide',
   title: 'The pipeline with change capture in docs/connect.md',
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target === 'kafka') return log.note('only for Samsa')
+  async run({ node, log }) {
     await startBroker(node)
     await using database = await Database.start('postgresql')
     await using shell = new GuideShell(log)

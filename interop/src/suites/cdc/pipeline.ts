@@ -62,13 +62,12 @@ export const pipeline: Suite = {
   name: 'cdc-pipeline',
   title: 'Rows with updates and deletes from PostgreSQL to PostgreSQL and S3 through kills; a million with --nightly',
   ownNode: true,
-  async run({ target, node, log, nightly }) {
-    if (target === 'kafka') return log.note('only for Samsa')
+  async run({ node, log, nightly }) {
     const rows = nightly ? 1_000_000 : 20_000
     await startBroker(node)
     await using database = await Database.start('postgresql')
     await using s3 = await S3Server.start()
-    await using worker = await startWorker(target, node, EXACTLY_ONCE)
+    await using worker = await startWorker('samsa', node, EXACTLY_ONCE)
     const accounts = await Accounts.create(database, rows)
     const until = (goal: string, holds: () => Promise<boolean>): Promise<void> =>
       eventually(goal, async () => ((await holds()) ? undefined : worker.output.slice(-4000)), nightly ? PATIENCE_MS : undefined)

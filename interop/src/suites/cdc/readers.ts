@@ -14,7 +14,7 @@ export const readers: Suite = {
   title: "Flink's debezium-json and Kafka Streams with Debezium's serdes aggregate change events",
   ownNode: true,
   async run({ target, node, log }) {
-    await startBroker(node)
+    await startBroker(node, 'samsa')
     await using worker = await startWorker(target, node)
     const expected = new Map<string, string>()
     for (const kind of ['postgresql', 'mariadb'] as const) {

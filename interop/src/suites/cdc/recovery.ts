@@ -42,11 +42,10 @@ async function restart(server: Database | ConnectWorker, meanwhile?: () => Promi
   await server.start()
 }
 
-async function recover(kind: DatabaseKind, { target, node, log }: SuiteContext): Promise<void> {
-  if (target === 'kafka') return log.note('only for Samsa')
+async function recover(kind: DatabaseKind, { node, log }: SuiteContext): Promise<void> {
   await startBroker(node)
   await using database = await Database.start(kind, serverSettings[kind])
-  await using worker = await startWorker(target, node, EXACTLY_ONCE)
+  await using worker = await startWorker('samsa', node, EXACTLY_ONCE)
   const accounts = await Accounts.create(database, 10_000)
   if (kind === 'mariadb')
     await database.query("ALTER TABLE accounts ADD packed text COMPRESSED DEFAULT (repeat('é', 100)), MODIFY note varchar(40) COMPRESSED")
@@ -107,8 +106,7 @@ async function recover(kind: DatabaseKind, { target, node, log }: SuiteContext):
   await logged(worker, /Changes are missing: .* Set snapshot.mode=when_needed/)
 }
 
-async function takeOver(kind: DatabaseKind, { target, node, log }: SuiteContext): Promise<void> {
-  if (target === 'kafka') return log.note('only for Samsa')
+async function takeOver(kind: DatabaseKind, { node, log }: SuiteContext): Promise<void> {
   await startBroker(node)
   await using database = await Database.start(kind, kind === 'mysql' ? MYSQL_GTIDS : {})
   const accounts = await Accounts.create(database, 1000)

@@ -36,8 +36,9 @@ export function captureConfig(database: Database, bootstrap: string, name: strin
 }
 
 /** The broker is always Samsa. The target of these suites selects the worker and its connectors. */
-export async function startBroker(node: BrokerNode): Promise<void> {
-  node.target = 'samsa'
+/** A suite that compares workers passes `samsa`, so that both use the same broker. */
+export async function startBroker(node: BrokerNode, target = node.target): Promise<void> {
+  node.target = target
   node.configure({ 'transaction.state.log.num.partitions': '1' })
   await node.format()
   await node.start()

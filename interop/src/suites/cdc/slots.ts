@@ -8,11 +8,10 @@ export const slots: Suite = {
   name: 'cdc-slots',
   title: 'Replication slots advance, warn, get lost and are dropped',
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target === 'kafka') return log.note('only for Samsa')
+  async run({ node, log }) {
     await startBroker(node)
     await using database = await Database.start('postgresql-18', { max_slot_wal_keep_size: '64MB' })
-    await using worker = await startWorker(target, node)
+    await using worker = await startWorker('samsa', node)
     const accounts = await Accounts.create(database, 1000)
     const config = {
       ...captureConfig(database, node.bootstrap, 'slot'),

@@ -21,7 +21,6 @@ export function guideSuite(name: string, title: string, story: Story): Suite {
     title,
     ownNode: true,
     async run(context) {
-      if (context.target !== 'samsa') return
       await using shell = new GuideShell(context.log)
       await story(shell, new SteadyWriter(context.log, 'orders'), context)
     },

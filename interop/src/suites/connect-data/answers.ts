@@ -15,8 +15,7 @@ export const connectData: Suite = {
   name: 'connect-data',
   title: "Connect's transforms, predicates and converters answer random cases as Apache Kafka's classes do on Java 17",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const cases = Array.from({ length: CASES }, (_, seed) => randomCase(seed))
     const flags = [...CHEAP_JVM, '-Xmx512m', '-Duser.timezone=UTC', '-Duser.language=en', '-Duser.country=US']
     const stdin = cases.map((each) => `${JSON.stringify(each)}\n`).join('')

@@ -31,8 +31,7 @@ export const connectRegistry: Suite = {
   title:
     "Confluent's Python serializers read each of Connect's types from our Avro, JSON Schema and Protobuf converters, and write them back",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     await using kafka = await startKafka({ registry: true })
     const properties = { 'schema.registry.url': kafka.registryUrl, 'optional.for.nullables': 'true' }
     const written = []

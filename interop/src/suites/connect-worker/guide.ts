@@ -20,8 +20,7 @@ export const fileGuide: Suite = {
   ownNode: true,
   light: true,
   async run({ target, log }) {
-    if (target !== 'samsa') return
-    await using broker = await quickBroker()
+    await using broker = await quickBroker(target)
     await using shell = new GuideShell(log)
     const port = await freePort()
     const [start = '', deploy = '', look = '', reset = ''] = blocksOf('connect.md', 'From a file to a topic to a file')
@@ -40,8 +39,7 @@ export const development: Suite = {
   title: 'the connector of docs/connect.md with its test, reloading, stray errors, a process with a memory limit, and the standalone tools',
   ownNode: true,
   async run({ target, log }) {
-    if (target !== 'samsa') return
-    await using broker = await quickBroker()
+    await using broker = await quickBroker(target)
     await using shell = new GuideShell(log)
     const write = (name: string, ...lines: string[]): void => writeFileSync(join(shell.dir, name), lines.join('\n'))
     const page = readFileSync(join(repositoryDir, 'docs/connect.md'), 'utf8')
@@ -105,8 +103,7 @@ export const security: Suite = {
   name: 'connect-security',
   title: 'TLS, logins and ACLs of the REST API of two Connect workers, on a secured broker',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     await using shell = new GuideShell(log)
     const [port, leader, follower, withFile] = [await freePort(), await freePort(), await freePort(), await freePort()]
     const node = 'samsa-security/nodes/localhost'

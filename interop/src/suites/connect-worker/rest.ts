@@ -20,7 +20,7 @@ export const restJudge: Suite = {
   title: "recorded REST answers and records of Apache Kafka's Connect",
   ownNode: true,
   async run({ target, log }) {
-    if (target !== 'samsa' || !existsSync(judge)) return log.note('skipped: it needs Samsa and the folder CONNECT_JUDGE')
+    if (!existsSync(judge)) return log.skip('CONNECT_JUDGE names no folder')
     await kcat()
     await using broker = await quickBroker()
     await using worker = await ConnectWorker.start(target, broker.bootstrap, { settings: SCHEMALESS, port: JUDGE_PORT })

@@ -66,9 +66,8 @@ export function connectorSuite(name: string, title: string, check: (pipeline: Pi
     name,
     title,
     ownNode: true,
-    async run({ target, log }) {
-      if (target === 'kafka') return
-      await using kafka = await startKafka()
+    async run({ log, nodes }) {
+      await using kafka = await startKafka({ brokers: nodes })
       const settings = { 'key.converter': STRINGS, 'consumer.session.timeout.ms': '10000', 'offset.flush.interval.ms': '3000' }
       await using worker = await ConnectWorker.start('samsa', kafka.bootstrapServers, { settings })
       await check({ kafka, worker, log }).catch((error: unknown) => {

@@ -26,8 +26,7 @@ export const consoleFirstVisit: Suite = {
   title: 'a newcomer starts Samsa and sees their own message in Chromium',
   ownNode: true,
   smoke: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     await using browser = await launchBrowser()
     await using samsa = new SamsaProcess()
     await samsa.start(['start', '--port', '0'])

@@ -19,8 +19,7 @@ export const consolePictures: Suite = {
   name: 'console-pictures',
   title: 'the demo in the console; UPDATE_PICTURES=1 writes docs/pictures',
   ownNode: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     const folder = process.env['UPDATE_PICTURES'] === '1' ? join(repositoryDir, 'docs/pictures') : screenshotDir
     await using samsa = new SamsaProcess()
     await samsa.start(['start', '--demo', '--port', '0'])

@@ -15,8 +15,7 @@ export const consoleScale: Suite = {
   name: 'console-scale',
   title: "the console's page stays fluid with 10,000 topics and 100,000 messages",
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target === 'kafka') return
+  async run({ node, log }) {
     await using running = new AsyncDisposableStack()
     await node.format()
     await node.start()

@@ -19,7 +19,6 @@ export const consoleConnectClusters: Suite = {
   title: 'samsa console --setup, two Connect clusters with connectors of the same name, and the formats of internal topics',
   ownNode: true,
   async run({ target, log }) {
-    if (target !== 'samsa') return
     const port = await freePort()
     await using samsa = new SamsaProcess()
     await samsa.start(['start', '--port', '0', '--override', `console.connect.east.url=http://127.0.0.1:${port}`])

@@ -49,8 +49,7 @@ const consoleCluster: Suite = {
   name: 'console-cluster',
   title: 'the console moves replicas, and stays usable when a broker is down',
   ownNode: true,
-  async run({ target }) {
-    if (target !== 'samsa') return
+  async run() {
     await using kafka = await startKafka({ brokers: 3 })
     await using page = await visit(kafka)
     const topic = 'single'

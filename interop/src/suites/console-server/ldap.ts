@@ -25,8 +25,7 @@ export const consoleLdap: Suite = {
   name: 'console-ldap',
   title: 'people log in to the console at OpenLDAP',
   ownNode: true,
-  async run({ target }) {
-    if (target !== 'samsa') return
+  async run() {
     await using directory = await new Slapd(await freePort()).start()
     await directory.change(['dn: o=shop\nobjectClass: organization\n', ...PEOPLE.map(entryOf)].join('\n'))
     await using kafka = await startKafka()

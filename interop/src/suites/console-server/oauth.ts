@@ -20,7 +20,6 @@ export const consoleOauth: Suite = {
   title: 'people log in by plain OAuth 2 to a console that has its own user at the broker',
   ownNode: true,
   async run({ target }) {
-    if (target !== 'samsa') return
     await using running = new AsyncDisposableStack()
     const [provider, port, usersPort] = [`http://127.0.0.1:${await freePort()}`, await freePort(), await freePort()]
     const node = running.adopt(await BrokerNode.prepare(target), (each) => each.kill())

@@ -11,8 +11,7 @@ export const consoleSecured: Suite = {
   name: 'console-secured',
   title: 'over TLS, in a node and alone, the console lends a guest none of its own permissions at the registry or Connect',
   ownNode: true,
-  async run({ target }) {
-    if (target !== 'samsa') return
+  async run() {
     await using running = new AsyncDisposableStack()
     const [node, alone] = [running.use(new SamsaProcess()), running.use(new SamsaProcess())]
     const path = (name: string): string => join(node.dir, 'samsa-security', name)

@@ -8,8 +8,7 @@ export const gatewayGuide: Suite = {
   name: 'guide-gateway',
   title: 'the shell commands of docs/gateway.md and docs/delayed-delivery.md, and a delayed record by POST that arrives by SSE',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     await using samsa = new SamsaProcess()
     await samsa.start(['start', '--port', '0'])
     const url = samsa.row('Gateway')

@@ -12,8 +12,7 @@ export const securedDelays: Suite = {
   name: 'delays-secured',
   title: 'on three nodes with TLS, logins, ACLs and quotas, a queue gives no user more than its topic does',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     await using shell = new GuideShell(log)
     await shell.run('samsa cluster start --brokers 3 --port 0 --detach', 'samsa secure', `export SAMSA_COMMAND_CONFIG=${ADMIN}`)
     await shell.run(

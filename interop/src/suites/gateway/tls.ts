@@ -15,7 +15,6 @@ export const gatewayTls: Suite = {
   title: 'over HTTPS with client certificates, the gateway of a node lends a client none of its own permissions',
   ownNode: true,
   async run({ target, log }) {
-    if (target !== 'samsa') return
     await using running = new AsyncDisposableStack()
     const node = running.adopt(await BrokerNode.prepare(target), (each) => each.kill())
     const path = (name: string): string => join(node.dir, name)

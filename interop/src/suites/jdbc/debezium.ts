@@ -14,7 +14,7 @@ export const jdbcDebezium: Suite = {
   title: "Debezium's JDBC sink in Apache's worker, and ours, make the same tables and rows in PostgreSQL",
   ownNode: true,
   async run({ target, node, log }) {
-    await startBroker(node)
+    await startBroker(node, 'samsa')
     await using database = await Database.start('postgresql', { fsync: 'off' })
     await using worker = await ConnectWorker.start(target, node.bootstrap, { jars: target === 'kafka' ? [await jdbcSinkJars()] : [] })
     await using producer = new Kafka({ bootstrapServers: node.bootstrap }).producer()

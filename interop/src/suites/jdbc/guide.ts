@@ -9,11 +9,10 @@ export const jdbcGuide: Suite = {
   title: 'the second pipeline of docs/connect.md',
   ownNode: true,
   light: true,
-  async run({ target, node, log }) {
-    if (target !== 'samsa') return
+  async run({ node, log }) {
     await startBroker(node)
     await using shell = new GuideShell(log)
-    await using worker = await ConnectWorker.start(target, node.bootstrap)
+    await using worker = await ConnectWorker.start('samsa', node.bootstrap)
     const [create = '', deploy = '', look = '', change = ''] = blocksOf('connect.md', 'From a table to a table')
     const shows = (rows: RegExp): Promise<void> =>
       eventually(`the copy has ${rows}`, async () => {

@@ -77,8 +77,7 @@ function suiteOf(kind: DatabaseKind): Suite {
     name: `jdbc-${kind}`,
     title: `The JDBC source and sink on ${kind}: types, modes, keys, schema evolution, refused rows, TLS and kills`,
     ownNode: true,
-    async run({ target, log }) {
-      if (target !== 'samsa') return
+    async run({ log }) {
       using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))
       const [cert, key] = [`${folder.path}/cert.pem`, `${folder.path}/key.pem`]
       await mustRun('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=localhost', '-keyout', key, '-out', cert])

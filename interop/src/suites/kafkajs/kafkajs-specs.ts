@@ -154,9 +154,7 @@ export const kafkaJsSpecs: Suite = {
   async run(context) {
     const source = process.env['KAFKAJS_SOURCE']
     if (source === undefined || !existsSync(join(source, 'testHelpers/index.js'))) {
-      context.log.note(
-        'skipped: set KAFKAJS_SOURCE to a checkout of https://github.com/tulios/kafkajs (its specs are not in its npm package)',
-      )
+      context.log.skip('set KAFKAJS_SOURCE to a checkout of https://github.com/tulios/kafkajs (its specs are not in its npm package)')
       return
     }
     await packages()

@@ -18,8 +18,7 @@ export const loginCluster: Suite = {
   name: 'login-cluster',
   title: 'Apache Kafka and Samsa in one cluster over SASL_SSL: quorum, replication, forwarded principals, delegation tokens',
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target === 'kafka') return
+  async run({ node, log }) {
     using site = await openSite(node.dir)
     for (const [ofBrokers, ofControllers] of PAIRS) {
       const settings = {

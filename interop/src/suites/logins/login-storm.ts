@@ -69,8 +69,7 @@ export const loginStorm: Suite = {
   name: 'login-storm',
   title: 'thousands of failing and unfinished logins at once: refused, flat memory, the latency of another client',
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target === 'kafka') return
+  async run({ node, log }) {
     const [port, tlsPort] = [await freePort(), await freePort()]
     const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress},LOGIN://127.0.0.1:${port},SSL://127.0.0.1:${tlsPort}`
     node.configure({

@@ -25,8 +25,7 @@ export const mirrorComparison: Suite = {
   name: 'mirror',
   title: "MirrorMaker beside Apache Kafka's: a million records each way with kills, moved groups, and each other's state",
   ownNode: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     await using apache = await Site.start('kafka')
     await using samsa = await Site.start('samsa')
     await using ours = new MirrorProcess('samsa', [apache.node, samsa.node], ['A', 'B'])

@@ -9,9 +9,8 @@ export const mirrorExactlyOnce: Suite = {
   title: 'Two MirrorMaker processes copy exactly once with identity naming, while each process and each cluster is killed',
   ownNode: true,
   async run({ target, log }) {
-    if (target === 'kafka') return
-    await using source = await Site.start('samsa')
-    await using copy = await Site.start('samsa')
+    await using source = await Site.start(target)
+    await using copy = await Site.start(target)
     const member = async () =>
       new MirrorProcess(
         'samsa',

@@ -14,8 +14,7 @@ export const mirrorGuide: Suite = {
   smoke: true,
   light: true,
   ownNode: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     const page = readFileSync(join(repositoryDir, 'docs', PAGE), 'utf8')
     const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? ''
     await using east = await startKafka({ topics: ['orders'] })

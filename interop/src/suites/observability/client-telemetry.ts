@@ -28,8 +28,7 @@ export const clientTelemetry: Suite = {
   name: 'client-telemetry',
   title: "Java's producer, librdkafka and our client push their metrics, and /metrics shows them",
   ownNode: true,
-  async run({ target, tools }) {
-    if (target !== 'samsa') return
+  async run({ tools }) {
     const port = await freePort()
     await using running = new AsyncDisposableStack()
     const settings = { 'telemetry.export.enable': 'true', 'http.listener': `127.0.0.1:${port}` }

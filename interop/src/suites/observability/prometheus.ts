@@ -55,8 +55,7 @@ export const prometheus: Suite = {
   name: 'prometheus',
   title: 'every panel has data, the reference is true, and alerts follow real failures',
   ownNode: true,
-  async run({ target, node, log }) {
-    if (target !== 'samsa') return
+  async run({ node, log }) {
     await using running = new AsyncDisposableStack()
     const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`
     const [first, second, lag] = [await address(), await address(), await address()]

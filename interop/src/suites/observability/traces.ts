@@ -27,8 +27,7 @@ export const traces: Suite = {
   name: 'traces',
   title: 'spans of producer, broker and handler arrive by OTLP in one trace',
   ownNode: true,
-  async run({ target }) {
-    if (target !== 'samsa') return
+  async run() {
     const bodies: Buffer[] = []
     const port = await freePort()
     await using running = new AsyncDisposableStack()

@@ -12,8 +12,7 @@ export const alerts: Suite = {
   name: 'lag-alerts',
   title: 'an alert and its recovery reach a webhook and the mail server aiosmtpd',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     await using stack = new AsyncDisposableStack()
     const [mailPort, hookPort] = [await freePort(), await freePort()]
     let [mails, posts] = ['', '']

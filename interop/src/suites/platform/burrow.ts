@@ -42,7 +42,7 @@ export const burrow: Suite = {
   ownNode: true,
   async run({ target, log }) {
     const { BURROW, KAFKA_EXPORTER, REWRITE } = process.env
-    if (BURROW === undefined || KAFKA_EXPORTER === undefined) return log.note('skipped: BURROW and KAFKA_EXPORTER are not set')
+    if (BURROW === undefined || KAFKA_EXPORTER === undefined) return log.skip('BURROW and KAFKA_EXPORTER are not set')
     await using stack = new AsyncDisposableStack()
     const node = stack.adopt(await BrokerNode.start(target, { settings: { 'offsets.topic.num.partitions': '2' } }), (each) =>
       each.kill().then(() => each.remove()),

@@ -33,8 +33,7 @@ function suite(
     name,
     title,
     ownNode: true,
-    async run({ target, log }) {
-      if (target !== 'samsa') return
+    async run({ log }) {
       await using samsa = new SamsaProcess()
       await story(samsa, (got, pattern) => log.check(String(pattern), pattern.test(got), got), log)
     },

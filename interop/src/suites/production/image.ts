@@ -36,8 +36,7 @@ export const containerImage: Suite = {
     })
     if (again !== digest) throw new Error(`two builds have the digests ${digest} and ${again}`)
   },
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const dir = mkdtempSync(join(tmpdir(), 'samsa-container-'))
     const skopeo = join(await skopeoFolder(), 'skopeo')
     // The copy checks all digests. A folder stands in for the registry.

@@ -34,8 +34,7 @@ export const kubernetes: Suite = {
     await kafkaJars()
     await buildImage(IMAGE, '--uncompressed')
   },
-  async run({ target, log, nightly }) {
-    if (target !== 'samsa') return
+  async run({ log, nightly }) {
     await startKubernetes()
     try {
       await loadImage(IMAGE, REPOSITORY)

@@ -25,8 +25,7 @@ export const systemd: Suite = {
   title: 'docs/production.md: the unit for systemd, and the canary',
   ownNode: true,
   isolateAfter: async () => void (await debianProgram('systemd-nspawn', 'systemd-container')),
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const root = prepareRoot()
     const binds = ['/usr', `${join(root, 'local')}:/usr/local`, `${repositoryDir}:/opt/samsa`].map((path) => `--bind-ro=${path}`)
     const options = ['--register=no', '--keep-unit', '--private-network', '--console=passive', '--kill-signal=SIGRTMIN+3', ...binds]

@@ -11,8 +11,7 @@ export const mixedValidation: Suite = {
   name: 'mixed-validation',
   title: "Samsa's broker validates records under Apache Kafka's controller, which still accepts changes of the topic",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const topic = 'orders'
     await using cluster = await Cluster.prepare(['kafka', { target: 'samsa', roles: 'broker' }])
     await cluster.start()

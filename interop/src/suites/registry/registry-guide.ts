@@ -17,8 +17,7 @@ export const registryGuide: Suite = {
   light: true,
   ownNode: true,
   async run(context) {
-    const { node, log, target } = context
-    if (target === 'kafka') return
+    const { node, log } = context
     const url = `http://127.0.0.1:${await freePort()}`
     node.configure({ 'registry.listener': url })
     await node.format()

@@ -15,7 +15,7 @@ export const registryJudge: Suite = {
   title: "REST answers and compatibility verdicts of Confluent's Schema Registry 8.3.2",
   ownNode: true,
   async run({ node, log }) {
-    if (!existsSync(folder)) return log.note('skipped: REGISTRY_JUDGE names no folder')
+    if (!existsSync(folder)) return log.skip('REGISTRY_JUDGE names no folder')
     await node.format()
     await node.start()
     await using registry = await new RegistryProcess(node, await freePort()).start()

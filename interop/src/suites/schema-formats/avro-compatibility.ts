@@ -16,8 +16,7 @@ export const avroCompatibility: Suite = {
   name: 'avro-compatibility',
   title: "Generated pairs of Avro schemas: validity, canonical texts, problems and their paths equal those of Java's Avro",
   ownNode: true,
-  async run({ target, log, nightly }) {
-    if (target !== 'samsa') return
+  async run({ log, nightly }) {
     const wanted = nightly ? VALID_PAIRS_NIGHTLY : VALID_PAIRS
     const pairs = Array.from({ length: 2 * wanted }, (_, seed) => avroPair(seed)).filter(({ previous, next }) => previous !== next)
     const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', await avroVerdictsClassPath(), 'Verdicts']

@@ -24,8 +24,7 @@ export const protoc: Suite = {
   name: 'protoc',
   title: 'Protobuf files in all syntaxes: our fields, canonical texts and descriptors mean what protoc compiles',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const python = await protocPython()
     const site = (await mustRun(python, ['-c', 'import site; print(site.getsitepackages()[0])'])).stdout.trim()
     const texts = new Map([

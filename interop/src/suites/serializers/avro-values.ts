@@ -23,8 +23,7 @@ export const avroValues: Suite = {
   name: 'avro-values',
   title: "Java's Avro reads our payloads and writes the same bytes, and resolves random values to a reader's schema as we do",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const chosen = cases.filter(({ schema, without = [] }) => schema.type === 'AVRO' && !without.includes('java'))
     const payloads = chosen.map(({ schema, value }) => ({
       schema: formatSchema(parse(schema), 'resolved'),

@@ -15,8 +15,7 @@ export const serializers: Suite = {
   name: 'serializers',
   title: "Confluent's Python and JavaScript serializers read our records and write the same bytes, which a validating broker accepts",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const address = `127.0.0.1:${await freePort()}`
     const topics = cases.flatMap(({ name }) => [name, `${name}-python`, `${name}-javascript`])
     const rules = Object.fromEntries(topics.map((topic) => [`schema.validation.value.${topic}`, 'payload']))

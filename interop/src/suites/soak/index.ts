@@ -55,8 +55,7 @@ export const platformSoak: Suite = {
     await debianProgram('strace', 'strace')
     await commandOf('librdkafka')
   },
-  async run({ target, log, nightly }) {
-    if (target !== 'samsa') return
+  async run({ log, nightly }) {
     const size = nightly ? LONG : SHORT
     const [beganMs, lengthMs] = [performance.now(), Number(process.env['SOAK_SECONDS'] ?? size.seconds) * 1000]
     await using kafka = new Kafka({ bootstrapServers: PLAIN })

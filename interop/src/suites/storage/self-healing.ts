@@ -162,8 +162,7 @@ const alone: Suite = {
   name: 'self-healing',
   title: '1,000 flipped bits on three running nodes, and 1,000 on stopped ones: all are healed, and a consumer sees none',
   ownNode: true,
-  async run({ target, log, nightly }) {
-    if (target === 'kafka') return
+  async run({ log, nightly }) {
     await using cluster = await Cluster.start(['samsa', 'samsa', 'samsa'], { settings })
     await fill(cluster, nightly ? 1000 : 60)
     const expected = await consumed(cluster)
@@ -187,8 +186,7 @@ const mixed: Suite = {
   name: 'self-healing-mixed',
   title: 'A node accepts the files that Apache Kafka wrote, and heals from its leaders and followers',
   ownNode: true,
-  async run({ target, log }) {
-    if (target === 'kafka') return
+  async run({ log }) {
     await using cluster = await Cluster.start(['kafka', { target: 'kafka', roles: 'broker' }, { target: 'kafka', roles: 'broker' }], {
       settings,
     })

@@ -16,8 +16,7 @@ export const streamsCustomAssignor: Suite = {
   name: 'streams-custom-assignor',
   title: 'a streams group chooses the assignor of docs/streams-running.md, and another one keeps the default',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const guide = readFileSync(join(repositoryDir, 'docs/streams-running.md'), 'utf8')
     await using running = new AsyncDisposableStack()
     const node = running.adopt(await BrokerNode.prepare('samsa'), (each) => each.kill())

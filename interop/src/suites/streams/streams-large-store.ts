@@ -11,8 +11,7 @@ export const streamsLargeStore: Suite = {
   name: 'streams-large-store',
   title: `A Streams store of 10 GiB in a process with ${MAX_PRIVATE_MIB} MiB of private memory`,
   ownNode: true,
-  async run({ node, log, nightly, target }) {
-    if (target !== 'samsa') return
+  async run({ node, log, nightly }) {
     await node.format()
     await node.start()
     const stateDir = mkdtempSync(join(tmpdir(), 'samsa-large-store-'))

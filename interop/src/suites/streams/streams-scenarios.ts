@@ -16,8 +16,7 @@ export const streamsScenarios: Suite = {
   name: 'streams-scenarios',
   title: "Random topologies and inputs: records, changelogs, stores, topics and descriptions equal those of Java's TopologyTestDriver",
   ownNode: true,
-  async run({ target, log, nightly }) {
-    if (target !== 'samsa') return
+  async run({ log, nightly }) {
     const [first = 1, last = first] = (process.env['STREAMS_SEEDS'] ?? (nightly ? '1-5500' : '1-400')).split('-').map(Number)
     const equal: string[] = []
     const refused: number[] = []
@@ -70,10 +69,9 @@ export const streamsJudge: Suite = {
   name: 'streams-judge',
   title: "Recorded results of Java's TopologyTestDriver 4.4.0 for fixed scenarios",
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     const folder = process.env['STREAMS_JUDGE'] ?? join(repositoryDir, '../shared/judges/streams')
-    if (!existsSync(folder)) return log.note('skipped: STREAMS_JUDGE names no folder')
+    if (!existsSync(folder)) return log.skip('STREAMS_JUDGE names no folder')
     const { code, stdout, stderr } = await run(process.execPath, [join(folder, 'judge.mjs'), join(interopDir, 'judges/streams.ts'), 'open'])
     log.check('all scenarios are equal', code === 0, stdout + stderr)
     log.note(stdout.trim())

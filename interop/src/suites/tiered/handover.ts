@@ -11,8 +11,7 @@ export const handover: Suite = {
   name: 'tiered-handover',
   title: 'Apache Kafka and Samsa take turns on one data directory and one remote folder',
   ownNode: true,
-  async run({ target, tools, log }) {
-    if (target !== 'samsa') return
+  async run({ tools, log }) {
     using cold = new ColdFolder()
     await using cluster = await Cluster.start(['kafka'], { settings: await folderTiering(cold.dir) })
     const { admin, bootstrap } = cluster

@@ -24,8 +24,7 @@ export const smallDisk: Suite = {
   name: 'tiered-small-disk',
   title: 'far more records than the disk holds go to MinIO, which is killed meanwhile; readers begin at the start',
   ownNode: true,
-  async run({ target, log, nightly, smoke }) {
-    if (target !== 'samsa') return
+  async run({ log, nightly, smoke }) {
     const [diskMiB, totalMiB, kills] = nightly ? [1024, 20 * 1024, 4] : smoke ? [48, 144, 1] : [128, 640, 1]
     await using s3 = await S3Server.start()
     const settings = { ...QUICK_TIERING, ...s3.tieredSettings, 'remote.log.manager.task.retry.backoff.max.ms': '2000' }

@@ -1,0 +1,64 @@
+// Each suite runs on Apache Kafka and on Samsa, with one node and with three. These are the exceptions, and their reasons.
+import { matchesGlob } from 'node:path'
+
+/** Reasons, each with the names of its suites. A name may contain `*`. */
+export type Exclusions = Readonly<Record<string, string>>
+
+const NO_BROKER = {
+  'it compares one of our libraries with a peer, and uses no broker': `
+    avro-values avro-compatibility protoc connect-data streams-scenarios streams-judge
+  `,
+  'it runs the tasks of a connector against a database, without a broker': 'jdbc-postgresql jdbc-mariadb jdbc-mysql',
+}
+
+const OWN_NODES = {
+  'it tests the commands and files with which users start nodes of Samsa': `
+    guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
+    platform* image systemd kubernetes console-first-visit console-pictures analytics-guide
+    console-secured console-connects connect-security delays-secured lag-alerts
+  `,
+  'it tests something else, and its broker is that of @samsa/testing': 'connect-registry console-ldap mirror-guide',
+}
+
+export const NOT_ON_KAFKA: Exclusions = {
+  ...NO_BROKER,
+  ...OWN_NODES,
+  'it controls its brokers, and reads and writes their records, with @samsa/testing': `
+    connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
+  `,
+  'it starts both implementations itself': 'login-cluster mixed-validation self-healing-mixed tiered-handover mirror',
+  "it replays Apache Kafka's recorded answers": 'security-judge connect-rest-judge',
+  "it tests a function that only Samsa's nodes have": `
+    self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
+  `,
+  "it measures the time or memory of Samsa's processes": 'login-storm console-scale',
+}
+
+export const NOT_ON_THREE: Exclusions = {
+  ...NO_BROKER,
+  ...OWN_NODES,
+  'it starts a cluster itself': `
+    mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
+    librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster login-cluster
+    console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed delays-* tools-cluster
+  `,
+  'pipelines-cluster is its form for three nodes': 'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',
+  'it sends raw frames to one node, which must lead every partition and group': `
+    protocol-* fetch-sessions frames *-frames permissions security-judge fuzz
+  `,
+  'it reads, damages or hands over the files of one node; the mixed suites and chaos do so in clusters': `
+    files compaction* crash *-group-handover coordinator-handover storage-tool tools-internals tools-metadata-shell tiered-small-disk
+  `,
+  'it measures one node or limits its rate': 'login-storm quota-rates console-scale client-soak prometheus',
+  'the tests of this client expect one broker with fixed ports': 'kafka-go-tests kafkajs-specs',
+}
+
+/** The names and patterns of a table. */
+export const namesIn = (names: string): string[] => names.trim().split(/\s+/)
+
+const reasonIn = (exclusions: Exclusions, suite: string): string | undefined =>
+  Object.entries(exclusions).find(([, names]) => namesIn(names).some((name) => matchesGlob(suite, name)))?.[0]
+
+export const whyNotOnKafka = (suite: string): string | undefined => reasonIn(NOT_ON_KAFKA, suite)
+
+export const whyNotOnThree = (suite: string): string | undefined => reasonIn(NOT_ON_THREE, suite)

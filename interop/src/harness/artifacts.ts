@@ -113,68 +113,34 @@ export const debianProgram = async (program: string, debianPackage: string): Pro
 export const kcat = (): Promise<string> => debianProgram('kcat', 'kcat')
 
 /** A Python with confluent-kafka and kafka-python. */
-export const python = async (): Promise<string> => {
-  const venv = join(cacheDir, 'venv')
-  const program = join(venv, 'bin/python')
-  if (!existsSync(program)) await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-  const probe = await run(program, ['-c', 'import confluent_kafka, kafka, lz4, snappy, zstandard'])
-  if (probe.code !== 0) {
-    await mustRun(join(venv, 'bin/pip'), ['install', '-q', '-r', join(interopDir, 'python/requirements.txt')], { timeoutMs: 600_000 })
-  }
-  return program
-}
+export const python = (): Promise<string> =>
+  pythonWith('clients', readFileSync(join(interopDir, 'python/requirements.txt'), 'utf8').trim().split('\n'))
 
-/** A Python in its own virtual environment with these packages. */
+/** A Python in its own virtual environment with these packages. An installation that was interrupted begins again. */
 export const pythonWith = async (name: string, packages: readonly string[]): Promise<string> => {
   const venv = join(cacheDir, `${name}-venv`)
   const list = join(venv, 'installed.txt')
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
-    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
+    await mustRun('python3', ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
+    await mustRun(join(venv, 'bin/pip'), ['install', '-q', '--no-compile', ...packages], { timeoutMs: 600_000 })
     writeFileSync(list, packages.join())
   }
   return join(venv, 'bin/python')
 }
 
 /** A Python with the messages of OpenTelemetry's protocol. */
-export const otlpPython = async (): Promise<string> => {
-  const venv = join(cacheDir, 'otlp-venv')
-  if (!existsSync(venv)) await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 300_000 })
-  await mustRun(join(venv, 'bin/pip'), ['install', '-q', 'opentelemetry-proto==1.38.0'], { timeoutMs: 300_000 })
-  return join(venv, 'bin/python')
-}
+export const otlpPython = (): Promise<string> => pythonWith('otlp', ['opentelemetry-proto==1.38.0'])
 
 /** A Python with protoc and Google's common .proto files. */
-export const protocPython = async (): Promise<string> => {
-  const venv = join(cacheDir, 'protoc-venv')
-  const program = join(venv, 'bin/python')
-  if ((await run(program, ['-c', 'import grpc_tools, google.type'])).code === 0) return program
-  await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-  await mustRun(program, ['-m', 'pip', 'install', '-q', 'grpcio-tools==1.78.0', 'googleapis-common-protos==1.72.0'], { timeoutMs: 600_000 })
-  return program
-}
+export const protocPython = (): Promise<string> => pythonWith('protoc', ['grpcio-tools==1.78.0', 'googleapis-common-protos==1.72.0'])
 
 /** A Python that reads Parquet and Avro files. */
-export const lakePython = async (): Promise<string> => {
-  const venv = join(cacheDir, 'lake-venv')
-  if (!existsSync(join(venv, 'bin/fastavro'))) {
-    const packages = ['pyarrow==27.0.0', 'fastavro==1.14.0', 'cramjam==2.15.0', 'backports.zstd==1.9.0']
-    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
-  }
-  return join(venv, 'bin/python')
-}
+export const lakePython = (): Promise<string> =>
+  pythonWith('lake', ['pyarrow==27.0.0', 'fastavro==1.14.0', 'cramjam==2.15.0', 'backports.zstd==1.9.0'])
 
 /** A Python with Confluent's serializers and protoc. */
-export const serializersPython = async (): Promise<string> => {
-  const venv = join(cacheDir, 'serializers-venv')
-  if (!existsSync(join(venv, 'bin/fastavro'))) {
-    const packages = ['confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1', 'grpcio-tools==1.86.0']
-    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
-  }
-  return join(venv, 'bin/python')
-}
+export const serializersPython = (): Promise<string> =>
+  pythonWith('serializers', ['confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1', 'grpcio-tools==1.86.0'])
 
 /** Loads Confluent's JavaScript serializers and the packages that they use. */
 export const confluentRequire = async (): Promise<NodeJS.Require> => {
@@ -231,13 +197,7 @@ export const icebergEngineClassPath = (engine: 'spark' | 'flink'): Promise<strin
 export const icebergCatalogClassPath = (): Promise<string> => programClassPath('iceberg-catalog', 'CatalogServer', /^jetty-server-/)
 
 /** A Python with PyIceberg, and with DuckDB and its extensions for Iceberg. */
-export const icebergPython = async (): Promise<string> => {
-  const venv = join(cacheDir, 'iceberg-venv')
-  if (!existsSync(join(venv, 'bin/pyiceberg'))) {
-    const extensions = ['iceberg', 'avro', 'httpfs'].map((name) => `duckdb-extension-${name}==1.5.5`)
-    const packages = ['pyiceberg==0.12.0', 'pyarrow==27.0.0', 'pytz', 'duckdb==1.5.5', ...extensions]
-    await mustRun('python3', ['-m', 'venv', venv], { timeoutMs: 120_000 })
-    await mustRun(join(venv, 'bin/pip'), ['install', '-q', ...packages], { timeoutMs: 600_000 })
-  }
-  return join(venv, 'bin/python')
+export const icebergPython = (): Promise<string> => {
+  const extensions = ['iceberg', 'avro', 'httpfs'].map((name) => `duckdb-extension-${name}==1.5.5`)
+  return pythonWith('iceberg', ['pyiceberg==0.12.0', 'pyarrow==27.0.0', 'pytz', 'duckdb==1.5.5', ...extensions])
 }

@@ -14,7 +14,7 @@ const NO_BROKER = {
 const OWN_NODES = {
   'it tests the commands and files with which users start nodes of Samsa': `
     guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
-    platform* image systemd kubernetes console-first-visit console-pictures analytics-guide
+    platform platform-* image systemd kubernetes console-first-visit console-pictures analytics-guide
     console-secured console-connects connect-security delays-secured lag-alerts
   `,
   'it tests something else, and its broker is that of @samsa/testing': 'connect-registry console-ldap mirror-guide',

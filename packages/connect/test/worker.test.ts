@@ -219,6 +219,23 @@ test('sources', async (t) => {
     assert.deepEqual([calls, connect.states('a/b')], [['stop', 'deleted'], []])
   })
 
+  await t.test('a connector whose file of secrets is gone reports that, and can be deleted', async () => {
+    const source = { ...sourceOf(() => ({ poll: () => [] })), deleted: () => {} }
+    const properties = {
+      'config.providers': 'file',
+      'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+    }
+    await using connect = await testConnect(kafka, { plugins: [source], properties })
+    {
+      using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-secret-'))
+      writeFileSync(join(folder.path, 'secrets'), 'password=1')
+      await connect.run('secret', { ...SOURCE, password: `\${file:${folder.path}/secrets:password}` })
+    }
+    await assert.rejects(connect.offsets('secret'), /Could not read properties from file .*secrets/)
+    await connect.delete('secret')
+    assert.deepEqual(connect.states('secret'), [])
+  })
+
   await t.test('a task that leaks or never returns is ended, and the worker continues', async () => {
     const properties = { 'task.isolation': 'thread', 'task.heap.max.mb': '48', 'task.shutdown.graceful.timeout.ms': '20' }
     await using connect = await testConnect(kafka, { plugins: [import.meta.resolve('./plugins.ts')], properties })

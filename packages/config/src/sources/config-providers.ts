@@ -11,7 +11,7 @@ export interface ProviderAccess {
   readonly realPath?: (path: string) => string | undefined
 }
 
-type Lookup = (path: string, key: string) => string | undefined
+type Lookup = (path: string, key: string, report: (problem: string) => void) => string | undefined
 
 /** Shorter values, such as a node id, also occur in messages by chance. */
 const MIN_SECRET_LENGTH = 4
@@ -20,13 +20,13 @@ const PACKAGE_NAME = 'org.apache.kafka.common.config.provider.'
 /**
  * Replaces `${provider:path:key}` and `${provider:key}` in values with the values of the providers in `config.providers` (KIP-297,
  * KIP-421). Supports Kafka's three providers: environment variables, properties files, and directories with a file per key. Unknown
- * variables stay unchanged.
+ * variables stay unchanged. A properties file that cannot be read is a problem, since its variable would otherwise become a password.
  */
 export function resolveVariables(
   properties: Properties,
   access: ProviderAccess,
 ): { readonly properties: Properties; readonly problems: readonly string[] } {
-  const problems: string[] = []
+  const problems = new Set<string>()
   const providers = new Map<string, Lookup>()
   for (const name of (properties.get('config.providers') ?? '').split(',').map((part) => part.trim())) {
     const className = properties.get(`config.providers.${name}.class`)?.trim()
@@ -35,21 +35,21 @@ export function resolveVariables(
     if (provider !== undefined) providers.set(name, provider)
     else {
       const why = 'Could not load config provider class or one of its dependencies'
-      problems.push(`Invalid value ${className} for configuration config.providers.${name}.class: ${why}`)
+      problems.add(`Invalid value ${className} for configuration config.providers.${name}.class: ${why}`)
     }
   }
-  if (providers.size === 0) return { properties, problems }
+  if (providers.size === 0) return { properties, problems: [...problems] }
   const resolved = new Map<string, string>()
   for (const [name, value] of properties) {
     const replaced = value.replaceAll(
       /\$\{([^}]*?):(([^}]*?):)?([^}]*?)\}/g,
       (whole, provider: string, _: unknown, path: string, key: string) => {
-        return providers.get(provider)?.(path ?? '', key) ?? whole
+        return providers.get(provider)?.(path ?? '', key, (problem) => problems.add(problem)) ?? whole
       },
     )
     resolved.set(name, replaced)
   }
-  return { properties: resolved, problems }
+  return { properties: resolved, problems: [...problems] }
 }
 
 /** Replaces provided values in an error message by the variables that they came from, since they may be secrets. */
@@ -61,29 +61,35 @@ export function withoutProvidedValues(message: string, given: Properties, resolv
 }
 
 function makeProvider(className: string, parameter: (name: string) => string | undefined, access: ProviderAccess): Lookup | undefined {
-  const read = (path: string): string | undefined => readAllowed(path, parameter('allowed.paths') ?? '', access)
+  const allowed = (path: string): string | undefined => allowedPath(path, parameter('allowed.paths') ?? '', access)
   switch (className) {
     case `${PACKAGE_NAME}EnvVarConfigProvider`: {
       const pattern = new RegExp(`^(?:${parameter('allowlist.pattern') ?? '.*'})$`)
       return (path, key) => (path === '' && pattern.test(key) ? ownValue(access.environment ?? {}, key) : undefined)
     }
     case `${PACKAGE_NAME}FileConfigProvider`:
-      return (path, key) => {
-        const text = path !== '' ? read(path) : undefined
+      return (path, key, report) => {
+        const file = path !== '' ? allowed(path) : undefined
+        if (file === undefined) return undefined
+        const text = access.readFile?.(file)
+        if (text === undefined) report(`Could not read properties from file ${path}`)
         return text === undefined ? undefined : parseProperties(text).get(key)
       }
     case `${PACKAGE_NAME}DirectoryConfigProvider`:
-      return (path, key) => (path !== '' && !key.includes('/') ? read(`${path}/${key}`) : undefined)
+      return (path, key) => {
+        const file = path !== '' && !key.includes('/') ? allowed(`${path}/${key}`) : undefined
+        return file === undefined ? undefined : access.readFile?.(file)
+      }
     default:
       return undefined
   }
 }
 
-/** Reads a file if `allowed.paths` is empty or covers it. Symbolic links are resolved before the check (KAFKA-20700). */
-function readAllowed(path: string, allowedPaths: string, { readFile, realPath }: ProviderAccess): string | undefined {
-  if (allowedPaths === '') return readFile?.(path)
+/** The path to read, if `allowed.paths` is empty or covers it. Symbolic links are resolved before the check (KAFKA-20700). */
+function allowedPath(path: string, allowedPaths: string, { realPath }: ProviderAccess): string | undefined {
+  if (allowedPaths === '') return path
   const real = realPath?.(path)
   if (real === undefined) return undefined
   const roots = allowedPaths.split(',').flatMap((root) => (root.trim() === '' ? [] : (realPath?.(root.trim()) ?? [])))
-  return roots.some((root) => root === '/' || `${real}/`.startsWith(`${root}/`)) ? readFile?.(real) : undefined
+  return roots.some((root) => root === '/' || `${real}/`.startsWith(`${root}/`)) ? real : undefined
 }

@@ -106,6 +106,16 @@ test('keys without an effect are reported', () => {
   assert.deepEqual(loaded.notes, ['num.io.threads is accepted but has no effect yet (Samsa runs on one event loop)'])
 })
 
+test('a file of secrets that cannot be read is an error', () => {
+  const overrides = [
+    'config.providers=file',
+    'config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider',
+    'delegation.token.secret.key=${file:/etc/missing:key}',
+  ]
+  const { problems } = loadBrokerConfig({ propertiesText: file, overrides, readFile: () => undefined })
+  assert.deepEqual(problems, ['Could not read properties from file /etc/missing'])
+})
+
 test('values may refer to variables, files and directories', () => {
   const provider = 'org.apache.kafka.common.config.provider.'
   const overrides = [

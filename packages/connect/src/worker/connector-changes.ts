@@ -70,12 +70,12 @@ export async function deleteConnector({ services, leader }: WorkerParts, name: s
     await untilStopped(services, name)
     const plugin = services.connectorOf(raw)?.plugin
     if (plugin?.deleted === undefined) return
-    const properties = services.config.resolve(raw)
-    await services
-      .callPlugin(properties, async (context) => await plugin.deleted?.(parseSettings(plugin.settings, properties), context))
-      .catch((error: unknown) =>
-        services.logs.loggerOf(name).error('The deleted connector has not cleaned up', { reason: messageOf(error) }),
-      )
+    try {
+      const properties = services.config.resolve(raw)
+      await services.callPlugin(properties, async (context) => await plugin.deleted?.(parseSettings(plugin.settings, properties), context))
+    } catch (error) {
+      services.logs.loggerOf(name).error('The deleted connector has not cleaned up', { reason: messageOf(error) })
+    }
   })
 }
 

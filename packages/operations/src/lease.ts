@@ -33,7 +33,8 @@ const USABLE_SHARE = 2 / 3
 /**
  * A lock for a whole cluster (ADR 0044). Each contender writes a claim to a state topic and renews it; the oldest claim that has not
  * expired holds the lease. A claim has expired when the topic has a record that is later by its duration, so all readers agree, and the
- * clocks of the contenders do not matter.
+ * clocks of the contenders do not matter. If the topic is deleted, another process can take the lease at once, and the holder loses it
+ * at its next renewal.
  */
 export class Lease {
   readonly #topic: StateTopic
@@ -109,10 +110,13 @@ export class Lease {
     // Each claim has a key of its own, so deleting an expired claim never deletes its successor.
     if (ticket === undefined) this.#key = PREFIX + Buffer.from(this.#topic.cluster.world.random.bytes(12)).toString('base64url')
     const before = this.#topic.entries.get(this.#key)
+    const topicId = this.#topic.id
     await this.#topic.write(this.#key, this.#claim)
+    // Only a read notices that the topic has been created again.
+    await this.#topic.read()
     const now = this.#topic.entries.get(this.#key)
     const hasLasted = now !== undefined && before !== undefined && Math.max(now.timeMs, now.previousTimeMs) <= before.timeMs + durationMs
-    const isValid = now !== undefined && (ticket === undefined || hasLasted)
+    const isValid = now !== undefined && this.#topic.id === topicId && (ticket === undefined || hasLasted)
     this.#claim = { ...this.#claim, ticket: isValid ? (ticket ?? now.offset) : undefined }
     this.#usableUntilMs = isValid ? startMs + durationMs * USABLE_SHARE : 0
     return isValid

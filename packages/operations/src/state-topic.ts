@@ -44,6 +44,11 @@ export class StateTopic {
     return this.#entries
   }
 
+  /** The topic id as of the last `read`. It changes if the topic is deleted and created again. */
+  get id(): string | undefined {
+    return this.#topicId
+  }
+
   /** The latest time of any record that was read, by the broker's clock. */
   get latestTimeMs(): number {
     return this.#latestTimeMs

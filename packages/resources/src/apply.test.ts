@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Admin, Cluster, clusterOptionsOf } from '@samsa/client'
 import { testConnect } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { aclsOf, StateTopic } from '@samsa/operations'
+import { aclsOf, Lease, StateTopic } from '@samsa/operations'
 import { parseSchema } from '@samsa/schema'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
@@ -151,4 +152,19 @@ test('a state topic that was created again has none of its old entries', async (
   await state.write('d', true)
   await Promise.all([state.close(), other.close()])
   assert.deepEqual([...state.entries.keys()], ['c', 'd'])
+})
+
+test('the holder of a lease loses it when its topic is created again', async () => {
+  const [first, second] = [new StateTopic(cluster, 'lock'), new StateTopic(cluster, 'lock')]
+  await first.create()
+  for (let index = 0; index < 100; index++) await first.write('earlier', index)
+  const old = await Lease.acquire(first, { holder: 'old', waitMs: 0, durationMs: 6000 })
+  await admin.deleteTopics(['lock'])
+  while (await exists('lock'));
+  const next = await Lease.acquire(second, { holder: 'next', waitMs: 0 })
+  for (let round = 0; round < 100 && old.isHeld; round++) await sleep(100)
+  const held = [old.isHeld, next.isHeld]
+  await Promise.all([old.release(), next.release()])
+  await Promise.all([first.close(), second.close()])
+  assert.deepEqual(held, [false, true])
 })

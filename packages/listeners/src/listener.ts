@@ -157,9 +157,11 @@ export class Listener {
     const { counts, environment } = this.#parts
     const before = counts.received
     this.#idleTimer = environment.clock.after(intervalMs, () => {
-      const isIdle = counts.received === before && this.isReady
+      const hasReceived = counts.received !== before
+      const isIdle = !hasReceived && (wasIdle || this.isReady)
       this.#watchIdleness(intervalMs, isIdle)
-      if (isIdle || wasIdle) this.#emit({ type: isIdle ? 'idle' : 'active' })
+      if (isIdle && this.isReady) this.#emit({ type: 'idle' })
+      else if (wasIdle && hasReceived) this.#emit({ type: 'active' })
     })
   }
 

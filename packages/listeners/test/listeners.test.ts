@@ -116,6 +116,22 @@ test('pause holds fetched records, seek replays, and a handler can stop its list
   assert.deepEqual(seen, [0, 1, 2, 1, 2])
 })
 
+test('an idle listener does not become active by a rebalance', async (t) => {
+  const { application } = await fixture(t, { topics: [{ name: 'orders', partitions: 2 }] })
+  const [app, other] = [application(), application()]
+  const events: string[] = []
+  app.onEvent(({ type }) => events.push(type))
+  const listener = app.listen({ topics: 'orders', idleEventMs: 1 }, () => {})
+  const second = other.listen({ topics: 'orders' }, () => {})
+  await Promise.all([app.start(), other.start()])
+  await until(() => listener.isReady && second.isReady && events.at(-1) === 'idle')
+  events.length = 0
+  // The rebalance lasts until the next heartbeat of the other member.
+  listener.enforceRebalance()
+  await until(() => events.includes('assigned') && events.at(-1) === 'idle')
+  assert.equal(events.includes('active'), false)
+})
+
 test('a new group that starts at the end commits that position', async (t) => {
   const { kafka, application, committed } = await fixture(t)
   await kafka.produce('orders', numbers(3))

@@ -5,7 +5,7 @@ import { inContext } from './options.ts'
 import type { SerializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaIdentity, SchemaInfo, SchemaReference, SchemaType } from './registry-entities.ts'
-import { RegistryError } from './registry-errors.ts'
+import { RegistryError, unlessMissing } from './registry-errors.ts'
 import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
@@ -75,10 +75,7 @@ export async function ownIdentity(
   }
 
   async function lookUp(itsSubject: string, info: SchemaInfo): Promise<Version | undefined> {
-    return await registry.lookUp(itsSubject, info, { normalize }).catch((error: unknown) => {
-      if (error instanceof RegistryError && error.status === 404) return undefined
-      throw error
-    })
+    return await unlessMissing(registry.lookUp(itsSubject, info, { normalize }))
   }
 
   /** Older registries respond with the id alone. */

@@ -95,6 +95,10 @@ test('the id is before the payload, or the guid in a header, with the indexes of
 
 test('options select the subject and the version', async () => {
   await assert.rejects(serialized('t', avro(V1), { autoRegisterSchemas: false }), /no version of the subject t-value/)
+  const astray = new SchemaRegistryClient({ url: `${broker.registryUrl}/wrong` })
+  await assert.rejects(async () => await schemaSerializer(astray, avro(V1), { autoRegisterSchemas: false })({ n: 1 }, valueOf('t')), {
+    errorCode: 404,
+  })
   const first = await serialized('t', avro(V1))
   assert.deepEqual(await serialized('t', avro(V1), { autoRegisterSchemas: false }), first)
   const { id } = await registry.register('t-value', { schema: JSON.stringify(V2), metadata: { properties: { major: '2' } } })

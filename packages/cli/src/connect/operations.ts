@@ -25,7 +25,8 @@ export async function deleteConnector(terminal: Terminal, client: WorkerClient, 
   const before = new Set(await warnings())
   await client.send('DELETE', connectorPath(name))
   await terminal.out(`Deleted connector ${name}.\n`)
-  for (const line of await warnings()) if (!before.has(line)) terminal.err(line)
+  // The connector is deleted, even if the worker does not answer again.
+  for (const line of await warnings().catch(() => [])) if (!before.has(line)) terminal.err(line)
 }
 
 /** `samsa connect restart`. */

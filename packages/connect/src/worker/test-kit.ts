@@ -1,7 +1,7 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import type { LogLine } from '@samsa/node-runtime'
 import { sleep } from '@samsa/ports'
-import { printJson } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceOffset } from '../api/source.ts'
@@ -82,7 +82,7 @@ export class TestConnect implements AsyncDisposable {
 
   /** The committed offsets, as the REST API shows them. */
   async offsets(name: string): Promise<SourceOffset[]> {
-    return JSON.parse(await this.#call('GET', name, 'offsets')).offsets
+    return (parseJson(await this.#call('GET', name, 'offsets')) as { offsets: SourceOffset[] }).offsets
   }
 
   /** The state of the connector, then those of its tasks. */

@@ -1,11 +1,14 @@
-/** Partitions by topic name. Never changed in place. */
+/** Partitions by topic name. Never changed in place. No topic is without partitions: no marker would ever remove it. */
 export type PartitionSet = ReadonlyMap<string, ReadonlySet<number>>
 
 export const noPartitions: PartitionSet = new Map()
 
 export function union(a: PartitionSet, b: Iterable<readonly [string, Iterable<number>]>): PartitionSet {
   const all = new Map(a)
-  for (const [topic, partitions] of b) all.set(topic, new Set([...(all.get(topic) ?? []), ...partitions]))
+  for (const [topic, partitions] of b) {
+    const both = new Set([...(all.get(topic) ?? []), ...partitions])
+    if (both.size > 0) all.set(topic, both)
+  }
   return all
 }
 

@@ -1,7 +1,7 @@
 import { readVersion, recordKind } from '@samsa/coordinator'
 import type { EncodedRecord } from '@samsa/coordinator'
 import { ProtocolError, TransactionLogKey, TransactionLogValue } from '@samsa/protocol'
-import { noPartitions } from './partition-set.ts'
+import { noPartitions, union } from './partition-set.ts'
 import { NO_EPOCH } from './transaction.ts'
 import type { TransactionMetadata } from './transaction.ts'
 import { stateId, stateOfId } from './transaction-state.ts'
@@ -52,10 +52,8 @@ export function decodeTransactionRecord(key: Uint8Array, value: Uint8Array | nul
       'transactionStatus',
       `${read.transactionStatus} is no state`,
     )
-  const partitions =
-    state === 'Empty'
-      ? noPartitions
-      : new Map((read.transactionPartitions ?? []).map(({ topic, partitionIds }) => [topic, new Set(partitionIds)]))
+  const topics = (read.transactionPartitions ?? []).map(({ topic, partitionIds }) => [topic, partitionIds] as const)
+  const partitions = state === 'Empty' ? noPartitions : union(noPartitions, topics)
   return {
     transactionalId,
     metadata: {

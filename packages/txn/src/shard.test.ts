@@ -83,3 +83,17 @@ test('a coordinator that has moved away writes nothing more when its markers are
   host.shard.unloaded()
   assert.deepEqual(requests[0]?.done(host.nowMs, [{ topic: 't', partition: 0, outcome: 0 }]), [])
 })
+
+test('a topic without partitions does not keep a transaction from ending', () => {
+  const host = new ScriptedHost(defaultTransactionSettings)
+  const producer = { transactionalId: 'p', producerId: 7, producerEpoch: 1, to: () => {} }
+  host.seed({ transactionalId: 'p', metadata: metadata('Empty', host.nowMs) })
+  host.restart()
+  host.perform(host.shard.addPartitions(host.nowMs, { ...producer, topics: new Map([['none', []]]), clientTransactionVersion: 0 }))
+  host.perform(host.shard.end(host.nowMs, { ...producer, commit: true, transactionVersion: 0 }))
+  assert.equal(statesOf(host), 'CompleteCommit')
+
+  host.seed({ transactionalId: 'p', metadata: { ...metadata('PrepareCommit', host.nowMs), partitions: new Map([['none', new Set()]]) } })
+  host.restart()
+  assert.equal(statesOf(host), 'CompleteCommit')
+})

@@ -48,7 +48,7 @@ function endPlain(scope: Scope, end: EndTransaction): void {
     refuse(scope, end, errors.INVALID_PRODUCER_ID_MAPPING.code)
   } else if (isFenced(metadata.producerEpoch, end)) {
     refuse(scope, end, errors.PRODUCER_FENCED.code)
-  } else if (isBusy(transaction)) {
+  } else if (isBusy(transaction, end)) {
     refuse(scope, end, errors.CONCURRENT_TRANSACTIONS.code)
   } else {
     const verdict = verdictFor(transaction, end, true)
@@ -56,7 +56,7 @@ function endPlain(scope: Scope, end: EndTransaction): void {
       refuse(scope, end, verdict)
       return
     }
-    const isEpochFence = !end.commit && transaction.pendingState === 'PrepareEpochFence'
+    const isEpochFence = transaction.pendingState === 'PrepareEpochFence'
     if (isEpochFence) {
       // The epoch takes effect at once. If the write fails, the producer stays fenced, as in Kafka.
       transaction.pendingState = undefined
@@ -94,7 +94,7 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
     end.producerEpoch === LAST_CLIENT_EPOCH &&
     metadata.producerEpoch === 0
   const mayBeRetry = isAgainAfterOverflow || (!isEpochFence && metadata.producerEpoch === end.producerEpoch + 1)
-  if (isBusy(transaction) || (isEpochFence && end.commit)) {
+  if (isBusy(transaction, end)) {
     refuse(scope, end, errors.CONCURRENT_TRANSACTIONS.code)
   } else if (metadata.producerId !== end.producerId && !isAgainAfterOverflow) {
     refuse(scope, end, errors.INVALID_PRODUCER_ID_MAPPING.code)
@@ -144,9 +144,9 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
 /** The largest epoch that a client receives. */
 const LAST_CLIENT_EPOCH = 32766
 
-/** Only an epoch that is about to be fenced may be overtaken. */
-function isBusy({ pendingState }: Transaction): boolean {
-  return pendingState !== undefined && pendingState !== 'PrepareEpochFence'
+/** Only a pending fence may be overtaken, and only by an abort. */
+function isBusy({ pendingState }: Transaction, { commit }: EndTransaction): boolean {
+  return pendingState !== undefined && (pendingState !== 'PrepareEpochFence' || commit)
 }
 
 /** Clients have exactly the current epoch; the coordinator may be one ahead. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { errorCodes } from '@samsa/protocol'
 import { ScriptedHost } from '../test/scripted-host.ts'
 import type { MarkersRequest } from './effect.ts'
 import type { TransactionMetadata } from './transaction.ts'
@@ -96,4 +97,20 @@ test('a topic without partitions does not keep a transaction from ending', () =>
   host.seed({ transactionalId: 'p', metadata: { ...metadata('PrepareCommit', host.nowMs), partitions: new Map([['none', new Set()]]) } })
   host.restart()
   assert.equal(statesOf(host), 'CompleteCommit')
+})
+
+test('a commit of any version is refused while the abort that fences its producer waits for a producer id', () => {
+  const host = new ScriptedHost(defaultTransactionSettings)
+  const producer = { transactionalId: 'p', producerId: 7, producerEpoch: 32766 }
+  host.seed({ transactionalId: 'p', metadata: { ...metadata('Ongoing', host.nowMs), ...producer } })
+  host.restart()
+  const init = { transactionalId: 'p', timeoutMs: 1000, enable2Pc: false, keepPreparedTxn: false, expected: undefined, to: () => {} }
+  const waiting = host.shard.initProducerId(host.nowMs, init)
+  const codes: number[] = []
+  for (const transactionVersion of [0, 2]) {
+    host.perform(host.shard.end(host.nowMs, { ...producer, commit: true, transactionVersion, to: (end) => codes.push(end.errorCode) }))
+  }
+  assert.deepEqual(codes, [errorCodes.CONCURRENT_TRANSACTIONS, errorCodes.CONCURRENT_TRANSACTIONS])
+  host.perform(waiting)
+  assert.equal(statesOf(host), 'CompleteAbort')
 })

@@ -15,7 +15,7 @@ export function fetchOffsets(
   requireStable: boolean,
 ): FetchedGroup {
   const { groupId } = request
-  if (group?.type === 'consumer') {
+  if (group?.type === 'consumer' || group?.type === 'streams') {
     const errorCode = group.fetchError(request.memberId, request.memberEpoch)
     if (errorCode !== 0) return { groupId, errorCode }
   }

@@ -61,6 +61,22 @@ test('members that join during the initial delay share the first assignment', ()
   assert.deepEqual([a.tasks.size, b.tasks.size], [2, 2])
 })
 
+test('a member fetches offsets only with its current epoch, and an administrator always', () => {
+  const host = hostWith()
+  const a = new StreamsClient(host, 'a')
+  settle(a)
+  const codes: number[] = []
+  const fetch = (memberId: string | null, memberEpoch: number): void => {
+    const request = { groupId: 'app', memberId, memberEpoch, topics: null }
+    host.perform(host.shard.fetchOffsets(host.nowMs, request, false, ({ errorCode = 0 }) => codes.push(errorCode)))
+  }
+  fetch(null, -1)
+  fetch('a', a.epoch)
+  fetch('a', a.epoch - 1)
+  fetch('b', a.epoch)
+  assert.deepEqual(codes, [0, 0, errors.STALE_MEMBER_EPOCH.code, errors.UNKNOWN_MEMBER_ID.code])
+})
+
 test('a member is removed if it keeps revoked tasks or is silent, also after the coordinator has moved', () => {
   const host = hostWith()
   const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]

@@ -3,9 +3,16 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import type { Partitions } from '../consumer/partitions.ts'
-import type { AssignorInput, AssignorMember } from './assignor.ts'
-import { assignRanges } from './range.ts'
-import { assignUniformly } from './uniform.ts'
+import type { Assignor, AssignorInput, AssignorMember } from './assignor.ts'
+import * as range from './range.ts'
+import * as uniform from './uniform.ts'
+
+const succeeding = (assignor: Assignor) => (input: AssignorInput) => {
+  const made = assignor(input)
+  return typeof made === 'string' ? assert.fail(made) : made
+}
+const assignRanges = succeeding(range.assignRanges)
+const assignUniformly = succeeding(uniform.assignUniformly)
 
 // Sequences of groups, each step with what Kafka's own assignors made of it (test/golden/Assignors.java).
 

@@ -1,4 +1,4 @@
-import { assert, inJavaOrder, javaHashCode } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import type { Partitions } from '../consumer/partitions.ts'
 import type { Assignor, AssignorInput } from './assignor.ts'
 import { inCopiedTopicSetOrder, inGrownTopicMapOrder, inPartitionSetOrder } from './java-order.ts'
@@ -14,7 +14,7 @@ export const assignUniformly: Assignor = (input) => {
 }
 
 /** All members have the same subscription: then counting is enough. */
-function assignAlike(input: AssignorInput): ReadonlyMap<string, Partitions> {
+function assignAlike(input: AssignorInput): ReturnType<Assignor> {
   const memberIds = inJavaOrder(input.members.keys(), javaHashCode)
   const subscribed = input.members.get(memberIds[0] ?? '')?.topicIds ?? new Set()
   if (subscribed.size === 0) return new Map()
@@ -45,8 +45,8 @@ function assignAlike(input: AssignorInput): ReadonlyMap<string, Partitions> {
       else partitions.add(partition)
     }
   }
-  assert(next === unassigned.length, 'partitions were left unassigned')
-  return result
+  // The previous target may come from the leader of a classic group, with partitions that do not exist or that two members have.
+  return next === unassigned.length ? result : 'Partitions were left unassigned'
 }
 
 /** How many partitions each member may have, and how many members may have one more. */

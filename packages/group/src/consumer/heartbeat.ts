@@ -64,6 +64,7 @@ function beat(scope: Scope, heartbeat: ConsumerHeartbeat): Refusal | undefined {
   const isEpochNeeded = hasNamesChanged || regexChange === 'resolved' || hasAssignorChanged(scope, change)
   if (isEpochNeeded || group.isMetadataStale(decision.nowMs)) groupEpoch = updateGroupEpoch(scope, change, isEpochNeeded)
   const target = updateTarget(scope, change, groupEpoch)
+  if (target instanceof Refusal) return target
   const next = reconcile(scope, change, target, hasNamesChanged || regexChange !== 'none', owned)
   if (next instanceof Refusal) return next
 

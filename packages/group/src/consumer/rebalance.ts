@@ -17,7 +17,7 @@ import type { Partitions } from './partitions.ts'
 import { currentAssignmentRecord, groupEpochRecord, partitionMetadataTombstone, targetEpochRecord, targetRecord } from './records.ts'
 import { countRegexes, isHomogeneous, Subscriptions } from './subscriptions.ts'
 import type { SubscriptionCounts } from './subscriptions.ts'
-import { isOldEnough } from '../modern/heartbeats.ts'
+import { assignorFailed, isOldEnough } from '../modern/heartbeats.ts'
 
 /** One member's change, before its records are written. */
 export interface MemberChange {
@@ -66,7 +66,7 @@ export interface Target {
 }
 
 /** A new assignment if the group is at a newer epoch than the last one, and the last one is old enough. */
-export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: number): Target {
+export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: number): Target | Refusal {
   const { decision, settings, topics } = scope
   const { group, after, records } = change
   const { groupId, target } = group
@@ -85,6 +85,7 @@ export function updateTarget(scope: Scope, change: MemberChange, groupEpoch: num
     partitionCount: (topicId) => topics.topicById(topicId)?.partitionCount ?? 0,
     isAssigned: (topicId, partition) => target.isAssigned(topicId, partition),
   })
+  if (typeof made === 'string') return assignorFailed(groupEpoch, made)
   for (const memberId of inJavaOrder(members.keys(), javaHashCode)) {
     const partitions = made.get(memberId) ?? NO_PARTITIONS
     // The target that a static member takes over was just written under its new id.

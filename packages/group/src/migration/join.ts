@@ -62,6 +62,7 @@ function admit(scope: Scope, group: ConsumerGroup, join: Join): Refusal | undefi
   // When the last member of the consumer protocol is replaced, the classic leader renews a stale assignment.
   const isStale = isLast && group.target.epoch < groupEpoch
   const target = isLast ? { epoch: group.target.epoch, partitions: lastTarget(group, after) } : updateTarget(scope, change, groupEpoch)
+  if (target instanceof Refusal) return target
   const next = isStale ? after : reconcile(scope, change, target, hasChanged, owned)
   if (next instanceof Refusal) return next
   const classic = isLast ? downgrade(scope, group, { leaving: [], joining: next, isStale }, records) : undefined

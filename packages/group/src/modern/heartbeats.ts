@@ -60,6 +60,10 @@ export function fencedEpoch(type: 'consumer' | 'streams', epoch: number, knownEp
   )
 }
 
+export function assignorFailed(groupEpoch: number, reason: string): Refusal {
+  return new Refusal('UNKNOWN_SERVER_ERROR', `Failed to compute a new target assignment for epoch ${groupEpoch}: ${reason}`)
+}
+
 export function isBlank(text: string | null): boolean {
   return text !== null && text.trim() === ''
 }

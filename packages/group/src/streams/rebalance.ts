@@ -1,7 +1,7 @@
-import { errors, Refusal } from '@samsa/protocol'
+import { Refusal } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
 import type { StreamsGroupConfig } from '../group-settings.ts'
-import { isOldEnough } from '../modern/heartbeats.ts'
+import { assignorFailed, isOldEnough } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
 import type { Scope } from '../scope.ts'
 import { layOut } from './layout.ts'
@@ -153,7 +153,6 @@ function assign({ customAssignor }: StreamsGroupConfig, group: AssignableGroup, 
     checkAssignment(group, assignment)
     return assignment
   } catch (error) {
-    const reason = `assignor ${customAssignor.name}: ${messageOf(error)}`
-    return new Refusal(errors.UNKNOWN_SERVER_ERROR.code, `Failed to compute a new target assignment for epoch ${groupEpoch}: ${reason}`)
+    return assignorFailed(groupEpoch, `assignor ${customAssignor.name}: ${messageOf(error)}`)
   }
 }

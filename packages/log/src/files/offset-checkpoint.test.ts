@@ -39,6 +39,20 @@ test('of the writes that are requested during another one, only the newest is ca
   assert.equal(text(disk), '0\n1\nwords 0 3\n')
 })
 
+test('a write that waited behind a failed one does not overwrite a later one', () => {
+  const disk = directory()
+  const codes: string[] = []
+  const checkpoint = new OffsetCheckpoint(disk, PATH, ({ code }) => codes.push(code))
+  const write = (offset: number): void => checkpoint.write([{ topic: 'words', partition: 0, offset }])
+  write(1)
+  write(2)
+  disk.volume.fault = () => (codes.length === 0 ? 'ENOMEM' : undefined)
+  disk.settle()
+  write(3)
+  disk.settle()
+  assert.deepEqual([codes, text(disk)], [['ENOMEM'], '0\n1\nwords 0 3\n'])
+})
+
 test('the last write overtakes one that is under way', () => {
   const disk = directory()
   const checkpoint = new OffsetCheckpoint(disk, PATH, assert.ifError)

@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/ports'
+import { DiskError, isPassing } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { readCheckpoint, writeCheckpoint, writeCheckpointNow } from './checkpoint-file.ts'
 
@@ -91,13 +91,14 @@ export class OffsetCheckpoint {
   #written(error: DiskError | undefined): void {
     this.#busy = false
     if (this.#closed) return
-    if (error !== undefined) {
-      this.#lastWritten = ''
-      return this.#onError(error)
-    }
-    this.#versions = this.#versions.slice(1, 2)
     const next = this.#next
     this.#next = undefined
+    if (error === undefined) this.#versions = this.#versions.slice(1, 2)
+    else {
+      this.#lastWritten = ''
+      this.#onError(error)
+      if (!isPassing(error)) return
+    }
     if (next !== undefined) this.write(next)
   }
 

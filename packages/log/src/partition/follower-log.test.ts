@@ -5,6 +5,7 @@ import { readCommitted } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
 import type { TestBatch } from '../../test/log-world.ts'
+import { StoredLog } from './stored-log.ts'
 
 const { CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE } = errorCodes
 const TRANSACTION = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
@@ -29,6 +30,14 @@ test('a follower appends whole batches up to its epoch, in order and with the ri
   assert.deepEqual(follow(batch(3).fill(0, 8, 12)), [CORRUPT_MESSAGE, 3])
   assert.deepEqual(follow(batch(9)), [0, 10], 'compaction leaves gaps')
   assert.equal(log.sizeInBytes, 4 * batch(0).length)
+})
+
+test('a follower makes the name of its first segment durable before the roll, which would have to wait for it', () => {
+  const { log, disk } = new LogWorld({ segmentBytes: 3 * batch(0).length })
+  assert.ok(log instanceof StoredLog)
+  log.appendAsFollower([batch(0), batch(1)], 1, 1000)
+  disk.settle()
+  assert.equal(log.flushQueue.firstNameIsSafe, true)
 })
 
 test("the quorum's leader appends only whole batches of its own epoch that fit", () => {

@@ -174,7 +174,7 @@ export class StoredLog implements PartitionLog {
   }
 
   appendAsFollower(records: Uint8Array | readonly Uint8Array[], leaderEpoch: number, nowMs: number): AppendOutcome {
-    return this.#appender.appendAsFollower(records, leaderEpoch, nowMs)
+    return this.#appended(this.#appender.appendAsFollower(records, leaderEpoch, nowMs))
   }
 
   #updateFirstUnstable(): void {

@@ -6,6 +6,7 @@ import type {
   IncrementalAlterConfigsResponse,
   Input,
 } from '@samsa/protocol'
+import { pushAll } from '@samsa/stdx'
 import { metadataVersionName, metadataVersionSupports } from '../features/metadata-version.ts'
 import { configKey, ResourceType } from '../image/keys.ts'
 import type { ConfigResource } from '../image/metadata-image.ts'
@@ -211,12 +212,12 @@ function alterEach<Asked extends AskedResource>(
     else {
       const denial = access && configDenial(access, 'AlterConfigs', { type, name })
       const altered = denial === undefined ? alter({ type, name }, asked) : denial
-      if ('records' in altered) records.push(...altered.records)
+      if ('records' in altered) pushAll(records, altered.records)
       answer(asked, altered instanceof Refusal ? altered : noError)
     }
     seen.add(keyOf(asked))
   }
-  records.push(...clearElrRecords(state, records))
+  pushAll(records, clearElrRecords(state, records))
   if (records.length > MAX_RECORDS_PER_OPERATION)
     return {
       records: [],

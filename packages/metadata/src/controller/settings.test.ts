@@ -151,3 +151,11 @@ test("a SCRAM credential has the keys of its mechanism's hash", () => {
     [32, 64],
   )
 })
+
+test('one resource with very many keys is refused', () => {
+  const { controller } = new ScriptedController(anyKey).begin()
+  const configs = Array.from({ length: 200_000 }, (_, index) => ({ name: `key${index}`, value: '' }))
+  const request = { resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false }
+  const { records, response } = controller.alterConfigs(context, request)
+  assert.deepEqual([records.length, response.responses?.[0]?.errorCode], [0, protocol.errorCodes.POLICY_VIOLATION])
+})

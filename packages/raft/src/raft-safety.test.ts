@@ -319,6 +319,8 @@ describe('a snapshot that is being fetched', () => {
   }
   const halfFetched = (): Replica => {
     const replica = new Replica(1)
+    replica.bootstrapServers = [{ host: 'replica-2', port: 9093 }]
+    replica.restart()
     replica.follow(2, 2)
     replica.flushed(1)
     replica.fetched(2, { highWatermark: 1 })
@@ -340,6 +342,13 @@ describe('a snapshot that is being fetched', () => {
     const replica = halfFetched()
     piece(replica, { errorCode: protocol.errorCodes.SNAPSHOT_NOT_FOUND, unalignedRecords: new Uint8Array(0) })
     assert.deepEqual([files(replica).length, replica.hasAsked('UpdateRaftVoter', 2)], [1, true])
+  })
+
+  test('is removed if the leader names a newer one', () => {
+    const replica = halfFetched()
+    piece(replica, { errorCode: protocol.errorCodes.UNKNOWN_LEADER_EPOCH, unalignedRecords: new Uint8Array(0) })
+    replica.fetched(2, { snapshotId: { endOffset: 20, epoch: 2 } }, -2)
+    assert.deepEqual(files(replica).slice(1), ['00000000000000000020-0000000002.checkpoint.part'])
   })
 
   test('is removed when the leader changes', () => {

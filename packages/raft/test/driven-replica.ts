@@ -45,6 +45,8 @@ export class Replica {
   readonly log = new MemoryLog()
   readonly disk = new MemoryDisk()
   node: RaftNode
+  /** Takes effect with the next restart. */
+  bootstrapServers: { host: string; port: number }[] = []
   #nowMs = 0
   /** Effects that the test has not taken yet. */
   #effects: RaftEffect[] = []
@@ -65,7 +67,7 @@ export class Replica {
       quorumState: new QuorumStateFile(this.disk, '/meta'),
       staticVoters: [1, 2, 3].map(voterOf),
       localEndpoints: voterOf(1).endpoints,
-      bootstrapServers: [],
+      bootstrapServers: this.bootstrapServers,
       timing: usualTiming,
       random: { bytes: (length) => new Uint8Array(length), below: () => 0 },
       snapshotPolicy: { maxBytesBetween: 1, maxIntervalMs: 0, retentionBytes: 1, retentionMs: -1 },
@@ -152,11 +154,11 @@ export class Replica {
     return reply?.api === 'BeginQuorumEpoch' ? reply.body.topics?.[0]?.partitions?.[0]?.errorCode : undefined
   }
 
-  /** The leader responds to this replica's fetch. */
-  fetched(leaderId: number, partition: object): void {
+  /** The leader responds to this replica's fetch, which has reached it as the peer `peerId`. */
+  fetched(leaderId: number, partition: object, peerId = leaderId): void {
     const currentLeader = { leaderId, leaderEpoch: this.node.epoch }
     const responses = [{ topicId: TOPIC_ID, partitions: [{ currentLeader, highWatermark: 0, records: new Uint8Array(0), ...partition }] }]
-    this.answer(leaderId, { api: 'Fetch', body: received(protocol.FetchResponse, 17, { responses }) })
+    this.answer(peerId, { api: 'Fetch', body: received(protocol.FetchResponse, 17, { responses }) })
   }
 
   /** Another voter asks for records; returns what it is answered at once. */

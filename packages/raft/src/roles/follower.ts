@@ -111,6 +111,8 @@ export class Follower implements Role {
   }
 
   beginSnapshot(id: OffsetAndEpoch): void {
+    // After a failed piece, a fetch through a bootstrap server may name a snapshot again.
+    this.abandonSnapshot()
     this.#snapshot = this.#replica.options.snapshots.begin(id)
   }
 

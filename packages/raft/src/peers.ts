@@ -22,10 +22,16 @@ export class Peers {
     return Math.max(nowMs, this.#states.get(peerId)?.untilMs ?? nowMs)
   }
 
-  /** The earliest time at which no request to any peer is in flight. A replica fetches from one other replica at a time. */
+  /**
+   * The earliest time at which no request to any peer is in flight. A replica fetches from one other replica at a time. Requests that have
+   * timed out are forgotten: a late response would be about a log that the next fetch may have changed.
+   */
   idleAtMs(nowMs: number): number {
     let idleAtMs = nowMs
-    for (const { requestId, untilMs } of this.#states.values()) if (requestId !== undefined) idleAtMs = Math.max(idleAtMs, untilMs)
+    for (const [peerId, { requestId, untilMs }] of this.#states) {
+      if (untilMs <= nowMs) this.#states.delete(peerId)
+      else if (requestId !== undefined) idleAtMs = Math.max(idleAtMs, untilMs)
+    }
     return idleAtMs
   }
 

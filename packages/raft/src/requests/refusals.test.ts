@@ -201,6 +201,13 @@ test('a request that has timed out is reported once', () => {
   )
 })
 
+test('the response to a fetch that has timed out is not expected once the next one may be sent', () => {
+  const peers = new Peers(100, 10)
+  const id = peers.sent(-2, 0)
+  assert.deepEqual([peers.idleAtMs(99), peers.peerOf(id)], [100, -2])
+  assert.deepEqual([peers.idleAtMs(100), peers.peerOf(id)], [100, undefined])
+})
+
 test('only the leader counts observers, and new voters are committed with their record', () => {
   const quorum = new Quorum()
   const leader = quorum.node(quorum.leader())

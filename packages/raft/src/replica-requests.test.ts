@@ -161,11 +161,11 @@ describe('an observer', () => {
   test('that is behind the start of the log gets the id of the snapshot, and fetches it in pieces', () => {
     const node = leader(true)
     assert.deepEqual(fetch(node, { fetchOffset: 1 }), [0, [], 3, undefined])
-    const piece = (position: number, endOffset = 3): unknown => {
+    const piece = (position: number, endOffset = 3, maxBytes = 100): unknown => {
       const partitions = [{ partition: 0, currentLeaderEpoch: 1, snapshotId: { endOffset, epoch: 1 }, position }]
       const asked = request(protocol.FetchSnapshotRequest, 1, {
         clusterId: 'cluster',
-        maxBytes: 100,
+        maxBytes,
         topics: [{ name: TOPIC_NAME, partitions }],
       })
       const got = ask(node, { api: 'FetchSnapshot', apiVersion: 1, body: asked }).topics?.[0]?.partitions?.[0]
@@ -173,6 +173,7 @@ describe('an observer', () => {
     }
     assert.deepEqual(piece(0), [0, 158, 100])
     assert.deepEqual(piece(100), [0, 158, 58])
+    assert.deepEqual(piece(0, 3, -1), [0, 158, 0])
     assert.deepEqual(piece(158), [errors.POSITION_OUT_OF_RANGE.code, undefined, undefined])
     assert.deepEqual(piece(0, 4), [errors.SNAPSHOT_NOT_FOUND.code, undefined, undefined])
   })

@@ -12,13 +12,17 @@ export function isOurCluster(replica: Replica, clusterId: string | null): boolea
 }
 
 /** Returns the metadata partition of a request, or undefined if the request contains any other topic or partition. */
-export function onlyPartition<Partition, Topic extends { readonly partitions: readonly Partition[] }>(
-  topics: readonly (Topic & { readonly partitions: readonly Partition[] })[],
-  nameOf: (topic: Topic) => string,
-): (typeof topics)[number]['partitions'][number] | undefined {
-  const [topic] = topics
-  if (topics.length !== 1 || topic?.partitions.length !== 1 || nameOf(topic) !== METADATA_TOPIC) return undefined
-  return topic.partitions[0]
+export function onlyPartition<Partition extends { readonly partitionIndex: number }>(
+  topics: readonly { readonly topicName: string; readonly partitions: readonly Partition[] }[],
+): Partition | undefined {
+  const topic = onlyOf(topics)
+  const partition = onlyOf(topic?.partitions)
+  return topic?.topicName === METADATA_TOPIC && partition?.partitionIndex === 0 ? partition : undefined
+}
+
+/** The item of a list that has exactly one. */
+export function onlyOf<Item>(items: readonly Item[] = []): Item | undefined {
+  return items.length === 1 ? items[0] : undefined
 }
 
 /** The error code for a request that a voter sends in its own epoch, which must not be older than this replica's. */

@@ -23,11 +23,7 @@ export function answerDescribeQuorum(
     errorCode: code,
     ...(hasDirectories ? { errorMessage: message } : {}),
   })
-  const asked = onlyPartition<{ partitionIndex: number }, DescribeQuorumRequest['topics'][number]>(
-    request.topics,
-    ({ topicName }) => topicName,
-  )
-  if (asked?.partitionIndex !== 0) {
+  if (onlyPartition(request.topics) === undefined) {
     const topics = request.topics.map(({ topicName, partitions }) => ({
       topicName,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...refuse(errors.UNKNOWN_TOPIC_OR_PARTITION) })),

@@ -25,10 +25,7 @@ function answerEpoch(
   accepted: () => number,
 ): EpochAnswer {
   if (!isOurCluster(replica, request.clusterId)) return { errorCode: errors.INCONSISTENT_CLUSTER_ID.code }
-  const asked = onlyPartition<
-    { leaderId: number; leaderEpoch: number },
-    { topicName: string; partitions: readonly { leaderId: number; leaderEpoch: number }[] }
-  >(request.topics, (topic) => topic.topicName)
+  const asked = onlyPartition<{ partitionIndex: number; leaderId: number; leaderEpoch: number }>(request.topics)
   if (asked === undefined) return { errorCode: errors.INVALID_REQUEST.code }
   const answer = (errorCode: number): EpochAnswer => {
     const partition = { partitionIndex: 0, errorCode, leaderId: roles.current.leader?.id ?? -1, leaderEpoch: replica.epoch }

@@ -6,7 +6,7 @@ import type { OffsetAndEpoch } from '../replicated-log.ts'
 import type { AnyRole } from '../roles/any-role.ts'
 import { bootstrapSnapshotId } from '../snapshot.ts'
 import type { IncomingSnapshot } from '../snapshot-store.ts'
-import { isOurCluster, METADATA_TOPIC, nodeEndpoints, refuseLeaderEpoch } from './checks.ts'
+import { isOurCluster, METADATA_TOPIC, nodeEndpoints, onlyOf, refuseLeaderEpoch } from './checks.ts'
 
 type Answer = Input<typeof FetchSnapshotResponse>
 type Partition = NonNullable<NonNullable<Answer['topics']>[number]['partitions']>[number]
@@ -34,11 +34,9 @@ export function answerFetchSnapshot(
   arrival: Arrival,
 ): Answer {
   if (!isOurCluster(replica, request.clusterId)) return { errorCode: errors.INCONSISTENT_CLUSTER_ID.code }
-  const [topic] = request.topics
-  const [asked] = topic?.partitions ?? []
-  if (topic === undefined || asked === undefined || request.topics.length !== 1 || topic.partitions.length !== 1) {
-    return { errorCode: errors.INVALID_REQUEST.code }
-  }
+  const topic = onlyOf(request.topics)
+  const asked = onlyOf(topic?.partitions)
+  if (topic === undefined || asked === undefined) return { errorCode: errors.INVALID_REQUEST.code }
   const answer = (partition: Partition): Answer => ({
     errorCode: errors.NONE.code,
     topics: [{ name: topic.name, partitions: [{ index: asked.partition, ...partition }] }],
@@ -58,6 +56,6 @@ export function answerFetchSnapshot(
   if (position < 0 || position >= size) return answer({ errorCode: errors.POSITION_OUT_OF_RANGE.code, currentLeader })
   const directoryId = asked.replicaDirectoryId === ZERO_UUID ? undefined : asked.replicaDirectoryId
   role.heard(nowMs, { id: request.replicaId, directoryId })
-  const unalignedRecords = snapshots.readPiece(id, position, request.maxBytes)
+  const unalignedRecords = snapshots.readPiece(id, position, Math.max(0, request.maxBytes))
   return answer({ errorCode: errors.NONE.code, snapshotId: asked.snapshotId, currentLeader, size, position, unalignedRecords })
 }

@@ -5,7 +5,7 @@ import type { Replica } from '../replica.ts'
 import type { OffsetAndEpoch } from '../replicated-log.ts'
 import type { AnyRole } from '../roles/any-role.ts'
 import { bootstrapSnapshotId } from '../snapshot.ts'
-import { isOurCluster, METADATA_TOPIC, METADATA_TOPIC_ID, nodeEndpoints, onlyPartition, refuseLeaderEpoch } from './checks.ts'
+import { isOurCluster, METADATA_TOPIC, METADATA_TOPIC_ID, nodeEndpoints, onlyOf, refuseLeaderEpoch } from './checks.ts'
 
 /** The longest time for which the leader delays the response to a fetch when there are no new records. */
 const MAX_WAIT_MS = 500
@@ -59,8 +59,9 @@ export function answerFetch(
   reply: (answer: FetchAnswer) => void,
 ): void {
   if (!isOurCluster(replica, request.clusterId)) return reply({ errorCode: errors.INCONSISTENT_CLUSTER_ID.code })
-  const asked = onlyPartition(request.topics, ({ topicId }) => (topicId === METADATA_TOPIC_ID ? METADATA_TOPIC : ''))
-  if (asked === undefined) return reply({ errorCode: errors.INVALID_REQUEST.code })
+  const topic = onlyOf(request.topics)
+  const asked = onlyOf(topic?.partitions)
+  if (topic?.topicId !== METADATA_TOPIC_ID || asked?.partition !== 0) return reply({ errorCode: errors.INVALID_REQUEST.code })
   const answer = (partition: Partition): FetchAnswer => {
     const currentLeader = { leaderId: role().leader?.id ?? -1, leaderEpoch: replica.epoch }
     return {

@@ -208,6 +208,21 @@ test('the response to a fetch that has timed out is not expected once the next o
   assert.deepEqual([peers.idleAtMs(100), peers.peerOf(id)], [100, undefined])
 })
 
+test('requests of the quorum for another partition of its topic are invalid', () => {
+  const quorum = new Quorum()
+  const { epoch, follower } = quorum
+  const ofLeader = { partitionIndex: 1, leaderId: follower, leaderEpoch: epoch + 1 }
+  const requests: Request[] = [
+    { api: 'Vote', body: { topics: [{ topicName, partitions: [{ partitionIndex: 1, replicaId: follower, replicaEpoch: epoch + 1 }] }] } },
+    { api: 'BeginQuorumEpoch', body: { topics: [{ topicName, partitions: [ofLeader] }] } },
+    { api: 'EndQuorumEpoch', body: { topics: [{ topicName, partitions: [ofLeader] }] } },
+    { api: 'Fetch', body: { topics: [{ topicId, partitions: [{ partition: 1, currentLeaderEpoch: epoch, lastFetchedEpoch: 0 }] }] } },
+  ]
+  const leader = quorum.leader()
+  for (const request of requests) assert.equal(quorum.errorOf(request, leader), 'INVALID_REQUEST', request.api)
+  assert.equal(quorum.node(leader).epoch, epoch)
+})
+
 test('only the leader counts observers, and new voters are committed with their record', () => {
   const quorum = new Quorum()
   const leader = quorum.node(quorum.leader())

@@ -46,7 +46,7 @@ export function answerVote(
   arrival: Arrival,
 ): Input<typeof VoteResponse> {
   if (!isOurCluster(replica, request.clusterId)) return { errorCode: errors.INCONSISTENT_CLUSTER_ID.code }
-  const asked = onlyPartition(request.topics, (topic) => topic.topicName)
+  const asked = onlyPartition(request.topics)
   if (asked === undefined) return { errorCode: errors.INVALID_REQUEST.code }
   const answer = (errorCode: number, voteGranted = false): Input<typeof VoteResponse> => {
     const partition = { partitionIndex: 0, errorCode, leaderId: roles.current.leader?.id ?? -1, leaderEpoch: replica.epoch, voteGranted }

@@ -1,6 +1,7 @@
 export type { Clock, Timer } from './clock.ts'
 export type { Compute, Job, JobContext, JobFunction } from './compute.ts'
 export { incomplete, isPassing } from './disk-fault.ts'
+export { syncFileNow } from './disk-sync.ts'
 export { DiskError } from './disk.ts'
 export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk.ts'
 export type { LogFields, Logger, LoggerLevels, LogLevel } from './logger.ts'

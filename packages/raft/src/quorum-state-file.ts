@@ -1,5 +1,5 @@
 import { ZERO_UUID } from '@samsa/protocol'
-import { DiskError } from '@samsa/ports'
+import { DiskError, syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 
 /** What a replica must remember after a restart: its epoch, its vote in that epoch, and the epoch's leader. */
@@ -61,9 +61,7 @@ export class QuorumStateFile {
     const path = `${this.#directory}/${FILE_NAME}`
     const temporary = `${path}.tmp`
     this.#disk.writeFile(temporary, new TextEncoder().encode(JSON.stringify(fields)))
-    const file = this.#disk.open(temporary)
-    file.syncNow()
-    file.close()
+    syncFileNow(this.#disk, temporary)
     this.#disk.rename(temporary, path)
     this.#disk.syncDirectory(this.#directory)
   }

@@ -1,3 +1,4 @@
+import { syncFileNow } from '@samsa/ports'
 import type { Disk, File } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import { decodeBatches } from './record-batches.ts'
@@ -192,9 +193,7 @@ export function writeSnapshotFile(disk: Disk, directory: string, id: OffsetAndEp
   const path = `${directory}/${snapshotName(id)}`
   const temporary = `${path}.part`
   disk.writeFile(temporary, Buffer.concat(chunks), 0o400)
-  const file = disk.open(temporary, { readOnly: true })
-  file.syncNow()
-  file.close()
+  syncFileNow(disk, temporary, { readOnly: true })
   disk.rename(temporary, path)
   disk.syncDirectory(directory)
 }

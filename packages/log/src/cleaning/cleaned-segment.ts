@@ -1,3 +1,4 @@
+import { syncFileNow } from '@samsa/ports'
 import type { Disk, File } from '@samsa/ports'
 import { batchHeader } from '@samsa/protocol'
 import {
@@ -122,12 +123,7 @@ export class CleanedSegment {
     this.pause(aborted)
     for (const suffix of [LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
       if (suffix === TRANSACTION_INDEX_SUFFIX && this.#state.transactionEntries === 0) continue
-      const file = this.#disk.open(this.#path(suffix), { create: true })
-      try {
-        file.syncNow()
-      } finally {
-        file.close()
-      }
+      syncFileNow(this.#disk, this.#path(suffix), { create: true })
     }
   }
 

@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/ports'
+import { DiskError, syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { readIfPresent } from './present-file.ts'
 
@@ -54,11 +54,6 @@ export function writeCheckpoint(
 export function writeCheckpointNow(disk: Disk, path: string, lines: readonly string[]): void {
   const temporary = `${path}.tmp`
   disk.writeFile(temporary, encodeCheckpoint(lines))
-  const file = disk.open(temporary)
-  try {
-    file.syncNow()
-  } finally {
-    file.close()
-  }
+  syncFileNow(disk, temporary)
   disk.rename(temporary, path)
 }

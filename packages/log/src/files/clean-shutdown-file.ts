@@ -1,3 +1,4 @@
+import { syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 
 const FILE_NAME = '.kafka_cleanshutdown'
@@ -21,11 +22,6 @@ export function removeCleanShutdown(disk: Disk, directory: string): void {
 export function writeCleanShutdown(disk: Disk, directory: string, brokerEpoch: number): void {
   const path = `${directory}/${FILE_NAME}`
   disk.writeFile(path, new TextEncoder().encode(`{"version":0,"brokerEpoch":${brokerEpoch}}`))
-  const file = disk.open(path)
-  try {
-    file.syncNow()
-  } finally {
-    file.close()
-  }
+  syncFileNow(disk, path)
   disk.syncDirectory(directory)
 }

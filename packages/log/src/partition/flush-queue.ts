@@ -1,4 +1,4 @@
-import { DiskError, isPassing } from '@samsa/ports'
+import { DiskError, isPassing, syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { Segment } from '../segments/segment.ts'
@@ -332,15 +332,6 @@ export class FlushQueue {
     const waiters = this.#waiters
     this.#waiters = []
     for (const { done } of waiters) done(false)
-  }
-}
-
-export function syncFileNow(disk: Disk, path: string): void {
-  const file = disk.open(path)
-  try {
-    file.syncNow()
-  } finally {
-    file.close()
   }
 }
 

@@ -1,3 +1,4 @@
+import { syncFileNow } from '@samsa/ports'
 import type { Completion, Disk } from '@samsa/ports'
 import type { SegmentName } from '../files/file-name.ts'
 
@@ -70,12 +71,6 @@ export class IndexFile {
   }
 
   syncNow(): void {
-    if (!this.exists()) return
-    const file = this.#disk.open(this.path)
-    try {
-      file.syncNow()
-    } finally {
-      file.close()
-    }
+    if (this.exists()) syncFileNow(this.#disk, this.path)
   }
 }

@@ -1,4 +1,4 @@
-import { DiskError } from '@samsa/ports'
+import { DiskError, syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { isReservedDirectory } from '../image/directory-id.ts'
 import { StorageFailure } from './storage-failure.ts'
@@ -63,9 +63,7 @@ export function writeDirectoryProperties(disk: Disk, directory: string, properti
   }
   const path = `${directory}/${META_PROPERTIES_NAME}`
   disk.writeFile(`${path}.tmp`, new TextEncoder().encode(`${lines.join('\n')}\n`))
-  const file = disk.open(`${path}.tmp`)
-  file.syncNow()
-  file.close()
+  syncFileNow(disk, `${path}.tmp`)
   disk.rename(`${path}.tmp`, path)
   disk.syncDirectory(directory)
 }

@@ -1,3 +1,4 @@
+import { syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { META_PROPERTIES_NAME } from './directory-properties.ts'
 import { DraftDisk } from './draft-disk.ts'
@@ -102,9 +103,7 @@ function writeDurably(disk: Disk, path: string, bytes: Uint8Array, mode: number)
   // An existing file may be read-only, and could not be overwritten.
   if (disk.stat(temporary) !== undefined) disk.remove(temporary)
   disk.writeFile(temporary, bytes, mode)
-  const file = disk.open(temporary, { readOnly: true })
-  file.syncNow()
-  file.close()
+  syncFileNow(disk, temporary, { readOnly: true })
   disk.rename(temporary, path)
   disk.syncDirectory(parentOf(path))
 }

@@ -85,7 +85,6 @@ export interface CreateLogOptions {
   readonly directoryId?: string
   /** As future log of AlterReplicaLogDirs. Needs a directory other than the current log's. */
   readonly future?: boolean
-  readonly leaderEpoch?: number
 }
 
 /** All partitions of a node over one or several log directories. Make it with `openLogStore`. */

@@ -214,7 +214,6 @@ export class PartitionApplier {
     const created = store.createLog(partition.topic, partition.index, {
       topicId: partition.topicId,
       config,
-      leaderEpoch: partition.registration.leaderEpoch,
       ...(isPlaced ? { directoryId: place } : {}),
     })
     if (created instanceof Refusal) {

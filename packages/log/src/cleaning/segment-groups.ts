@@ -1,4 +1,4 @@
-const MAX_RELATIVE_OFFSET = 2147483647
+import { MAX_RELATIVE_OFFSET } from '../segments/offset-index.ts'
 
 export interface GroupMember {
   readonly baseOffset: number

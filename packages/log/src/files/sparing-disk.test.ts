@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { DiskError } from '@samsa/ports'
 import { MemoryDisk } from '@samsa/sim'
 import { SegmentFile } from '../segments/segment-file.ts'
-import { OpenFiles } from './segment-files.ts'
+import { OpenFiles } from './open-files.ts'
 import { sparingDisk } from './sparing-disk.ts'
 
 test('if descriptors run out, idle files are closed and the limit is lowered', () => {

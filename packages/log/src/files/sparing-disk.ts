@@ -1,6 +1,6 @@
 import type { Disk } from '@samsa/ports'
-import { whileDescriptorsLast } from './segment-files.ts'
-import type { OpenFiles } from './segment-files.ts'
+import { whileDescriptorsLast } from './open-files.ts'
+import type { OpenFiles } from './open-files.ts'
 
 /** The disk for all files other than `.log` files. If descriptors run out, it closes idle `.log` files and retries. */
 export function sparingDisk(disk: Disk, files: OpenFiles): Disk {

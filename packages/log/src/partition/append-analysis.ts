@@ -126,11 +126,8 @@ function checkTransaction(
   if ((origin !== 'client' && origin !== 'coordinator') || !batchHeader.isTransactional(bytes, at)) return undefined
   const epoch = batchHeader.producerEpoch(bytes, at)
   if (state.hasOngoingTransaction(producerId, epoch)) return undefined
-  const known = state.producers.get(producerId)
-  if (known !== undefined && epoch < known.producerEpoch) {
-    const message = `Epoch of producer ${producerId} is ${epoch}, which is smaller than the last seen epoch ${known.producerEpoch}`
-    return new Refusal('INVALID_PRODUCER_EPOCH', message)
-  }
+  const refusal = state.refuseOldEpoch(producerId, epoch)
+  if (refusal !== undefined) return refusal
   if (!isVerificationEnabled() || batchHeader.isControl(bytes, at)) return undefined
   if (verificationGuard !== undefined && state.verificationGuard(producerId) === verificationGuard) return undefined
   return new Refusal('INVALID_TXN_STATE', 'Record was not part of an ongoing transaction')

@@ -6,7 +6,7 @@ import { parseFolderName } from '../files/file-name.ts'
 import { loadNow } from '../recovery/loading.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
 import { openStoredLog } from './partition-opener.ts'
-import { OpenFiles } from '../files/segment-files.ts'
+import { OpenFiles } from '../files/open-files.ts'
 
 /** A single log outside of a store: the metadata log `__cluster_metadata-0`. */
 export interface OpenPartitionLogOptions {

@@ -12,7 +12,7 @@ import { isTopicId, readPartitionTopicId, writePartitionTopicId } from '../files
 import { ProducerState } from '../producers/producer-state.ts'
 import type { WrittenBytes } from '../segments/read-heat.ts'
 import type { SegmentHome } from '../segments/segment.ts'
-import type { OpenFiles } from '../files/segment-files.ts'
+import type { OpenFiles } from '../files/open-files.ts'
 import { SegmentedLog } from '../segments/segmented-log.ts'
 import { StoredLog } from './stored-log.ts'
 import type { LogPlace } from './log-place.ts'

@@ -400,11 +400,8 @@ export class StoredLog implements PartitionLog {
 
   maybeStartTransactionVerification(producer: VerifiedProducer): VerificationGuard | Refusal | undefined {
     const { producerId, producerEpoch, sequence, supportsEpochBump, nowMs } = producer
-    const known = this.#producers.producers.get(producerId)
-    if (known !== undefined && producerEpoch < known.producerEpoch) {
-      const message = `Epoch of producer ${producerId} is ${producerEpoch}, which is smaller than the last seen epoch ${known.producerEpoch}`
-      return new Refusal('INVALID_PRODUCER_EPOCH', message)
-    }
+    const refusal = this.#producers.refuseOldEpoch(producerId, producerEpoch)
+    if (refusal !== undefined) return refusal
     if (this.hasOngoingTransaction(producerId, producerEpoch)) return undefined
     return this.#producers.startVerification(producerId, sequence, producerEpoch, supportsEpochBump, nowMs)
   }

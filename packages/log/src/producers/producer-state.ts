@@ -1,4 +1,5 @@
 import type { Disk } from '@samsa/ports'
+import { Refusal } from '@samsa/protocol'
 import { offsetName, offsetOfName, SNAPSHOT_SUFFIX } from '../files/file-name.ts'
 import type { ActiveProducer, AppendOrigin } from '../partition-log-api.ts'
 import { ProducerAppend } from './producer-append.ts'
@@ -38,6 +39,7 @@ export interface ProducerStateOptions {
  * replay of the log after a restart. Kafka calls it ProducerStateManager.
  */
 export class ProducerState {
+  mapEndOffset = 0
   readonly #options: ProducerStateOptions
   readonly #producers = new Map<number, ProducerEntry>()
   readonly #verifications = new SparseMap<Verification>()
@@ -45,21 +47,11 @@ export class ProducerState {
   readonly #ongoing = new SparseMap<Transaction>()
   /** Ended, with the marker not yet below the high watermark. */
   readonly #unreplicated = new SparseMap<Transaction>()
-  #snapshots: number[]
-  #mapEndOffset = 0
+  #snapshots: number[] = []
   #lastSnapshotOffset = 0
 
   constructor(options: ProducerStateOptions) {
     this.#options = options
-    this.#snapshots = []
-  }
-
-  get mapEndOffset(): number {
-    return this.#mapEndOffset
-  }
-
-  set mapEndOffset(offset: number) {
-    this.#mapEndOffset = offset
   }
 
   get isEmpty(): boolean {
@@ -82,6 +74,14 @@ export class ProducerState {
   hasOngoingTransaction(producerId: number, producerEpoch: number): boolean {
     const entry = this.#producers.get(producerId)
     return entry !== undefined && entry.transactionStart >= 0 && entry.producerEpoch === producerEpoch
+  }
+
+  /** The refusal of a transaction whose producer has already written with a later epoch. */
+  refuseOldEpoch(producerId: number, producerEpoch: number): Refusal | undefined {
+    const known = this.#producers.get(producerId)
+    if (known === undefined || producerEpoch >= known.producerEpoch) return undefined
+    const message = `Epoch of producer ${producerId} is ${producerEpoch}, which is smaller than the last seen epoch ${known.producerEpoch}`
+    return new Refusal('INVALID_PRODUCER_EPOCH', message)
   }
 
   active(): ActiveProducer[] {
@@ -141,7 +141,7 @@ export class ProducerState {
 
   onLogStartOffset(logStartOffset: number): void {
     this.onHighWatermark(logStartOffset)
-    if (this.#mapEndOffset < logStartOffset) this.#mapEndOffset = logStartOffset
+    if (this.mapEndOffset < logStartOffset) this.mapEndOffset = logStartOffset
     this.#lastSnapshotOffset = this.latestSnapshotOffset ?? logStartOffset
   }
 
@@ -213,10 +213,10 @@ export class ProducerState {
 
   /** Writes a snapshot as of `mapEndOffset`, if that is past the last one. Returns its path. */
   takeSnapshot(): string | undefined {
-    if (this.#mapEndOffset <= this.#lastSnapshotOffset) return undefined
-    this.storeSnapshot(this.#mapEndOffset, encodeProducerSnapshot(this.#producers))
-    this.#lastSnapshotOffset = this.#mapEndOffset
-    return this.snapshotPath(this.#mapEndOffset)
+    if (this.mapEndOffset <= this.#lastSnapshotOffset) return undefined
+    this.storeSnapshot(this.mapEndOffset, encodeProducerSnapshot(this.#producers))
+    this.#lastSnapshotOffset = this.mapEndOffset
+    return this.snapshotPath(this.mapEndOffset)
   }
 
   storeSnapshot(offset: number, bytes: Uint8Array): void {
@@ -251,7 +251,7 @@ export class ProducerState {
     this.#clear()
     for (const snapshot of this.#snapshots.slice()) this.removeSnapshot(snapshot)
     this.#lastSnapshotOffset = 0
-    this.#mapEndOffset = offset
+    this.mapEndOffset = offset
   }
 
   /** Drops snapshots outside of the log and, if the end moved, starts again from the newest usable one. The caller replays the rest. */
@@ -259,7 +259,7 @@ export class ProducerState {
     for (const offset of this.#snapshots.slice()) {
       if (offset > logEndOffset || offset <= logStartOffset) this.removeSnapshot(offset)
     }
-    if (logEndOffset === this.#mapEndOffset) return this.onLogStartOffset(logStartOffset)
+    if (logEndOffset === this.mapEndOffset) return this.onLogStartOffset(logStartOffset)
     this.#clear()
     this.#loadNewestSnapshot(logStartOffset, nowMs)
   }
@@ -273,14 +273,14 @@ export class ProducerState {
       if (typeof entries !== 'string') {
         this.#adopt(entries, nowMs)
         this.#lastSnapshotOffset = offset
-        this.#mapEndOffset = offset
+        this.mapEndOffset = offset
         return
       }
       this.#options.onCorruptSnapshot(path, entries)
       this.removeSnapshot(offset)
     }
     this.#lastSnapshotOffset = logStartOffset
-    this.#mapEndOffset = logStartOffset
+    this.mapEndOffset = logStartOffset
   }
 
   #adopt(entries: readonly ProducerEntry[], nowMs: number): void {

@@ -8,7 +8,6 @@ import {
   OFFSET_INDEX_SUFFIX,
   offsetName,
   offsetOfName,
-  SEGMENT_SUFFIXES,
   SWAP_SUFFIX,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
@@ -315,15 +314,8 @@ function noteEpoch(epochs: LeaderEpochs, bytes: Uint8Array, at: number): void {
 }
 
 function dropSegments({ log, producerState }: LoaderOptions, segments: readonly Segment[]): void {
-  const { disk, folder } = log.home
   for (const segment of segments) {
-    log.segments.remove(segment)
-    segment.file.close()
-    for (const suffix of SEGMENT_SUFFIXES) {
-      const path = `${folder.path}/${offsetName(segment.baseOffset)}${suffix}`
-      if (disk.stat(path) !== undefined) disk.remove(path)
-    }
+    log.removeNow(segment)
     producerState.removeSnapshot(segment.baseOffset)
   }
-  log.folderDirty = true
 }

@@ -4,6 +4,7 @@ import { isIntact } from './batch-scan.ts'
 import { withFailures } from '../cleaning/job-outcome.ts'
 import type { JobFailure } from '../cleaning/job-outcome.ts'
 import { joinedBytes } from '../partition/joined-bytes.ts'
+import { MAX_RELATIVE_OFFSET } from '../segments/offset-index.ts'
 
 const READ_BYTES = 1024 * 1024
 
@@ -27,8 +28,6 @@ export interface ScanOutput {
   /** The headers of the intact batches one after another; of control batches all bytes, since their markers count. */
   readonly headers: Uint8Array
 }
-
-const MAX_RELATIVE_OFFSET = 2147483647
 
 /** Checks every batch's CRC and that offsets increase. The rest of recovery needs only the headers. */
 export default function scanForRecovery(input: ScanInput, { disk }: JobContext): ScanOutput | JobFailure {

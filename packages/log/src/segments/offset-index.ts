@@ -3,6 +3,9 @@ import { IndexEntries } from './index-entries.ts'
 import type { EntryLayout } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
+/** The indexes store offsets as an int32 from the segment's base. */
+export const MAX_RELATIVE_OFFSET = 2147483647
+
 /** A batch's last offset and where it begins. */
 export interface OffsetPosition {
   readonly lastOffset: number

@@ -3,7 +3,7 @@ import type { Disk, File } from '@samsa/ports'
 import { batchHeader, LOG_OVERHEAD, readInt32, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { LOG_SUFFIX } from '../files/file-name.ts'
 import type { SegmentName } from '../files/file-name.ts'
-import type { FileHolder, OpenFiles } from '../files/segment-files.ts'
+import type { FileHolder, OpenFiles } from '../files/open-files.ts'
 
 /** The buffer for reading headers. All reads here are synchronous, so they share it. */
 const window = new Uint8Array(8 * 1024)

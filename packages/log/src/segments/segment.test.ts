@@ -4,7 +4,7 @@ import { batchHeader, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, writeInt32 } from '@s
 import { MemoryDisk } from '@samsa/sim'
 import fc from 'fast-check'
 import { buildTestBatch } from '../../test/log-world.ts'
-import { OpenFiles } from '../files/segment-files.ts'
+import { OpenFiles } from '../files/open-files.ts'
 import { Segment } from './segment.ts'
 import type { SegmentHome } from './segment.ts'
 

@@ -6,19 +6,18 @@ import type { SegmentName } from '../files/file-name.ts'
 import type { ReadChecks } from '../integrity/read-checks.ts'
 import { SegmentHealth } from '../integrity/segment-health.ts'
 import { IndexFile } from './index-file.ts'
-import { OffsetIndex } from './offset-index.ts'
+import { MAX_RELATIVE_OFFSET, OffsetIndex } from './offset-index.ts'
 import { RecentBatches } from './recent-batches.ts'
 import { ReadHeat } from './read-heat.ts'
 import type { WrittenBytes } from './read-heat.ts'
 import { SegmentFile } from './segment-file.ts'
-import type { OpenFiles } from '../files/segment-files.ts'
+import type { OpenFiles } from '../files/open-files.ts'
 import { TimeIndex } from './time-index.ts'
 import type { TimestampOffset } from './time-index.ts'
 import { TransactionIndex } from './transaction-index.ts'
 
 /** Index entries are written to the files when an eighth of them waits, or this many: a page of the offset index. */
 const ENTRIES_PER_WRITE = 512
-const MAX_RELATIVE_OFFSET = 2147483647
 
 /** Where the segments of one log live; shared by them, so that a rename of the folder reaches all. */
 export interface SegmentHome {
@@ -159,7 +158,7 @@ export class Segment {
   }
 
   /**
-   * Writes whole batches at the end in one gathered write, then notes them in the indexes. `bytes` are the same bytes as one array, for the headers.
+   * Writes whole batches at the end with one call, then notes them in the indexes.
    * On a disk error nothing is counted: recovery truncates the partial write.
    */
   append(bytes: Uint8Array, indexIntervalBytes: number): void {
@@ -168,11 +167,11 @@ export class Segment {
     this.file.get().write([bytes], this.sizeBytes)
     this.isDirty = true
     this.heat.wrote(bytes.length)
-    this.noteBatches(bytes, indexIntervalBytes)
+    this.#noteBatches(bytes, indexIntervalBytes)
   }
 
-  /** Indexes the batches that begin at the current end. Also used by recovery. */
-  noteBatches(bytes: Uint8Array, indexIntervalBytes: number): void {
+  /** Indexes the batches that begin at the current end. */
+  #noteBatches(bytes: Uint8Array, indexIntervalBytes: number): void {
     for (let at = 0; at < bytes.length;) {
       const sizeBytes = batchHeader.sizeBytes(bytes, at)
       this.noteBatch(bytes, at, sizeBytes, indexIntervalBytes)

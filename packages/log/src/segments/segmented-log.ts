@@ -66,7 +66,7 @@ export class SegmentedLog {
       const endOffset = active.nextOffset()
       if (endOffset > this.recoveryPoint) this.unflushedEnds.add(endOffset)
     }
-    if (active.baseOffset === base && active.sizeBytes === 0) this.#dropNow(active)
+    if (active.baseOffset === base && active.sizeBytes === 0) this.removeNow(active)
     else {
       active.seal()
       if (this.home.checks !== undefined) active.health.closedModifiedMs = active.modifiedMs
@@ -123,7 +123,7 @@ export class SegmentedLog {
   truncateTo(offset: number, nowMs: number): Segment[] {
     assert(offset >= this.segments.first.baseOffset, 'a truncation keeps the first segment')
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
-    for (const segment of removed.toReversed()) this.#dropNow(segment)
+    for (const segment of removed.toReversed()) this.removeNow(segment)
     this.unflushedEnds.keepOnly(this.recoveryPoint, offset)
     // Otherwise a loss of power could bring them back behind the shortened segment.
     if (removed.length > 0) this.home.disk.syncDirectory(this.home.folder.path)
@@ -137,7 +137,7 @@ export class SegmentedLog {
   /** Removes all segments and begins at `offset`. Returns what was removed. */
   truncateFullyAndStartAt(offset: number, nowMs: number): Segment[] {
     const removed = [...this.segments.all()]
-    for (const segment of removed.toReversed()) this.#dropNow(segment)
+    for (const segment of removed.toReversed()) this.removeNow(segment)
     this.unflushedEnds.keepOnly(offset, offset)
     this.segments.add(this.createSegment(offset, nowMs))
     this.logEndOffset = offset
@@ -186,7 +186,8 @@ export class SegmentedLog {
     return segment.positionOf(bound)
   }
 
-  #dropNow(segment: Segment): void {
+  /** Takes a segment out of the log and removes its files at once. */
+  removeNow(segment: Segment): void {
     this.segments.remove(segment)
     segment.file.close()
     const base = `${this.home.folder.path}/${offsetName(segment.baseOffset)}`

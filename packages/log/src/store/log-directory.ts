@@ -14,7 +14,7 @@ import {
   readOffsetCheckpoint,
   RECOVERY_POINT_FILE,
 } from '../files/offset-checkpoint.ts'
-import type { OffsetsByPartition } from '../files/offset-checkpoint.ts'
+import type { OffsetsByPartition, PartitionOffset } from '../files/offset-checkpoint.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 
 const LOCK_FILE = '.lock'
@@ -165,22 +165,22 @@ export class LogDirectory implements LogDirectoryState {
   }
 }
 
-function crashRecoveryLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
+function crashRecoveryLines(logs: readonly StoredLog[]): PartitionOffset[] {
   return logs.map(({ topic, partition, log }) => ({ topic, partition, offset: log.crashRecoveryPoint }))
 }
 
-function recoveryLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
+function recoveryLines(logs: readonly StoredLog[]): PartitionOffset[] {
   return logs.map(({ topic, partition, log }) => ({ topic, partition, offset: log.safeRecoveryPoint }))
 }
 
 /** The first segment's name gives the start of most logs. A tiered log without a line would begin at 0. */
-function logStartLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
+function logStartLines(logs: readonly StoredLog[]): PartitionOffset[] {
   return logs
     .filter(({ logStartOffset, log, tier }) => tier.isEnabled || logStartOffset !== log.segments.first.baseOffset)
     .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }))
 }
 
-function cleanerLines(offsets: OffsetsByPartition): { topic: string; partition: number; offset: number }[] {
+function cleanerLines(offsets: OffsetsByPartition): PartitionOffset[] {
   return Array.from(offsets, ([name, offset]) => {
     const dash = name.lastIndexOf('-')
     return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)), offset }
@@ -188,7 +188,7 @@ function cleanerLines(offsets: OffsetsByPartition): { topic: string; partition: 
 }
 
 /** Stays below a truncation that is not durable: after a loss of power, the batches that it has removed must not count as committed. */
-function highWatermarkLines(logs: readonly StoredLog[]): { topic: string; partition: number; offset: number }[] {
+function highWatermarkLines(logs: readonly StoredLog[]): PartitionOffset[] {
   return logs.map(({ topic, partition, highWatermark, flushQueue }) => ({
     topic,
     partition,

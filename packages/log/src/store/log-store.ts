@@ -10,7 +10,7 @@ import type { CreateLogOptions, LoadOptions, LogDirectoryState, LogDirectoryUsag
 import type { PartitionLog } from '../partition-log-api.ts'
 import { openStoredLog } from '../partition/partition-opener.ts'
 import type { LogContext } from '../partition/partition-opener.ts'
-import { OpenFiles } from '../files/segment-files.ts'
+import { OpenFiles } from '../files/open-files.ts'
 import { sparingDisk } from '../files/sparing-disk.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { LogPlace } from '../partition/log-place.ts'

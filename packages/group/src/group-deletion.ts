@@ -12,6 +12,7 @@ import type { Scope } from './scope.ts'
 import { shareGroupTombstones } from './share/records.ts'
 import { deleteState, topicsWithState } from './share/state-partitions.ts'
 import { streamsGroupTombstones } from './streams/records.ts'
+import { classicGroupTombstone } from './classic/classic-group.ts'
 
 export type DeletedGroups = NonNullable<Input<typeof DeleteGroupsResponse>['results']>[number][]
 
@@ -78,5 +79,5 @@ export function expireGroups({ decision, settings, counters, groups, timers }: S
 export function tombstonesOf(group: Group): GroupRecord[] {
   if (group.type === 'streams') return streamsGroupTombstones(group)
   if (group.type === 'share') return shareGroupTombstones(group.groupId)
-  return group.type === 'consumer' ? groupTombstones(group) : [{ type: 'GroupMetadata', key: { group: group.groupId }, value: null }]
+  return group.type === 'consumer' ? groupTombstones(group) : [classicGroupTombstone(group.groupId)]
 }

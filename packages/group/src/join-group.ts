@@ -9,7 +9,7 @@ import { joinConsumerGroup } from './migration/join.ts'
 import type { GroupRecord } from './record.ts'
 import type { Scope } from './scope.ts'
 
-/** JoinGroup: to a group of either kind, or to a new classic one. An empty consumer or streams group is replaced. */
+/** JoinGroup: to a classic or consumer group, or to a new classic one. An empty consumer or streams group is replaced. */
 export function joinGroup(scope: Scope, join: Join): void {
   const { decision, groups, settings } = scope
   const { groupId, memberId, sessionTimeoutMs } = join.request

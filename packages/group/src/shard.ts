@@ -295,7 +295,7 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => deleteGroups(scope, this.#offsets, groupIds, to))
   }
 
-  /** Topics were created, changed or deleted: their consumer groups refresh their metadata with the next heartbeat. */
+  /** Topics were created, changed or deleted: their consumer and share groups refresh their metadata with the next heartbeat. */
   topicsChanged(nowMs: number, { changed, hasCreated }: TopicsChange): readonly Effect[] {
     if (hasCreated) this.#newTopicsVersion = this.#topics.version
     const names = new Set(changed)

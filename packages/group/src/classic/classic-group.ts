@@ -310,6 +310,10 @@ export class ClassicGroup {
   }
 }
 
+export function classicGroupTombstone(groupId: string): GroupRecord {
+  return { type: 'GroupMetadata', key: { group: groupId }, value: null }
+}
+
 /** Builds a group from its record. Old record versions have no timestamps. */
 export function loadedClassicGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const timestampMs = value.currentStateTimestamp === -1 ? undefined : value.currentStateTimestamp

@@ -21,7 +21,7 @@ export interface Join {
 }
 
 /** From this version on a new member must come back with the id it was given (KIP-394). */
-const KNOWN_MEMBER_ID_VERSION = 4
+export const KNOWN_MEMBER_ID_VERSION = 4
 /** From this version on, a response can instruct the leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 

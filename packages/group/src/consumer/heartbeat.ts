@@ -15,7 +15,7 @@ import { reconcile, updateGroupEpoch, updateTarget } from './rebalance.ts'
 import type { MemberChange } from './rebalance.ts'
 import { currentAssignmentRecord, memberRecord } from './records.ts'
 import { updateRegexes } from './regexes.ts'
-import { answerWith, staticMemberBy, unknownMember } from '../modern/heartbeats.ts'
+import { answerWith, knownMember } from '../modern/heartbeats.ts'
 
 type HeartbeatBody = Input<typeof ConsumerGroupHeartbeatResponse>
 
@@ -111,8 +111,7 @@ function leave(scope: Scope, request: ConsumerGroupHeartbeatRequest, to: Answer<
   const { groupId, memberId, instanceId, memberEpoch } = request
   const group = knownGroup(scope, groupId)
   if (group instanceof Refusal) return group
-  const member =
-    instanceId === null ? (group.members.get(memberId) ?? unknownMember(group, memberId)) : staticMemberBy(group, instanceId, memberId)
+  const member = knownMember(group, memberId, instanceId)
   if (member instanceof Refusal) return member
   if (instanceId !== null && memberEpoch === LEAVE_STATIC_EPOCH) {
     // Its partitions are kept for its return, with their assignment epochs reset.

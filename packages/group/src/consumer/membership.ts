@@ -7,7 +7,7 @@ import { LEAVE_STATIC_EPOCH, newMember } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { epochProblem } from './heartbeat-checks.ts'
 import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from './records.ts'
-import { staticMemberBy, unknownMember, unreleasedInstance } from '../modern/heartbeats.ts'
+import { knownMember, unknownMember, unreleasedInstance } from '../modern/heartbeats.ts'
 
 /** The sender of a request to join or stay in the group. */
 export interface Applicant {
@@ -53,7 +53,7 @@ function staticMemberOf(
 ): ConsumerMember | Refusal {
   const current = group.staticMember(instanceId)
   if (!mayJoin) {
-    const known = staticMemberBy(group, instanceId, memberId)
+    const known = knownMember(group, memberId, instanceId)
     if (known instanceof Refusal || memberEpoch === undefined) return known
     return epochProblem(known, memberEpoch, owned) ?? known
   }

@@ -1,6 +1,7 @@
 import { once } from '@samsa/coordinator'
 import type { ConsumerGroupHeartbeatRequest, ConsumerProtocolSubscription } from '@samsa/protocol'
 import { errors, Refusal } from '@samsa/protocol'
+import { KNOWN_MEMBER_ID_VERSION } from '../classic/join.ts'
 import type { Join } from '../classic/join.ts'
 import type { Decision } from '../effect.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
@@ -15,9 +16,6 @@ import type { GroupRecord } from '../record.ts'
 import type { Scope } from '../scope.ts'
 import { downgrade, mayDowngradeReplacing, undoDowngrade } from './downgrade.ts'
 import { readSubscription } from './embedded-protocol.ts'
-
-/** From this version on a new member must come back with the id it was given (KIP-394). */
-const KNOWN_MEMBER_ID_VERSION = 4
 
 /** JoinGroup of a member of the classic protocol in a consumer group: it is reconciled individually and does not wait for others. */
 export function joinConsumerGroup(scope: Scope, group: ConsumerGroup, join: Join): void {

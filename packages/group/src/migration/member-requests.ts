@@ -7,7 +7,7 @@ import type { ClassicFacts, ConsumerMember } from '../consumer/consumer-member.t
 import { fenceMembers } from '../consumer/fence.ts'
 import type { Scope } from '../scope.ts'
 import { writeAssignment } from './embedded-protocol.ts'
-import { staticMemberBy, unknownMember } from '../modern/heartbeats.ts'
+import { knownMember } from '../modern/heartbeats.ts'
 
 /** A member of the classic protocol. */
 interface ClassicProtocolMember {
@@ -71,19 +71,16 @@ export function leaveConsumerGroup(
 }
 
 function leavingMember(group: ConsumerGroup, memberId: string, instanceId: string | null): ConsumerMember | Refusal {
-  if (instanceId === null) return group.members.get(memberId) ?? unknownMember(group, memberId)
   // An administrator knows the instance id only.
-  return staticMemberBy(group, instanceId, memberId === '' ? (group.staticMembers.get(instanceId) ?? '') : memberId)
+  const id = memberId === '' && instanceId !== null ? (group.staticMembers.get(instanceId) ?? '') : memberId
+  return knownMember(group, id, instanceId)
 }
 
 function classicMemberOf(
   group: ConsumerGroup,
   { memberId, groupInstanceId, generationId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId' | 'generationId'>,
 ): ClassicProtocolMember | Refusal {
-  const member =
-    groupInstanceId === null
-      ? (group.members.get(memberId) ?? unknownMember(group, memberId))
-      : staticMemberBy(group, groupInstanceId, memberId)
+  const member = knownMember(group, memberId, groupInstanceId)
   if (member instanceof Refusal) return member
   const { classic } = member
   if (classic === null) return new Refusal('UNKNOWN_MEMBER_ID')

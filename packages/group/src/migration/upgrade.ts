@@ -1,4 +1,5 @@
 import { errors, Refusal } from '@samsa/protocol'
+import { classicGroupTombstone } from '../classic/classic-group.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { ConsumerGroup } from '../consumer/consumer-group.ts'
@@ -25,7 +26,7 @@ export function openGroup(scope: Scope, groupId: string, mayCreate: boolean, rec
   if (group.type === 'consumer') return group
   if (!mayCreate || group.type !== 'classic') return new Refusal('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
   if (group.state !== 'Empty') return upgrade(scope, group, records)
-  records.push(tombstoneOf(group))
+  records.push(classicGroupTombstone(groupId))
   return new ConsumerGroup(groupId)
 }
 
@@ -53,7 +54,7 @@ function upgrade(scope: Scope, group: ClassicGroup, records: GroupRecord[]): Con
     made.updateMember(converted.member)
   }
   made.metadataHash = scope.hashes.hashOf(topics, made.subscribedTopics.keys())
-  records.push(tombstoneOf(group), ...groupRecords(made))
+  records.push(classicGroupTombstone(groupId), ...groupRecords(made))
   for (const { memberId, classic } of made.members.values()) {
     timers.set(decision, { on: 'session', groupId, memberId }, classic?.sessionTimeoutMs ?? 0)
   }
@@ -107,10 +108,6 @@ function targetOf({ assignment }: ClassicMember, topics: GroupTopics): Partition
     if (id !== undefined && partitions.length > 0) target.set(id, new Set(partitions))
   }
   return target
-}
-
-function tombstoneOf({ groupId }: ClassicGroup): GroupRecord {
-  return { type: 'GroupMetadata', key: { group: groupId }, value: null }
 }
 
 function cannot(groupId: string, why: string): Refusal {

@@ -30,12 +30,13 @@ export function unknownMember({ groupId }: { readonly groupId: string }, memberI
   return new Refusal('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of group ${groupId}.`)
 }
 
-/** The static member with this instance id, if it also has this member id. */
-export function staticMemberBy<Member extends { readonly memberId: string }>(
-  group: { staticMember(instanceId: string): Member | undefined },
-  instanceId: string,
+/** The member with this id. With an instance id it must be the static member of that id. */
+export function knownMember<Member extends { readonly memberId: string }>(
+  group: { readonly groupId: string; readonly members: ReadonlyMap<string, Member>; staticMember(instanceId: string): Member | undefined },
   memberId: string,
+  instanceId: string | null,
 ): Member | Refusal {
+  if (instanceId === null) return group.members.get(memberId) ?? unknownMember(group, memberId)
   const member = group.staticMember(instanceId)
   if (member === undefined) return new Refusal('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`)
   if (member.memberId === memberId) return member

@@ -2,7 +2,7 @@
 const METADATA_REFRESH_INTERVAL_MS = 2147483647
 
 /**
- * A group whose assignment the coordinator computes. Decisions produce records, and only applying them changes the group. The one exception
+ * A consumer or share group. Decisions produce records, and only applying them changes the group. The one exception
  * is the metadata refresh deadline, which is not in the log.
  */
 export class ModernGroup {

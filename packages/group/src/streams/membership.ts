@@ -1,7 +1,7 @@
 import { Refusal } from '@samsa/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@samsa/protocol'
 import { LEAVE_STATIC_EPOCH } from '../consumer/consumer-member.ts'
-import { fencedEpoch, RETRY_MS, staticMemberBy, unknownMember, unreleasedInstance } from '../modern/heartbeats.ts'
+import { fencedEpoch, knownMember, RETRY_MS, unreleasedInstance } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
 import type { Scope } from '../scope.ts'
 import type { TimerEvent } from '../timers.ts'
@@ -11,6 +11,7 @@ import { memberStates, newMember } from './streams-member.ts'
 import type { StreamsMember } from './streams-member.ts'
 import { hasAllTasks, NO_TASKS } from './tasks.ts'
 import type { Tasks } from './tasks.ts'
+import { classicGroupTombstone } from '../classic/classic-group.ts'
 
 export function knownGroup({ groups }: Scope, groupId: string): StreamsGroup | Refusal {
   const group = groups.get(groupId)
@@ -29,12 +30,8 @@ export function openGroup(
     return memberEpoch === 0 ? new StreamsGroup(groupId) : new Refusal('GROUP_ID_NOT_FOUND', `Streams group ${groupId} not found.`)
   }
   if (memberEpoch !== 0 || group.type !== 'classic' || group.state !== 'Empty') return knownGroup(scope, groupId)
-  records.push({ type: 'GroupMetadata', key: { group: groupId }, value: null })
+  records.push(classicGroupTombstone(groupId))
   return new StreamsGroup(groupId)
-}
-
-export function knownMember(group: StreamsGroup, memberId: string, instanceId: string | null): StreamsMember | Refusal {
-  return instanceId === null ? (group.members.get(memberId) ?? unknownMember(group, memberId)) : staticMemberBy(group, instanceId, memberId)
 }
 
 /** The sender of a heartbeat with an epoch above 0. */

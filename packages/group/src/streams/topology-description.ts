@@ -2,10 +2,10 @@
 import { elapsedMs } from '@samsa/coordinator'
 import { Refusal } from '@samsa/protocol'
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '@samsa/protocol'
-import { invalid } from '../modern/heartbeats.ts'
+import { invalid, knownMember } from '../modern/heartbeats.ts'
 import type { Scope } from '../scope.ts'
 import { blankProblem } from './heartbeat-checks.ts'
-import { knownGroup, knownMember } from './membership.ts'
+import { knownGroup } from './membership.ts'
 import type { StreamsGroup } from './streams-group.ts'
 
 const REQUEST_INTERVAL_MS = 30_000

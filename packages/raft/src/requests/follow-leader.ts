@@ -1,12 +1,12 @@
 import type { Replica } from '../replica.ts'
-import type { Leader } from '../roles/role.ts'
+import type { LeaderPlace } from '../roles/role.ts'
 import type { RoleChanges } from '../roles/role-changes.ts'
 
 /**
  * Changes the role if another replica reports a newer epoch or a leader that was not known (undefined: it knows no leader). Returns false
  * if the report is inconsistent with this replica's state: an epoch never has two leaders.
  */
-export function followLeader(nowMs: number, replica: Replica, roles: RoleChanges, epoch: number, leader: Leader | undefined): boolean {
+export function followLeader(nowMs: number, replica: Replica, roles: RoleChanges, epoch: number, leader: LeaderPlace | undefined): boolean {
   const role = roles.current
   if (leader?.id === replica.key.id) {
     // Other replicas know this one as the leader of an epoch in which it has resigned, or which it lost with its disk.

@@ -7,7 +7,7 @@ import { voterCorrection } from '../requests/voter-correction.ts'
 import type { OffsetAndEpoch } from '../replicated-log.ts'
 import type { IncomingSnapshot } from '../snapshot-store.ts'
 import type { ReplicaKey } from '../voter-set.ts'
-import type { Leader, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 
 /** The time after which a voter replaces a dead leader. The other voters need the delay to notice it too, and the random part keeps elections apart. */
 const SUCCESSION_DELAY_MS = 50
@@ -16,7 +16,7 @@ const SUCCESSION_SPREAD_MS = 100
 /** Fetches the log of the epoch's leader (Kafka's FollowerState). If a voter cannot fetch for too long, it becomes `prospective`. */
 export class Follower implements Role {
   readonly name = 'follower'
-  readonly leader: Leader
+  readonly leader: LeaderPlace
   readonly vote: ReplicaKey | undefined
   readonly #replica: Replica
   readonly #transitions: Transitions
@@ -30,7 +30,7 @@ export class Follower implements Role {
   /** The snapshot that is being fetched in place of the log. */
   #snapshot: IncomingSnapshot | undefined
 
-  constructor(replica: Replica, transitions: Transitions, leader: Leader, vote: ReplicaKey | undefined, nowMs: number) {
+  constructor(replica: Replica, transitions: Transitions, leader: LeaderPlace, vote: ReplicaKey | undefined, nowMs: number) {
     assert(leader.endpoints.length > 0, 'a follower knows where its leader listens')
     this.#replica = replica
     this.#transitions = transitions

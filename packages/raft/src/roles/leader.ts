@@ -5,7 +5,7 @@ import { beginQuorumEpochRequest } from '../requests/begin-quorum-epoch.ts'
 import type { WaitingFetch } from '../requests/fetch.ts'
 import type { ReplicaKey, VoterSet } from '../voter-set.ts'
 import { Followers } from './followers.ts'
-import type { Leader as LeaderPlace, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 import type { VoterChange } from './voter-change.ts'
 
 /** A leader resigns if no majority has fetched for this many fetch timeouts. */

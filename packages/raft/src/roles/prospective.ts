@@ -2,7 +2,7 @@ import type { Replica } from '../replica.ts'
 import { askForVotes } from '../requests/vote.ts'
 import type { ReplicaKey } from '../voter-set.ts'
 import { grantsWithoutLeader } from './role.ts'
-import type { Leader, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 import { Votes } from './votes.ts'
 
 /**
@@ -12,7 +12,7 @@ import { Votes } from './votes.ts'
 export class Prospective implements Role {
   readonly name = 'prospective'
   /** The leader until the fetches failed. */
-  readonly leader: Leader | undefined
+  readonly leader: LeaderPlace | undefined
   readonly vote: ReplicaKey | undefined
   readonly votes: Votes
   readonly electionAtMs: number

@@ -1,7 +1,7 @@
 import type { Replica } from '../replica.ts'
 import { endQuorumEpochRequest } from '../requests/end-quorum-epoch.ts'
 import type { ReplicaKey } from '../voter-set.ts'
-import type { Leader, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 
 /**
  * Led this epoch and has resigned, because it stops or has lost contact with the majority (Kafka's ResignedState). It sends EndQuorumEpoch
@@ -9,7 +9,7 @@ import type { Leader, Role, Transitions } from './role.ts'
  */
 export class Resigned implements Role {
   readonly name = 'resigned'
-  readonly leader: Leader
+  readonly leader: LeaderPlace
   readonly vote = undefined
   readonly electionAtMs: number
   readonly #replica: Replica

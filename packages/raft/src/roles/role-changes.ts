@@ -9,7 +9,7 @@ import { Follower } from './follower.ts'
 import { Leader } from './leader.ts'
 import { Prospective } from './prospective.ts'
 import { Resigned } from './resigned.ts'
-import type { Leader as LeaderPlace, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 import { Unattached } from './unattached.ts'
 
 /**

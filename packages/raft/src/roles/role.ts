@@ -7,7 +7,7 @@ export type RaftRole = 'unattached' | 'prospective' | 'candidate' | 'follower' |
 export interface Role {
   readonly name: RaftRole
   /** The leader of the epoch; undefined while it is not known. */
-  readonly leader: Leader | undefined
+  readonly leader: LeaderPlace | undefined
   /** The candidate that got this replica's vote in this epoch. A replica votes once per epoch. */
   readonly vote: ReplicaKey | undefined
   /**
@@ -20,7 +20,7 @@ export interface Role {
   end?(nowMs: number): void
 }
 
-export interface Leader {
+export interface LeaderPlace {
   readonly id: number
   /** Empty if the address of the leader is not known. */
   readonly endpoints: readonly Endpoint[]
@@ -29,8 +29,8 @@ export interface Leader {
 /** The changes from one role to another. */
 export interface Transitions {
   /** Becomes `unattached`, in this epoch or a higher one. */
-  toUnattached(nowMs: number, epoch: number, leader?: Leader): void
-  toFollower(nowMs: number, epoch: number, leader: Leader): void
+  toUnattached(nowMs: number, epoch: number, leader?: LeaderPlace): void
+  toFollower(nowMs: number, epoch: number, leader: LeaderPlace): void
   toProspective(nowMs: number): void
   toCandidate(nowMs: number): void
   toLeader(nowMs: number, grantingVoters: readonly number[]): void

@@ -2,12 +2,12 @@ import type { Replica } from '../replica.ts'
 import { fetchFromBootstrap } from '../requests/fetch.ts'
 import type { ReplicaKey } from '../voter-set.ts'
 import { grantsWithoutLeader } from './role.ts'
-import type { Leader, Role, Transitions } from './role.ts'
+import type { LeaderPlace, Role, Transitions } from './role.ts'
 
 /** Knows no leader: asks other replicas for one and, if it is a voter, starts a pre-vote after a timeout (Kafka's UnattachedState). */
 export class Unattached implements Role {
   readonly name = 'unattached'
-  readonly leader: Leader | undefined
+  readonly leader: LeaderPlace | undefined
   readonly vote: ReplicaKey | undefined
   readonly electionAtMs: number
   readonly #replica: Replica
@@ -16,7 +16,7 @@ export class Unattached implements Role {
   constructor(
     replica: Replica,
     transitions: Transitions,
-    state: { readonly leader?: Leader | undefined; readonly vote?: ReplicaKey | undefined; readonly electionAtMs: number },
+    state: { readonly leader?: LeaderPlace | undefined; readonly vote?: ReplicaKey | undefined; readonly electionAtMs: number },
   ) {
     this.#replica = replica
     this.#transitions = transitions

@@ -133,7 +133,7 @@ export class OperatedCluster {
 }
 
 function formatController(nodes: SimNodes, releaseVersion: MetadataVersion): void {
-  const places = { directories: ['/data/a', '/data/meta'], metadataLogDirectory: '/data/meta', controllerListenerName: 'CONTROLLER' }
+  const places = { directories: ['/data/a', '/data/meta'], metadataLogDirectory: '/data/meta' }
   const flags = { isController: true, ignoreFormatted: false, unstableFeatureVersionsEnabled: false, hasDynamicQuorum: false }
   const world = { disk: new MemoryDisk(nodes.machine(9).volume), random: nodes.machine(1).world.random, digests, nowMs: 0, print: () => {} }
   formatDurably({ nodeId: 9, clusterId: CLUSTER_ID, releaseVersion, ...places, ...flags }, world)

@@ -153,7 +153,6 @@ function formatDynamic(
       directories: config.logDirs,
       metadataLogDirectory: metadataLogDir,
       isController,
-      controllerListenerName: 'CONTROLLER',
       ignoreFormatted: false,
       unstableFeatureVersionsEnabled: false,
       hasDynamicQuorum: true,

@@ -42,7 +42,6 @@ function formatByTool(disk: Disk, prng: Prng): void {
     clusterId: 'oQc6YfzeSbK4cYFlY0vW7Q',
     directories,
     metadataLogDirectory: '/meta',
-    controllerListenerName: 'CONTROLLER',
     isController: true,
     ignoreFormatted: false,
     unstableFeatureVersionsEnabled: false,

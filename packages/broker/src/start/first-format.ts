@@ -87,7 +87,6 @@ export function formatIfEmpty(world: World, config: BrokerConfig, hostName: stri
       directories,
       metadataLogDirectory: config.metadataLogDir,
       isController: config.isController,
-      controllerListenerName: config.controllerListenerNames[0] ?? 'CONTROLLER',
       ignoreFormatted: false,
       unstableFeatureVersionsEnabled: config.get('unstable.feature.versions.enable'),
       hasDynamicQuorum,

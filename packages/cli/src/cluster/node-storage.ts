@@ -41,7 +41,6 @@ export function formatController(config: BrokerConfig, clusterId: string, initia
       directories: [...new Set([...config.logDirs, config.metadataLogDir])],
       metadataLogDirectory: config.metadataLogDir,
       isController: true,
-      controllerListenerName: config.controllerListenerNames[0] ?? 'CONTROLLER',
       ignoreFormatted: true,
       unstableFeatureVersionsEnabled: config.get('unstable.feature.versions.enable'),
       hasDynamicQuorum: true,

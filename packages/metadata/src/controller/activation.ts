@@ -1,5 +1,5 @@
 import { assert } from '@samsa/stdx'
-import { METADATA_VERSION_FEATURE } from '../features/feature.ts'
+import { ELR_FEATURE, METADATA_VERSION_FEATURE } from '../features/feature.ts'
 import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { ResourceType } from '../image/keys.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
@@ -29,7 +29,7 @@ export function activationRecords(input: ActivationInput): Activation {
   const aborted = input.openTransaction ? [makeRecord('AbortTransactionRecord', 0, { reason: 'Controller failover' })] : []
   if (input.metadataVersion !== undefined) return { records: aborted, atomic: true }
   const records: MetadataRecord[] = [...input.bootstrapRecords]
-  if (featureLevel(records, 'eligible.leader.replicas.version') > 0) {
+  if (featureLevel(records, ELR_FEATURE) > 0) {
     const cluster = { type: ResourceType.BROKER, name: '' }
     records.push(configRecord(cluster, 'min.insync.replicas', String(input.defaultMinInSyncReplicas)))
   }

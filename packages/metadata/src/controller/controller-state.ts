@@ -10,6 +10,7 @@ import type { UsableBroker } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { BrokerHeartbeats } from './broker-heartbeats.ts'
 import type { ControllerOptions } from './types.ts'
+import { ELR_FEATURE } from '../features/feature.ts'
 
 const noConfigs: ReadonlyMap<string, string> = new Map()
 
@@ -72,7 +73,7 @@ export class ControllerState {
   }
 
   get elrEnabled(): boolean {
-    return (this.#image.features.finalizedVersions.get('eligible.leader.replicas.version') ?? 0) >= 1
+    return (this.#image.features.finalizedVersions.get(ELR_FEATURE) ?? 0) >= 1
   }
 
   topic(name: string): TopicImage | undefined {

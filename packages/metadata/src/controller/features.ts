@@ -1,6 +1,13 @@
 import { Refusal } from '@samsa/protocol'
 import type { Input, UpdateFeaturesRequest, UpdateFeaturesResponse } from '@samsa/protocol'
-import { featureOf, KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE, supportedFeatures, unmetDependency } from '../features/feature.ts'
+import {
+  ELR_FEATURE,
+  featureOf,
+  KRAFT_VERSION_FEATURE,
+  METADATA_VERSION_FEATURE,
+  supportedFeatures,
+  unmetDependency,
+} from '../features/feature.ts'
 import { latestTestingLevel, metadataVersionOf, metadataVersionSupports, recordsDiffer } from '../features/metadata-version.ts'
 import { ResourceType } from '../image/keys.ts'
 import type { VersionRange } from '../image/metadata-image.ts'
@@ -10,7 +17,6 @@ import { ErrorCode } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import type { ControllerContext, ControllerResult } from './types.ts'
 
-const ELR_FEATURE = 'eligible.leader.replicas.version'
 const MIN_ISR = 'min.insync.replicas'
 const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const
 const disabled: VersionRange = { min: 0, max: 0 }

@@ -3,6 +3,7 @@ import { LATEST_PRODUCTION_LEVEL, latestTestingLevel, metadataVersionName } from
 
 export const METADATA_VERSION_FEATURE = 'metadata.version'
 export const KRAFT_VERSION_FEATURE = 'kraft.version'
+export const ELR_FEATURE = 'eligible.leader.replicas.version'
 
 /** A feature other than metadata.version. */
 export interface Feature {
@@ -31,7 +32,7 @@ export const productionFeatures: readonly Feature[] = [
   feature(KRAFT_VERSION_FEATURE, [21]),
   feature('transaction.version', [24, 24]),
   feature('group.version', [22]),
-  feature('eligible.leader.replicas.version', [26], [new Map([[METADATA_VERSION_FEATURE, 23]])]),
+  feature(ELR_FEATURE, [26], [new Map([[METADATA_VERSION_FEATURE, 23]])]),
   feature('share.version', [28, 31]),
   feature('streams.version', [29]),
 ]

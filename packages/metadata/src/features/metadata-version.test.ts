@@ -34,7 +34,6 @@ test('each feature and record version begins at the same metadata.version as in 
     'addressRanges: false, 4.4-IV1 true',
     'controllerUnregistration: false, 4.4-IV2 true',
     'registerBroker: 1, 3.4-IV0 2, 3.7-IV2 3, 4.3-IV0 4',
-    'brokerRegistrationChange: 1, 3.7-IV2 2, 4.3-IV0 3',
     'partition: 0, 3.7-IV2 1, 4.0-IV1 2',
   ])
 })

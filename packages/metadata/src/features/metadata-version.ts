@@ -76,6 +76,5 @@ export const metadataVersionSupports = {
 /** The record versions for a metadata.version. */
 export const recordVersions = {
   registerBroker: (level: number) => (level >= 30 ? 4 : level >= 17 ? 3 : level >= 8 ? 2 : 1),
-  brokerRegistrationChange: (level: number) => (level >= 30 ? 3 : level >= 17 ? 2 : 1),
   partition: (level: number) => (level >= 23 ? 2 : level >= 17 ? 1 : 0),
 }

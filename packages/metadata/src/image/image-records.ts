@@ -1,4 +1,4 @@
-import { METADATA_VERSION_FEATURE } from '../features/feature.ts'
+import { ELR_FEATURE, METADATA_VERSION_FEATURE } from '../features/feature.ts'
 import { metadataVersionSupports, recordVersions } from '../features/metadata-version.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
@@ -18,7 +18,7 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord, v
   if (metadataVersionSupports.controllerRegistration(metadataVersion)) {
     for (const controller of image.cluster.controllers.values()) yield controllerRecord(controller)
   }
-  const elrEnabled = (finalizedVersions.get('eligible.leader.replicas.version') ?? 0) >= 1
+  const elrEnabled = (finalizedVersions.get(ELR_FEATURE) ?? 0) >= 1
   for (const { name, id: topicId, partitions } of image.topics.byId.values()) {
     yield makeRecord('TopicRecord', 0, { name, topicId })
     for (const [partitionId, partition] of partitions.entries())

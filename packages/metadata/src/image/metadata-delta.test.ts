@@ -53,7 +53,7 @@ const full = imageOf(deltaOf(emptyImage, ...EVERYTHING))
 function changes(delta: MetadataDelta): boolean[] {
   const { changedBrokers, changedControllers, changedConfigs, quotasChanged, scramChanged, changedAcls } = delta
   const sets = [changedBrokers, changedControllers, changedConfigs, quotasChanged, scramChanged, changedAcls]
-  return [...sets.map(({ size }) => size > 0), delta.tokensChanged, delta.featuresChanged, delta.producerIdsChanged]
+  return [...sets.map(({ size }) => size > 0), delta.tokensChanged, delta.featuresChanged]
 }
 
 test('a snapshot has every record that an image was built from', () => {

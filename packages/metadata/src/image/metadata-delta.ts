@@ -63,10 +63,6 @@ export class MetadataDelta {
   get tokensChanged(): boolean {
     return this.#security?.tokensChanged ?? false
   }
-  get producerIdsChanged(): boolean {
-    return this.#nextProducerId !== undefined
-  }
-
   /** Call it before the records of a snapshot, and `finishSnapshot` after them. Everything that is not in the snapshot is then removed. */
   startSnapshot(): void {
     this.#topicsDelta().startSnapshot()

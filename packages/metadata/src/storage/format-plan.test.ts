@@ -22,7 +22,6 @@ function format(disk: MemoryDisk, release: string): void {
       clusterId: 'oQc6YfzeSbK4cYFlY0vW7Q',
       directories: DIRECTORIES,
       metadataLogDirectory: '/data/a',
-      controllerListenerName: 'CONTROLLER',
       isController: true,
       releaseVersion,
       ignoreFormatted: false,

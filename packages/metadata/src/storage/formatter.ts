@@ -34,7 +34,6 @@ export interface FormatOptions {
   readonly clusterId: string
   readonly directories: readonly string[]
   readonly metadataLogDirectory: string
-  readonly controllerListenerName: string
   /** Whether the node has the controller role. Only then the first checkpoint is written. */
   readonly isController: boolean
   /** `--release-version`. */

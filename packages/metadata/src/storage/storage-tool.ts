@@ -103,7 +103,6 @@ function format(command: StorageCommand, server: StorageConfig, world: StorageTo
       directories: directoriesOf(server),
       metadataLogDirectory: server.metadataLogDir,
       isController: server.processRoles.includes('controller'),
-      controllerListenerName: server.controllerListenerNames[0] ?? '',
       featureLevels,
       scramArguments: command.values('add-scram'),
       ignoreFormatted: command.flag('ignore-formatted'),

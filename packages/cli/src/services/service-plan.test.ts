@@ -20,9 +20,10 @@ test('a node without a file has all parts, and one with a file only those that i
   assert.throws(() => planOf({ without: ['lag'] }), /--without takes console, registry, connect, monitor, gateway or all, not lag/)
 })
 
-test('OpenID Connect counts as a login only for the console', () => {
-  const keys = ['console.listener=0.0.0.0:8080', 'registry.listener=0.0.0.0:8081', 'console.oidc.issuer=https://id.example.com']
-  assert.equal(planOf({ config: 'file' }, ...keys), 'console:8080 registry:refused')
+test('OpenID Connect and LDAP count as logins only for the console', () => {
+  const listeners = ['console.listener=0.0.0.0:8080', 'registry.listener=0.0.0.0:8081']
+  for (const login of ['console.oidc.issuer=https://id.example.com', 'console.ldap.url=ldaps://ldap.example.com'])
+    assert.equal(planOf({ config: 'file' }, ...listeners, login), 'console:8080 registry:refused')
 })
 
 test('a part leaves loopback only with logins or by request', () => {

@@ -22,6 +22,9 @@ export interface PlannedService extends HostAndPort {
   readonly refusal: string | undefined
 }
 
+/** With one of these the console checks logins itself. */
+const CONSOLE_LOGIN_KEYS = ['console.oidc.issuer', 'console.ldap.url']
+
 /** The services of a node with their addresses. Throws a CommandError for an invalid name or address. */
 export function planServices(config: BrokerConfig, options: PlanOptions): PlannedService[] {
   const [added, removed] = [namesIn('--with', options.with), namesIn('--without', options.without)]
@@ -32,7 +35,7 @@ export function planServices(config: BrokerConfig, options: PlanOptions): Planne
     const text = config.properties.get(key) ?? (added.includes(name) || isDefault(name) ? String(SERVICES[name].port) : '')
     if (text === '' || removed.includes(name) || !config.isBroker) return []
     const address = listenAddress(key, text)
-    const hasOwnLogins = name === 'console' && config.properties.has('console.oidc.issuer')
+    const hasOwnLogins = name === 'console' && CONSOLE_LOGIN_KEYS.some((each) => config.properties.has(each))
     const mayListen = isLoopback(address.host) || hasOwnLogins || hasLogins(config, serviceListener(config)) || isOpened(config, name)
     const refusal = mayListen
       ? undefined

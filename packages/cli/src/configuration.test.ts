@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { readConfiguration } from './configuration.ts'
+import { clientProperties } from './connection.ts'
 
 function rackOf(variable: string, provider: string, allowedPaths = ''): string | null | undefined {
   const overrides = [
@@ -31,4 +32,18 @@ test('allowed.paths applies to the real path of a file', (context) => {
 
 test('members of Object are not environment variables', () => {
   assert.equal(rackOf('${p:constructor}', 'EnvVar'), '${p:constructor}')
+})
+
+test('a client file reads the files that allowed.paths covers', async (context) => {
+  const root = mkdtempSync(join(tmpdir(), 'samsa-providers-'))
+  context.after(() => rmSync(root, { recursive: true }))
+  writeFileSync(`${root}/secrets`, 'password=secret')
+  const settings = [
+    'config.providers=p',
+    'config.providers.p.class=org.apache.kafka.common.config.provider.FileConfigProvider',
+    `config.providers.p.param.allowed.paths=${root}`,
+    `sasl.password=\${p:${root}/secrets:password}`,
+  ]
+  writeFileSync(`${root}/client`, settings.join('\n'))
+  assert.equal((await clientProperties({ commandConfig: `${root}/client` }))['sasl.password'], 'secret')
 })

@@ -9,6 +9,6 @@ test('an edit keeps comments and order, and replaces continued and repeated line
 })
 
 test('values with line breaks and backslashes are read back', () => {
-  const value = 'first\nC:\\second'
+  const value = 'first\nC:\\second\rthird=3'
   assert.equal(parseProperties(editedText('', { key: value })).get('key'), value)
 })

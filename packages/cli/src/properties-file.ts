@@ -40,7 +40,7 @@ export function editedText(text: string, changes: PropertyChanges): string {
 }
 
 function lineOf(key: string, value: string | undefined): string {
-  return value === undefined ? '' : `${key}=${value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`
+  return value === undefined ? '' : `${key}=${value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}\n`
 }
 
 /** Writes a file so that a reader sees either the old or the new text. Without `mode` an existing file keeps its permissions. */

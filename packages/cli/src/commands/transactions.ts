@@ -1,5 +1,5 @@
 import { ownValue } from '@samsa/stdx'
-import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
+import { Admin, KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { ProducerState, TopicPartition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -91,7 +91,9 @@ async function hanging(terminal: Terminal, admin: Admin, names: readonly string[
   const expected = new Set<string>()
   for (const { transactionalId, producerId } of listed) {
     const outcome = described.get(transactionalId)
-    if (outcome === undefined || outcome instanceof Error) continue
+    if (outcome === undefined || KafkaClientError.is(outcome, 'TRANSACTIONAL_ID_NOT_FOUND')) continue
+    // Without an answer, a transaction that is still running would be offered for an abort.
+    if (outcome instanceof Error) throw outcome
     for (const { topic, partition } of outcome.partitions) expected.add(`${producerId} ${partitionKey(topic, partition)}`)
   }
   const rows = open

@@ -1,5 +1,6 @@
 import type { Outcomes, TopicPartition } from '@samsa/client'
 import { javaHashCode, partitionKey, partitionName } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { asJavaError, java, KafkaError } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
@@ -94,7 +95,7 @@ async function wantedPartitions(
 }
 
 function printTable(io: ToolIo, results: DeletedOffsets['results'], errorText: (error: JavaError) => string): void {
-  const width = Math.max(15, ...results.map((each) => each.topic.length))
+  const width = widest(results, ({ topic }) => topic, 15)
   const line = (topic: string, partition: string, status: string): string =>
     `\n${topic.padEnd(width)} ${partition.padEnd(10)} ${status.padEnd(15)}`
   const name = (each: TopicPartition): string => `${each.topic}${each.partition}`

@@ -1,5 +1,6 @@
 import type { GroupListing } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { java } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
@@ -52,7 +53,7 @@ function isWanted(group: GroupListing, options: JoptOptions): boolean {
 
 function print(io: ToolIo, groups: readonly GroupListing[]): void {
   const rows = groups.map((group) => [group.groupId, group.type ?? '', group.protocolType])
-  const width = Math.max(20, ...rows.flat().map((cell) => cell.length))
+  const width = widest(rows.flat(), String, 20)
   io.out(`${['GROUP', 'TYPE', 'PROTOCOL'].map((cell) => cell.padEnd(width)).join(' ')}\n`)
   for (const row of rows) io.out(`${row.map((cell) => `${cell.padEnd(width)} `).join('')}\n`)
 }

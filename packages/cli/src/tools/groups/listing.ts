@@ -1,5 +1,6 @@
 import type { GroupListing, GroupState, GroupType } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument } from '../java/java-error.ts'
@@ -19,7 +20,7 @@ export async function listConsumerGroups(tool: GroupTool): Promise<void> {
   const types = parse(options.value('type'), TYPES, (text) => `Invalid types list '${text}'. Valid types are: ${TYPES.join(', ')}`)
   const states = parse(options.value('state'), STATES, (text) => `Invalid state list '${text}'. Valid states are: ${STATES.join(', ')}`)
   const groups = await consumerGroups(tool, { types, states })
-  const width = Math.max(15, ...groups.map((group) => group.groupId.length)) + 10
+  const width = widest(groups, ({ groupId }) => groupId, 15) + 10
   const line = (group: string, type: string, state: string): string =>
     `${group.padEnd(width)}${withType ? ` ${type.padEnd(20)}` : ''}${withState ? ` ${state.padEnd(20)}` : ''}\n`
   io.out(line('GROUP', 'TYPE', 'STATE'))

@@ -1,4 +1,5 @@
 import type { ConsumerGroupDescription, Node, TopicPartition } from '@samsa/client'
+import { widest } from '../../table.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { isWorthPrinting } from './group-tool.ts'
 
@@ -8,16 +9,14 @@ const MISSING = '-'
 export function printMembers(io: ToolIo, group: ConsumerGroupDescription, verbose: boolean): void {
   const { members } = group
   const measured = isWorthPrinting(io, group, members.length) ? members : []
-  const widest = (least: number, of: (member: (typeof members)[number]) => string): number =>
-    Math.max(least, ...measured.map((member) => of(member).length))
   const widths = {
     group: measured.length > 0 ? Math.max(15, group.groupId.length) : 15,
-    member: widest(15, (member) => member.memberId),
-    instance: widest(17, (member) => member.groupInstanceId ?? ''),
-    host: widest(15, (member) => member.host),
-    client: widest(15, (member) => member.clientId),
-    current: widest(20, (member) => assignmentText(member.assignment)),
-    target: widest(20, (member) => assignmentText(member.targetAssignment ?? [])),
+    member: widest(measured, (member) => member.memberId, 15),
+    instance: widest(measured, (member) => member.groupInstanceId ?? '', 17),
+    host: widest(measured, (member) => member.host, 15),
+    client: widest(measured, (member) => member.clientId, 15),
+    current: widest(measured, (member) => assignmentText(member.assignment), 20),
+    target: widest(measured, (member) => assignmentText(member.targetAssignment ?? []), 20),
   }
   const withInstance = measured.some((member) => (member.groupInstanceId ?? '') !== '')
   const isMigrating = measured.some((member) => member.isUpgraded === false) && measured.some((member) => member.isUpgraded === true)

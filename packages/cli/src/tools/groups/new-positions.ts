@@ -1,5 +1,6 @@
 import type { TopicPartition } from '@samsa/client'
 import { partitionKey, partitionName } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { asJavaError, java, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { dateTimeMs } from '../java/date-time.ts'
 import { inMapOrder } from '../java/hash-order.ts'
@@ -78,8 +79,12 @@ export async function atTime(tool: Repositioning, partitions: readonly TopicPart
 export type Results = readonly (readonly [group: string, positions: readonly NewPosition[]])[]
 
 export function printPositions(io: ToolIo, results: Results): void {
-  const groupWidth = Math.max(15, ...results.map(([group]) => group.length))
-  const topicWidth = Math.max(15, ...results.flatMap(([, positions]) => positions.map((each) => each.topic.length)))
+  const groupWidth = widest(results, ([group]) => group, 15)
+  const topicWidth = widest(
+    results.flatMap(([, positions]) => positions),
+    ({ topic }) => topic,
+    15,
+  )
   const line = (group: string, topic: string, partition: string, offset: string): string =>
     `\n${group.padEnd(groupWidth)} ${topic.padEnd(topicWidth)} ${partition.padEnd(10)} ${offset}`
   const rows = results.flatMap(([group, positions]) =>

@@ -1,5 +1,6 @@
 import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
 import { comparePartitions, parsePartitionKey, partitionName } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { isWorthPrinting } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
@@ -63,9 +64,8 @@ export async function offsetRows(tool: GroupTool, group: ConsumerGroupDescriptio
 
 export function printOffsetRows(io: ToolIo, group: ConsumerGroupDescription, rows: readonly OffsetRow[], verbose: boolean): void {
   if (!isWorthPrinting(io, group, rows.length)) return
-  const widest = (of: (row: OffsetRow) => string): number => Math.max(15, ...rows.map((row) => of(row).length))
-  const [groupWidth, topicWidth] = [Math.max(15, group.groupId.length), widest((row) => row.topic)]
-  const [memberWidth, hostWidth] = [widest((row) => row.member), widest((row) => row.host)]
+  const [groupWidth, topicWidth] = [Math.max(15, group.groupId.length), widest(rows, (row) => row.topic, 15)]
+  const [memberWidth, hostWidth] = [widest(rows, (row) => row.member, 15), widest(rows, (row) => row.host, 15)]
   const line = (id: string, row: OffsetRow): string =>
     `\n${id.padEnd(groupWidth)} ${row.topic.padEnd(topicWidth)} ${row.partition.padEnd(10)} ${verbose ? `${row.leaderEpoch.padEnd(15)} ` : ''}${row.offset.padEnd(15)} ${row.end.padEnd(15)} ${row.lag.padEnd(15)} ${row.member.padEnd(memberWidth)} ${row.host.padEnd(hostWidth)} ${row.client}`
   const headings: OffsetRow = {

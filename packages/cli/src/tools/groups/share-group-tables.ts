@@ -1,5 +1,6 @@
 import type { ShareGroupDescription } from '@samsa/client'
 import { comparePartitions, parsePartitionKey } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { printError } from './group-tool.ts'
 import { assignmentText, coordinatorText } from './member-table.ts'
@@ -25,7 +26,7 @@ export function printShareOffsets(io: ToolIo, groupId: string, offsets: Readonly
     io.out(`\nShare group '${groupId}' has no offset information.\n`)
     return
   }
-  const [groupWidth, topicWidth] = [Math.max(15, groupId.length), Math.max(15, ...rows.map(({ topic }) => topic.length))]
+  const [groupWidth, topicWidth] = [Math.max(15, groupId.length), widest(rows, ({ topic }) => topic, 15)]
   const line = (id: string, topic: string, partition: string, epoch: string, start: string, lag: string): string =>
     `\n${id.padEnd(groupWidth)} ${topic.padEnd(topicWidth)} ${partition.padEnd(10)} ${verbose ? `${epoch.padEnd(13)} ` : ''}${start.padEnd(13)} ${lag}`
   const text = (value: number | undefined): string => String(value ?? MISSING)
@@ -54,12 +55,11 @@ export function printShareState(io: ToolIo, group: ShareGroupDescription, verbos
 export function printShareMembers(io: ToolIo, group: ShareGroupDescription, verbose: boolean): void {
   const members = group.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
   if (!isWorthPrinting(io, group, members.length)) return
-  const widest = (of: (member: (typeof members)[number]) => string): number => Math.max(15, ...members.map((each) => of(each).length))
   const widths = [
     Math.max(15, group.groupId.length),
-    widest(({ memberId }) => memberId),
-    widest(({ host }) => host),
-    widest(({ clientId }) => clientId),
+    widest(members, ({ memberId }) => memberId, 15),
+    widest(members, ({ host }) => host, 15),
+    widest(members, ({ clientId }) => clientId, 15),
     12,
   ]
   const line = (cells: readonly string[], epoch: string, assignment: string): string =>

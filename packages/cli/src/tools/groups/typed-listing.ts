@@ -1,5 +1,6 @@
 import type { GroupListing, GroupState, GroupType } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { asJavaError, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
@@ -14,7 +15,7 @@ export async function listOfType(tool: GroupTool, type: GroupType, valid: readon
   }
   const text = options.value('state') ?? ''
   const groups = await groupsOfType(tool, type, text === '' ? [] : statesOf(text, valid))
-  const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length))
+  const width = widest(groups, ({ groupId }) => groupId, 15)
   io.out(`${'GROUP'.padEnd(width)} STATE\n`)
   for (const { groupId, state } of groups) io.out(`${groupId.padEnd(width)} ${state ?? 'Unknown'}\n`)
 }

@@ -1,5 +1,6 @@
 import type { StreamsGroupDescription, TopicPartition } from '@samsa/client'
 import { partitionName } from '@samsa/stdx'
+import { widest } from '../../table.ts'
 import { javaFuture } from '../cluster/kafka-error.ts'
 import { printError } from '../groups/group-tool.ts'
 import type { GroupTool } from '../groups/group-tool.ts'
@@ -47,9 +48,8 @@ export function printStreamsMembers(io: ToolIo, group: StreamsGroupDescription, 
   if (!hasMembers(group)) return
   sayState(io, group)
   const { groupId, members } = group
-  const widest = (texts: readonly string[]): number => Math.max(15, ...texts.map((text) => text.length))
-  const member = widest(members.map(({ memberId }) => memberId))
-  const rest = [widest(members.map(({ processId }) => processId)), widest(members.map(({ clientId }) => clientId))]
+  const member = widest(members, ({ memberId }) => memberId, 15)
+  const rest = [widest(members, ({ processId }) => processId, 15), widest(members, ({ clientId }) => clientId, 15)]
   const groupWidth = Math.max(15, groupId.length)
   const line = (id: string, epochs: readonly string[], memberId: string, protocol: readonly string[], tail: readonly string[]): string => {
     if (!verbose) return row([id, memberId, ...tail], [groupWidth, member, ...rest])
@@ -93,7 +93,7 @@ export async function printStreamsOffsets(tool: GroupTool, group: StreamsGroupDe
   const committed = await committedOffsets(tool, groupId)
   if (!hasMembers(group)) return
   sayState(io, group)
-  const topicWidth = Math.max(15, ...partitions.map(({ topic }) => topic.length))
+  const topicWidth = widest(partitions, ({ topic }) => topic, 15)
   const widths = [Math.max(15, groupId.length), topicWidth, 10, ...(verbose ? [15, 15, 15, 15] : [])]
   io.out(
     row(['GROUP', 'TOPIC', 'PARTITION', ...(verbose ? ['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'] : []), 'OFFSET-LAG'], widths),

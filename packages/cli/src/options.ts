@@ -1,3 +1,4 @@
+import { isDay } from '@samsa/stdx'
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
 
@@ -60,4 +61,10 @@ export function integerFrom(lowest: number, highest = Infinity): (text: string) 
     if (value >= lowest && value <= highest) return value
     throw new InvalidArgumentError(highest === Infinity ? `Expected at least ${lowest}.` : `Expected ${lowest} to ${highest}.`)
   }
+}
+
+/** Milliseconds since 1970 of a time in ISO 8601, or of `@` and that number. `Date.parse` alone takes almost any text with a number for a date. */
+export function parseTimeMs(text: string): number | undefined {
+  const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : isDay(text.slice(0, 10)) ? Date.parse(text) : Number.NaN
+  return Number.isNaN(timeMs) ? undefined : timeMs
 }

@@ -243,6 +243,16 @@ test('errors have the messages of the broker', async () => {
   await assert.rejects(topics(scripted(), 'describe', ['missing'], onTopics()), /missing|does not host/)
 })
 
+test('a text that only resembles a time is refused', async () => {
+  await topics(scripted(), 'create', ['timed'], { ...onTopics(), partitions: 1 })
+  const reset = { bootstrapServer, topic: ['timed'], execute: false, members: false, output: 'json' }
+  for (const text of ['offset 1', '1.5', '2026-02-30']) {
+    await assert.rejects(consume(scripted(), 'timed', { ...consuming(), from: text }), /Invalid --from/)
+    await assert.rejects(groups(scripted(), 'reset', ['timers'], { ...reset, to: text }), /Invalid --to/)
+  }
+  assert.equal(await groups(scripted(), 'reset', ['timers'], { ...reset, to: '2026-01-31T12:00:00Z' }), 0)
+})
+
 function hash(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex')
 }

@@ -1,7 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
-import { isDay } from '@samsa/stdx'
-import { bootstrap, collect, integer, integerFrom, outputOption } from '../options.ts'
+import { bootstrap, collect, integer, integerFrom, outputOption, parseTimeMs } from '../options.ts'
 import type { Terminal } from '../terminal.ts'
 
 const STORE = 'a folder, or s3://bucket/prefix'
@@ -59,10 +58,9 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
     .action(async (topic: string, flags) => await (await import('./snapshot.ts')).snapshot(terminal, topic, flags))
 }
 
-/** `Date.parse` alone takes almost any text with a number for a date. */
 function time(text: string): number {
-  const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : isDay(text.slice(0, 10)) ? Date.parse(text) : Number.NaN
-  if (Number.isNaN(timeMs))
+  const timeMs = parseTimeMs(text)
+  if (timeMs === undefined)
     throw new InvalidArgumentError('Expected a time such as 2026-12-24T18:00:00Z, or @ and milliseconds since 1970.')
   return timeMs
 }

@@ -2,6 +2,7 @@ import { PartitionReader, offsetsFor } from '@samsa/client'
 import type { FetchedRecords, OffsetPosition, PartitionPosition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
 import { codeAfter } from '../interruption.ts'
+import { parseTimeMs } from '../options.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -141,8 +142,8 @@ function positionOf(options: ConsumeOptions): number | OffsetPosition {
   if (from === undefined) return options.fromBeginning ? 'earliest' : 'latest'
   if (from === 'earliest' || from === 'latest') return from
   if (/^\d{1,15}$/.test(from)) return Number(from)
-  const atOrAfterMs = /^@\d{1,15}$/.test(from) ? Number(from.slice(1)) : Date.parse(from)
-  if (Number.isNaN(atOrAfterMs)) {
+  const atOrAfterMs = parseTimeMs(from)
+  if (atOrAfterMs === undefined) {
     throw new CommandError(
       `Invalid --from '${from}': use an offset, earliest, latest, a time such as 2026-01-31T12:00:00Z, or @ and milliseconds`,
     )

@@ -3,6 +3,7 @@ import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
+import { parseTimeMs } from '../options.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { printRows, requireOutput, reporting } from './output.ts'
@@ -165,8 +166,8 @@ async function targets(
 /** Milliseconds since 1970 of an ISO 8601 time or `@` and milliseconds; undefined for another form. */
 function timeOf(text: string): number | undefined {
   if (/^(earliest|latest|[+-]?\d+)$/.test(text)) return undefined
-  const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : Date.parse(text)
-  if (Number.isNaN(timeMs))
+  const timeMs = parseTimeMs(text)
+  if (timeMs === undefined)
     throw new CommandError(`Invalid --to '${text}': use earliest, latest, an offset, a time such as 2026-01-31T12:00:00Z, +n or -n`)
   return timeMs
 }

@@ -253,6 +253,15 @@ test('a text that only resembles a time is refused', async () => {
   assert.equal(await groups(scripted(), 'reset', ['timers'], { ...reset, to: '2026-01-31T12:00:00Z' }), 0)
 })
 
+test('the reset plan of a Streams application may end with a line break', async () => {
+  await topics(scripted(), 'create', ['input'], { ...onTopics(), partitions: 1 })
+  await produce(scripted([Buffer.from('a\nb\n')]), 'input', producing())
+  const plan = join(folder, 'plan.csv')
+  writeFileSync(plan, 'input,0,1\n')
+  const args = ['--bootstrap-server', bootstrapServer, '--application-id', 'app', '--input-topics', 'input', '--from-file', plan]
+  assert.match(await tool('kafka-streams-application-reset', ...args), /^0: .*Topic: input Partition: 0 Offset: 1\n/s)
+})
+
 function hash(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex')
 }

@@ -1,6 +1,7 @@
 import { ownValue } from '@samsa/stdx'
 import type { AlterConfigOp, ConfigResourceType, QuotaEntityType, ScramMechanism } from '@samsa/client'
 import { illegalArgument } from '../java/java-error.ts'
+import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { alterConfigs, describeConfigs } from '../cluster/configs.ts'
@@ -165,9 +166,7 @@ async function alterEntityQuotas(
 function addedConfigs(options: JoptOptions): Map<string, string> {
   const added = new Map<string, string>(options.has('add-config-file') ? readPropertyFile(options.text('add-config-file')) : [])
   if (options.has('add-config')) {
-    const pairs = withoutTrailingEmpty(options.text('add-config').split(/,(?=[^\]]*(?:\[|$))/)).map((text) =>
-      text.split(/\s*=\s*(?=[^\]]*(?:\[|$))/),
-    )
+    const pairs = javaSplit(options.text('add-config'), /,(?=[^\]]*(?:\[|$))/).map((text) => text.split(/\s*=\s*(?=[^\]]*(?:\[|$))/))
     if (pairs.some((pair) => pair.length !== 2)) {
       throw illegalArgument(
         'Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
@@ -178,10 +177,4 @@ function addedConfigs(options: JoptOptions): Map<string, string> {
   for (const key of added.keys())
     if (!/^[$a-zA-Z0-9._-]*$/.test(key)) throw illegalArgument(`Invalid character found for config key: ${key}`)
   return added
-}
-
-function withoutTrailingEmpty(parts: readonly string[]): string[] {
-  const kept = [...parts]
-  while (kept.length > 1 && kept.at(-1) === '') kept.pop()
-  return kept
 }

@@ -1,5 +1,6 @@
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { JavaError } from '../java/java-error.ts'
+import { javaSplit } from '../java/split.ts'
 
 const kafkaException = (message: string): JavaError => new JavaError('org.apache.kafka.common.KafkaException', message)
 
@@ -65,9 +66,7 @@ export class LineReader {
   }
 
   #headers(text: string): OutgoingHeader[] {
-    const pairs = text.split(this.#headersSeparator)
-    while (pairs.length > 1 && pairs.at(-1) === '') pairs.pop()
-    return pairs.map((pair) => {
+    return javaSplit(text, this.#headersSeparator).map((pair) => {
       const at = pair.indexOf(this.#headersKeySeparator)
       if (at < 0) {
         if (this.#ignoreError) return { key: pair, value: null }

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { javaHashCode } from '@samsa/stdx'
 import { hashOrder } from '../java/hash-order.ts'
+import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { dumpOffsetIndex, dumpTimeIndex } from './index-dump.ts'
@@ -26,9 +27,7 @@ const MAX_INT = 2 ** 31 - 1
 export function dumpFiles(io: ToolIo, options: JoptOptions): void {
   const faults: IndexFaults = { mismatches: new Map(), timestampMismatches: new Map(), outOfOrder: new Map(), notFound: new Map() }
   const gaps: OffsetGaps = new Map()
-  const files = options.text('files').split(',')
-  while (files.length > 1 && files.at(-1) === '') files.pop()
-  for (const path of files) dumpFile(io, path, options, faults, gaps)
+  for (const path of javaSplit(options.text('files'), ',')) dumpFile(io, path, options, faults, gaps)
   printFaults(io, faults, gaps)
 }
 

@@ -3,6 +3,7 @@ import { javaHashCode, partitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, javaFuture, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
+import { javaSplit } from '../java/split.ts'
 
 /** The part of a group tool that requests for offsets need. */
 export interface OffsetQuestion {
@@ -56,8 +57,7 @@ export async function withoutLeader(question: OffsetQuestion, partitions: readon
 
 /** `topic:0,1,2` */
 export function partitionsOfArgument(text: string): TopicPartition[] {
-  const parts = text.split(':')
-  while (parts.length > 0 && parts.at(-1) === '') parts.pop()
+  const parts = javaSplit(text, ':')
   const [topic, list] = parts
   if (parts.length !== 2 || topic === undefined || list === undefined)
     throw illegalArgument(`Invalid topic arg '${text}', expected topic name and partitions`)

@@ -6,6 +6,7 @@ import { producerOf } from '../cluster/clients.ts'
 import { closingOf, roomUnlessInterrupted } from '../../interruption.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { illegalArgument, stackTrace } from '../java/java-error.ts'
+import { javaSplit } from '../java/split.ts'
 import { randomUuid } from '../java/uuid.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
@@ -180,8 +181,7 @@ function payloadsOf(io: ToolIo, given: Arguments, recordSize: number | undefined
 function propertiesOf(given: readonly string[], file: string | undefined): Map<string, string> {
   const properties = file === undefined ? new Map<string, string>() : readPropertyFile(file)
   for (const text of given) {
-    const parts = text.split('=')
-    while (parts.length > 0 && parts.at(-1) === '') parts.pop()
+    const parts = javaSplit(text, '=')
     const [key, value] = parts
     if (parts.length !== 2 || key === undefined || value === undefined) throw illegalArgument(`Invalid property: ${text}`)
     properties.set(key, value)

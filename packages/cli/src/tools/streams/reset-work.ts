@@ -6,6 +6,7 @@ import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { JavaError, executionException, illegalArgument, stackTrace } from '../java/java-error.ts'
 import { committedOffsets, offsetsOf } from '../groups/offset-lookup.ts'
 import type { OffsetQuestion } from '../groups/offset-lookup.ts'
+import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { readTextFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -200,8 +201,8 @@ function planned(partitions: readonly TopicPartition[], csv: string): Position[]
   const unreadable = (message: string): JavaError => new JavaError('java.text.ParseException', message)
   if (csv === '') throw unreadable('Error parsing reset plan CSV file. It is empty,')
   const plan = new Map(
-    csv.split('\n').map((line) => {
-      const [topic = '', partition = '', offset, ...more] = line.split(',')
+    javaSplit(csv, '\n').map((line) => {
+      const [topic = '', partition = '', offset, ...more] = javaSplit(line, ',')
       if (offset === undefined || more.length > 0)
         throw unreadable('Reset plan CSV file is not following the format `TOPIC,PARTITION,OFFSET`.')
       for (const text of [partition, offset]) {

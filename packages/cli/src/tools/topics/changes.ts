@@ -1,6 +1,7 @@
 import { javaHashCode } from '@samsa/stdx'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument, JavaError } from '../java/java-error.ts'
+import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { isClientError, java } from '../cluster/kafka-error.ts'
@@ -92,10 +93,7 @@ function wantedOf(options: JoptOptions): Wanted {
 }
 
 function configsOf(options: JoptOptions): Map<string, string> {
-  const pairs = options.values('config').map((text) => text.split(/\s*=\s*/))
-  for (const pair of pairs) {
-    while (pair.length > 0 && pair.at(-1) === '') pair.pop()
-  }
+  const pairs = options.values('config').map((text) => javaSplit(text, /\s*=\s*/))
   if (pairs.some((pair) => pair.length !== 2))
     throw illegalArgument('requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".')
   return new Map(pairs.map(([key = '', value = '']) => [key.trim(), value.trim()]))

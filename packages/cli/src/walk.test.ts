@@ -262,6 +262,22 @@ test('the reset plan of a Streams application may end with a line break', async 
   assert.match(await tool('kafka-streams-application-reset', ...args), /^0: .*Topic: input Partition: 0 Offset: 1\n/s)
 })
 
+test('kafka-console-consumer counts the records up to one that it cannot print', async () => {
+  await topics(scripted(), 'create', ['numbers'], { ...onTopics(), partitions: 1 })
+  await produce(scripted([Buffer.from('four\nbad\nfour\n')]), 'numbers', producing())
+  const args = ['--bootstrap-server', bootstrapServer, '--topic', 'numbers', '--partition', '0', '--from-beginning']
+  const integers = ['--value-deserializer', 'org.apache.kafka.common.serialization.IntegerDeserializer']
+  assert.match(await tool('kafka-console-consumer', ...args, ...integers), /^1: \d+\nProcessed a total of 2 messages\n/)
+})
+
+test('kafka-console-consumer commits only the records that it has printed', async () => {
+  await topics(scripted(), 'create', ['few'], { ...onTopics(), partitions: 1 })
+  await produce(scripted([Buffer.from('a\nb\nc\n')]), 'few', producing())
+  const args = ['--bootstrap-server', bootstrapServer, '--topic', 'few', '--group', 'few', '--from-beginning', '--timeout-ms', '20000']
+  assert.match(await tool('kafka-console-consumer', ...args, '--max-messages', '1'), /\na\nProcessed a total of 1 /)
+  assert.match(await tool('kafka-console-consumer', ...args, '--max-messages', '2'), /\nb\nc\nProcessed a total of 2 /)
+})
+
 function hash(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex')
 }

@@ -29,15 +29,14 @@ export const consoleConsumer: Tool = async (io, args) => {
     const protocol = setup.properties.get('group.protocol')
     const consumer = await consumerOf(setup.properties)
     if (setup.partition === undefined && (protocol === undefined || protocol.toLowerCase() === 'classic')) io.err(REBALANCE_PROTOCOL_HINT)
-    let count = 0
-    const pending: Pending = { records: [] }
+    const progress: Progress = { count: 0, rest: [].values() }
     try {
       subscribe(consumer, setup)
-      for await (const some of printed(io, consumer, setup, pending)) count += some
+      await printAll(io, consumer, setup, progress)
     } finally {
-      giveBack(consumer, pending)
+      giveBack(consumer, progress.rest)
       await consumer.close().catch(() => {})
-      io.err(`Processed a total of ${count} messages\n`)
+      io.err(`Processed a total of ${progress.count} messages\n`)
       if (setup.options.has('enable-systest-events')) io.out('shutdown_complete\n')
     }
     return 0
@@ -47,27 +46,25 @@ export const consoleConsumer: Tool = async (io, args) => {
   }
 }
 
-/** Records that were fetched but not yet printed. */
-interface Pending {
-  records: readonly ConsumerRecord[]
+interface Progress {
+  /** The number of records that were given to the formatter. */
+  count: number
+  /** The others of the last poll. */
+  rest: IterableIterator<ConsumerRecord>
 }
 
-/** Prints records until the maximum is reached, no record arrives for the timeout, or the tool is interrupted. Yields the number of records. */
-async function* printed(io: ToolIo, consumer: Consumer, setup: ConsumerSetup, pending: Pending): AsyncGenerator<number> {
-  let left = setup.maxMessages < 0 ? Infinity : setup.maxMessages
-  while (left > 0 && !io.interrupted.aborted) {
+/** Prints records until the maximum is reached, no record arrives for the timeout, or the tool is interrupted. */
+async function printAll(io: ToolIo, consumer: Consumer, setup: ConsumerSetup, progress: Progress): Promise<void> {
+  const most = setup.maxMessages < 0 ? Infinity : setup.maxMessages
+  while (progress.count < most && !io.interrupted.aborted) {
     const records = await nextRecords(io, consumer, setup.timeoutMs)
     if (records === undefined) return
-    let taken = 0
-    pending.records = records
-    for (const record of records) {
-      if (left <= 0) break
-      left--
-      taken++
-      pending.records = records.slice(taken)
+    progress.rest = records.values()
+    for (const record of progress.rest) {
+      progress.count++
       print(io, record, setup)
+      if (progress.count === most) break
     }
-    yield taken
   }
 }
 
@@ -121,9 +118,9 @@ function subscribe(consumer: Consumer, setup: ConsumerSetup): void {
 }
 
 /** Moves the positions back before the fetched records that were not printed, so that these are not committed. */
-function giveBack(consumer: Consumer, pending: Pending): void {
+function giveBack(consumer: Consumer, records: Iterable<ConsumerRecord>): void {
   const first = new Map<string, ConsumerRecord>()
-  for (const record of pending.records) {
+  for (const record of records) {
     const key = `${record.topic}-${record.partition}`
     if (!first.has(key)) first.set(key, record)
   }

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { bindingsOf, patternText } from '@samsa/operations'
 import { importResources, readableText } from '@samsa/resources'
 import type { AclResource, ConfigKeyResource, QuotaResource, Resources, SchemaResource } from '@samsa/resources'
@@ -41,7 +42,7 @@ export async function importCommand(
   const taken = [...files.keys()].findLast((path) => existsSync(path))
   if (taken !== undefined) throw new CommandError(`${taken} exists, and is not overwritten`)
   for (const [path, text] of files) {
-    mkdirSync(dirname(path), { recursive: true })
+    createNodeWorld().disk.makeDirectory(dirname(path))
     writeFileSync(path, text, { flag: 'wx' })
   }
   await terminal.out(

@@ -1,5 +1,5 @@
 // The console's file as the store of the wizard on the page. Uploads and passwords go to a folder for each version of a cluster, in FILE.d.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { ClusterDraft, ClusterSecurity, ClusterStore, ClusterTrial, ConfiguredCluster, ConsoleCluster } from '@samsa/console'
 import type { Logger, World } from '@samsa/ports'
@@ -113,7 +113,7 @@ export class FileStore implements ClusterStore {
     const { usesTls, login, truststore, keystore, keyPassword } = security
     if (!usesTls && (truststore ?? keystore)) throw new CommandError('Certificates need TLS')
     if (!usesTls && login === undefined) return ''
-    mkdirSync(this.#folder, { recursive: true, mode: 0o700 })
+    this.#parts.world.disk.makeDirectory(this.#folder, 0o700)
     const folder = written.adopt(mkdtempSync(join(this.#folder, `${name}-`)), removeFolder)
     const settings: Record<string, string | undefined> = {
       'security.protocol': `${login ? 'SASL_' : ''}${usesTls ? 'SSL' : 'PLAINTEXT'}`,

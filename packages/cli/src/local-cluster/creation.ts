@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { environmentProperties, unknownKeys } from '@samsa/config'
 import { readMetaProperties } from '@samsa/log'
@@ -36,11 +36,11 @@ const KEYS_OF_ONE_NODE =
 
 /** Creates the folder of a new cluster. After a failure it is empty again. */
 export async function createCluster(folder: string, shape: Shape): Promise<LocalCluster> {
-  mkdirSync(folder, { recursive: true })
+  const { disk, random } = createNodeWorld()
+  disk.makeDirectory(folder)
   using _locks = lockDirectories(shape.from === undefined ? [folder] : [folder, shape.from])
   if (readdirSync(folder).some((name) => name !== 'lost+found' && name !== '.lock'))
     throw new CommandError(`${folder} is not empty and has no cluster: choose another folder with --dir`)
-  const { disk, random } = createNodeWorld()
   const single = shape.from === undefined ? undefined : readMetaProperties(disk, shape.from)
   if (typeof single === 'string' || (shape.from !== undefined && single === undefined))
     throw new CommandError(`${shape.from} is not the data directory of a node: ${single ?? 'it has no meta.properties'}`)
@@ -98,7 +98,7 @@ async function writeNodes(cluster: LocalCluster, shape: Shape, firstBrokerId: nu
   while (controllerPorts.length < shape.controllers) controllerPorts.push(await take(port + PORT_OFFSET.controller))
   const replicas = Math.min(USUAL_REPLICAS, shape.brokers)
   const write = async (node: LocalNode, own: Readonly<Record<string, string>>): Promise<void> => {
-    mkdirSync(node.folder)
+    createNodeWorld().disk.makeDirectory(node.folder)
     editProperties(node.file, {
       'process.roles': node.role,
       'node.id': String(node.id),
@@ -166,7 +166,7 @@ export async function addBrokers(cluster: LocalCluster, count: number): Promise<
     for (const port of portsOf(last)) ports.set(String(port), String(await take(port)))
     const moved = (key: string): string | undefined => settings[key]?.replaceAll(/\d+(?=\s*(,|$))/g, (port) => ports.get(port) ?? port)
     const addresses = Object.fromEntries(['listeners', 'advertised.listeners', 'http.listener'].map((key) => [key, moved(key)]))
-    mkdirSync(node.folder, { recursive: true })
+    createNodeWorld().disk.makeDirectory(node.folder)
     editProperties(node.file, { ...settings, ...addresses, 'node.id': String(node.id), 'log.dirs': 'data', 'metadata.log.dir': undefined })
   }
   cluster.updateClientFile()

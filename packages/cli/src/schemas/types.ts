@@ -1,6 +1,7 @@
 // `samsa schemas types`: writes TypeScript types and a topic map for `@samsa/serde`.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { topicModule, topicOfSubject } from '@samsa/schema'
 import type { ReferenceLocation, Schema, TypedSubject } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
@@ -38,7 +39,7 @@ export async function types(terminal: Terminal, paths: readonly string[], option
   if (out === undefined) return await terminal.out(source)
   if (existsSync(out) && readFileSync(out, 'utf8').replaceAll('\r\n', '\n') === source) return await terminal.out(`${out} is up to date\n`)
   if (check) throw new CommandError(`${out} does not match the schemas; run the command without --check`)
-  mkdirSync(dirname(out), { recursive: true })
+  createNodeWorld().disk.makeDirectory(dirname(out))
   writeFileSync(out, source)
   await terminal.out(`Wrote ${out}\n`)
 }

@@ -1,7 +1,8 @@
 import { randomBytes, X509Certificate } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createAuthority, issueCertificate } from '@samsa/certificates'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { checkHostName } from '../host-command.ts'
 import { OWNER_ONLY, replaceFile } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
@@ -23,7 +24,9 @@ export function storesIn(folder: string): Stores {
 
 /** Creates a folder that other users cannot read, and that Git ignores. */
 export function makePrivateFolder(folder: string): void {
-  if (mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) replaceFile(join(folder, '.gitignore'), '*\n')
+  const isNew = !existsSync(folder)
+  createNodeWorld().disk.makeDirectory(folder, 0o700)
+  if (isNew) replaceFile(join(folder, '.gitignore'), '*\n')
 }
 
 /** The folder of a certificate authority. `nodes/HOST` has the files for each machine. */
@@ -79,7 +82,7 @@ export class Authority {
     const { keystore, truststore } = this.storesOf(host)
     const hosts = [...new Set([host, ...otherNames, ...namesIn(keystore)])]
     const { certificate, key } = await issueCertificate(own, { subject: NODE_SUBJECT, hosts, nowMs, days })
-    mkdirSync(join(this.folder, 'nodes', host), { recursive: true })
+    createNodeWorld().disk.makeDirectory(join(this.folder, 'nodes', host))
     replaceFile(truststore, own.certificate)
     replaceFile(keystore, key + certificate, OWNER_ONLY)
     return new Date(nowMs + days * DAY_MS).toISOString().slice(0, 10)

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, parse } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
+import { createNodeWorld } from '@samsa/node-runtime'
 import type { TopologyDescription } from '@samsa/streams'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -19,7 +20,7 @@ export async function draw(terminal: Pick<Terminal, 'out'>, module: string, opti
   const picture = pictureOf(await describe(module, options.export))
   if (picture.shapes.length === 0) throw new CommandError(`The topology of ${module} is empty`)
   const path = options.out?.replace(/\.(svg|mmd)$/, '') ?? parse(module).name
-  mkdirSync(dirname(path), { recursive: true })
+  createNodeWorld().disk.makeDirectory(dirname(path))
   writeFileSync(`${path}.svg`, svgOf(picture))
   writeFileSync(`${path}.mmd`, mermaidOf(picture))
   await terminal.out(`Wrote ${path}.svg and ${path}.mmd\n`)

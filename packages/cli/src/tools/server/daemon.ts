@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process'
-import { mkdirSync, openSync } from 'node:fs'
+import { openSync } from 'node:fs'
 import { join } from 'node:path'
+import { createNodeWorld } from '@samsa/node-runtime'
 import type { ToolIo } from '../tool-io.ts'
 
 /** Starts a tool in a separate process with its output in a file of `$LOG_DIR`. */
 export function startDaemon(io: ToolIo, tool: string, outputFile: string, args: readonly string[]): number {
   const directory = process.env['LOG_DIR'] ?? 'logs'
-  mkdirSync(directory, { recursive: true })
+  createNodeWorld().disk.makeDirectory(directory)
   const output = openSync(join(directory, outputFile), 'a')
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? '', 'tool', tool, ...args], {
     detached: true,

@@ -118,3 +118,8 @@ test('a lock excludes this and other processes, and ends with its process; the f
   )
   assert.throws(() => nodeDisk.lock(join(folder, 'nowhere/.lock')), code('ENOENT'))
 })
+
+test('a lock that cannot be opened is an error of the disk', () => {
+  nodeDisk.makeDirectory(join(folder, 'odd', '.lock'))
+  assert.throws(() => nodeDisk.lock(join(folder, 'odd', '.lock')), DiskError)
+})

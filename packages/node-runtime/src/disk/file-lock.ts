@@ -1,4 +1,5 @@
 import { closeSync, existsSync, openSync, realpathSync } from 'node:fs'
+import type { DatabaseSync } from 'node:sqlite'
 
 import type { Lock } from '@samsa/ports'
 
@@ -19,9 +20,7 @@ const SQLITE_BUSY = 5
 export function lockFile(path: string): Lock | undefined {
   const key = realPath(path)
   if (held.has(key)) return undefined
-  // Loaded with the first lock, because clients do not need it and Node prints a warning about its SQLite.
-  const { DatabaseSync } = process.getBuiltinModule('node:sqlite')
-  const database = new DatabaseSync(path, { timeout: 0 })
+  const database = openDatabase(path)
   try {
     database.exec('PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF; BEGIN EXCLUSIVE')
   } catch (cause) {
@@ -38,6 +37,16 @@ export function lockFile(path: string): Lock | undefined {
       held.delete(key)
       database.close()
     },
+  }
+}
+
+function openDatabase(path: string): DatabaseSync {
+  // Loaded with the first lock, because clients do not need it and Node prints a warning about its SQLite.
+  const sqlite = process.getBuiltinModule('node:sqlite')
+  try {
+    return new sqlite.DatabaseSync(path, { timeout: 0 })
+  } catch (cause) {
+    throw diskError(cause, path, 'cannot lock')
   }
 }
 

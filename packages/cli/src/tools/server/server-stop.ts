@@ -1,7 +1,8 @@
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { Tool } from '../tool-io.ts'
+import { impliedArguments } from './launcher.ts'
 
 interface ServerProcess {
   readonly pid: number
@@ -24,7 +25,7 @@ export const serverStop: Tool = async (io, args) => {
   }
   const signal = signalNamed(process.env['SIGNAL'] ?? 'TERM')
   for (const server of servers.filter((each) => matches(each, wanted))) process.kill(server.pid, signal)
-  return await Promise.resolve(0)
+  return 0
 }
 
 function signalNamed(text: string): NodeJS.Signals {
@@ -72,13 +73,15 @@ function serverProcesses(): ServerProcess[] {
 }
 
 /** The configuration in a node's command line, '' for a node without; undefined for another program. */
-function configOf(args: readonly string[]): string | undefined {
-  const java = args.indexOf('kafka.Kafka')
-  if (java >= 0) return args[java + 1] ?? ''
-  const main = args.findIndex((arg) => arg.endsWith('/samsa/src/main.ts'))
-  if (main < 0) return undefined
-  if (args[main + 1] === 'tool') return args[main + 2] === 'kafka-server-start' ? (args[main + 3] ?? '') : undefined
-  if (args[main + 1] !== 'start') return undefined
-  const option = args.findIndex((arg) => arg === '-c' || arg === '--config')
-  return option < 0 ? '' : (args[option + 1] ?? '')
+export function configOf([program = '', ...args]: readonly string[]): string | undefined {
+  if (basename(program) === 'java') return args.includes('kafka.Kafka') ? (args[args.indexOf('kafka.Kafka') + 1] ?? '') : undefined
+  if (!/^node(js|-?\d+)?$/.test(basename(program))) return undefined
+  const at = args.findIndex((arg) => !arg.startsWith('-'))
+  const implied = impliedArguments(args[at] ?? '')
+  if (implied === undefined) return undefined
+  const [command, ...rest] = [...implied, ...args.slice(at + 1)]
+  if (command === 'tool') return /^kafka-server-start(\.sh)?$/.test(rest[0] ?? '') ? (rest[1] ?? '') : undefined
+  if (command !== 'start') return undefined
+  const option = rest.findIndex((arg) => arg === '-c' || arg === '--config')
+  return option < 0 ? '' : (rest[option + 1] ?? '')
 }

@@ -1,5 +1,5 @@
 import type { JavaError } from './java/java-error.ts'
-import { stackTrace } from './java/java-error.ts'
+import { stackTrace, TERSE } from './java/java-error.ts'
 import { asJavaError } from './cluster/kafka-error.ts'
 import { withAccess } from './cluster/access.ts'
 import type { Access } from './cluster/cluster-access.ts'
@@ -7,9 +7,6 @@ import { logLine } from './java/log-line.ts'
 import type { JoptOptions } from './options/jopt.ts'
 import { ToolExit } from './tool-failure.ts'
 import type { Tool, ToolIo } from './tool-io.ts'
-
-/** The class of errors that are printed without a stack trace. */
-export const TERSE = 'org.apache.kafka.tools.TerseException'
 
 /** A tool that prints the message and stack trace of an error to standard error and ends with code 1. */
 export function plainTool(

@@ -3,7 +3,7 @@ import { parsePartitionKey, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, runtimeException } from '../cluster/kafka-error.ts'
 import { inMapOrder } from '../java/hash-order.ts'
-import { JavaError, executionException } from '../java/java-error.ts'
+import { commandFailed, executionException, JavaError, operationFailed } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { plainTool } from '../plain-tool.ts'
@@ -14,10 +14,6 @@ import { leaderElectionOptions } from './leader-election-options.ts'
 
 const TIMEOUT_MS = 30_000
 const TYPES = ['PREFERRED', 'UNCLEAN'] as const
-
-const failed = (message: string, suppressed: readonly JavaError[] = []): JavaError =>
-  new JavaError('org.apache.kafka.tools.AdminCommandFailedException', message, { suppressed })
-const operation = (message: string): JavaError => new JavaError('org.apache.kafka.tools.AdminOperationException', message)
 
 /** `kafka-leader-election`. */
 export const leaderElection = plainTool(async (io, args) => {
@@ -49,13 +45,13 @@ export const leaderElection = plainTool(async (io, args) => {
 
 function validate(options: JoptOptions, checks: JoptChecks): void {
   const missing = ['bootstrap-server', 'election-type'].filter((name) => !options.has(name))
-  if (missing.length > 0) throw failed(`Missing required option(s): ${missing.join(', ')}`)
+  if (missing.length > 0) throw commandFailed(`Missing required option(s): ${missing.join(', ')}`)
   checks.invalid('admin.config', ['command-config'])
   const scopes = ['topic', 'all-topic-partitions', 'path-to-json-file']
   if (scopes.filter((name) => options.has(name)).length !== 1)
-    throw failed(`One and only one of the following options is required: ${scopes.join(', ')}`)
-  if (options.has('topic') && !options.has('partition')) throw failed('Missing required option(s): partition')
-  if (!options.has('topic') && options.has('partition')) throw failed('Option partition is only allowed if topic is used')
+    throw commandFailed(`One and only one of the following options is required: ${scopes.join(', ')}`)
+  if (options.has('topic') && !options.has('partition')) throw commandFailed('Missing required option(s): partition')
+  if (!options.has('topic') && options.has('partition')) throw commandFailed('Option partition is only allowed if topic is used')
 }
 
 /** null for all partitions that need an election. */
@@ -74,15 +70,15 @@ function partitionsOfFile(path: string): readonly TopicPartition[] {
     throw runtimeException(asJavaError(error))
   }
   const json = parseJson(text)
-  if (json === undefined) throw operation('Replica election data is empty')
+  if (json === undefined) throw operationFailed('Replica election data is empty')
   const list = objectOf(json)['partitions']
-  if (list === undefined) throw operation('Replica election data is missing "partitions" field')
+  if (list === undefined) throw operationFailed('Replica election data is missing "partitions" field')
   const keys = arrayOf(list).map((each) => {
     const partition = objectOf(each)
     return partitionKey(textOf(partition['topic']), numberOf(partition['partition']))
   })
   const repeated = [...new Set(keys.filter((key, at) => keys.indexOf(key) !== at))]
-  if (repeated.length > 0) throw operation(`Replica election data contains duplicate partitions: [${repeated.join(', ')}]`)
+  if (repeated.length > 0) throw operationFailed(`Replica election data contains duplicate partitions: [${repeated.join(', ')}]`)
   return inMapOrder(keys.map(parsePartitionKey))
 }
 
@@ -96,7 +92,7 @@ async function elect(io: ToolIo, admin: Admin, type: (typeof TYPES)[number], par
     const text = texts[cause.simpleName]
     if (text === undefined) throw runtimeException(executionException(cause))
     io.out(`${text}\n`)
-    throw new JavaError('org.apache.kafka.tools.AdminCommandFailedException', text, { cause })
+    throw commandFailed(text, { cause })
   })
   const errors = new Map(outcomes.errors())
   const ordered = inMapOrder([...outcomes.keys()].map(parsePartitionKey)).map(({ topic, partition }) => partitionKey(topic, partition))
@@ -113,8 +109,5 @@ async function elect(io: ToolIo, admin: Admin, type: (typeof TYPES)[number], par
   for (const key of unsuccessful)
     io.out(`Error completing leader election (${type}) for partition: ${key}: ${asJavaError(errors.get(key)).toString()}\n`)
   const message = `${unsuccessful.length} replica(s) could not be elected`
-  throw failed(
-    message,
-    unsuccessful.map((key) => asJavaError(errors.get(key))),
-  )
+  throw commandFailed(message, { suppressed: unsuccessful.map((key) => asJavaError(errors.get(key))) })
 }

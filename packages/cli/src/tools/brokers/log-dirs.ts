@@ -3,9 +3,10 @@ import { javaHashCode, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
-import { JavaError } from '../java/java-error.ts'
+import { terse } from '../java/java-error.ts'
+import { parseInteger } from '../java/number-text.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
-import { plainTool, TERSE } from '../plain-tool.ts'
+import { plainTool } from '../plain-tool.ts'
 import { logDirsOptions } from './log-dirs-options.ts'
 
 /** `kafka-log-dirs`. */
@@ -29,14 +30,11 @@ export const logDirs = plainTool(async (io, args) => {
           .filter((part) => part !== '')
       const topics = new Set(list('topic-list'))
       const cluster = (await javaFuture(admin.describeCluster())).nodes.map((node) => node.id)
-      const given = list('broker-list').map((part) => {
-        if (!/^[+-]?\d+$/.test(part)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${part}"`)
-        return Number(part)
-      })
+      const given = list('broker-list').map(parseInteger)
       const unknown = given.filter((id) => !cluster.includes(id))
       if (unknown.length > 0) {
         const text = `ERROR: The given brokers do not exist from --broker-list: ${unknown.join(',')}. Current existent brokers: ${cluster.join(',')}`
-        throw new JavaError(TERSE, text)
+        throw terse(text)
       }
       const brokers = [...new Set(given.length === 0 ? cluster : given)]
       io.out('Querying brokers for log directories information\n')

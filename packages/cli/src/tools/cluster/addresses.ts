@@ -1,4 +1,4 @@
-import { JavaError } from '../java/java-error.ts'
+import { configException, JavaError } from '../java/java-error.ts'
 
 /** Throws the exception of Java's clients for invalid addresses. */
 export function validateAddresses(text: string): void {
@@ -11,6 +11,6 @@ export function validateAddresses(text: string): void {
 }
 
 function failedToCreate(reason: string): JavaError {
-  const cause = new JavaError('org.apache.kafka.common.config.ConfigException', reason)
+  const cause = configException(reason)
   return new JavaError('org.apache.kafka.common.KafkaException', 'Failed to create new KafkaAdminClient', { cause })
 }

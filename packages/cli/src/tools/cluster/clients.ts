@@ -1,11 +1,9 @@
 import type { Admin, Consumer, ConsumerConfig, Kafka, Producer, ProducerConfig, ShareConsumer } from '@samsa/client'
 import { clientWarnings } from '../../client-warnings.ts'
-import { JavaError } from '../java/java-error.ts'
+import { configException } from '../java/java-error.ts'
 import { validateAddresses } from './addresses.ts'
 
 type Properties = ReadonlyMap<string, string>
-
-const configException = (message: string): JavaError => new JavaError('org.apache.kafka.common.config.ConfigException', message)
 
 /** The producer's settings that are numbers, with the Java type that the error for an invalid value names. */
 const NUMBERS: Readonly<Record<string, string>> = {

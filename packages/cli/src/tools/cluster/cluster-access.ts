@@ -2,7 +2,7 @@ import { Admin, Cluster, clusterOptionsOf, ConfigError, UnreachableError } from 
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { clientWarnings } from '../../client-warnings.ts'
-import { JavaError } from '../java/java-error.ts'
+import { configException } from '../java/java-error.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { AccessOptions } from './access.ts'
 import { validateAddresses } from './addresses.ts'
@@ -61,6 +61,6 @@ function clusterOptions({ servers, controllers, commandConfig, ...given }: Acces
   try {
     return { ...clusterOptionsOf(createNodeWorld(), completedProperties(properties)), warn: (message) => clientWarnings.warn(message) }
   } catch (error) {
-    throw error instanceof ConfigError ? new JavaError('org.apache.kafka.common.config.ConfigException', error.message) : error
+    throw error instanceof ConfigError ? configException(error.message) : error
   }
 }

@@ -1,7 +1,7 @@
 import type { KafkaClientError } from '@samsa/client'
 import type { ErrorName } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
-import { JavaError, executionException } from '../java/java-error.ts'
+import { executionException, JavaError, runtimeError } from '../java/java-error.ts'
 import { protocol } from '../lazy-protocol.ts'
 
 /** An error of the protocol as its Java exception. */
@@ -84,5 +84,5 @@ export async function javaFuture<T>(promise: Promise<T>, call?: string): Promise
 
 /** The RuntimeException in which Java code wraps a checked exception. */
 export function runtimeException(cause: JavaError): JavaError {
-  return new JavaError('java.lang.RuntimeException', cause.toString(), { cause })
+  return runtimeError(cause.toString(), { cause })
 }

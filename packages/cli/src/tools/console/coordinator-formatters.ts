@@ -1,7 +1,8 @@
 import { decodeMessage, groupRecordTypes, parseVersions, shareStateRecordTypes, transactionRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
-import { JavaError } from '../java/java-error.ts'
+import { runtimeError } from '../java/java-error.ts'
+import type { JavaError } from '../java/java-error.ts'
 import { messageJson } from '../text/message-json.ts'
 import type { FormatterFactory } from './formatter.ts'
 
@@ -31,7 +32,7 @@ function coordinatorFormatter(types: RecordTypes, allowed: (type: number) => boo
 }
 
 function unreadable(offset: number, reason: string): JavaError {
-  return new JavaError('java.lang.RuntimeException', `Could not read record at offset ${offset} due to: ${reason}`)
+  return runtimeError(`Could not read record at offset ${offset} due to: ${reason}`)
 }
 
 export const offsetsFormatter = coordinatorFormatter(groupRecordTypes, (type) => type <= 1)

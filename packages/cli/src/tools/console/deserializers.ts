@@ -1,6 +1,6 @@
 import { javaDouble } from '@samsa/config-value'
 import { ownValue } from '@samsa/stdx'
-import { JavaError } from '../java/java-error.ts'
+import { illegalArgument, JavaError } from '../java/java-error.ts'
 
 const PACKAGE = 'org.apache.kafka.common.serialization.'
 
@@ -41,7 +41,7 @@ const known: { readonly [name: string]: Deserializer } = {
   ByteArrayDeserializer: () => '[B@0',
   ByteBufferDeserializer: (bytes) => `java.nio.HeapByteBuffer[pos=0 lim=${bytes.length} cap=${bytes.length}]`,
   VoidDeserializer: () => {
-    throw new JavaError('java.lang.IllegalArgumentException', 'Data should be null for a VoidDeserializer.')
+    throw illegalArgument('Data should be null for a VoidDeserializer.')
   },
 }
 

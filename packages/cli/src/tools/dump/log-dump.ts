@@ -2,6 +2,7 @@ import { basename, resolve } from 'node:path'
 import { MAGIC_AT } from '@samsa/protocol'
 import type { Record, RecordBatch } from '@samsa/protocol'
 import { JavaError } from '../java/java-error.ts'
+import { parseInteger } from '../java/number-text.ts'
 import { ProgressLine } from '../text/progress-line.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { controlText } from './control-text.ts'
@@ -71,9 +72,7 @@ export function dumpLog(io: ToolIo, path: string, options: LogDumpOptions, gaps:
 
 /** The offset in the name of a log's file. */
 export function startOffsetOf(name: string): number {
-  const digits = name.split('.')[0] ?? ''
-  if (!/^[+-]?\d+$/.test(digits)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${digits}"`)
-  return Number(digits)
+  return parseInteger(name.split('.')[0] ?? '')
 }
 
 function noteGap(gaps: OffsetGaps, file: string, before: number, offset: number): void {

@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import type { CoordinatorRecordType, MessageSchema, Record } from '@samsa/protocol'
 import { asBuffer, messageOf } from '@samsa/stdx'
-import { JavaError } from '../java/java-error.ts'
+import { JavaError, runtimeError } from '../java/java-error.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { base64, messageJson } from '../text/message-json.ts'
 import type { BytesJson } from '../text/message-json.ts'
@@ -45,10 +45,7 @@ function coordinatorParser(types: RecordTypes): MessageParser {
   return (record) => {
     const { key, value, offset } = record
     if (key === null) {
-      throw new JavaError(
-        'java.lang.RuntimeException',
-        `Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`,
-      )
+      throw runtimeError(`Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`)
     }
     try {
       const type = key.readInt16BE()
@@ -120,7 +117,7 @@ function decoderOf(className: string): (bytes: Buffer) => string {
     case `${DECODERS}LongDecoder`:
       return (bytes) => String(bytes.readBigInt64BE())
     default:
-      throw new JavaError('java.lang.RuntimeException', 'Failed to load decoder class', {
+      throw runtimeError('Failed to load decoder class', {
         cause: new JavaError('java.lang.ClassNotFoundException', className),
       })
   }

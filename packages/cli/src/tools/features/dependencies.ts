@@ -1,6 +1,5 @@
 import { featureOf, metadataVersionName, metadataVersionOf } from '@samsa/metadata'
-import { JavaError, illegalArgument } from '../java/java-error.ts'
-import { TERSE } from '../plain-tool.ts'
+import { illegalArgument, terse } from '../java/java-error.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { nameAndLevel } from './metadata-levels.ts'
 
@@ -12,12 +11,12 @@ export function featureDependencies(io: ToolIo, texts: readonly string[]): void 
     const [name, level] = nameAndLevel(text)
     if (name === METADATA_VERSION) {
       const version = metadataVersionOf(level)
-      if (version === undefined) throw new JavaError(TERSE, `Unknown metadata.version ${level}`)
+      if (version === undefined) throw terse(`Unknown metadata.version ${level}`)
       io.out(`${name}=${level} (${version.name}) has no dependencies.\n`)
       continue
     }
     const feature = featureOf(name)
-    if (feature === undefined) throw new JavaError(TERSE, `Unknown feature: ${name}`)
+    if (feature === undefined) throw terse(`Unknown feature: ${name}`)
     const dependencies = feature.dependencies[level]
     if (dependencies === undefined) throw illegalArgument(`No feature:${name} with feature level ${level}`)
     if (dependencies.size === 0) {

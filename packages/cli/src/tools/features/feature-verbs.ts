@@ -2,7 +2,7 @@ import type { Admin, FeatureUpdate, FeatureUpgradeType } from '@samsa/client'
 import { LATEST_PRODUCTION_LEVEL, metadataVersionName, metadataVersionOf } from '@samsa/metadata'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, java, javaFuture } from '../cluster/kafka-error.ts'
-import { JavaError, illegalArgument } from '../java/java-error.ts'
+import { illegalArgument, runtimeError } from '../java/java-error.ts'
 import { ArgumentError } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -12,8 +12,6 @@ import { featuresParser } from './options.ts'
 
 const METADATA_VERSION = 'metadata.version'
 const OPERATIONS = { upgrade: 'upgrade', downgrade: 'downgrade', disable: 'disable' } as const
-
-const runtime = (message: string): JavaError => new JavaError('java.lang.RuntimeException', message)
 
 /** Runs a command of `kafka-features`. */
 export async function runFeatureVerb(io: ToolIo, given: Arguments): Promise<void> {
@@ -77,7 +75,7 @@ function wantedUpdates(io: ToolIo, given: Arguments, upgradeType: FeatureUpgrade
   const [metadata, release, features] = [given.value('metadata'), given.value('release_version'), given.values('feature')]
   const updates = new Map<string, FeatureUpdate>()
   if (release !== undefined) {
-    if (metadata !== undefined || features !== undefined) throw runtime('Can not specify `release-version` with other feature flags.')
+    if (metadata !== undefined || features !== undefined) throw runtimeError('Can not specify `release-version` with other feature flags.')
     const level = levelOfVersion(release)
     updates.set(METADATA_VERSION, { maxVersionLevel: level, upgradeType })
     for (const [name, maxVersionLevel] of defaultLevels(level)) {
@@ -92,7 +90,7 @@ function wantedUpdates(io: ToolIo, given: Arguments, upgradeType: FeatureUpgrade
   }
   for (const text of features ?? []) {
     const [name, maxVersionLevel] = nameAndLevel(text)
-    if (updates.has(name)) throw runtime(`Feature ${name} was specified more than once.`)
+    if (updates.has(name)) throw runtimeError(`Feature ${name} was specified more than once.`)
     updates.set(name, { maxVersionLevel, upgradeType })
   }
   return updates
@@ -101,7 +99,7 @@ function wantedUpdates(io: ToolIo, given: Arguments, upgradeType: FeatureUpgrade
 function disabled(given: Arguments, upgradeType: FeatureUpgradeType): Map<string, FeatureUpdate> {
   const updates = new Map<string, FeatureUpdate>()
   for (const name of given.values('feature') ?? []) {
-    if (updates.has(name)) throw runtime(`Feature ${name} was specified more than once.`)
+    if (updates.has(name)) throw runtimeError(`Feature ${name} was specified more than once.`)
     updates.set(name, { maxVersionLevel: 0, upgradeType })
   }
   return updates
@@ -114,7 +112,7 @@ interface Update {
 }
 
 async function update(io: ToolIo, admin: Admin, { operation, updates, dryRun }: Update): Promise<void> {
-  if (updates.size === 0) throw runtime(`You must specify at least one feature to ${operation}`)
+  if (updates.size === 0) throw runtimeError(`You must specify at least one feature to ${operation}`)
   const outcomes = await java(admin.updateFeatures(Object.fromEntries(updates), { validateOnly: dryRun }))
   let failures = 0
   for (const name of [...updates.keys()].sort()) {
@@ -126,7 +124,7 @@ async function update(io: ToolIo, admin: Admin, { operation, updates, dryRun }: 
       failures++
     } else io.out(`${name}${dryRun ? ' can be ' : ' was '}${operation === 'disable' ? 'disabled.' : `${operation}d to ${level}.`}\n`)
   }
-  if (failures > 0) throw runtime(`${failures} out of ${updates.size} operation(s) failed.`)
+  if (failures > 0) throw runtimeError(`${failures} out of ${updates.size} operation(s) failed.`)
 }
 
 function versionMapping(io: ToolIo, given: Arguments): void {

@@ -1,5 +1,6 @@
 import { parseMetadataVersion, productionFeatures } from '@samsa/metadata'
-import { JavaError, illegalArgument } from '../java/java-error.ts'
+import { illegalArgument, runtimeError } from '../java/java-error.ts'
+import type { JavaError } from '../java/java-error.ts'
 
 /** The level of `3.7-IV2`; of `3.7` and `3.7.1` the last of that release. Throws Kafka's IllegalArgumentException. */
 export function levelOfVersion(text: string): number {
@@ -21,8 +22,7 @@ export function defaultLevels(metadataVersion: number): ReadonlyMap<string, numb
 
 /** `feature=level` */
 export function nameAndLevel(text: string): [name: string, level: number] {
-  const fail = (reason: string): JavaError =>
-    new JavaError('java.lang.RuntimeException', `Can't parse feature=level string ${text}: ${reason}`)
+  const fail = (reason: string): JavaError => runtimeError(`Can't parse feature=level string ${text}: ${reason}`)
   const at = text.indexOf('=')
   if (at < 0) throw fail('equals sign not found.')
   const level = text.slice(at + 1).trim()

@@ -3,7 +3,7 @@ import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
 import { durationMs } from '../java/date-time.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
-import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
+import { executionException, illegalArgument, JavaError, runtimeError } from '../java/java-error.ts'
 import { readTextFile } from '../text/property-file.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
@@ -140,8 +140,7 @@ export function readPlan(tool: GroupTool, path: string): ReadonlyMap<string, New
     const cells = line.split(',').map((cell) => cell.trim().replaceAll(/^"|"$/g, ''))
     const [group = '', topic = '', partition = '', offset = ''] =
       cells.length === 3 && groups.length === 1 ? [groups[0] ?? '', ...cells] : cells
-    if (!/^-?\d+$/.test(partition) || !/^-?\d+$/.test(offset))
-      throw new JavaError('java.lang.RuntimeException', `Cannot read the reset plan: ${line}`)
+    if (!/^-?\d+$/.test(partition) || !/^-?\d+$/.test(offset)) throw runtimeError(`Cannot read the reset plan: ${line}`)
     plan.set(group, [...(plan.get(group) ?? []), { topic, partition: Number(partition), offset: Number(offset) }])
   }
   return plan

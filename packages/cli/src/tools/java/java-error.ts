@@ -21,7 +21,19 @@ export class JavaError extends Error {
   }
 }
 
-export const illegalArgument = (message: string): JavaError => new JavaError('java.lang.IllegalArgumentException', message)
+/** The class of errors that are printed without a stack trace. */
+export const TERSE = 'org.apache.kafka.tools.TerseException'
+
+function ofClass(className: string): (message: string, options?: ConstructorParameters<typeof JavaError>[2]) => JavaError {
+  return (message, options) => new JavaError(className, message, options)
+}
+
+export const illegalArgument = ofClass('java.lang.IllegalArgumentException')
+export const runtimeError = ofClass('java.lang.RuntimeException')
+export const terse = ofClass(TERSE)
+export const commandFailed = ofClass('org.apache.kafka.tools.AdminCommandFailedException')
+export const operationFailed = ofClass('org.apache.kafka.tools.AdminOperationException')
+export const configException = ofClass('org.apache.kafka.common.config.ConfigException')
 
 /** A Java stack trace without its frames: the error and its causes. */
 export function stackTrace(error: unknown): string {

@@ -1,4 +1,11 @@
 import { javaDouble } from '@samsa/config-value'
+import { JavaError } from './java-error.ts'
+
+/** `Long.parseLong`, without its limits. */
+export function parseInteger(text: string): number {
+  if (!/^[+-]?\d+$/.test(text)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${text}"`)
+  return Number(text)
+}
 
 /** `String.format("%.<digits>f")`: halves are rounded up, as Java rounds the decimal text of a double. */
 export function fixed(value: number, digits: number): string {

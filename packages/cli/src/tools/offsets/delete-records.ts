@@ -1,7 +1,7 @@
 import { parsePartitionKey, partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, java } from '../cluster/kafka-error.ts'
-import { JavaError, executionException } from '../java/java-error.ts'
+import { commandFailed, executionException, operationFailed } from '../java/java-error.ts'
 import { inMapOrder } from '../java/hash-order.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import { plainTool } from '../plain-tool.ts'
@@ -36,11 +36,11 @@ export const deleteRecords = plainTool(async (io, args) => {
 /** `{"partitions":[{"topic","partition","offset"}],"version":1}` */
 function parseOffsets(text: string): ReadonlyMap<string, number> {
   const json = parseJson(text)
-  if (json === undefined) throw new JavaError('org.apache.kafka.tools.AdminOperationException', 'The input string is not a valid JSON')
+  if (json === undefined) throw operationFailed('The input string is not a valid JSON')
   const root = objectOf(json)
   const version = root['version'] === undefined ? 1 : numberOf(root['version'])
-  if (version !== 1) throw new JavaError('org.apache.kafka.tools.AdminOperationException', `Not supported version field value ${version}`)
-  if (root['partitions'] === undefined) throw new JavaError('org.apache.kafka.tools.AdminOperationException', 'Missing partitions field')
+  if (version !== 1) throw operationFailed(`Not supported version field value ${version}`)
+  if (root['partitions'] === undefined) throw operationFailed('Missing partitions field')
   const offsets = new Map<string, number>()
   const repeated = new Set<string>()
   for (const each of arrayOf(root['partitions'])) {
@@ -51,10 +51,7 @@ function parseOffsets(text: string): ReadonlyMap<string, number> {
   }
   if (repeated.size > 0) {
     const names = inMapOrder([...repeated].map(parsePartitionKey)).map(({ topic, partition }) => partitionKey(topic, partition))
-    throw new JavaError(
-      'org.apache.kafka.tools.AdminCommandFailedException',
-      `Offset json file contains duplicate topic partitions: ${names.join(',')}`,
-    )
+    throw commandFailed(`Offset json file contains duplicate topic partitions: ${names.join(',')}`)
   }
   return offsets
 }

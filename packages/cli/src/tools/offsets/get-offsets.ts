@@ -2,7 +2,7 @@ import type { Admin, OffsetSpec, TopicPartition } from '@samsa/client'
 import { partitionKey } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError, java } from '../cluster/kafka-error.ts'
-import { JavaError, executionException, stackTrace } from '../java/java-error.ts'
+import { executionException, JavaError, runtimeError, stackTrace, terse, TERSE } from '../java/java-error.ts'
 import { validateBootstrapServer } from '../options/bootstrap-check.ts'
 import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
@@ -12,7 +12,6 @@ import { IncludeList } from '../topics/topic-filter.ts'
 import { getOffsetsOptions } from './get-offsets-options.ts'
 
 const USAGE = 'An interactive shell for getting topic-partition offsets.'
-const TERSE = 'org.apache.kafka.tools.TerseException'
 const NAMES = ['latest', 'earliest', 'max-timestamp', 'earliest-local', 'latest-tiered', 'earliest-pending-upload']
 const SPECS = ['latest', 'earliest', 'maxTimestamp', 'earliestLocal', 'latestTiered', 'earliestPendingUpload'] as const
 
@@ -59,8 +58,6 @@ export const getOffsets: Tool = async (io, args) => {
     return 1
   }
 }
-
-const terse = (message: string): JavaError => new JavaError(TERSE, message)
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
   if (args.length === 0) usageAndExit(io, getOffsetsOptions, USAGE)
@@ -110,7 +107,7 @@ function patterns(text: string): Filter {
   const rules = text.split(',').map((rule) => {
     const match = /^([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?$/.exec(rule)
     if (match === null)
-      throw new JavaError('java.lang.RuntimeException', `${TERSE}: Invalid rule specification: ${rule}`, {
+      throw runtimeError(`${TERSE}: Invalid rule specification: ${rule}`, {
         cause: terse(`Invalid rule specification: ${rule}`),
       })
     const [, topic = '', exact = '', from = '', to = ''] = match

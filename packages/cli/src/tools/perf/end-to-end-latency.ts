@@ -3,11 +3,11 @@ import { javaDouble } from '@samsa/config-value'
 import { withAccess } from '../cluster/access.ts'
 import { consumerOf, producerOf } from '../cluster/clients.ts'
 import { javaFuture, runtimeException, asJavaError } from '../cluster/kafka-error.ts'
-import { JavaError } from '../java/java-error.ts'
+import { runtimeError, terse } from '../java/java-error.ts'
 import { fixed } from '../java/number-text.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
-import { plainTool, TERSE } from '../plain-tool.ts'
+import { plainTool } from '../plain-tool.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { latencyOptions } from './latency-options.ts'
@@ -15,8 +15,6 @@ import { pseudoRandom } from './pseudo-random.ts'
 
 const POLL_TIMEOUT_MS = 60_000
 const NAMED = ['--bootstrap-server', '--topic', '--num-records', '--producer-acks', '--record-size']
-
-const runtime = (message: string): JavaError => new JavaError('java.lang.RuntimeException', message)
 
 /** `kafka-e2e-latency`. */
 export const endToEndLatency = plainTool(async (io, args) => {
@@ -62,7 +60,7 @@ async function measure(io: ToolIo, consumer: Consumer, producer: Producer, optio
     const fault = faultOf(records, key, value, headers)
     if (fault !== undefined) {
       await consumer.commitSync()
-      throw runtime(fault)
+      throw runtimeError(fault)
     }
     if (at % 1000 === 0) io.out(`${at}\t${javaDouble(elapsedMs)}\n`)
     totalMs += elapsedMs
@@ -137,8 +135,7 @@ async function createTopic(io: ToolIo, properties: ReadonlyMap<string, string>, 
 function named(io: ToolIo, args: readonly string[]): readonly string[] {
   if (args.length === 0 || args.some((arg) => NAMED.includes(arg))) return args
   if (args.length !== 5 && args.length !== 6) {
-    throw new JavaError(
-      TERSE,
+    throw terse(
       `Invalid number of arguments. Expected 5 or 6 positional arguments, but got ${args.length}. Usage: bootstrap-server topic num-records producer-acks record-size [optional] command-config`,
     )
   }

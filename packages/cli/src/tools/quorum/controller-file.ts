@@ -2,10 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@samsa/config'
 import type { NewRaftVoter } from '@samsa/client'
-import { JavaError } from '../java/java-error.ts'
-import { TERSE } from '../plain-tool.ts'
+import { terse } from '../java/java-error.ts'
 
-const terse = (message: string): JavaError => new JavaError(TERSE, message)
 const HINT = 'Is this a valid controller configuration file?'
 
 /** The controller that a `server.properties` describes, with the directory id that its log directory was formatted with. */

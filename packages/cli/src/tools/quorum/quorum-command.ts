@@ -4,19 +4,16 @@ import { addressText } from '@samsa/stdx'
 import { withAccess } from '../cluster/access.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
-import { JavaError, stackTrace } from '../java/java-error.ts'
+import { JavaError, stackTrace, terse, TERSE } from '../java/java-error.ts'
 import { uuidProblem } from '../java/uuid.ts'
 import { protocol } from '../lazy-protocol.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
-import { TERSE } from '../plain-tool.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import { tabbedTable } from '../text/table.ts'
 import { ToolExit } from '../tool-failure.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
 import { quorumParser } from './options.ts'
-
-const terse = (message: string): JavaError => new JavaError(TERSE, message)
 
 /** `kafka-metadata-quorum`. */
 export const quorumCommand: Tool = async (io, args) => {

@@ -4,10 +4,9 @@ import type { Admin, NewReassignment, TopicPartition } from '@samsa/client'
 import { comparePartitions, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
-import { JavaError, executionException } from '../java/java-error.ts'
-import { TERSE } from '../plain-tool.ts'
+import { commandFailed, executionException, terse } from '../java/java-error.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { byReplica, failed, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
+import { byReplica, parseExecutablePlan, parsePlan, planText, replicaName } from './plan.ts'
 import type { ReplicaMove } from './plan.ts'
 import { logDirsOf, placesOfPartitions } from './replicas.ts'
 import { clearThrottles, throttleMoves, throttleReplication } from './throttles.ts'
@@ -31,8 +30,6 @@ export interface CancelOptions {
 
 const MOVE_RETRY_MS = 100
 
-const terse = (message: string): JavaError => new JavaError(TERSE, message)
-
 /** `--execute`: begins to move the partitions of the plan. */
 export async function execute(io: ToolIo, admin: Admin, options: ExecuteOptions): Promise<void> {
   const { partitions: targets, moves } = parseExecutablePlan(options.json)
@@ -47,7 +44,7 @@ export async function execute(io: ToolIo, admin: Admin, options: ExecuteOptions)
   const unknown = hashOrder(new Set(targets.flatMap((each) => each.replicas)), (id) => id).find(
     (id) => !nodes.some((node) => node.id === id),
   )
-  if (unknown !== undefined) throw failed(`Unknown broker id ${unknown}`)
+  if (unknown !== undefined) throw commandFailed(`Unknown broker id ${unknown}`)
   const present = await placesOfPartitions(admin, targets)
   io.out(
     `Current partition replica assignment\n\n${planText(present, await logDirsOf(admin, present))}\n\n` +
@@ -123,7 +120,7 @@ async function move(io: ToolIo, admin: Admin, moves: readonly ReplicaMove[], tim
         continue
       }
       if (!isClientError(outcome, 'REPLICA_NOT_AVAILABLE')) {
-        throw new JavaError('org.apache.kafka.tools.AdminCommandFailedException', `Failed to alter dir for ${replicaName(each)}`, {
+        throw commandFailed(`Failed to alter dir for ${replicaName(each)}`, {
           cause: executionException(asJavaError(outcome)),
         })
       }

@@ -2,9 +2,10 @@ import type { Admin } from '@samsa/client'
 import { placeReplicas } from '@samsa/metadata'
 import type { Random } from '@samsa/ports'
 import { javaFuture } from '../cluster/kafka-error.ts'
-import { JavaError } from '../java/java-error.ts'
+import { commandFailed, JavaError, operationFailed } from '../java/java-error.ts'
+import { parseInteger } from '../java/number-text.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { failed, operation, parseTopics, planText, repeated } from './plan.ts'
+import { parseTopics, planText, repeated } from './plan.ts'
 import type { PartitionTarget } from './plan.ts'
 import { logDirsOf, placesOfTopics } from './replicas.ts'
 
@@ -16,14 +17,11 @@ export interface GenerateOptions {
 
 /** `--generate`: prints the current assignment and a proposed one. */
 export async function generate(io: ToolIo, admin: Admin, options: GenerateOptions, random: Random): Promise<void> {
-  const ids = options.brokerList.split(',').map((text) => {
-    if (!/^[+-]?\d+$/.test(text)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${text}"`)
-    return Number(text)
-  })
-  if (repeated(ids).length > 0) throw failed(`Broker list contains duplicate entries: [${repeated(ids).join(', ')}]`)
+  const ids = options.brokerList.split(',').map(parseInteger)
+  if (repeated(ids).length > 0) throw commandFailed(`Broker list contains duplicate entries: [${repeated(ids).join(', ')}]`)
   const topics = parseTopics(options.topicsJson)
   const twice = repeated(topics)
-  if (twice.length > 0) throw failed(`List of topics to reassign contains duplicate entries: [${twice.join(', ')}]`)
+  if (twice.length > 0) throw commandFailed(`List of topics to reassign contains duplicate entries: [${twice.join(', ')}]`)
   const present = await placesOfTopics(admin, topics)
   const dirs = await logDirsOf(admin, present)
   const brokers = (await javaFuture(admin.describeCluster())).nodes
@@ -31,7 +29,7 @@ export async function generate(io: ToolIo, admin: Admin, options: GenerateOption
     .map(({ id, rack }) => ({ id, rack: options.rackAware ? (rack ?? null) : null, fenced: false }))
   const rackless = brokers.filter((broker) => broker.rack === null).length
   if (options.rackAware && rackless !== 0 && rackless !== brokers.length) {
-    throw operation(
+    throw operationFailed(
       'Not all brokers have rack information. Add --disable-rack-aware in command line to make replica assignment without rack information.',
     )
   }

@@ -1,6 +1,6 @@
 import type { PartitionReplica, TopicPartition } from '@samsa/client'
 import { comparePartitions, partitionKey, partitionName } from '@samsa/stdx'
-import { JavaError } from '../java/java-error.ts'
+import { commandFailed, JavaError, operationFailed } from '../java/java-error.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 
 const ANY_LOG_DIR = 'any'
@@ -19,9 +19,6 @@ export interface Plan {
   readonly moves: readonly ReplicaMove[]
 }
 
-export const failed = (message: string): JavaError => new JavaError('org.apache.kafka.tools.AdminCommandFailedException', message)
-export const operation = (message: string): JavaError => new JavaError('org.apache.kafka.tools.AdminOperationException', message)
-
 export function byReplica(a: PartitionReplica, b: PartitionReplica): number {
   return a.brokerId - b.brokerId || comparePartitions(a, b)
 }
@@ -35,7 +32,7 @@ export function repeated<T>(items: readonly T[]): T[] {
 
 export function parsePlan(text: string): Plan {
   const json = parseJson(text)
-  if (json === undefined) throw operation('The input string is not a valid JSON')
+  if (json === undefined) throw operationFailed('The input string is not a valid JSON')
   const fields = versioned(json)
   const partitions: PartitionTarget[] = []
   const moves: ReplicaMove[] = []
@@ -48,7 +45,7 @@ export function parsePlan(text: string): Plan {
     const dirs = entry['log_dirs'] === undefined ? replicas.map(() => ANY_LOG_DIR) : arrayOf(entry['log_dirs']).map(textOf)
     if (dirs.length !== replicas.length) {
       const place = partitionKey(topic, partition)
-      throw failed(
+      throw commandFailed(
         `Size of replicas list [${replicas.join(', ')}] is different from size of log dirs list [${dirs.join(', ')}] for partition ${place}`,
       )
     }
@@ -65,22 +62,22 @@ export function parsePlan(text: string): Plan {
 export function parseExecutablePlan(text: string): Plan {
   const plan = parsePlan(text)
   const { partitions } = plan
-  if (partitions.length === 0) throw failed('Partition reassignment list cannot be empty')
-  if (partitions.some((each) => each.replicas.length === 0)) throw failed('Partition replica list cannot be empty')
+  if (partitions.length === 0) throw commandFailed('Partition reassignment list cannot be empty')
+  if (partitions.some((each) => each.replicas.length === 0)) throw commandFailed('Partition replica list cannot be empty')
   const twice = repeated(partitions.map(partitionName))
-  if (twice.length > 0) throw failed(`Partition reassignment contains duplicate topic partitions: ${twice.join(',')}`)
+  if (twice.length > 0) throw commandFailed(`Partition reassignment contains duplicate topic partitions: ${twice.join(',')}`)
   const texts = partitions.flatMap((each) => {
     const brokers = repeated(each.replicas)
     return brokers.length === 0 ? [] : [`${partitionName(each)} contains multiple entries for ${brokers.join(',')}`]
   })
-  if (texts.length > 0) throw failed(`Partition replica lists may not contain duplicate entries: ${texts.join('. ')}`)
+  if (texts.length > 0) throw commandFailed(`Partition replica lists may not contain duplicate entries: ${texts.join('. ')}`)
   return plan
 }
 
 /** The topics of `--topics-to-move-json-file`. */
 export function parseTopics(text: string): string[] {
   const json = parseJson(text)
-  if (json === undefined) throw operation('The input string is not a valid JSON')
+  if (json === undefined) throw operationFailed('The input string is not a valid JSON')
   const listed = versioned(json)['topics']
   return listed === undefined ? [] : arrayOf(listed).map((each) => textOf(field(objectOf(each), 'topic')))
 }
@@ -101,7 +98,7 @@ export function planText(partitions: readonly PartitionTarget[], dirs: ReadonlyM
 function versioned(json: unknown): Readonly<Record<string, unknown>> {
   const fields = objectOf(json)
   const version = fields['version'] === undefined ? 1 : numberOf(fields['version'])
-  if (version !== 1) throw operation(`Not supported version field value ${version}`)
+  if (version !== 1) throw operationFailed(`Not supported version field value ${version}`)
   return fields
 }
 

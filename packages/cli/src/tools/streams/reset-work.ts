@@ -3,9 +3,10 @@ import { javaHashCode, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
 import { dateTimeMs, durationMs } from '../java/date-time.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
-import { JavaError, executionException, illegalArgument, stackTrace } from '../java/java-error.ts'
+import { executionException, illegalArgument, JavaError, runtimeError, stackTrace } from '../java/java-error.ts'
 import { committedOffsets, offsetsOf } from '../groups/offset-lookup.ts'
 import type { OffsetQuestion } from '../groups/offset-lookup.ts'
+import { parseInteger } from '../java/number-text.ts'
 import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { readTextFile } from '../text/property-file.ts'
@@ -205,10 +206,7 @@ function planned(partitions: readonly TopicPartition[], csv: string): Position[]
       const [topic = '', partition = '', offset, ...more] = javaSplit(line, ',')
       if (offset === undefined || more.length > 0)
         throw unreadable('Reset plan CSV file is not following the format `TOPIC,PARTITION,OFFSET`.')
-      for (const text of [partition, offset]) {
-        if (!/^[+-]?\d+$/.test(text)) throw new JavaError('java.lang.NumberFormatException', `For input string: "${text}"`)
-      }
-      return [partitionName({ topic, partition: Number(partition) }), Number(offset)] as const
+      return [partitionName({ topic, partition: parseInteger(partition) }), parseInteger(offset)] as const
     }),
   )
   return partitions.map((each) => {
@@ -232,7 +230,7 @@ async function deleteInternalTopics({ io, admin, options, applicationId, isDry }
   if (!isDry && doomed.length > 0) {
     const failed = [...(await javaFuture(admin.deleteTopics(doomed))).errors()]
     for (const [name, error] of failed) io.err(`ERROR: deleting topic ${name}\n${stackTrace(executionException(asJavaError(error)))}`)
-    if (failed.length > 0) throw new JavaError('java.lang.RuntimeException', 'Encountered an error deleting one or more topics')
+    if (failed.length > 0) throw runtimeError('Encountered an error deleting one or more topics')
   }
   io.out('Done.\n')
 }

@@ -1,6 +1,7 @@
 import { javaHashCode } from '@samsa/stdx'
 import { hashOrder } from '../java/hash-order.ts'
-import { illegalArgument, JavaError } from '../java/java-error.ts'
+import { commandFailed, illegalArgument, operationFailed } from '../java/java-error.ts'
+import { parseInteger } from '../java/number-text.ts'
 import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
@@ -100,25 +101,14 @@ function configsOf(options: JoptOptions): Map<string, string> {
 }
 
 function parseAssignment(text: string): number[][] {
-  const lists = text.split(',').map((part) =>
-    part.split(':').map((id) => {
-      if (!/^[+-]?\d+$/.test(id.trim())) throw new JavaError('java.lang.NumberFormatException', `For input string: "${id.trim()}"`)
-      return Number(id)
-    }),
-  )
+  const lists = text.split(',').map((part) => part.split(':').map((id) => parseInteger(id.trim())))
   for (const [partition, brokers] of lists.entries()) {
     const repeated = [...new Set(brokers.filter((id, at) => brokers.indexOf(id) !== at))]
     if (repeated.length > 0) {
-      throw new JavaError(
-        'org.apache.kafka.tools.AdminCommandFailedException',
-        `Partition replica lists may not contain duplicate entries: ${repeated.join(',')}`,
-      )
+      throw commandFailed(`Partition replica lists may not contain duplicate entries: ${repeated.join(',')}`)
     }
     if (brokers.length !== lists[0]?.length) {
-      throw new JavaError(
-        'org.apache.kafka.tools.AdminOperationException',
-        `Partition ${partition} has different replication factor: [${brokers.join(', ')}]`,
-      )
+      throw operationFailed(`Partition ${partition} has different replication factor: [${brokers.join(', ')}]`)
     }
   }
   return lists

@@ -1,5 +1,5 @@
 import { isInternalTopic } from '@samsa/stdx'
-import { illegalArgument, JavaError } from '../java/java-error.ts'
+import { illegalArgument, JavaError, runtimeError } from '../java/java-error.ts'
 
 /** Selects topics by a regular expression, in which a comma means "or". Throws the exception of Kafka's IncludeList for an invalid pattern. */
 export class IncludeList {
@@ -27,6 +27,6 @@ export function wholeMatch(pattern: string, complaint?: string): RegExp {
   } catch (error) {
     throw complaint === undefined
       ? new JavaError('java.util.regex.PatternSyntaxException', error instanceof Error ? error.message : pattern)
-      : new JavaError('java.lang.RuntimeException', complaint, { cause: illegalArgument(pattern) })
+      : runtimeError(complaint, { cause: illegalArgument(pattern) })
   }
 }

@@ -7,6 +7,7 @@ import { commandFailed, executionException, JavaError, operationFailed } from '.
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import { plainTool } from '../plain-tool.ts'
+import { repeated } from '../repeated.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 import { readTextFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
@@ -77,8 +78,8 @@ function partitionsOfFile(path: string): readonly TopicPartition[] {
     const partition = objectOf(each)
     return partitionKey(textOf(partition['topic']), numberOf(partition['partition']))
   })
-  const repeated = [...new Set(keys.filter((key, at) => keys.indexOf(key) !== at))]
-  if (repeated.length > 0) throw operationFailed(`Replica election data contains duplicate partitions: [${repeated.join(', ')}]`)
+  const twice = repeated(keys)
+  if (twice.length > 0) throw operationFailed(`Replica election data contains duplicate partitions: [${twice.join(', ')}]`)
   return inMapOrder(keys.map(parsePartitionKey))
 }
 

@@ -1,6 +1,7 @@
 import type { PartitionReplica, TopicPartition } from '@samsa/client'
 import { comparePartitions, partitionKey, partitionName } from '@samsa/stdx'
 import { commandFailed, JavaError, operationFailed } from '../java/java-error.ts'
+import { repeated } from '../repeated.ts'
 import { arrayOf, numberOf, objectOf, parseJson, textOf } from '../text/json-file.ts'
 
 const ANY_LOG_DIR = 'any'
@@ -25,10 +26,6 @@ export function byReplica(a: PartitionReplica, b: PartitionReplica): number {
 
 /** As Kafka names a replica: `orders-0-2`. */
 export const replicaName = (replica: PartitionReplica): string => `${partitionName(replica)}-${replica.brokerId}`
-
-export function repeated<T>(items: readonly T[]): T[] {
-  return [...new Set(items.filter((item, at) => items.indexOf(item) !== at))]
-}
 
 export function parsePlan(text: string): Plan {
   const json = parseJson(text)

@@ -34,11 +34,7 @@ function checked(io: ToolIo, args: readonly string[]): JoptOptions {
     const options = parseJopt(resetOptions, args)
     const checks = new JoptChecks(io, resetOptions, options)
     checks.helpOrVersion(RESET_USAGE)
-    for (const scenario of SCENARIOS)
-      checks.invalid(
-        scenario,
-        SCENARIOS.filter((other) => other !== scenario),
-      )
+    checks.exclusive(SCENARIOS)
     checks.invalid('config-file', ['command-config'])
     return options
   } catch (error) {

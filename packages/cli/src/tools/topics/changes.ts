@@ -7,6 +7,7 @@ import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { isClientError, java } from '../cluster/kafka-error.ts'
 import { describeTopics } from '../cluster/topics.ts'
+import { repeated } from '../repeated.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { requireFound, selectTopics } from './selection.ts'
 
@@ -103,9 +104,9 @@ function configsOf(options: JoptOptions): Map<string, string> {
 function parseAssignment(text: string): number[][] {
   const lists = text.split(',').map((part) => part.split(':').map((id) => parseInteger(id.trim())))
   for (const [partition, brokers] of lists.entries()) {
-    const repeated = [...new Set(brokers.filter((id, at) => brokers.indexOf(id) !== at))]
-    if (repeated.length > 0) {
-      throw commandFailed(`Partition replica lists may not contain duplicate entries: ${repeated.join(',')}`)
+    const twice = repeated(brokers)
+    if (twice.length > 0) {
+      throw commandFailed(`Partition replica lists may not contain duplicate entries: ${twice.join(',')}`)
     }
     if (brokers.length !== lists[0]?.length) {
       throw operationFailed(`Partition ${partition} has different replication factor: [${brokers.join(', ')}]`)

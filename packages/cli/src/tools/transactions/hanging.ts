@@ -1,5 +1,5 @@
 import type { ProducerState, TopicPartition } from '@samsa/client'
-import { parsePartitionKey, partitionName } from '@samsa/stdx'
+import { chunksOf, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { tabbedTable } from '../text/table.ts'
@@ -49,7 +49,7 @@ async function partitionsToSearch({ admin, given, attempt }: TransactionTool, to
       ? (await attempt('Failed to list topics', admin.listTopics({ includeInternal: true }))).map((each) => each.name)
       : [topic]
   const found: TopicPartition[] = []
-  for (const batch of batches(topics)) {
+  for (const batch of chunksOf(topics, BATCH_SIZE)) {
     const described = await attempt(
       `Failed to describe ${batch.length} topics`,
       admin.describeTopics(batch).then((outcomes) => outcomes.all()),
@@ -69,7 +69,7 @@ async function openTooLong(
   const brokerId = given.number('broker_id')
   const maxMs = (given.number('max_transaction_timeout') ?? 15) * 60_000
   const open: OpenTransaction[] = []
-  for (const batch of batches(partitions)) {
+  for (const batch of chunksOf(partitions, BATCH_SIZE)) {
     const producers = await attempt(
       `Failed to describe producers for ${batch.length} partitions on broker ${brokerId === undefined ? 'Optional.empty' : `Optional[${brokerId}]`}`,
       admin.describeProducers(batch, brokerId === undefined ? {} : { brokerId }).then((outcomes) => outcomes.all()),
@@ -105,8 +105,4 @@ async function unknownToCoordinators(
     const expected = new Set(outcome === undefined || outcome instanceof Error ? [] : outcome.partitions.map(partitionName))
     return candidates.filter(({ place, producer }) => producer.producerId === producerId && !expected.has(partitionName(place)))
   })
-}
-
-function batches<T>(items: readonly T[]): T[][] {
-  return Array.from({ length: Math.ceil(items.length / BATCH_SIZE) }, (_, at) => items.slice(at * BATCH_SIZE, (at + 1) * BATCH_SIZE))
 }

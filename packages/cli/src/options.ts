@@ -1,6 +1,7 @@
 import { isDay } from '@samsa/stdx'
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
+import { CommandError } from './terminal.ts'
 
 export const DEFAULT_BOOTSTRAP = '127.0.0.1:9092'
 
@@ -67,4 +68,11 @@ export function integerFrom(lowest: number, highest = Infinity): (text: string) 
 export function parseTimeMs(text: string): number | undefined {
   const timeMs = /^@\d{1,15}$/.test(text) ? Number(text.slice(1)) : isDay(text.slice(0, 10)) ? Date.parse(text) : Number.NaN
   return Number.isNaN(timeMs) ? undefined : timeMs
+}
+
+/** The parts of `key=value`, which is the value of `option`. */
+export function keyAndValue(option: string, text: string): [key: string, value: string] {
+  const at = text.indexOf('=')
+  if (at < 1) throw new CommandError(`${option} takes key=value, not ${text}`)
+  return [text.slice(0, at), text.slice(at + 1)]
 }

@@ -6,6 +6,7 @@ import type { Cluster } from '@samsa/client'
 import { counted, formatBytes } from '@samsa/stdx'
 import { ClusterSession } from '../cluster/cluster-session.ts'
 import type { SessionOptions } from '../cluster/cluster-session.ts'
+import { keyAndValue } from '../options.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -97,11 +98,7 @@ async function withBalancer<T>(
   const { remove, add, replicationFactor, topic: topics, throttle, continuous } = options
   if ((replicationFactor === undefined) !== (topics === undefined))
     throw new CommandError('--replication-factor and --topic need each other')
-  const overrides = options.override.map((text): [string, string] => {
-    const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
-    if (key === undefined) throw new CommandError(`--override takes key=value, not ${text}`)
-    return [key, value]
-  })
+  const overrides = options.override.map((text) => keyAndValue('--override', text))
   const settings = balanceSettings({
     ...(continuous !== true && { 'interval.ms': MEASURE_MS }),
     ...Object.fromEntries(overrides),

@@ -8,6 +8,7 @@ import { asBuffer } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import { closingOf, codeAfter } from '../interruption.ts'
 import { lines } from '../lines.ts'
+import { keyAndValue } from '../options.ts'
 import { Progress } from '../progress.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -102,9 +103,8 @@ function recordOf(
 }
 
 function headerOf(text: string): OutgoingHeader {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new CommandError(`Invalid header '${text}': expected name=value`)
-  return { key: text.slice(0, at), value: text.slice(at + 1) }
+  const [key, value] = keyAndValue('--header', text)
+  return { key, value }
 }
 
 function compressionOf(text: string): CompressionType {

@@ -4,6 +4,7 @@ import { Admin, KafkaClientError, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry, ConfigResource, TopicDescription } from '@samsa/client'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
+import { keyAndValue } from '../options.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -47,7 +48,7 @@ async function create(terminal: Terminal, admin: Admin, names: readonly string[]
         const created = await admin.createTopics([
           {
             name,
-            configs: Object.fromEntries(options.config.map(setting)),
+            configs: Object.fromEntries(options.config.map((text) => keyAndValue('--config', text))),
             ...(options.partitions === undefined ? {} : { partitions: options.partitions }),
             ...(options.replicationFactor === undefined ? {} : { replicationFactor: options.replicationFactor }),
           },
@@ -132,13 +133,7 @@ function required(names: readonly string[]): readonly string[] {
   return names
 }
 
-function setting(text: string): [string, string] {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new CommandError(`Invalid --config '${text}': expected name=value`)
-  return [text.slice(0, at), text.slice(at + 1)]
-}
-
 function change(text: string): AlterConfigOp {
-  const [name, value] = setting(text)
+  const [name, value] = keyAndValue('--config', text)
   return value === '' ? { name, operation: 'DELETE' } : { name, operation: 'SET', value }
 }

@@ -6,8 +6,8 @@ import { messageOf } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { Interrupted, stopInOwnTime } from '../interruption.ts'
+import { keyAndValue } from '../options.ts'
 import { readProperties } from '../properties-file.ts'
-import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { readConnectorFiles } from './connector-files.ts'
 import { restLogins } from './rest-logins.ts'
@@ -52,15 +52,9 @@ export async function startCommand(terminal: Terminal, options: StartOptions): P
     ...(port !== undefined && { listeners: `http://127.0.0.1:${port}` }),
     ...(plugins !== undefined && { 'plugin.path': plugins.join(',') }),
     ...(watch === true && { 'plugin.reload': 'true' }),
-    ...Object.fromEntries(options.override.map(keyAndValue)),
+    ...Object.fromEntries(options.override.map((text) => keyAndValue('--override', text))),
   }
   await serve(terminal, { mode: 'distributed', properties: { ...defaultsOf(given['group.id'] ?? options.group, given), ...given } })
-}
-
-function keyAndValue(override: string): [string, string] {
-  const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(override) ?? []
-  if (key === undefined) throw new CommandError(`--override takes key=value, not ${override}`)
-  return [key, value]
 }
 
 async function serve({ interrupted }: Io, options: WorkerOptions, started?: (worker: ConnectWorker) => Promise<void>): Promise<void> {

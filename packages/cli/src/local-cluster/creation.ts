@@ -10,6 +10,7 @@ import { present } from '@samsa/stdx'
 import { formatController, lockDirectories, voterOf } from '../cluster/node-storage.ts'
 import { minIsrFor, replicationDefaults, USUAL_REPLICAS } from '../cluster/replication-defaults.ts'
 import { validConfiguration } from '../configuration.ts'
+import { keyAndValue } from '../options.ts'
 import { editProperties, readProperties, replaceFile } from '../properties-file.ts'
 import { isFree, nextFree, takenPort } from '../start/ports.ts'
 import { CommandError } from '../terminal.ts'
@@ -135,7 +136,7 @@ function portSupply(reserved: readonly number[]): (from: number) => Promise<numb
 
 /** Writes `key=value` into the files of all nodes, if the result is valid for all of them. */
 export function applyOverrides(cluster: LocalCluster, overrides: readonly string[]): void {
-  const changes = new Map(overrides.map((text) => [text.split('=', 1).join(), text.slice(text.indexOf('=') + 1)]))
+  const changes = new Map(overrides.map((text) => keyAndValue('--override', text)))
   const sources = {
     '--override': changes,
     'a SAMSA_ variable': environmentProperties(process.env),

@@ -1,5 +1,6 @@
 import { compatibilityLevels, defaultSettings } from '@samsa/registry'
 import type { RegistrySettings } from '@samsa/registry'
+import { keyAndValue } from '../options.ts'
 import { readProperties } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 
@@ -10,11 +11,7 @@ export class RegistryFile {
 
   constructor(path: string | undefined, overrides: readonly string[]) {
     this.#properties = new Map(path === undefined ? [] : readProperties(path))
-    for (const override of overrides) {
-      const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(override) ?? []
-      if (key === undefined) throw new CommandError(`--override takes key=value, not ${override}`)
-      this.#properties.set(key, value)
-    }
+    for (const text of overrides) this.#properties.set(...keyAndValue('--override', text))
     this.#unread = new Set(this.#properties.keys())
   }
 

@@ -7,11 +7,10 @@ import { catalogue } from './tools/catalogue.ts'
 const commands = [{ name: 'topics', summary: "the cluster's topics", words: ['list', 'create', '--partitions'] }]
 
 test('every tool is completed in every shell', () => {
-  for (const shell of ['bash', 'zsh', 'fish']) {
-    const script = completionScript(shell, commands) ?? ''
+  for (const shell of ['bash', 'zsh', 'fish'] as const) {
+    const script = completionScript(shell, commands)
     for (const tool of [...Object.keys(catalogue), 'topics']) assert.match(script, new RegExp(`\\b${tool}\\b`), `${tool} in ${shell}`)
   }
-  assert.equal(completionScript('cmd', commands), undefined)
 })
 
 /** What bash offers for the last word of a line, where `samsa` is a function that says how it was called. */

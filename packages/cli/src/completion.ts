@@ -1,20 +1,11 @@
 import { catalogue } from './tools/catalogue.ts'
 
-const SHELLS = ['bash', 'zsh', 'fish'] as const
-
-/** The completion script of a shell for `samsa` and Kafka's tools; undefined for an unknown shell. */
-export function completionScript(shell: string, commands: readonly CommandWords[]): string | undefined {
-  switch (SHELLS.find((each) => each === shell)) {
-    case 'bash':
-      return bash(commands)
-    case 'zsh':
-      return zsh(commands)
-    case 'fish':
-      return fish(commands)
-    default:
-      return undefined
-  }
+/** The completion script of a shell for `samsa` and Kafka's tools. */
+export function completionScript(shell: Shell, commands: readonly CommandWords[]): string {
+  return { bash, zsh, fish }[shell](commands)
 }
+
+export type Shell = 'bash' | 'zsh' | 'fish'
 
 /** A command of `samsa` and the words that can follow it. */
 export interface CommandWords {

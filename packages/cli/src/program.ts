@@ -6,6 +6,7 @@ import { balance } from './balance/command-line.ts'
 import { backup } from './backup/command-line.ts'
 import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
+import type { Shell } from './completion.ts'
 import { webConsole } from './console/command-line.ts'
 import { deadLetters } from './dead-letters/command-line.ts'
 import { delays } from './delays/command-line.ts'
@@ -99,14 +100,14 @@ function completion(root: Command, terminal: Terminal): void {
     .command('completion')
     .description('print the completion script of a shell for samsa and the tools')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
-    .action(async (shell: string) => {
+    .action(async (shell: Shell) => {
       const { completionScript } = await import('./completion.ts')
       const commands = root.commands.map((command) => ({
         name: command.name(),
         summary: command.description(),
         words: [...new Set(wordsOf(command))],
       }))
-      await terminal.out(completionScript(shell, commands) ?? '')
+      await terminal.out(completionScript(shell, commands))
     })
 }
 

@@ -6,7 +6,7 @@ import type { ConnectionOptions } from '../connection.ts'
 import { parseTimeMs } from '../options.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { printRows, requireOutput, reporting } from './output.ts'
+import { printRows, reporting } from './output.ts'
 
 export interface GroupsOptions extends ConnectionOptions {
   /** For `reset`: `topic` or `topic:0,1`. Without any, all partitions with a committed offset. */
@@ -20,13 +20,12 @@ export interface GroupsOptions extends ConnectionOptions {
 
 type Verb = (terminal: Terminal, admin: Admin, names: readonly string[], options: GroupsOptions) => Promise<void>
 
-export const groupVerbs: { readonly [verb: string]: Verb } = { list, describe, reset, delete: remove }
+const groupVerbs: { readonly [verb: string]: Verb } = { list, describe, reset, delete: remove }
 
 /** Runs a command for the named groups. Returns the exit code. */
 export async function groups(terminal: Terminal, verb: string, names: readonly string[], options: GroupsOptions): Promise<number> {
   const run = ownValue(groupVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(groupVerbs).join(', ')}`)
-  requireOutput(options.output)
   return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0

@@ -1,5 +1,4 @@
 import { table } from '../table.ts'
-import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 
 /** Prints rows as a table, or as JSON objects with the headings as keys. */
@@ -43,8 +42,4 @@ export async function reporting(terminal: Terminal, output: string, work: (repor
   } finally {
     if (isJson) await terminal.out(`${JSON.stringify(changes)}\n`)
   }
-}
-
-export function requireOutput(output: string): void {
-  if (output !== 'table' && output !== 'json') throw new CommandError(`Unknown output '${output}': use table or json`)
 }

@@ -8,7 +8,7 @@ import { keyAndValue } from '../options.ts'
 import { table } from '../table.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { requireOutput, reporting } from './output.ts'
+import { reporting } from './output.ts'
 
 export interface TopicsOptions extends ConnectionOptions {
   readonly partitions?: number
@@ -23,13 +23,12 @@ export interface TopicsOptions extends ConnectionOptions {
 
 type Verb = (terminal: Terminal, admin: Admin, names: readonly string[], options: TopicsOptions) => Promise<void>
 
-export const topicVerbs: { readonly [verb: string]: Verb } = { list, create, describe, alter, delete: remove }
+const topicVerbs: { readonly [verb: string]: Verb } = { list, create, describe, alter, delete: remove }
 
 /** Runs a command for the named topics. Returns the exit code. */
 export async function topics(terminal: Terminal, verb: string, names: readonly string[], options: TopicsOptions): Promise<number> {
   const run = ownValue(topicVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(topicVerbs).join(', ')}`)
-  requireOutput(options.output)
   return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0

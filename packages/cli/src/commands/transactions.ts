@@ -5,7 +5,7 @@ import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
-import { printRows, requireOutput, reporting } from './output.ts'
+import { printRows, reporting } from './output.ts'
 
 export interface TransactionsOptions extends ConnectionOptions {
   /** For `hanging`: only transactions that are open for longer than this. */
@@ -28,7 +28,6 @@ export async function transactions(
 ): Promise<number> {
   const run = ownValue(transactionVerbs, verb)
   if (run === undefined) throw new CommandError(`Unknown verb '${verb}': use one of ${Object.keys(transactionVerbs).join(', ')}`)
-  requireOutput(options.output)
   return await withCluster(options, async (cluster) => {
     await run(terminal, new Admin(cluster), names, options)
     return 0

@@ -1,4 +1,4 @@
-import { isLoopback } from '../start/listen-address.ts'
+import { isLoopback } from '@samsa/stdx'
 import { CommandError } from '../terminal.ts'
 
 export function checkedUrl(key: string, text: string, hasSecureLogins: boolean): string {

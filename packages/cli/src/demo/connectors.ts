@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { isLoopback } from '../start/listen-address.ts'
+import { isLoopback } from '@samsa/stdx'
 import { pick } from './shop.ts'
 import type { Demo } from './shop.ts'
 import { PRICES_IN_CENTS } from './topics.ts'

@@ -25,7 +25,7 @@ export async function registryCommand({ interrupted }: Terminal, options: Standa
   if (failure !== undefined) throw failure
 }
 
-export async function startStandalone(world: World, logger: Logger, options: StandaloneOptions): Promise<RegistryServer> {
+async function startStandalone(world: World, logger: Logger, options: StandaloneOptions): Promise<RegistryServer> {
   const file = new RegistryFile(options.config, options.override)
   const settings = file.settings()
   const client = await clientOf(file, options)

@@ -1,9 +1,8 @@
 import { httpSecurityListener } from '@samsa/broker'
 import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
-import { addressText, critical, warning } from '@samsa/stdx'
+import { addressText, critical, isLoopback, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
-import { isLoopback } from '../start/listen-address.ts'
 import { stepsDone } from './secure-settings.ts'
 
 /** What a configuration leaves open. Something that only this machine can reach is a warning, not critical. */

@@ -12,8 +12,6 @@ export function listenAddress(key: string, text: string): HostAndPort {
   return { host, port: Number(port) }
 }
 
-export { isLoopback } from '@samsa/stdx'
-
 export function isWildcard(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)
 }

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto'
 import { JavaError } from '../java/java-error.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
@@ -13,8 +14,6 @@ import { formatterOf } from './formatters.ts'
 export interface ConsumerSetup {
   readonly options: JoptOptions
   readonly properties: ReadonlyMap<string, string>
-  /** Whether the command line or a property names a group. */
-  readonly hasGroup: boolean
   readonly partition: number | undefined
   readonly offset: number | 'earliest' | 'latest'
   /** Infinity without `--timeout-ms`. */
@@ -37,7 +36,6 @@ export async function consumerSetup(io: ToolIo, args: readonly string[]): Promis
   return {
     options,
     properties,
-    hasGroup: group !== undefined,
     partition,
     offset,
     timeoutMs: timeoutMs >= 0 ? timeoutMs : Infinity,
@@ -122,13 +120,8 @@ function consumerProperties(
     properties.set('isolation.level', options.text('isolation-level'))
   // Such a group is not used again, so its offsets need not be kept.
   if (group === undefined && !properties.has('enable.auto.commit')) properties.set('enable.auto.commit', 'false')
-  properties.set('group.id', group ?? `console-consumer-${Math.floor(100_000 * fraction())}`)
+  properties.set('group.id', group ?? `console-consumer-${randomInt(100_000)}`)
   return properties
-}
-
-/** In [0, 1). */
-function fraction(): number {
-  return (crypto.getRandomValues(new Uint32Array(1))[0] ?? 0) / 2 ** 32
 }
 
 function offsetOf(options: JoptOptions, checks: JoptChecks): number | 'earliest' | 'latest' {

@@ -46,7 +46,6 @@ test('an optional value is taken only if it fits', () => {
   assert.equal(message(['--to-date', '--topic', 'a'], 'until'), 'undefined')
 })
 
-test('abbreviations only where a tool allows them', () => {
+test('an option cannot be abbreviated', () => {
   assert.equal(message(['--part', '3'], 'partitions'), 'part is not a recognized option')
-  assert.equal(parseJopt(specs, ['--part', '3'], { abbreviations: true }).int('partitions'), 3)
 })

@@ -113,12 +113,12 @@ function convertible(text: string, type: string | undefined): boolean {
   }
 }
 
-/** Parses, or throws a JavaError of jopt-simple's. Most of Kafka's tools do not allow abbreviations; `abbreviations` allows them. */
-export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], { abbreviations = false } = {}): JoptOptions {
+/** Parses, or throws a JavaError of jopt-simple's. None of Kafka's tools allows abbreviations. */
+export function parseJopt(specs: readonly JoptSpec[], args: readonly string[]): JoptOptions {
   const given: JoptSpec[] = []
   const nonOptions: string[] = []
   const values = new Map<JoptSpec, string[]>()
-  const find = (name: string): JoptSpec | undefined => findSpec(specs, name, abbreviations)
+  const find = (name: string): JoptSpec | undefined => specs.find((spec) => spec.names.includes(name))
   const rest = [...args]
   const add = (spec: JoptSpec, value: string): void => {
     const parts = spec.separator === undefined ? [value] : tokens(value, spec.separator)
@@ -169,16 +169,6 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[], {
       handle(spec, undefined)
     }
   }
-}
-
-/** The option with this name or, with `abbreviations`, the only one that begins with it. */
-function findSpec(specs: readonly JoptSpec[], name: string, abbreviations: boolean): JoptSpec | undefined {
-  const exact = specs.find((spec) => spec.names.includes(name))
-  if (exact !== undefined || !abbreviations || name === '') return exact
-  const candidates = new Set(specs.filter((spec) => spec.names.some((each) => each.startsWith(name))))
-  return candidates.size === 1 && specs.flatMap((spec) => spec.names).filter((each) => each.startsWith(name)).length === 1
-    ? [...candidates][0]
-    : undefined
 }
 
 /** Throws if a required option is missing, or one is given without those that it depends on. */

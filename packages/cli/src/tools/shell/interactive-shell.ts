@@ -65,7 +65,7 @@ function completions(state: ShellState, line: string): [string[], string] {
 }
 
 /** The paths that start with a prefix; directories end with a slash. */
-export function pathsFrom(state: Pick<ShellState, 'root' | 'workingDirectory'>, prefix: string): string[] {
+function pathsFrom(state: Pick<ShellState, 'root' | 'workingDirectory'>, prefix: string): string[] {
   const slash = prefix.lastIndexOf('/')
   const [folder, beginning] = [prefix.slice(0, slash + 1), prefix.slice(slash + 1)]
   let node: MetadataNode | undefined = state.root

@@ -8,9 +8,9 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import type { Logger } from '@samsa/ports'
 import { httpCredentialOf } from '@samsa/wire'
 import { readProperties } from '../properties-file.ts'
-import { ClusterGuard } from '../registry/cluster-guard.ts'
-import { RegistryFile } from '../registry/registry-file.ts'
-import { authenticationMethod } from '../registry/login-method.ts'
+import { ClusterGuard } from '../services/cluster-guard.ts'
+import { ServiceFile } from '../services/service-file.ts'
+import { authenticationMethod } from '../services/login-method.ts'
 import { CommandError } from '../terminal.ts'
 
 type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates'>
@@ -19,7 +19,7 @@ type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates'>
 export async function restLogins({ mode, properties: given }: WorkerOptions, logger: Logger): Promise<Logins> {
   const { values, properties, connection } = new (await loadWorkerTools()).WorkerConfig(mode, given)
   if (values['rest.extension.classes'].length > 0) return passwordFile(values['rest.extension.classes'])
-  const file = new RegistryFile(
+  const file = new ServiceFile(
     undefined,
     Object.entries(properties).map((entry) => entry.join('=')),
   )

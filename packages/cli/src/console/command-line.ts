@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { bootstrap, collect, integerFrom } from '../options.ts'
-import type { StandaloneOptions } from '../registry/standalone-registry.ts'
+import type { StandaloneOptions } from '../services/service-file.ts'
 import type { Terminal } from '../terminal.ts'
 
 export function webConsole(root: Command, terminal: Terminal): void {

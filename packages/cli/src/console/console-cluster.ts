@@ -6,7 +6,7 @@ import { basicAuthorization } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { inheritedLogin, usesTls } from '../http-login.ts'
-import type { RegistryFile } from '../registry/registry-file.ts'
+import type { ServiceFile } from '../services/service-file.ts'
 import { checkedUrl, connectUrlsOf } from './service-urls.ts'
 import { webOf } from './web.ts'
 
@@ -16,7 +16,7 @@ export type OpenCluster = ConsoleCluster & { readonly monitor: Monitor | undefin
 /** The keys of the cluster begin with `prefix`. The command line has priority over them. */
 export async function openCluster(
   { world, logger }: { world: World; logger: Logger },
-  file: RegistryFile,
+  file: ServiceFile,
   name: string,
   prefix: string,
   options: ConnectionOptions = {},

@@ -6,7 +6,7 @@ import type { Logger, World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { editProperties, OWNER_ONLY, readProperties } from '../properties-file.ts'
-import { RegistryFile } from '../registry/registry-file.ts'
+import { ServiceFile } from '../services/service-file.ts'
 import { CommandError } from '../terminal.ts'
 import { SERVICES, tryBrokers, tryService } from './address-trials.ts'
 import { ClusterFile } from './cluster-file.ts'
@@ -57,7 +57,7 @@ export class FileStore implements ClusterStore {
     const settings = this.#settingsOf(draft, written)
     for (const { key, error } of await tryAddresses(settings)) if (error !== null) throw new CommandError(`${key}: ${error}`)
     const lines = Array.from(settings, ([key, value]) => `${key}=${value}`)
-    const cluster = await openCluster(this.#parts, new RegistryFile(undefined, lines), name, '')
+    const cluster = await openCluster(this.#parts, new ServiceFile(undefined, lines), name, '')
     const file = new ClusterFile(this.#path)
     try {
       check(cluster)

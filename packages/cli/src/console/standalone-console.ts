@@ -4,8 +4,8 @@ import { startConsole } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { NetworkError, unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
-import { RegistryFile } from '../registry/registry-file.ts'
-import type { StandaloneOptions } from '../registry/standalone-registry.ts'
+import { ServiceFile } from '../services/service-file.ts'
+import type { StandaloneOptions } from '../services/service-file.ts'
 import { listenerTls } from '../services/standalone-endpoint.ts'
 import { isWildcard, listenAddress } from '../start/listen-address.ts'
 import { takenPort } from '../start/ports.ts'
@@ -20,7 +20,7 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   const [world, logger] = [createNodeWorld(), createLogging({}).logger('samsa.console')]
   const editable = editableFile(options)
   const isFirstSetUp = editable !== undefined && !existsSync(editable)
-  const file = new RegistryFile(isFirstSetUp ? undefined : options.config, options.override)
+  const file = new ServiceFile(isFirstSetUp ? undefined : options.config, options.override)
   const names = isFirstSetUp ? [] : file.text('clusters')?.split(/\s*,\s*/)
   const open = running.adopt(new Map<string, OpenCluster>(), async (all) => {
     for (const { monitor } of all.values()) await monitor?.close()

@@ -6,10 +6,10 @@ import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { checkedUrl } from '../console/service-urls.ts'
 import { webOf } from '../console/web.ts'
-import { passwordMechanism } from '../registry/cluster-guard.ts'
-import { authenticationMethod } from '../registry/login-method.ts'
-import { RegistryFile } from '../registry/registry-file.ts'
-import type { StandaloneOptions } from '../registry/standalone-registry.ts'
+import { passwordMechanism } from '../services/cluster-guard.ts'
+import { authenticationMethod } from '../services/login-method.ts'
+import { ServiceFile } from '../services/service-file.ts'
+import type { StandaloneOptions } from '../services/service-file.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
@@ -17,7 +17,7 @@ import type { Terminal } from '../terminal.ts'
 /** `samsa gateway`: runs until SIGTERM or Ctrl-C. */
 export async function gatewayCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
   const [world, logger] = [createNodeWorld(), createLogging({}).logger('samsa.gateway')]
-  const file = new RegistryFile(options.config, options.override)
+  const file = new ServiceFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
   const opening = standaloneEndpoint('gateway', { world, logger, file, client, port: options.port })
   const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)

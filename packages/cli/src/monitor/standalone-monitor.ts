@@ -4,8 +4,8 @@ import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
-import { RegistryFile } from '../registry/registry-file.ts'
-import type { StandaloneOptions } from '../registry/standalone-registry.ts'
+import { ServiceFile } from '../services/service-file.ts'
+import type { StandaloneOptions } from '../services/service-file.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
@@ -14,7 +14,7 @@ import type { Terminal } from '../terminal.ts'
 export async function monitorCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
   const logging = createLogging({})
   const logger = logging.logger('samsa.monitor')
-  const file = new RegistryFile(options.config, options.override)
+  const file = new ServiceFile(options.config, options.override)
   const client = new Map(Object.entries(await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options })))
   const opening = standaloneEndpoint('monitor', { world: createNodeWorld(), logger, file, client, port: options.port })
   const { cluster, network, address, bindHost, ...access } = await unlessAborted(opening, interrupted)

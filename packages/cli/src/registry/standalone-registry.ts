@@ -1,20 +1,15 @@
 import { createLogging, createNodeWorld, runWithin } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
-import { startRegistry } from '@samsa/registry'
-import type { RegistryServer } from '@samsa/registry'
+import { compatibilityLevels, defaultSettings, startRegistry } from '@samsa/registry'
+import type { RegistryServer, RegistrySettings } from '@samsa/registry'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
+import { ServiceFile } from '../services/service-file.ts'
+import type { StandaloneOptions } from '../services/service-file.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
 import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
-import { RegistryFile } from './registry-file.ts'
-
-export interface StandaloneOptions extends ConnectionOptions {
-  readonly port?: number
-  readonly config?: string
-  readonly override: readonly string[]
-}
 
 /** `samsa registry`: runs a node until SIGTERM or Ctrl-C. */
 export async function registryCommand({ interrupted }: Terminal, options: StandaloneOptions): Promise<void> {
@@ -26,8 +21,8 @@ export async function registryCommand({ interrupted }: Terminal, options: Standa
 }
 
 async function startStandalone(world: World, logger: Logger, options: StandaloneOptions): Promise<RegistryServer> {
-  const file = new RegistryFile(options.config, options.override)
-  const settings = file.settings()
+  const file = new ServiceFile(options.config, options.override)
+  const settings = settingsOf(file)
   const client = await clientOf(file, options)
   const { bindHost, ...endpoint } = await standaloneEndpoint('registry', { world, logger, file, client, port: options.port })
   for (const key of file.unread) logger.warn('A configuration has no effect', { key })
@@ -36,8 +31,23 @@ async function startStandalone(world: World, logger: Logger, options: Standalone
   })
 }
 
-async function clientOf(file: RegistryFile, options: ConnectionOptions): Promise<Map<string, string>> {
-  const inFile = file.clientProperties()
+/** The keys are those of Confluent's schema-registry.properties. */
+function settingsOf(file: ServiceFile): RegistrySettings {
+  return {
+    topic: file.text('kafkastore.topic') ?? defaultSettings.topic,
+    replicationFactor: file.positive('kafkastore.topic.replication.factor') ?? defaultSettings.replicationFactor,
+    groupId: file.text('schema.registry.group.id') ?? defaultSettings.groupId,
+    sessionTimeoutMs: file.positive('kafkagroup.session.timeout.ms') ?? defaultSettings.sessionTimeoutMs,
+    checkTimeoutMs: file.positive('schema.check.timeout.ms') ?? defaultSettings.checkTimeoutMs,
+    canLead: file.flag('leader.eligibility') ?? defaultSettings.canLead,
+    compatibilityLevel: file.oneOf('schema.compatibility.level', compatibilityLevels) ?? defaultSettings.compatibilityLevel,
+    canChangeModes: file.flag('mode.mutability') ?? defaultSettings.canChangeModes,
+  }
+}
+
+async function clientOf(file: ServiceFile, options: ConnectionOptions): Promise<Map<string, string>> {
+  const entries = file.matching(/^kafkastore\.(?:bootstrap|security|ssl|sasl)\./)
+  const inFile = Object.fromEntries(Array.from(entries, ([key, value]) => [key.slice('kafkastore.'.length), value]))
   const bootstrapServer = options.bootstrapServer ?? inFile['bootstrap.servers']?.replaceAll(/\w+:\/\//g, '')
   return new Map(Object.entries({ 'client.id': 'samsa-registry', ...inFile, ...(await clientProperties({ ...options, bootstrapServer })) }))
 }

@@ -4,9 +4,9 @@ import type { ClusterOptions } from '@samsa/client'
 import type { Logger, World } from '@samsa/ports'
 import type { RegistryOptions } from '@samsa/registry'
 import { isLoopback } from '@samsa/stdx'
-import { ClusterGuard } from '../registry/cluster-guard.ts'
-import { authenticationMethod } from '../registry/login-method.ts'
-import type { RegistryFile } from '../registry/registry-file.ts'
+import { ClusterGuard } from './cluster-guard.ts'
+import { authenticationMethod } from './login-method.ts'
+import type { ServiceFile } from './service-file.ts'
 import { isWildcard, listenAddress } from '../start/listen-address.ts'
 import { CommandError } from '../terminal.ts'
 import { SERVICES } from './catalog.ts'
@@ -15,7 +15,7 @@ import type { ServiceName } from './catalog.ts'
 interface Parts {
   readonly world: World
   readonly logger: Logger
-  readonly file: RegistryFile
+  readonly file: ServiceFile
   /** Kafka's keys for the connection to the cluster. */
   readonly client: ReadonlyMap<string, string>
   /** Replaces that in `listeners`. */
@@ -48,7 +48,7 @@ export async function standaloneEndpoint(name: ServiceName, { world, logger, fil
   return { cluster, network, address, bindHost: host, authenticate: guard?.authenticate, allowedHosts }
 }
 
-export function listenerTls(file: RegistryFile, usesCertificates: boolean): Parameters<typeof worldWithTls>[1] {
+export function listenerTls(file: ServiceFile, usesCertificates: boolean): Parameters<typeof worldWithTls>[1] {
   const config = sslConfigOf(file.matching(/^ssl\.(?:key|truststore|protocol|enabled|cipher|endpoint)/))
   const isRequired = file.oneOf('ssl.client.authentication', ['NONE', 'REQUIRED']) === 'REQUIRED'
   const clientAuth = isRequired || usesCertificates ? 'required' : 'none'

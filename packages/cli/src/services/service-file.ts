@@ -1,11 +1,17 @@
-import { compatibilityLevels, defaultSettings } from '@samsa/registry'
-import type { RegistrySettings } from '@samsa/registry'
+import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
 import { readProperties } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 
-/** The configuration of `samsa registry`, with the keys of Confluent's schema-registry.properties. Invalid values throw a CommandError. */
-export class RegistryFile {
+/** The command line of `samsa registry`, `console`, `monitor` and `gateway`. */
+export interface StandaloneOptions extends ConnectionOptions {
+  readonly port?: number
+  readonly config?: string
+  readonly override: readonly string[]
+}
+
+/** The properties of a service that runs outside the brokers, from a file and `--override`. Invalid values throw a CommandError. */
+export class ServiceFile {
   readonly #properties: Map<string, string>
   readonly #unread: Set<string>
 
@@ -18,25 +24,6 @@ export class RegistryFile {
   /** The keys that have had no effect so far. */
   get unread(): string[] {
     return [...this.#unread]
-  }
-
-  settings(): RegistrySettings {
-    return {
-      topic: this.text('kafkastore.topic') ?? defaultSettings.topic,
-      replicationFactor: this.#positive('kafkastore.topic.replication.factor') ?? defaultSettings.replicationFactor,
-      groupId: this.text('schema.registry.group.id') ?? defaultSettings.groupId,
-      sessionTimeoutMs: this.#positive('kafkagroup.session.timeout.ms') ?? defaultSettings.sessionTimeoutMs,
-      checkTimeoutMs: this.#positive('schema.check.timeout.ms') ?? defaultSettings.checkTimeoutMs,
-      canLead: this.flag('leader.eligibility') ?? defaultSettings.canLead,
-      compatibilityLevel: this.oneOf('schema.compatibility.level', compatibilityLevels) ?? defaultSettings.compatibilityLevel,
-      canChangeModes: this.flag('mode.mutability') ?? defaultSettings.canChangeModes,
-    }
-  }
-
-  /** Kafka's keys for the connection to the cluster. */
-  clientProperties(): Record<string, string> {
-    const entries = this.matching(/^kafkastore\.(?:bootstrap|security|ssl|sasl)\./)
-    return Object.fromEntries(Array.from(entries, ([key, value]) => [key.slice('kafkastore.'.length), value]))
   }
 
   matching(pattern: RegExp): Map<string, string> {
@@ -57,7 +44,7 @@ export class RegistryFile {
     return this.#parsed(key, `one of ${names.join(', ')}`, (text) => names.find((name) => name.toLowerCase() === text.toLowerCase()))
   }
 
-  #positive(key: string): number | undefined {
+  positive(key: string): number | undefined {
     return this.#parsed(key, 'a positive whole number', (text) => (/^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined))
   }
 

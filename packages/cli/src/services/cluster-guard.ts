@@ -6,7 +6,7 @@ import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
 import { httpCredentialOf } from '@samsa/wire'
 import { aclOf, authorizerState, queuesOf } from '../access/cluster-rules.ts'
-import type { RegistryFile } from './registry-file.ts'
+import type { ServiceFile } from '../services/service-file.ts'
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const ACL_MAX_AGE_MS = 1000
@@ -21,12 +21,12 @@ interface GuardParts {
 }
 
 /** The mechanism with which the passwords of clients are tried. */
-export function passwordMechanism(file: RegistryFile, cluster: ClusterOptions): (typeof PASSWORD_MECHANISMS)[number] {
+export function passwordMechanism(file: ServiceFile, cluster: ClusterOptions): (typeof PASSWORD_MECHANISMS)[number] {
   const ownMechanism = PASSWORD_MECHANISMS.find((name) => name === cluster.sasl?.mechanism)
   return file.oneOf('authentication.sasl.mechanism', PASSWORD_MECHANISMS) ?? ownMechanism ?? 'SCRAM-SHA-512'
 }
 
-/** Logins and ACLs for a registry outside the brokers: it tries a client's credential on the cluster, and applies the cluster's ACLs. */
+/** Logins and ACLs for a service outside the brokers: it tries a client's credential on the cluster, and applies the cluster's ACLs. */
 export class ClusterGuard {
   readonly #parts: GuardParts
   readonly #mechanism: (typeof PASSWORD_MECHANISMS)[number]
@@ -38,7 +38,7 @@ export class ClusterGuard {
   #acls: { readonly readAtMs: number; readonly authorizer: Promise<Authorizer | undefined> } | undefined
   #openLogins = 0
 
-  constructor(parts: GuardParts, file: RegistryFile) {
+  constructor(parts: GuardParts, file: ServiceFile) {
     this.#parts = parts
     this.#mechanism = passwordMechanism(file, parts.cluster)
     this.#subjectClaim = file.text('sasl.oauthbearer.sub.claim.name') ?? 'sub'
@@ -59,7 +59,7 @@ export class ClusterGuard {
     }
   }
 
-  /** Undefined if the cluster has no authorizer. Rejects if the registry may not read the ACLs. */
+  /** Undefined if the cluster has no authorizer. Rejects if the service may not read the ACLs. */
   authorizer(): Promise<Authorizer | undefined> {
     const nowMs = this.#parts.cluster.world.clock.monotonicMs()
     if (this.#acls === undefined || nowMs - this.#acls.readAtMs > ACL_MAX_AGE_MS)
@@ -114,7 +114,7 @@ export class ClusterGuard {
 
   async #clusterAccepts(sasl: SaslOptions): Promise<boolean> {
     if (this.#openLogins >= MAX_OPEN_LOGINS) throw new Error('too many logins are waiting for the cluster')
-    // This world already has the TLS of the registry's own connections.
+    // This world already has the TLS of the service's own connections.
     const { world, bootstrapServers } = this.#parts.cluster
     await using kafka = new Kafka({ world, bootstrapServers, sasl, clientId: 'samsa-registry-login' })
     this.#openLogins++

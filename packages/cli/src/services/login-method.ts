@@ -1,9 +1,9 @@
 import { CommandError } from '../terminal.ts'
-import type { RegistryFile } from './registry-file.ts'
+import type { ServiceFile } from '../services/service-file.ts'
 
 /** By default clients log in as the service does at the cluster, so that it does not lend its own permissions to everyone. */
 export function authenticationMethod(
-  file: RegistryFile,
+  file: ServiceFile,
   client: ReadonlyMap<string, string>,
   isHttps: boolean,
 ): 'NONE' | 'BASIC' | 'SSL' | undefined {

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import type { Readable } from 'node:stream'
 import type { Producer } from '@samsa/client'
 import { onStopSignal } from '@samsa/node-runtime'
@@ -69,6 +70,11 @@ export function inputUntil(source: Readable, interruption: { readonly signal: Ab
       }
     },
   }
+}
+
+/** Resolves at the interruption, also if that has already happened. */
+export async function untilInterrupted(signal: AbortSignal): Promise<undefined> {
+  if (!signal.aborted) await once(signal, 'abort')
 }
 
 /** Waits for room in the producer's buffer; false if an interruption came first. */

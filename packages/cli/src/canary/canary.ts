@@ -6,6 +6,7 @@ import { addressText, messageOf } from '@samsa/stdx'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { listenAddress } from '../start/listen-address.ts'
+import { listenOrExplain } from '../start/ports.ts'
 import { table } from '../table.ts'
 import type { Terminal } from '../terminal.ts'
 import { CanaryMetrics } from './canary-metrics.ts'
@@ -54,9 +55,7 @@ async function checkContinuously({ interrupted, clock }: Terminal, options: Cana
   const metrics = new CanaryMetrics()
   const world = createNodeWorld()
   const server = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, metrics)))
-  const port = await new Promise<number>((listening, failed) => {
-    world.network.listen(address, { listening, failed, accepted: (connection) => server.accept(connection) })
-  })
+  const port = await listenOrExplain(world.network, address, (each) => server.accept(each), 'samsa canary --listen N')
   logger.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
   while (!interrupted.aborted) {
     const results = await unlessAborted(check(options), interrupted).catch((error: unknown) => {

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs'
 import { worldWithTls } from '@samsa/client'
 import { startConsole } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { NetworkError, unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
+import { untilInterrupted } from '../interruption.ts'
 import { ServiceFile } from '../services/service-file.ts'
 import type { StandaloneOptions } from '../services/service-file.ts'
 import { listenerTls } from '../services/standalone-endpoint.ts'
 import { isWildcard, listenAddress } from '../start/listen-address.ts'
-import { takenPort } from '../start/ports.ts'
+import { isInUse, takenPort } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 import { isAboutClusters, SINGLE_CLUSTER } from './cluster-file.ts'
 import { openCluster } from './console-cluster.ts'
@@ -39,7 +39,7 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   const { port } = running.use(
     await startConsole({ world: listening, logger, scheme, properties, clusters: [...open.values()], store }, address).catch(
       (error: unknown) => {
-        throw error instanceof NetworkError && error.code === 'EADDRINUSE' ? takenPort(address.port, 'samsa console --port N') : error
+        throw isInUse(error) ? takenPort(address.port, 'samsa console --port N') : error
       },
     ),
   )
@@ -47,7 +47,7 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   await terminal.out(
     `The console is ready: ${scheme}://${addressText({ host: isWildcard(given.host) ? 'localhost' : given.host, port })}\n`,
   )
-  await unlessAborted(new Promise(() => {}), terminal.interrupted).catch(() => {})
+  await untilInterrupted(terminal.interrupted)
 }
 
 /** The wizard can only change the clusters if nothing on the command line overrides their file. */

@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { clusterOptionsOf } from '@samsa/client'
 import { DelayScheduler, delayedTopics, samplesOf } from '@samsa/delay'
 import { HttpServer } from '@samsa/http'
@@ -8,7 +7,8 @@ import { unlessAborted } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
-import { isInUse, takenPort } from '../start/ports.ts'
+import { untilInterrupted } from '../interruption.ts'
+import { listenOrExplain } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 
 /** `samsa delays run`: runs until SIGTERM or Ctrl-C. */
@@ -20,18 +20,15 @@ export async function runScheduler({ interrupted }: Terminal, options: Connectio
   await using scheduler = new DelayScheduler({ cluster, logger })
   const metrics = options.port === undefined ? undefined : await serveMetrics(world, options.port, scheduler)
   logger.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })
-  if (!interrupted.aborted) await once(interrupted, 'abort')
+  await untilInterrupted(interrupted)
 }
 
 /** Resolves to the URL. */
-function serveMetrics({ clock, network }: World, port: number, scheduler: DelayScheduler): Promise<string> {
+async function serveMetrics({ clock, network }: World, port: number, scheduler: DelayScheduler): Promise<string> {
   const registry = new MetricRegistry()
   registry.collect((into) => samplesOf(scheduler.figures).forEach((sample) => into.add(...sample)))
   const headers = ['Content-Type', 'text/plain; version=0.0.4; charset=utf-8']
   const server = new HttpServer(clock, async () => ({ status: 200, body: registry.expose(), headers }), [])
-  return new Promise((resolve, reject) => {
-    const listening = (bound: number): void => resolve(`http://127.0.0.1:${bound}/metrics`)
-    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(port, 'samsa delays run --port N') : error)
-    network.listen({ host: '127.0.0.1', port }, { listening, failed, accepted: (each) => server.accept(each) })
-  })
+  const bound = await listenOrExplain(network, { host: '127.0.0.1', port }, (each) => server.accept(each), 'samsa delays run --port N')
+  return `http://127.0.0.1:${bound}/metrics`
 }

@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { Gateway } from '@samsa/gateway'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
@@ -6,12 +5,13 @@ import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import { checkedUrl } from '../console/service-urls.ts'
 import { webOf } from '../console/web.ts'
+import { untilInterrupted } from '../interruption.ts'
 import { passwordMechanism } from '../services/cluster-guard.ts'
 import { authenticationMethod } from '../services/login-method.ts'
 import { ServiceFile } from '../services/service-file.ts'
 import type { StandaloneOptions } from '../services/service-file.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
-import { isInUse, takenPort } from '../start/ports.ts'
+import { listenOrExplain } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 
 /** `samsa gateway`: runs until SIGTERM or Ctrl-C. */
@@ -33,10 +33,8 @@ export async function gatewayCommand({ interrupted }: Terminal, options: Standal
   const config = Object.fromEntries(file.unread.map((key) => [key, file.text(key)]))
 
   await using gateway = new Gateway({ cluster, logger, login, registry, config, ...access })
-  const port = await new Promise<number>((listening, reject) => {
-    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, 'samsa gateway --port N') : error)
-    network.listen({ host: bindHost, port: address.port, backlog: 511 }, { listening, failed, accepted: (each) => gateway.accept(each) })
-  })
+  const bound = { host: bindHost, port: address.port, backlog: 511 }
+  const port = await listenOrExplain(network, bound, (each) => gateway.accept(each), 'samsa gateway --port N')
   logger.info('The gateway is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
-  if (!interrupted.aborted) await once(interrupted, 'abort')
+  await untilInterrupted(interrupted)
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '@samsa/stdx'
 import { SINGLE_NODE_DATA } from '../configuration.ts'
-import { stopInOwnTime } from '../interruption.ts'
+import { stopInOwnTime, untilInterrupted } from '../interruption.ts'
 import { readProperties } from '../properties-file.ts'
 import { portOf } from '../start/ports.ts'
 import { pageOf } from '../start/start-page.ts'
@@ -76,7 +76,7 @@ async function supervise(terminal: Terminal, cluster: LocalCluster): Promise<voi
   if (lock === undefined) throw alreadyRunning(cluster)
   // The terminal may be closed before the nodes have stopped.
   process.stderr.on('error', () => {})
-  const interrupted = Promise.race([once(terminal.interrupted, 'abort'), once(process, 'SIGHUP')])
+  const interrupted = Promise.race([untilInterrupted(terminal.interrupted), once(process, 'SIGHUP')])
   const say = (event: string): void => {
     const line = `${new Date().toTimeString().slice(0, 8)} ${event}\n`
     terminal.err(line)

@@ -1,13 +1,13 @@
-import { once } from 'node:events'
 import { Monitor, MonitorApi } from '@samsa/monitor'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
+import { untilInterrupted } from '../interruption.ts'
 import { ServiceFile } from '../services/service-file.ts'
 import type { StandaloneOptions } from '../services/service-file.ts'
 import { standaloneEndpoint } from '../services/standalone-endpoint.ts'
-import { isInUse, takenPort } from '../start/ports.ts'
+import { listenOrExplain } from '../start/ports.ts'
 import type { Terminal } from '../terminal.ts'
 
 /** `samsa monitor`: runs until SIGTERM or Ctrl-C. */
@@ -21,11 +21,8 @@ export async function monitorCommand({ interrupted }: Terminal, options: Standal
 
   await using monitor = new Monitor({ cluster, logger, config: Object.fromEntries(file.unread.map((key) => [key, file.text(key)])) })
   const api = new MonitorApi(monitor, { ...access, logging })
-  const port = await new Promise<number>((listening, reject) => {
-    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, 'samsa monitor --port N') : error)
-    network.listen({ host: bindHost, port: address.port }, { listening, failed, accepted: (each) => api.accept(each) })
-  })
+  const port = await listenOrExplain(network, { host: bindHost, port: address.port }, (each) => api.accept(each), 'samsa monitor --port N')
   logger.info('The lag monitor is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })
-  if (!interrupted.aborted) await once(interrupted, 'abort')
+  await untilInterrupted(interrupted)
   api.close()
 }

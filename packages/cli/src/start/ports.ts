@@ -1,4 +1,5 @@
 import { createServer } from 'node:net'
+import type { ListenAddress, ListenHandlers, Network } from '@samsa/ports'
 import { CommandError } from '../terminal.ts'
 import { portHolder } from './port-holder.ts'
 
@@ -44,6 +45,19 @@ export function takenPort(port: number, otherwise = `samsa start --port ${port <
   return new CommandError(
     `Port ${port} is already in use${holder === undefined ? '' : ` by ${holder}`}. Stop that process, or use another port: ${otherwise}`,
   )
+}
+
+/** Resolves to the bound port. If the port is in use, the error states how to set another: `otherwise`. */
+export function listenOrExplain(
+  network: Network,
+  address: ListenAddress,
+  accepted: ListenHandlers['accepted'],
+  otherwise: string,
+): Promise<number> {
+  return new Promise((listening, reject) => {
+    const failed = (error: Error): void => reject(isInUse(error) ? takenPort(address.port, otherwise) : error)
+    network.listen(address, { listening, failed, accepted })
+  })
 }
 
 export async function nextFree(from: number, taken: readonly number[]): Promise<number> {

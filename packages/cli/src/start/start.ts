@@ -16,7 +16,7 @@ import { portHolder } from './port-holder.ts'
 import { choosePorts, isInUse, portOf, takenPort } from './ports.ts'
 import { startPage, terminalText } from './start-page.ts'
 import { loadTaskAssignors } from './task-assignors.ts'
-import { stopInOwnTime } from '../interruption.ts'
+import { stopInOwnTime, untilInterrupted } from '../interruption.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { processRegistry } from './process-metrics.ts'
@@ -82,7 +82,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const ready = node.ready.catch((error: unknown) => {
     throw withHolder(error, config, http)
   })
-  const started = await Promise.race([ready.then(() => true), interruption(terminal).then(() => false)])
+  const started = await Promise.race([ready.then(() => true), untilInterrupted(terminal.interrupted).then(() => false)])
   if (!started) {
     logger.info('Stopped before the node was ready')
     return 0
@@ -104,7 +104,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     )
   if (options.supervised === true) process.send?.('ready', () => {})
   setTimeout(collectStartGarbage, plan.length > 1 ? COLLECT_AFTER_MS.services : COLLECT_AFTER_MS.broker).unref()
-  const fatal = await Promise.race([failed.promise, interruption(terminal)])
+  const fatal = await Promise.race([failed.promise, untilInterrupted(terminal.interrupted)])
   if (fatal !== undefined) logger.error('The node stops after a fatal error', { error: fatal.message })
   await services?.stop()
   await node.stop()
@@ -204,11 +204,4 @@ function collectStartGarbage(): void {
 function httpAddress(text: string | undefined, freePort = 9404): HttpAddress | undefined {
   if (text === undefined) return { host: '127.0.0.1', port: freePort, optional: true }
   return text === '' ? undefined : listenAddress('http.listener', text)
-}
-
-function interruption(terminal: Terminal): Promise<undefined> {
-  return new Promise((resolve) => {
-    if (terminal.interrupted.aborted) resolve(undefined)
-    terminal.interrupted.addEventListener('abort', () => resolve(undefined), { once: true })
-  })
 }

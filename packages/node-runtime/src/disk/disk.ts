@@ -41,9 +41,9 @@ const LARGE_FILE_BYTES = 16 * 1024 * 1024
 
 /**
  * Opens large files before they are removed. The kernel frees the pages and blocks of a file when its last descriptor is closed, which took
- * 370 ms for a gigabyte. The returned function closes the files in the thread pool, so that this does not block the event loop.
+ * 370 ms for a gigabyte. The files are then closed in the thread pool, so that this does not block the event loop.
  */
-function holdLarge(paths: readonly string[]): () => void {
+function holdingLarge(paths: readonly string[], remove: () => void): void {
   const held: number[] = []
   for (const path of paths) {
     try {
@@ -52,7 +52,9 @@ function holdLarge(paths: readonly string[]): () => void {
       // The file is freed when it is removed.
     }
   }
-  return () => {
+  try {
+    remove()
+  } finally {
     for (const descriptor of held) close(descriptor)
   }
 }
@@ -94,15 +96,12 @@ export const nodeDisk: Disk = {
   },
 
   remove(path) {
-    const letGo = holdLarge([path])
-    attempt(path, 'cannot remove', () => unlinkSync(path))
-    letGo()
+    holdingLarge([path], () => attempt(path, 'cannot remove', () => unlinkSync(path)))
   },
 
   removeTree(path) {
-    const letGo = holdLarge(attempt(path, 'cannot list', () => filesIn(path)))
-    attempt(path, 'cannot remove', () => rmSync(path, { recursive: true, force: true }))
-    letGo()
+    const files = attempt(path, 'cannot list', () => filesIn(path))
+    holdingLarge(files, () => attempt(path, 'cannot remove', () => rmSync(path, { recursive: true, force: true })))
   },
 
   readFile(path) {

@@ -32,7 +32,9 @@ function describe(code: string, cause: unknown): string {
   return messageOf(cause)
 }
 
-/** The message of an error from any realm. */
+/** As `messageOf` of stdx, for an error from any realm. */
 export function messageOf(cause: unknown): string {
-  return typeof cause === 'object' && cause !== null && 'message' in cause ? String(cause.message) : String(cause)
+  if (typeof cause !== 'object' || cause === null || !('message' in cause)) return String(cause)
+  if (cause.message === '' && 'errors' in cause && Array.isArray(cause.errors)) return cause.errors.map(messageOf).join('; ')
+  return String(cause.message)
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { startNode } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
+import { Kafka } from '@samsa/client'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { consume } from './commands/consume.ts'
 import type { ConsumeOptions } from './commands/consume.ts'
@@ -156,6 +157,17 @@ test('topics are listed, altered, described and deleted', async () => {
   const listed = scripted()
   await topics(listed, 'list', [], onTopics())
   assert.ok(!(JSON.parse(listed.output.toString()) as string[]).includes('passing'))
+})
+
+test('a member without partitions is at the end', async () => {
+  await topics(scripted(), 'create', ['held'], { ...onTopics(), partitions: 1 })
+  // The range assignor gives the partition to the first member id, which begins with the client id.
+  await using holder = new Kafka({ bootstrapServers: bootstrapServer, clientId: '0' }).consumer({ groupId: 'two', heartbeatIntervalMs: 50 })
+  holder.subscribe(['held'])
+  while (holder.assignment().length === 0) await holder.poll({ timeoutMs: 50 })
+  holder.run({ eachRecord: () => {} })
+  assert.equal(await consume(scripted(), 'held', { ...consuming(), group: 'two' }), 0)
+  await holder.close()
 })
 
 test('a group continues at its offsets, is described, reset and deleted', async () => {

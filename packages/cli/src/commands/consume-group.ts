@@ -28,11 +28,12 @@ export async function consumeInGroup(
     isolationLevel: options.readCommitted ? 'read_committed' : 'read_uncommitted',
   })
   const ends = options.untilEnd ? await endsOf(consumer, topic) : undefined
-  consumer.subscribe([topic])
+  const member = { isSettled: false }
+  consumer.subscribe([topic], { assigned: () => void (member.isSettled = true), revoked: () => void (member.isSettled = false) })
   const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
   let left = options.maxMessages ?? Infinity
   let lastMs = terminal.clock.monotonicMs()
-  while (left > 0 && !terminal.interrupted.aborted && !(await finished(consumer, ends))) {
+  while (left > 0 && !terminal.interrupted.aborted && !(member.isSettled && (await finished(consumer, ends)))) {
     const printed = await printNext(terminal, consumer, { format, limit: left }, progress)
     left -= printed
     const nowMs = terminal.clock.monotonicMs()
@@ -83,12 +84,11 @@ async function endsOf(consumer: Consumer, topic: string): Promise<ReadonlyMap<st
   return await consumer.endOffsets(partitions.map(({ partition }) => ({ topic, partition })))
 }
 
-/** Whether this member has read its partitions up to the ends. False before it has partitions. */
+/** Whether this member has read its partitions up to the ends. A member without partitions has nothing to read. */
 async function finished(consumer: Consumer, ends: ReadonlyMap<string, number> | undefined): Promise<boolean> {
   if (ends === undefined) return false
-  const assigned = consumer.assignment()
-  for (const place of assigned) {
+  for (const place of consumer.assignment()) {
     if ((await consumer.position(place)) < (ends.get(partitionKey(place.topic, place.partition)) ?? 0)) return false
   }
-  return assigned.length > 0
+  return true
 }

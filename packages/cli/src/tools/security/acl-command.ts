@@ -84,7 +84,8 @@ async function remove(io: ToolIo, admin: Admin, options: JoptOptions, rules: rea
       if (typeof value !== 'string' || value.toLowerCase() !== 'y') continue
     }
     const filters = entries.length === 0 ? [filterOf(resource)] : entries.map((entry) => filterOf(resource, entry))
-    throwFirst(await javaFuture(admin.deleteAcls(filters)))
+    const results = await javaFuture(admin.deleteAcls(filters))
+    throwFirst(results.flatMap((result) => (result instanceof Error ? result : result.matching.map(({ error }) => error))))
   }
 }
 

@@ -1,3 +1,5 @@
+import { ownValue } from './collections.ts'
+
 /**
  * Compiles a regular expression of Java with the flag `g`; throws a SyntaxError. In its strict mode JavaScript refuses syntax that only
  * Java has, instead of giving it another meaning. That mode allows fewer escapes.
@@ -15,4 +17,49 @@ export function javaReplacement(replacement: string): string {
     if (literal !== undefined) return literal === '$' ? '$$' : literal
     return group === undefined ? '$&' : `$<${group}>`
   })
+}
+
+const posixClasses: Readonly<Record<string, string>> = { Digit: '0-9', Alnum: 'a-zA-Z0-9', XDigit: '0-9a-fA-F', Punct: '!-/:-@\\[-`{-~' }
+const anchors: Readonly<Record<string, string>> = { '\\A': '^', '\\z': '$', '\\Z': '$' }
+
+const QUOTATION = /\\Q(.*?)(?:\\E|$)|\\./gs
+/** An escape, a character class, a quantifier, the start of an atomic group, or any character. */
+const TOKEN = /\\[pP]\{\w+\}|\\.|\[(?:\\.|[^\]\\])*\]|(?:[*+?]|\{\d+,?\d*\})[+?]?|\(\?>|./gsu
+/** Starts the groups that `translatedPattern` adds. */
+export const HIDDEN_GROUP = '(?<$'
+
+/**
+ * `javaPattern` without the flag `g`. It also translates what patterns for names often have: quotations, anchors, POSIX classes, and
+ * possessive quantifiers. Those add groups. Throws SyntaxError.
+ */
+export function translatedPattern(pattern: string): RegExp {
+  const unquoted = pattern.replace(QUOTATION, (token, text?: string) => text?.replace(/\W/g, '\\$&') ?? token)
+  const atoms: string[] = []
+  const groupStarts: number[] = []
+  let added = 0
+  // A lookahead never gives back what it has matched.
+  const atomic = (body: string): string => `(?:(?=${HIDDEN_GROUP}${++added}>${body}))\\k<$${added}>)`
+  for (const [token] of unquoted.matchAll(TOKEN)) {
+    if (token.startsWith('(')) groupStarts.push(atoms.length)
+    if (token === ')') {
+      const group = atoms.splice(groupStarts.pop() ?? atoms.length).join('')
+      atoms.push(group.startsWith('(?>') ? atomic(group.slice(3)) : `${group})`)
+    } else atoms.push(/^[*+?{].*\+$/.test(token) ? atomic((atoms.pop() ?? '') + token.slice(0, -1)) : translated(token))
+  }
+  if (added > 0 && /\\[1-9]/.test(unquoted)) throw new SyntaxError('beside possessive quantifiers, back references must use names')
+  const { source, flags } = javaPattern(atoms.join(''))
+  return new RegExp(source, flags.replace('g', ''))
+}
+
+function translated(token: string): string {
+  if (!/^(\[.|\\p)/.test(token)) return anchors[token] ?? token
+  // In Java a hyphen after a class such as \w stands for itself.
+  const members = (token.startsWith('[') ? token.slice(1, -1) : token).replace(/(\\[wdsWDS]|\\p\{\w+\})-/g, '$1\\-')
+  return `[${members.replace(/\\p\{(\w+)\}/g, (all, name: string) => ownValue(posixClasses, name) ?? all)}]`
+}
+
+/** A regular expression of Java that must match a whole text. Throws SyntaxError. */
+export function wholeMatch(pattern: string): RegExp {
+  const { source, flags } = translatedPattern(pattern)
+  return new RegExp(`^(?:${source})$`, flags)
 }

@@ -1,10 +1,10 @@
+import { wholeMatch } from '@samsa/stdx'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { matching } from '../config/worker-config.ts'
 import { positiveOrDefault } from '../config/worker-settings.ts'
 import type { TopicSpec } from '../storage/topics.ts'
-import { wholeMatch } from '../text/regex.ts'
 
 const RULE_KEYS = ['include', 'exclude', 'partitions', 'replication.factor']
 

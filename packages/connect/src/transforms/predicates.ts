@@ -1,8 +1,9 @@
+import { wholeMatch } from '@samsa/stdx'
 import { setting } from '../api/settings.ts'
 import { definePredicate } from '../api/transform.ts'
 import type { PredicatePlugin } from '../api/transform.ts'
 import { valid } from '../api/valid.ts'
-import { validRegex, wholeMatch } from '../text/regex.ts'
+import { validRegex } from '../text/regex.ts'
 import { PACKAGE } from './plugin.ts'
 
 /** The built-in predicates. */

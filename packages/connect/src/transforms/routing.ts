@@ -1,8 +1,9 @@
+import { wholeMatch } from '@samsa/stdx'
 import { setting } from '../api/settings.ts'
 import { defineTransform } from '../api/transform.ts'
 import { DataError } from '../data/errors.ts'
 import { datePattern } from '../text/date-pattern.ts'
-import { firstReplacer, validRegex, wholeMatch } from '../text/regex.ts'
+import { firstReplacer, validRegex } from '../text/regex.ts'
 import { PACKAGE } from './plugin.ts'
 
 export const filter = defineTransform({ className: `${PACKAGE}.Filter`, settings: {}, create: () => () => null })

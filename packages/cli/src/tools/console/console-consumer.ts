@@ -3,7 +3,7 @@ import { asJavaError, kafkaError } from '../cluster/kafka-error.ts'
 import { consumerOf } from '../cluster/clients.ts'
 import { logLine } from '../java/log-line.ts'
 import { JavaError, stackTrace } from '../java/java-error.ts'
-import { wholeMatch } from '../topics/topic-filter.ts'
+import { topicPattern } from '../topics/topic-filter.ts'
 import { ToolExit } from '../tool-failure.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
 import { consumerSetup } from './consumer-setup.ts'
@@ -103,7 +103,7 @@ export async function nextRecords<Item>(
 function subscribe(consumer: Consumer, setup: ConsumerSetup): void {
   const topic = setup.options.value('topic')
   if (topic === undefined) {
-    consumer.subscribe(wholeMatch(setup.options.text('include')))
+    consumer.subscribe(topicPattern(setup.options.text('include')))
     return
   }
   if (setup.partition === undefined) {

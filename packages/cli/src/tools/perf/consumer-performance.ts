@@ -9,7 +9,7 @@ import { keyValues } from '../options/key-values.ts'
 import { plainTool } from '../plain-tool.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { wholeMatch } from '../topics/topic-filter.ts'
+import { topicPattern } from '../topics/topic-filter.ts'
 import { consumerPerformanceOptions } from './consumer-options.ts'
 import { metricsTable } from './metrics-table.ts'
 import { pseudoRandom } from './pseudo-random.ts'
@@ -85,7 +85,7 @@ async function consume(io: ToolIo, consumer: Consumer, options: JoptOptions, sta
   const names = (partitions: readonly { readonly topic: string; readonly partition: number }[]): string[] =>
     partitions.map(({ topic, partition }) => `${topic}-${partition}`)
   const topic = options.value('topic')
-  consumer.subscribe(topic === undefined ? wholeMatch(options.text('include')) : [topic], {
+  consumer.subscribe(topic === undefined ? topicPattern(options.text('include')) : [topic], {
     assigned: (partitions) => joins.assigned(names(partitions)),
     revoked: (partitions) => joins.revoked(names(partitions)),
   })

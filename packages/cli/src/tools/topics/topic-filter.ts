@@ -1,4 +1,4 @@
-import { isInternalTopic } from '@samsa/stdx'
+import { isInternalTopic, wholeMatch } from '@samsa/stdx'
 import { illegalArgument, JavaError, runtimeError } from '../java/java-error.ts'
 
 /** Selects topics by a regular expression, in which a comma means "or". Throws the exception of Kafka's IncludeList for an invalid pattern. */
@@ -12,7 +12,7 @@ export class IncludeList {
       .replaceAll(' ', '')
       .replace(/^["']+/, '')
       .replace(/["']+$/, '')
-    this.#pattern = wholeMatch(pattern, `${pattern} is an invalid regex.`)
+    this.#pattern = topicPattern(pattern, `${pattern} is an invalid regex.`)
   }
 
   allows(topic: string, excludeInternal: boolean): boolean {
@@ -20,10 +20,10 @@ export class IncludeList {
   }
 }
 
-/** A Java regular expression that must match all of a text. */
-export function wholeMatch(pattern: string, complaint?: string): RegExp {
+/** A Java regular expression that must match a whole name. Throws Java's exception if it is invalid. */
+export function topicPattern(pattern: string, complaint?: string): RegExp {
   try {
-    return new RegExp(`^(?:${pattern})$`, 's')
+    return wholeMatch(pattern)
   } catch (error) {
     throw complaint === undefined
       ? new JavaError('java.util.regex.PatternSyntaxException', error instanceof Error ? error.message : pattern)

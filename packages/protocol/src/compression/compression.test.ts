@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib'
 import { compress, decompress } from './codec.ts'
 import { CompressionError } from './compression-error.ts'
 import { compressionIdOf, compressionTypeOf, compressionTypes } from './compression-type.ts'
+import { decompressedChunks } from './decompressed-chunks.ts'
 import { DecompressionBuffer } from './decompression-buffer.ts'
 import { xxh32 } from './xxh32.ts'
 
@@ -96,6 +97,17 @@ describe('every codec', () => {
 })
 
 describe('snappy', () => {
+  test('a block of more than 64 KiB is read in chunks, raw and framed', () => {
+    const bytes = Buffer.alloc(200_000, 'samsa')
+    const raw = snappy.compressSync(bytes)
+    const length = Buffer.alloc(4)
+    length.writeInt32BE(raw.length)
+    for (const packed of [raw, Buffer.concat([compress('snappy', Buffer.alloc(0)), length, raw])]) {
+      const { value } = decompressedChunks('snappy', packed).next()
+      assert.ok(value !== undefined && bytes.equals(value))
+    }
+  })
+
   test('raw blocks, as librdkafka writes them', () => {
     const bytes = large()
     assert.ok(decompress('snappy', snappy.compressSync(bytes), { maxBytes: MAX_BYTES }).equals(bytes))

@@ -44,12 +44,15 @@ export function decompressSnappy(bytes: Uint8Array, into: DecompressionBuffer, m
 /** Decompresses block by block. Each block overwrites the previous one. Raw data is one block. */
 export function* snappyChunks(bytes: Uint8Array, into: DecompressionBuffer): Generator<Buffer, void, undefined> {
   if (!isXerial(bytes)) {
-    yield into.bytes.subarray(0, decodeBlock(bytes, 0, bytes.length, into, 0, Infinity))
+    const length = decodeBlock(bytes, 0, bytes.length, into, 0, Infinity)
+    yield into.bytes.subarray(0, length)
     return
   }
   for (let at = nextBlock(bytes, 0); at >= 0;) {
     const end = at + blockBytes(bytes, at)
-    yield into.bytes.subarray(0, decodeBlock(bytes, at, end, into, 0, Infinity))
+    // Decoding may replace `into.bytes`.
+    const length = decodeBlock(bytes, at, end, into, 0, Infinity)
+    yield into.bytes.subarray(0, length)
     at = nextBlock(bytes, end)
   }
 }

@@ -3,6 +3,7 @@ import { apiByKey, apiKeys } from '../apis.ts'
 import { RequestHeader, ResponseHeader } from '../messages/headers.ts'
 import type { Input, MessageSchema } from '../schema/message.ts'
 import { inVersions } from '../schema/versions.ts'
+import { readInt16 } from './big-endian.ts'
 import { decodeMessageAt, encodeInSteps, encodeInto } from './codec.ts'
 import { ProtocolError } from './protocol-error.ts'
 import { Writer, writer } from './writer.ts'
@@ -38,8 +39,8 @@ export function responseHeaderVersion(schema: MessageSchema, version: number): 0
  */
 export function decodeRequestHeader(bytes: Uint8Array, offset = 0): RequestHead {
   if (bytes.length - offset < 8) throw new ProtocolError('RequestHeader', 1, '', `needs 8 bytes, ${bytes.length - offset} are left`)
-  const apiKey = int16(bytes, offset)
-  const apiVersion = int16(bytes, offset + 2)
+  const apiKey = readInt16(bytes, offset)
+  const apiVersion = readInt16(bytes, offset + 2)
   const api = apiByKey(apiKey)
   if (api === undefined) throw new ProtocolError('RequestHeader', 1, 'requestApiKey', `there is no API ${apiKey}`)
   const { message, end } = decodeMessageAt(RequestHeader, requestHeaderVersion(api.request, apiVersion), bytes, offset)
@@ -130,8 +131,4 @@ function closeFrame(from: Writer): Uint8Array[] {
   first[2] = size >> 8
   first[3] = size
   return chunks
-}
-
-function int16(bytes: Uint8Array, offset: number): number {
-  return (((bytes[offset] ?? 0) << 24) >> 16) | (bytes[offset + 1] ?? 0)
 }

@@ -1,5 +1,6 @@
 import { asBuffer } from '@samsa/stdx'
 import { HEADER_UP_TO_MAGIC, LENGTH_AT, LOG_OVERHEAD, MAGIC_AT, MIN_LENGTH, RECORD_BATCH_OVERHEAD } from './batch-layout.ts'
+import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { RecordBatch } from './record-batch.ts'
 
 /**
@@ -41,7 +42,7 @@ export class BatchReader {
       return undefined
     }
     if (magic !== 2) {
-      this.error = `Batches of magic ${magic} are read by LegacyMessageReader`
+      this.error = `Batches of magic ${magic} are read by readLegacyMessages`
       return undefined
     }
     this.#batch.moveTo(this.#buffer, this.position)
@@ -65,5 +66,5 @@ export function batchSizeAt(buffer: Buffer, at: number, end: number): number | s
 export function* readBatches(bytes: Uint8Array): Generator<RecordBatch, void, undefined> {
   const reader = new BatchReader(bytes)
   for (let batch = reader.next(); batch !== undefined; batch = reader.next()) yield new RecordBatch(batch.buffer, batch.start)
-  if (reader.error !== undefined) throw new Error(reader.error)
+  if (reader.error !== undefined) throw new CorruptBatchError(reader.error)
 }

@@ -109,3 +109,17 @@ test('an unauthorized partition causes one error per poll, and other partitions 
     await consumer.close()
   })
 })
+
+test('after an error of a partition the next fetch follows the backoff, also during a long poll', async () => {
+  const brokers = new ScriptedBrokers()
+  brokers.fetch = ({ offset }) => {
+    if (brokers.fetches.length === 1) return { errorCode: errors.NOT_LEADER_OR_FOLLOWER.code, highWatermark: -1, records: null }
+    return offset === 0 ? { highWatermark: 1, records: recordsAt(0, 1) } : undefined
+  }
+  await brokers.client(async (kafka: Kafka) => {
+    const consumer = kafka.consumer()
+    consumer.assign([{ ...place, offset: 0 }])
+    assert.equal((await consumer.poll({ timeoutMs: 30_000 })).count, 1)
+    await consumer.close()
+  })
+})

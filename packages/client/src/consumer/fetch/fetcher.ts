@@ -372,6 +372,7 @@ export class Fetcher {
     const unmentioned = new Set<PartitionState>()
     for (const { state, version } of asked.values())
       if (state.version === version && state.troubledSinceMs !== undefined) unmentioned.add(state)
+    let retryAtMs = 0
     for (const topic of response.responses) {
       const name = topic.topic === '' ? this.#cluster.topicName(topic.topicId) : topic.topic
       if (name === undefined) continue
@@ -381,7 +382,10 @@ export class Fetcher {
         if (state === undefined || offset === undefined || state.version !== version || state.fetchOffset !== offset) continue
         if (node.session.held(key) === undefined) continue
         unmentioned.delete(state)
-        if (!this.#answers.check(state, answer, nodeId, response.nodeEndpoints)) continue
+        if (!this.#answers.check(state, answer, nodeId, response.nodeEndpoints)) {
+          retryAtMs = Math.max(retryAtMs, state.retryAtMs)
+          continue
+        }
         if (answer.records === null || answer.records === undefined || answer.records.length === 0) continue
         const fetched = new FetchedPartition(state, offset, answer, this.#settings)
         this.#meters.fetched(state, fetched.bytes)
@@ -394,6 +398,15 @@ export class Fetcher {
       }
     }
     for (const state of unmentioned) state.succeeded()
+    if (retryAtMs > 0) this.#sendAt(retryAtMs)
+  }
+
+  /** Without another fetch in flight, nothing else ends the backoff of a partition. */
+  #sendAt(atMs: number): void {
+    const { clock } = this.#cluster.world
+    const leftMs = atMs - clock.monotonicMs()
+    if (leftMs > 0) clock.after(Math.ceil(leftMs), () => this.#sendAt(atMs))
+    else this.send()
   }
 }
 

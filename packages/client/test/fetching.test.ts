@@ -123,3 +123,17 @@ test('after an error of a partition the next fetch follows the backoff, also dur
     await consumer.close()
   })
 })
+
+test('unsubscribe discards the buffered records of assigned partitions', async () => {
+  const brokers = new ScriptedBrokers()
+  brokers.fetch = ({ offset }) => (offset < 10 ? { highWatermark: 10, records: recordsAt(offset, 10 - offset) } : undefined)
+  await brokers.client(async (kafka: Kafka) => {
+    const consumer = kafka.consumer({ maxPollRecords: 1 })
+    consumer.assign([{ ...place, offset: 0 }])
+    await read(consumer, 1)
+    await consumer.unsubscribe()
+    consumer.assign([{ ...place, offset: 7 }])
+    assert.deepEqual(await read(consumer, 3), [7, 8, 9])
+    await consumer.close()
+  })
+})

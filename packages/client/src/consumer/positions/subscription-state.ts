@@ -62,6 +62,7 @@ export class SubscriptionState {
   clear(): void {
     this.#subscription = { by: 'nothing' }
     this.#listener = {}
+    for (const state of this.#assigned.values()) state.drop()
     this.#assigned.clear()
     this.version++
   }

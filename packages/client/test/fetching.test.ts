@@ -137,3 +137,24 @@ test('unsubscribe discards the buffered records of assigned partitions', async (
     await consumer.close()
   })
 })
+
+test('an iteration keeps the leader epoch of its position, so that an election repeats no records', async () => {
+  const brokers = new ScriptedBrokers()
+  brokers.leaderEpoch = 1
+  brokers.endOf = (epoch) => ({ endOffset: epoch === 0 ? 2 : 6, leaderEpoch: epoch })
+  brokers.fetch = ({ offset }) =>
+    offset < 6 ? { highWatermark: 6, records: Buffer.concat([recordsAt(0, 2, 0), recordsAt(2, 4, 1)]) } : undefined
+  await brokers.client(async (kafka: Kafka, world) => {
+    const consumer = kafka.consumer({ fetchMaxWaitMs: 100, metadataMaxAgeMs: 100 })
+    consumer.assign([place])
+    consumer.seek(place, { offset: 0, leaderEpoch: 0 })
+    const records = consumer.records()
+    for (let count = 0; count < 5; count++) await records.next()
+    brokers.leaderEpoch = 2
+    await sleep(world.clock, 2000)
+    assert.equal(await consumer.position(place), 4)
+    await sleep(world.clock, 2000)
+    assert.equal(await consumer.position(place), 4)
+    await consumer.close()
+  })
+})

@@ -55,7 +55,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
       const { state, last } = chunk
       if (chunk.version === state.version && state.isReadable) {
         // The caller requests the next record, so it has processed the last one.
-        if (last !== undefined) state.position = last.offset + 1
+        if (last !== undefined) state.advance(last.offset + 1, last.leaderEpoch ?? -1)
         const record = chunk.records.take()
         if (record !== undefined) {
           chunk.last = record

@@ -158,3 +158,17 @@ test('an iteration keeps the leader epoch of its position, so that an election r
     await consumer.close()
   })
 })
+
+test('if the log was truncated above the position, the buffered records are fetched again', async () => {
+  const brokers = truncated()
+  await brokers.client(async (kafka: Kafka, world) => {
+    const consumer = kafka.consumer({ fetchMaxWaitMs: 100, maxPollRecords: 3 })
+    consumer.assign([{ ...place, offset: 0 }])
+    await read(consumer, 3)
+    brokers.leaderEpoch = 1
+    await sleep(world.clock, 2000)
+    assert.deepEqual(await read(consumer, 5), [3, 4, 5, 6, 7])
+    assert.equal((await consumer.poll()).count, 0)
+    await consumer.close()
+  })
+})

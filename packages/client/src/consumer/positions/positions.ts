@@ -206,8 +206,11 @@ export class Positions {
     const nowMs = this.#cluster.world.clock.monotonicMs()
     const { resetStrategy } = this.#settings
     const isUnknown = endOffset < 0 || leaderEpoch < 0
-    if (!isUnknown && endOffset >= state.position) state.enter('ready', nowMs)
-    else if (resetStrategy.to === 'none') {
+    if (!isUnknown && endOffset >= state.position) {
+      // Records that were fetched ahead may have been truncated.
+      if (endOffset < state.fetchOffset) state.drop()
+      state.enter('ready', nowMs)
+    } else if (resetStrategy.to === 'none') {
       this.#retry(state, undefined)
       this.#failures.push(new LogTruncationError(state, state.position, isUnknown ? undefined : endOffset))
     } else if (isUnknown) state.reset(resetStrategy, nowMs)

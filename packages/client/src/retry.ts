@@ -36,6 +36,11 @@ export function isRetriable(error: unknown): boolean {
   return error instanceof RpcError || error instanceof UnreachableError
 }
 
+/** Whether work without a timeout of its own must try again: after a retriable error, also if the retries of one step have timed out. */
+export function mayPass(error: unknown): boolean {
+  return isRetriable(error) || error instanceof KafkaTimeoutError
+}
+
 /** Whether there was no response, in contrast to a response with an error code. */
 export function isTransportError(error: unknown): boolean {
   return error instanceof RpcError || error instanceof UnreachableError

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { errors } from '@samsa/protocol'
-import { LogTruncationError } from '../src/index.ts'
+import { KafkaTimeoutError, LogTruncationError } from '../src/index.ts'
 import type { Consumer, Kafka } from '../src/index.ts'
 import { ScriptedBrokers, recordsAt } from './scripted-brokers.ts'
 
@@ -169,6 +169,21 @@ test('if the log was truncated above the position, the buffered records are fetc
     await sleep(world.clock, 2000)
     assert.deepEqual(await read(consumer, 5), [3, 4, 5, 6, 7])
     assert.equal((await consumer.poll()).count, 0)
+    await consumer.close()
+  })
+})
+
+test('a poll outlasts an outage that is longer than default.api.timeout.ms, and position() times out', async () => {
+  const brokers = new ScriptedBrokers()
+  brokers.fetch = ({ offset }) => (offset === 0 ? { highWatermark: 1, records: recordsAt(0, 1) } : undefined)
+  await brokers.client(async (kafka: Kafka) => {
+    brokers.machines[0]?.kill()
+    const consumer = kafka.consumer({ autoOffsetReset: 'earliest', defaultApiTimeoutMs: 5000 })
+    consumer.assign([place])
+    assert.equal((await consumer.poll({ timeoutMs: 130_000 })).count, 0)
+    await assert.rejects(consumer.position(place), KafkaTimeoutError)
+    brokers.machines[0]?.start()
+    assert.deepEqual(await read(consumer, 1), [0])
     await consumer.close()
   })
 })

@@ -2,6 +2,7 @@ import type { Logger } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { checkOptions } from '../configuration/other-names.ts'
 import type { GroupMembershipOperation } from '../group/group-member.ts'
+import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
 import type { Metric } from '../producer/producer-metrics.ts'
 import type { OperationOptions } from '../retry.ts'
@@ -207,7 +208,10 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
       this.#engine.positions.update(state)
       if (state.hasPosition) break
       const leftMs = untilMs - clock.monotonicMs()
-      if (leftMs <= 0) throw new Error(`Timeout expired before the position for partition ${state.key} could be determined`)
+      if (leftMs <= 0)
+        throw new KafkaTimeoutError(`Timeout expired before the position for partition ${state.key} could be determined`, {
+          cause: state.lastFailure,
+        })
       await this.#engine.wakeup.wait(Math.min(leftMs, 1000), options.signal)
     }
     return state.position

@@ -3,6 +3,7 @@ import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, Reco
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
+import { mayPass } from '../retry.ts'
 import { AbortedTransactions } from './fetch/aborted-transactions.ts'
 import { FetchedRecords } from './fetch/fetched-batch.ts'
 import { offsetsFor } from './positions/offsets.ts'
@@ -105,8 +106,7 @@ export class PartitionReader {
       this.#failures = 0
       return fetched
     } catch (error) {
-      if (error instanceof KafkaClientError && !error.retriable) throw error
-      if (!(error instanceof KafkaClientError) && !isTransport(error)) throw error
+      if (!mayPass(error)) throw error
       for (const each of this.#assigned) this.#cluster.forget(each.topic)
       await sleep(this.#cluster.world.clock, backoffMs(this.#failures++, this.#cluster.world.random))
       return []
@@ -224,7 +224,3 @@ export class PartitionReader {
 }
 
 type FetchAnswer = FetchResponse['responses'][number]['partitions'][number]
-
-function isTransport(error: unknown): boolean {
-  return error instanceof Error && (error.name === 'RpcError' || error.name === 'UnreachableError' || error.message.startsWith('Timed out'))
-}

@@ -1,6 +1,5 @@
 import type { Cluster } from '../cluster.ts'
-import { KafkaTimeoutError } from '../kafka-client-error.ts'
-import { isRetriable } from '../retry.ts'
+import { mayPass } from '../retry.ts'
 import { Transactions } from '../transaction/transactions.ts'
 import { BuilderPool } from './batches/builder-pool.ts'
 import type { IncompleteBatches } from './batches/incomplete-batches.ts'
@@ -112,7 +111,7 @@ function createState(
   if (!settings.isIdempotent) return { state: anonymous }
   const state = new IdempotentState(cluster, (error) => {
     // If the brokers cannot be reached at the moment, the batches wait until `delivery.timeout.ms` has passed.
-    if (error !== undefined && !(error instanceof KafkaTimeoutError) && !isRetriable(error)) sender().failWaiting(error)
+    if (error !== undefined && !mayPass(error)) sender().failWaiting(error)
     sender().wake()
   })
   return { state }

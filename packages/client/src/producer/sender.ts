@@ -5,7 +5,7 @@ import type { Timer } from '@samsa/ports'
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
-import { isRetriable } from '../retry.ts'
+import { mayPass } from '../retry.ts'
 import { accelerate } from './acceleration.ts'
 import type { BuilderPool } from './batches/builder-pool.ts'
 import type { IncompleteBatches } from './batches/incomplete-batches.ts'
@@ -390,7 +390,7 @@ export class Sender {
       })
       .catch(async (error: unknown) => {
         // The brokers cannot be reached at the moment. The batches wait until `delivery.timeout.ms` has passed.
-        if (error instanceof KafkaTimeoutError || isRetriable(error)) {
+        if (mayPass(error)) {
           await sleep(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
           return
         }

@@ -1,9 +1,9 @@
-import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, errors } from '@samsa/protocol'
+import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
 import { backoffMs } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import { KafkaClientError } from '../../kafka-client-error.ts'
 import type { GroupOffsets } from '../../group/group-offsets.ts'
-import { isRetriable } from '../../retry.ts'
+import { mayPass } from '../../retry.ts'
 import { byTopic, partitionKey } from '../../topic-partition.ts'
 import { LogTruncationError, NoOffsetForPartitionError } from '../consumer-errors.ts'
 import type { OffsetAndMetadata } from '../offset-and-metadata.ts'
@@ -21,7 +21,6 @@ export interface PositionSettings {
 const LEADER_EPOCH = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse }
 /** Consumers can use OffsetForLeaderEpoch from this version on (KIP-320). */
 const USABLE_LEADER_EPOCH_VERSION = 3
-const UNSUPPORTED_VERSION = errors.UNSUPPORTED_VERSION.code
 
 /** Kafka's OffsetFetcher: determines the positions of partitions in the background. It fetches committed offsets, resets positions, and validates them after a leader election (KIP-320). */
 export class Positions {
@@ -81,7 +80,7 @@ export class Positions {
     void work
       .catch((error: unknown) => {
         for (const state of states) this.#retry(state, error)
-        if (!isRetriable(error)) this.#failures.push(error)
+        if (!mayPass(error)) this.#failures.push(error)
       })
       .finally(() => {
         this.#busy.delete(stage)
@@ -224,8 +223,7 @@ export class Positions {
     }
     this.#retry(state, error)
     this.#cluster.forget(state.topic)
-    if (error instanceof KafkaClientError && (isRetriable(error) || error.code === UNSUPPORTED_VERSION)) return
-    if (error !== undefined && !isRetriable(error)) this.#failures.push(error)
+    if (error !== undefined && !mayPass(error) && !KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) this.#failures.push(error)
   }
 
   #retry(state: PartitionState, error: unknown): void {

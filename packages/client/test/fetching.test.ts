@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { errors } from '@samsa/protocol'
-import { KafkaTimeoutError, LogTruncationError } from '../src/index.ts'
+import { Cluster, KafkaTimeoutError, LogTruncationError, offsetsFor } from '../src/index.ts'
 import type { Consumer, Kafka } from '../src/index.ts'
 import { ScriptedBrokers, recordsAt } from './scripted-brokers.ts'
 
@@ -185,5 +185,16 @@ test('a poll outlasts an outage that is longer than default.api.timeout.ms, and 
     brokers.machines[0]?.start()
     assert.deepEqual(await read(consumer, 1), [0])
     await consumer.close()
+  })
+})
+
+test('offsetsFor finds the new leader when the known one is down', async () => {
+  const brokers = new ScriptedBrokers(2)
+  await brokers.client(async (_kafka, world) => {
+    await using cluster = new Cluster({ world, bootstrapServers: 'node1:9092' })
+    await cluster.topic('t')
+    brokers.machines[0]?.kill()
+    brokers.leaderId = 2
+    assert.deepEqual([...(await offsetsFor(cluster, 't', [0], 'latest'))], [[0, 0]])
   })
 })

@@ -198,3 +198,19 @@ test('offsetsFor finds the new leader when the known one is down', async () => {
     assert.deepEqual([...(await offsetsFor(cluster, 't', [0], 'latest'))], [[0, 0]])
   })
 })
+
+test('a loop ends without an error if the consumer is closed while its body runs', async () => {
+  const brokers = new ScriptedBrokers()
+  brokers.fetch = ({ offset }) => ({ highWatermark: 1000, records: recordsAt(offset, 10) })
+  await brokers.client(async (kafka: Kafka) => {
+    for (const way of ['records', 'batches'] as const) {
+      const consumer = kafka.consumer()
+      consumer.assign([{ ...place, offset: 0 }])
+      const loop = consumer[way]()
+      await loop.next()
+      await consumer.close()
+      assert.equal((await loop.next()).done, true)
+      await assert.rejects(consumer[way]().next(), /already been closed/)
+    }
+  })
+})

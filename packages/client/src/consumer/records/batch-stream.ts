@@ -18,6 +18,7 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
   #handedOut:
     | { readonly state: PartitionState; readonly version: number; readonly nextOffset: number; readonly leaderEpoch: number }
     | undefined
+  #hasBegun = false
   #isDone = false
 
   constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, limit: number, options: StreamOptions) {
@@ -30,8 +31,9 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
 
   async next(): Promise<IteratorResult<PartitionRecords<K, V>, undefined>> {
     this.leave()
-    if (this.#isDone) return { done: true, value: undefined }
+    if (this.#isDone || (this.#hasBegun && this.#engine.isClosing)) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
+      this.#hasBegun = true
       const isOver = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
       const options = { limit: this.#limit, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
       for (;;) {

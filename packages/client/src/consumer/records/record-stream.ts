@@ -37,6 +37,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
   /** Undefined until the ends are known. */
   #isAtEnd: (() => boolean) | undefined
   #chunk: Chunk<K, V> | undefined
+  #hasBegun = false
   #isDone = false
   #asked = 0
 
@@ -78,8 +79,9 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
   }
 
   async #slow(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
-    if (this.#isDone) return { done: true, value: undefined }
+    if (this.#isDone || (this.#hasBegun && this.#engine.isClosing)) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
+      this.#hasBegun = true
       try {
         const isAtEnd = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
         for (;;) {

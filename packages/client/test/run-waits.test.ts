@@ -68,3 +68,22 @@ test('maxOpenRecords counts the records of batches', async () => {
     await run.stop()
   })
 })
+
+test('a run that starts at the end does not skip the records that are written during a rebalance', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    ;(await kafka.admin().createTopics([{ name: 't', partitions: 1 }])).all()
+    const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'latest', fetchMaxWaitMs: 50 })
+    consumer.subscribe(['t'], { revoked: async () => void (await kafka.producer().send({ topic: 't', value: 'v' })) })
+    const seen: number[] = []
+    const run = consumer.run({ eachRecord: ({ offset }) => seen.push(offset) })
+    await sleep(world.clock, 3000)
+    consumer.enforceRebalance()
+    await sleep(world.clock, 3000)
+    assert.deepEqual(seen, [0])
+    await run.stop()
+    await kafka.close()
+  })
+})

@@ -149,6 +149,7 @@ export class Fetcher {
       if (count > 0) {
         taken.push({ state, slices, count, firstOffset, nextOffset: fetched.nextOffset, leaderEpoch: fetched.leaderEpoch })
         left -= count
+        state.hasReturned = true
         if (advance) state.advance(fetched.nextOffset, fetched.leaderEpoch)
       } else if (state.position < fetched.nextOffset) state.advance(fetched.nextOffset, fetched.leaderEpoch)
       if (count === 0 || fetched.isExhausted) this.#release(fetched)

@@ -3,6 +3,7 @@ import { messageOf, Sequence } from '@samsa/stdx'
 import type { GroupOffsets } from '../../group/group-offsets.ts'
 import { isRetriable } from '../../retry.ts'
 import type { OperationOptions } from '../../retry.ts'
+import { partitionKey } from '../../topic-partition.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
 import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { CurrentRun } from '../running-records.ts'
@@ -61,13 +62,15 @@ export class Commits {
     this.#warn = (message) => report.warn(message)
   }
 
-  /** The offsets that are committed if the caller does not specify any: during a run those of the handled records, otherwise the positions. */
+  /**
+   * The offsets that are committed if the caller does not specify any: the positions, during a run those of the handled records. A run also commits the
+   * positions of partitions without records so far, or their next owner would start at the end and skip what is written meanwhile.
+   */
   committable(): TopicPartitionOffset[] {
     const { records } = this.#currentRun
-    if (records !== undefined) return records.committable()
-    const all: TopicPartitionOffset[] = []
-    for (const { topic, partition, position, positionEpoch, hasPosition } of this.#subscription.assigned.values()) {
-      if (hasPosition && position >= 0)
+    const all = records?.committable() ?? []
+    for (const { topic, partition, position, positionEpoch, hasPosition, hasReturned } of this.#subscription.assigned.values()) {
+      if (hasPosition && position >= 0 && (records === undefined || !hasReturned))
         all.push({ topic, partition, offset: position, ...(positionEpoch >= 0 ? { leaderEpoch: positionEpoch } : {}) })
     }
     return all
@@ -157,11 +160,11 @@ export class Commits {
   }
 
   #changedOffsets(): TopicPartitionOffset[] {
-    return this.committable().filter((each) => this.#last.get(`${each.topic}-${each.partition}`) !== each.offset)
+    return this.committable().filter((each) => this.#last.get(partitionKey(each.topic, each.partition)) !== each.offset)
   }
 
   #done(offsets: readonly TopicPartitionOffset[]): void {
-    for (const each of offsets) this.#last.set(`${each.topic}-${each.partition}`, each.offset)
+    for (const each of offsets) this.#last.set(partitionKey(each.topic, each.partition), each.offset)
     this.#committed(offsets)
   }
 

@@ -35,6 +35,8 @@ export class PartitionState {
   fetchOffset = -1
   /** Increases with each seek, reset and revocation. Records and responses of an older version are discarded. */
   version = 0
+  /** Whether the fetcher has returned records of the partition since it was assigned. */
+  hasReturned = false
   /** When the current stage began, on the monotonic clock. */
   sinceMs: number
   /** When the partition was paused, on the monotonic clock. */

@@ -250,7 +250,8 @@ class Runner<K, V> implements RunningRecords {
   /** A failed commit does not end the run: the next one includes its offsets. */
   async #commit(): Promise<void> {
     this.#sinceCommit = 0
-    await this.#engine.commits?.sync(this.committable(), {}).catch((error: unknown) => {
+    const { commits } = this.#engine
+    await commits?.sync(commits.committable(), {}).catch((error: unknown) => {
       if (!(error instanceof RebalanceInProgressError)) this.#engine.warn(`A commit of consumer.run() failed: ${String(error)}`)
     })
   }

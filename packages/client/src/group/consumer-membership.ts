@@ -172,10 +172,13 @@ export class ConsumerMembership {
     if (answer.memberEpoch < 0) return []
     this.epoch = answer.memberEpoch
     if (answer.assignment !== null) {
+      const before = this.#target
       this.#target = new Map(
         answer.assignment.topicPartitions.map(({ topicId, partitions }) => [topicId, [...partitions].sort((a, b) => a - b)]),
       )
-      if (!isSame(this.#target, this.#current)) this.state = 'reconciling'
+      if (!isSame(this.#target, this.#current) || this.#isReconciling) this.state = 'reconciling'
+      // The coordinator has taken back partitions that were never applied. It waits until the member confirms that it does not own them.
+      else if (before !== undefined && !isSame(before, this.#target)) this.state = 'acknowledging'
       else if (this.state === 'reconciling' || this.state === 'joining') this.state = 'stable'
     } else if (this.state === 'joining') this.state = 'stable'
     return []

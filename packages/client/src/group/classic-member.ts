@@ -105,7 +105,8 @@ export class ClassicMember implements GroupMember {
     this.#run(this.#core.polled(this.#nowMs))
     for (let work = this.#inbox.shift(); work !== undefined; work = this.#inbox.shift()) {
       if (work.do === 'prepare') await this.#prepare(work.lost)
-      else await this.#install(work.protocol, work.assignment)
+      // The member may have left or lost its generation since the assignment arrived.
+      else if (this.#core.state === 'installing') await this.#install(work.protocol, work.assignment)
       this.#core.alive(this.#nowMs)
     }
     const thrown = this.#host.takeListenerError()

@@ -45,6 +45,8 @@ export class ClassicMembership {
   #retryAtMs = 0
   #lastPollMs = 0
   #hasPolled = false
+  /** Whether the assignment has arrived and no poll has taken it yet. */
+  #awaitsPoll = false
   #sentAtMs = 0
   #answeredAtMs = 0
   #isHeartbeating = false
@@ -75,6 +77,7 @@ export class ClassicMembership {
   polled(nowMs: number): ClassicEffect[] {
     this.#lastPollMs = nowMs
     this.#hasPolled = true
+    this.#awaitsPoll = false
     return this.#advance(nowMs)
   }
 
@@ -140,6 +143,7 @@ export class ClassicMembership {
           return this.#fail(INCONSISTENT_GROUP_PROTOCOL.code, `The group is of type ${answer.protocolType}, not consumer`)
         }
         this.state = 'installing'
+        this.#awaitsPoll = true
         this.#failures = 0
         return [{ do: 'install', protocol: answer.protocolName ?? this.protocol, assignment: answer.assignment }]
       case REBALANCE_IN_PROGRESS.code:
@@ -220,7 +224,7 @@ export class ClassicMembership {
   tick(nowMs: number): ClassicEffect[] {
     if (!this.#beats) return []
     const { sessionTimeoutMs, heartbeatIntervalMs, maxPollIntervalMs } = this.#settings
-    if (this.#hasPolled && nowMs - this.#lastPollMs > maxPollIntervalMs && this.state !== 'installing' && this.state !== 'preparing') {
+    if (this.#hasPolled && nowMs - this.#lastPollMs > maxPollIntervalMs && !this.#isInListener) {
       const effects = this.leave('consumer poll timeout has expired.')
       this.rejoinReason = 'the caller did not poll in time'
       return [{ do: 'warn', message: pollTimeoutMessage(maxPollIntervalMs, nowMs - this.#lastPollMs) }, ...effects]
@@ -241,7 +245,7 @@ export class ClassicMembership {
     if (!this.#beats) return undefined
     const { sessionTimeoutMs, heartbeatIntervalMs, maxPollIntervalMs } = this.#settings
     const beatAtMs = this.#isHeartbeating ? Infinity : this.#sentAtMs + heartbeatIntervalMs
-    const pollAtMs = this.state === 'installing' || this.state === 'preparing' ? Infinity : this.#lastPollMs + maxPollIntervalMs + 1
+    const pollAtMs = this.#isInListener ? Infinity : this.#lastPollMs + maxPollIntervalMs + 1
     return Math.min(beatAtMs, this.#answeredAtMs + sessionTimeoutMs, pollAtMs)
   }
 
@@ -256,6 +260,11 @@ export class ClassicMembership {
     const isLeaving = memberId !== '' && this.state !== 'unjoined' && (even || this.#settings.groupInstanceId === undefined)
     this.#reset(true, reason)
     return isLeaving ? [{ do: 'leave', memberId, reason }] : []
+  }
+
+  /** Whether a poll is at work on the rebalance. That time does not count towards `max.poll.interval.ms`. */
+  get #isInListener(): boolean {
+    return this.state === 'preparing' || (this.state === 'installing' && !this.#awaitsPoll)
   }
 
   /** Whether the coordinator expects heartbeats in this state. */

@@ -343,3 +343,21 @@ test('a leader that was expelled while its assignor worked does not use that res
     assert.deepEqual(consumer.assignment(), [{ topic: 't', partition: 1 }])
   })
 })
+
+test('the leader of a classic group notices new partitions of topics that only other members read', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await createTopics(kafka, ['t', 'u'], 1)
+    const leader = kafka.consumer(config({ metadataMaxAgeMs: 2000 }))
+    leader.subscribe(['t'])
+    await pollUntil([leader], () => leader.assignment().length === 1, world)
+    const other = kafka.consumer(config())
+    other.subscribe(['u'])
+    await pollUntil([leader, other], () => other.assignment().length === 1, world)
+    ;(await kafka.admin().createPartitions({ u: { total: 2 } })).all()
+    await pollUntil([leader, other], () => other.assignment().length === 2, world)
+    await kafka.close()
+  })
+})

@@ -119,6 +119,19 @@ export class ClassicMember implements GroupMember {
   }
 
   topicsChanged(): void {
+    if (!this.#core.isLeader) return
+    this.#rejoinIfChanged()
+    // The consumer refreshes only its own topics, but the leader assigns those of all members.
+    const others = this.#division.topics.filter((topic) => !this.#host.isSubscribed(topic))
+    if (others.length === 0) return
+    // After a failure the next refresh of its own topics repeats this.
+    this.#cluster.refresh(others).then(
+      () => this.#rejoinIfChanged(),
+      () => undefined,
+    )
+  }
+
+  #rejoinIfChanged(): void {
     if (!this.#core.isLeader || !this.#division.hasChanged()) return
     this.#core.requestRejoin('cached metadata has changed since the last assignment')
     this.#host.ring()

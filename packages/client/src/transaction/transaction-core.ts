@@ -168,14 +168,12 @@ export class TransactionCore {
     const isVersion2 = this.#isVersion2
     if (this.#isNextVersion2 && !isVersion2) this.#mustBumpEpoch = true
     this.#isVersion2 = this.#isNextVersion2
-    const isBump = this.#mustBumpEpoch
     const end = (error: Error | undefined): void => this.#end(error)
-    this.#waiting.push({
-      request: { kind: 'endTxn', committed, isVersion2, identity },
-      settle: isBump ? (error) => error !== undefined && end(error) : end,
-    })
-    // With version 1 a failed batch may still be written later. Only a higher epoch protects the next transaction from it.
-    if (isBump) this.#waiting.push({ request: { kind: 'initProducerId', bump: identity }, settle: end })
+    const ended = (error: Error | undefined): void => {
+      if (error !== undefined || !this.#mustBumpEpoch) end(error)
+      else this.#waiting.push({ request: { kind: 'initProducerId', bump: identity }, settle: end })
+    }
+    this.#waiting.push({ request: { kind: 'endTxn', committed, isVersion2, identity }, settle: ended })
   }
 
   // Calls of `Transactions`
@@ -232,9 +230,10 @@ export class TransactionCore {
     if (this.#state === 'FATAL_ERROR') return
     const code = reason instanceof KafkaClientError ? reason.code : errors.UNKNOWN_SERVER_ERROR.code
     if (CODES.fatalForBatch.has(code)) return this.fail(fatal(code, reason))
-    if (isOutcomeUnknown && !this.#isVersion2) {
-      if (!this.canBumpEpoch) return this.fail(fatal(code, reason))
-      if (!this.isCompleting) this.#mustBumpEpoch = true
+    // With version 1 only a higher epoch protects the next transaction from the batch: it leaves a gap in the sequence numbers, or may still be written.
+    if (!this.#isVersion2) {
+      if (this.canBumpEpoch) this.#mustBumpEpoch = true
+      else if (isOutcomeUnknown) return this.fail(fatal(code, reason))
     }
     this.#abortable(code, reason)
   }

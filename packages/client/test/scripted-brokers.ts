@@ -1,8 +1,10 @@
 import type { Connection, World } from '@samsa/ports'
 import {
+  AddPartitionsToTxnResponse,
   ApiVersionsResponse,
   FetchRequest,
   FetchResponse,
+  FindCoordinatorResponse,
   InitProducerIdResponse,
   ListOffsetsResponse,
   MetadataResponse,
@@ -102,8 +104,10 @@ export class ScriptedBrokers {
         [3, 9],
         [1, 12],
         [2, 5],
+        [10, 3],
         [22, 4],
         [23, 3],
+        [24, 3],
       ] as const
       const apiKeys = limits.map(([key, maxVersion]) => ({ apiKey: key, minVersion: 0, maxVersion }))
       connection.write(encodeResponseFrame(ApiVersionsResponse, apiVersion, correlationId, { apiKeys }))
@@ -149,6 +153,10 @@ export class ScriptedBrokers {
       connection.write(encodeResponseFrame(ProduceResponse, apiVersion, correlationId, { responses: [{ name: 't', partitionResponses }] }))
     } else if (apiKey === 22) {
       connection.write(encodeResponseFrame(InitProducerIdResponse, apiVersion, correlationId, { producerId: 7, producerEpoch: 0 }))
+    } else if (apiKey === 10) {
+      connection.write(encodeResponseFrame(FindCoordinatorResponse, apiVersion, correlationId, { nodeId: 1, host: 'node1', port: 9092 }))
+    } else if (apiKey === 24) {
+      connection.write(encodeResponseFrame(AddPartitionsToTxnResponse, apiVersion, correlationId, {}))
     } else if (apiKey === 2) {
       const partitions = [{ partitionIndex: 0, offset: 0, timestamp: -1, leaderEpoch: 0 }]
       connection.write(encodeResponseFrame(ListOffsetsResponse, apiVersion, correlationId, { topics: [{ name: 't', partitions }] }))

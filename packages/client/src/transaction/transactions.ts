@@ -143,6 +143,8 @@ export class Transactions {
 
   async #run(): Promise<void> {
     const { clock, random } = this.#cluster.world
+    // A batch that was in flight at the error may have returned for a retry, which it will never get.
+    if (this.core.state === 'FATAL_ERROR') this.#failBatches()
     for (;;) {
       const request = this.core.next(this.#work.hasBatches())
       if (request === undefined || this.#isClosed) return

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes } from '@samsa/protocol'
+import { FatalTransactionError } from '../src/index.ts'
+import { ScriptedBrokers } from './scripted-brokers.ts'
+
+test('a batch that returns for a retry after a fatal error of its transaction fails with that error', async () => {
+  const brokers = new ScriptedBrokers()
+  const codes = [0, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, errorCodes.NOT_ENOUGH_REPLICAS]
+  brokers.produce = () => codes.shift() ?? 0
+  await brokers.client(async (kafka) => {
+    const producer = kafka.producer({ transactionalId: 'x', batchSize: 0 })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    const send = async () => await producer.send({ topic: 't', value: 'v' })
+    await send()
+    await Promise.all([assert.rejects(send()), assert.rejects(send(), FatalTransactionError), assert.rejects(send())])
+    assert.deepEqual(codes, [])
+    await producer.close()
+  })
+})

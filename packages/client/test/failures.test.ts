@@ -19,3 +19,16 @@ test('a batch that returns for a retry after a fatal error of its transaction fa
     await producer.close()
   })
 })
+
+test('a callback that throws does not keep other records from their outcomes', async () => {
+  const brokers = new ScriptedBrokers()
+  await brokers.client(async (kafka) => {
+    const producer = kafka.producer()
+    await producer.prepare('t')
+    producer.enqueue({ topic: 't', value: 'a' }, () => {
+      throw new Error('a mistake of the program')
+    })
+    assert.equal((await producer.send({ topic: 't', value: 'b' })).offset, 1)
+    await producer.close()
+  })
+})

@@ -1,4 +1,5 @@
 import type { Record } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import type { RecordMetadata } from './records/record-metadata.ts'
 
 /** Receives the outcome of records. Consecutive records of a batch that were added with the same delivery are reported together. */
@@ -50,7 +51,12 @@ export class PendingCallback implements Delivery {
   }
 
   settle(error: Error | undefined, place: DeliveredRun): void {
-    this.#callback(error, error === undefined ? metadataOf(place, this.#timestampMs) : undefined)
+    try {
+      this.#callback(error, error === undefined ? metadataOf(place, this.#timestampMs) : undefined)
+    } catch (thrown) {
+      // The other records of the request still need their outcomes.
+      process.emitWarning(`The callback of a record has thrown: ${messageOf(thrown)}`, 'SamsaCallbackWarning')
+    }
   }
 }
 

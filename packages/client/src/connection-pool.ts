@@ -6,6 +6,7 @@ import type { SaslClient } from '@samsa/wire'
 import { backoffMs } from './backoff.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BrokerConnection } from './broker-connection.ts'
+import { UnreachableError } from './kafka-client-error.ts'
 
 export interface ConnectionPoolOptions {
   readonly world: World
@@ -62,7 +63,8 @@ export class ConnectionPool {
       this.#failures.delete(key)
       if (this.#held.get(key) !== made) {
         connection.close()
-        throw new Error('The client is closed')
+        if (this.#closed) throw new Error('The client is closed')
+        throw new UnreachableError(`The metadata changed while the client connected to ${address.host}:${address.port}`)
       }
       if (connection.isClosed) this.#held.delete(key)
       this.#watchIdle()
@@ -129,7 +131,7 @@ export class ConnectionPool {
       meant: this.#expectedNode(key),
     }
     try {
-      return await BrokerConnection.open(address, options, () => this.#closedByPeer(key, address))
+      return await BrokerConnection.open(address, options, () => this.#closedByPeer(key))
     } catch (error) {
       const count = (failed?.count ?? 0) + 1
       const delayMs = backoffMs(count - 1, world.random, this.#options.reconnectBackoff)
@@ -145,9 +147,9 @@ export class ConnectionPool {
     return clusterId === undefined || nodeId === undefined ? undefined : { clusterId, nodeId: Number(nodeId) }
   }
 
-  #closedByPeer(key: string, address: BrokerAddress): void {
-    const held = this.#held.get(key)
-    if (held !== undefined && held.address === address) this.#held.delete(key)
+  #closedByPeer(key: string): void {
+    // The key may have a newer connection already.
+    if (this.#held.get(key)?.connection?.isClosed === true) this.#held.delete(key)
   }
 
   #drop(key: string, held: Held): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes } from '@samsa/protocol'
-import { FatalTransactionError } from '../src/index.ts'
+import { Cluster, FatalTransactionError, UnreachableError } from '../src/index.ts'
 import { ScriptedBrokers } from './scripted-brokers.ts'
 
 test('a batch that returns for a retry after a fatal error of its transaction fails with that error', async () => {
@@ -30,5 +30,17 @@ test('a callback that throws does not keep other records from their outcomes', a
     })
     assert.equal((await producer.send({ topic: 't', value: 'b' })).offset, 1)
     await producer.close()
+  })
+})
+
+test('a node that moves while the client connects to it causes a retriable error', async () => {
+  const brokers = new ScriptedBrokers(2)
+  await brokers.client(async (_kafka, world) => {
+    await using cluster = new Cluster({ world, bootstrapServers: 'node1:9092' })
+    cluster.learnNode(1, { host: 'node1', port: 9092 })
+    const toOld = assert.rejects(cluster.node(1), UnreachableError)
+    cluster.learnNode(1, { host: 'node2', port: 9092 })
+    assert.equal((await cluster.node(1)).address.host, 'node2')
+    await toOld
   })
 })

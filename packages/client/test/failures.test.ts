@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errorCodes } from '@samsa/protocol'
-import { Cluster, FatalTransactionError, UnreachableError } from '../src/index.ts'
+import { Cluster, FatalTransactionError, KafkaTimeoutError, UnreachableError } from '../src/index.ts'
 import { ScriptedBrokers } from './scripted-brokers.ts'
 
 test('a batch that returns for a retry after a fatal error of its transaction fails with that error', async () => {
@@ -42,5 +42,19 @@ test('a node that moves while the client connects to it causes a retriable error
     cluster.learnNode(1, { host: 'node2', port: 9092 })
     assert.equal((await cluster.node(1)).address.host, 'node2')
     await toOld
+  })
+})
+
+test('the timeout and the signal of an admin operation apply while a broker does not respond', async () => {
+  const brokers = new ScriptedBrokers()
+  await brokers.client(async (kafka, { clock }) => {
+    const startMs = clock.monotonicMs()
+    assert.ok((await kafka.admin().deleteGroups(['g'], { timeoutMs: 1000 })).get('g') instanceof KafkaTimeoutError)
+    assert.ok((await kafka.admin().listGroups({ timeoutMs: 1000 })).errors[0] instanceof KafkaTimeoutError)
+    const abort = new AbortController()
+    clock.after(1000, () => abort.abort(new Error('enough')))
+    await assert.rejects(kafka.admin().deleteGroups(['g'], { signal: abort.signal }), /enough/)
+    assert.ok(clock.monotonicMs() - startMs < 4000)
+    await kafka.close()
   })
 })

@@ -108,6 +108,9 @@ export class ScriptedBrokers {
         [22, 4],
         [23, 3],
         [24, 3],
+        // These are never answered.
+        [16, 4],
+        [42, 2],
       ] as const
       const apiKeys = limits.map(([key, maxVersion]) => ({ apiKey: key, minVersion: 0, maxVersion }))
       connection.write(encodeResponseFrame(ApiVersionsResponse, apiVersion, correlationId, { apiKeys }))

@@ -3,7 +3,7 @@ import { errorCodes } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 import { backoffMs } from '../backoff.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
-import { isTransportError, timedOut } from '../retry.ts'
+import { isRetriable, mayPass, retrying, timedOut } from '../retry.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { Outcomes } from './outcomes.ts'
 
@@ -26,8 +26,6 @@ export interface KeyedOperation<K, T> {
   locate(keys: readonly K[], answers: Pick<Answers<K, T>, 'failed' | 'again'>): Promise<Map<K, number>>
   /** Sends the request for these keys to their node. If it throws, the keys are retried or fail. */
   ask(nodeId: number, keys: readonly K[], answers: Answers<K, T>): Promise<void>
-  /** Further error codes after which the node of a key must be looked up again. */
-  readonly relocatingCodes?: ReadonlySet<number>
 }
 
 /** After these errors the leader or coordinator is looked up again. */
@@ -50,7 +48,8 @@ export async function drive<K, T>(
   options: AdminOptions,
   operation: KeyedOperation<K, T>,
 ): Promise<Outcomes<T, K>> {
-  const { clock, random } = context.cluster.world
+  const { world } = context.cluster
+  const { clock, random } = world
   const outcomes = new Outcomes<T, K>()
   /** The keys without an outcome, each with its node if that is known. */
   const open = new Map<K, number | undefined>()
@@ -74,23 +73,26 @@ export async function drive<K, T>(
     settle(key, answer, result) {
       if (answer.errorCode === 0) return answers.done(key, result())
       const error = new KafkaClientError(answer.errorCode, answer.errorMessage)
-      if (RELOCATING.has(error.code) || operation.relocatingCodes?.has(error.code) === true) answers.relocate(key, error)
+      if (RELOCATING.has(error.code)) answers.relocate(key, error)
       else if (error.retriable) answers.again(key, error)
       else answers.failed(key, error)
     },
   }
+  const round = async (): Promise<void> => {
+    const unlocated = [...open].flatMap(([key, nodeId]) => (nodeId === undefined ? [key] : []))
+    if (unlocated.length > 0) {
+      for (const [key, nodeId] of await operation.locate(unlocated, answers)) if (open.has(key)) open.set(key, nodeId)
+    }
+    await Promise.all([...byNode(open)].map(async ([nodeId, asked]) => await askNode(nodeId, asked, operation, answers)))
+  }
   const deadlineMs = clock.monotonicMs() + context.timeoutMs(options)
   for (let rounds = 0; open.size > 0; rounds++) {
-    options.signal?.throwIfAborted()
     try {
-      const unlocated = [...open].flatMap(([key, nodeId]) => (nodeId === undefined ? [key] : []))
-      if (unlocated.length > 0) {
-        for (const [key, nodeId] of await operation.locate(unlocated, answers)) if (open.has(key)) open.set(key, nodeId)
-      }
-      await Promise.all([...byNode(open)].map(async ([nodeId, asked]) => await askNode(nodeId, asked, operation, answers)))
+      // A node that does not respond must not hold up the timeout or the signal.
+      await retrying(world, operation.what, { ...options, timeoutMs: deadlineMs - clock.monotonicMs(), retries: 0 }, round)
     } catch (error) {
-      if (!isTransportError(error) && !(error instanceof KafkaClientError && error.retriable)) throw error
-      lastReason = asError(error)
+      if (!mayPass(error)) throw error
+      if (isRetriable(error)) lastReason = asError(error)
     }
     if (open.size === 0) break
     const waitMs = backoffMs(rounds, random, context.cluster.retryBackoff)
@@ -109,7 +111,7 @@ async function askNode<K, T>(nodeId: number, keys: readonly K[], operation: Keye
     await operation.ask(nodeId, keys, answers)
   } catch (error) {
     const reason = asError(error)
-    const passes = isTransportError(reason) || (reason instanceof KafkaClientError && reason.retriable)
+    const passes = isRetriable(reason)
     for (const key of keys) {
       if (passes) answers.relocate(key, reason)
       else answers.failed(key, reason)

@@ -97,7 +97,7 @@ const TYPES_VERSION = 5
 
 /** Lists the groups of all types, from all brokers. */
 export async function listGroups(context: AdminContext, options: ListGroupsOptions): Promise<GroupListings> {
-  const answers = await fromAllBrokers(context.cluster, async (nodeId) => {
+  const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
     const connection = await context.node(nodeId)
     const version = connection.versionFor(protocol.ListGroupsRequest) ?? 0
     // A broker that does not support the filter by type only has classic groups.

@@ -2,7 +2,8 @@ import { FindCoordinatorRequest, FindCoordinatorResponse, errors } from '@samsa/
 import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
-import { isTransportError } from '../retry.ts'
+import { mayPass } from '../retry.ts'
+import type { OperationOptions } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { parsePartitionKey } from '../topic-partition.ts'
 import type { Answers, KeyedOperation } from './driver.ts'
@@ -91,15 +92,19 @@ function reportError(report: Report, key: string, error: KafkaClientError): void
 /** Calls a function for every broker of the cluster. The result of a broker that failed is an Error. */
 export async function fromAllBrokers<T>(
   cluster: Cluster,
+  options: OperationOptions,
   ask: (nodeId: number) => Promise<T>,
 ): Promise<{ readonly nodeId: number; readonly answer: T | Error }[]> {
-  await cluster.retrying('the list of brokers', async () => await cluster.refresh([]))
+  const { clock } = cluster.world
+  const deadlineMs = clock.monotonicMs() + (options.timeoutMs ?? cluster.apiTimeoutMs)
+  await cluster.retrying('the list of brokers', async () => await cluster.refresh([]), options)
+  const rest = { ...options, timeoutMs: Math.ceil(deadlineMs - clock.monotonicMs()) }
   return await Promise.all(
     [...cluster.brokers.keys()].map(async (nodeId) => {
       try {
-        return { nodeId, answer: await cluster.retrying(`broker ${nodeId}`, async () => await ask(nodeId)) }
+        return { nodeId, answer: await cluster.retrying(`broker ${nodeId}`, async () => await ask(nodeId), rest) }
       } catch (error) {
-        if (!(error instanceof KafkaClientError) && !isTransportError(error) && asError(error).name !== 'KafkaTimeoutError') throw error
+        if (!(error instanceof KafkaClientError) && !mayPass(error)) throw error
         return { nodeId, answer: asError(error) }
       }
     }),

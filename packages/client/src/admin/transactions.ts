@@ -143,7 +143,7 @@ export async function describeTransactions(
 
 /** Lists the transactions of all coordinators. Rejects if one of them does not respond. */
 export async function listTransactions(context: AdminContext, options: ListTransactionsOptions): Promise<TransactionListing[]> {
-  const answers = await fromAllBrokers(context.cluster, async (nodeId) => {
+  const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
     const connection = await context.node(nodeId)
     const version = connection.versionFor(protocol.ListTransactionsRequest) ?? 0
     if (options.durationMs !== undefined && options.durationMs >= 0 && version < DURATION_VERSION) throw unsupported('a filter by duration')

@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
-import { ConsumerProtocolAssignment, decodeMessage, errors } from '@samsa/protocol'
+import { errors } from '@samsa/protocol'
+import { decodeAssignment } from '../group/consumer-protocol.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -277,7 +278,7 @@ function classicMember(member: ClassicAnswer['members'][number]): MemberDescript
     rackId: null,
     clientId: member.clientId,
     host: member.clientHost,
-    assignment: classicAssignment(member.memberAssignment),
+    assignment: member.memberAssignment.length < 2 ? [] : decodeAssignment(member.memberAssignment),
     targetAssignment: undefined,
     memberEpoch: undefined,
     subscribedTopicNames: undefined,
@@ -286,22 +287,13 @@ function classicMember(member: ClassicAnswer['members'][number]): MemberDescript
   }
 }
 
-/** Decodes the assignment of a classic member (Kafka's ConsumerProtocolAssignment). Later versions only add fields. */
-function classicAssignment(bytes: Uint8Array): TopicPartition[] {
-  if (bytes.length < 2) return []
-  const version = new DataView(bytes.buffer, bytes.byteOffset).getInt16(0)
-  const assignment = decodeMessage(ConsumerProtocolAssignment, Math.min(Math.max(version, 0), 3), bytes, 2)
-  return assignment.assignedPartitions.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
-}
-
 export function partitionsOf(topics: readonly { readonly topicName: string; readonly partitions: readonly number[] }[]): TopicPartition[] {
   return topics.flatMap(({ topicName, partitions }) => partitions.map((partition) => ({ topic: topicName, partition })))
 }
 
 export function nodeAddress(context: AdminContext, nodeId: number): { host: string; port: number; rack: string | null } {
   const address = context.cluster.brokers.get(nodeId)
-  const rack = address !== undefined && 'rack' in address && typeof address.rack === 'string' ? address.rack : null
-  return { host: address?.host ?? '', port: address?.port ?? -1, rack }
+  return { host: address?.host ?? '', port: address?.port ?? -1, rack: address?.rack ?? null }
 }
 
 const STATES: readonly GroupState[] = [

@@ -1,6 +1,7 @@
 import { sleep } from '@samsa/ports'
 import { BatchReader, errorByCode, errorCodes, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
 import { backoffMs } from '../backoff.ts'
+import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
 import { mayPass } from '../retry.ts'
@@ -144,7 +145,7 @@ export class PartitionReader {
     const topics = new Map<string, Assigned[]>()
     for (const each of partitions) topics.set(each.topic, [...(topics.get(each.topic) ?? []), each])
     const ids = new Map([...topics.keys()].map((topic) => [this.#cluster.lastKnown(topic)?.topicId ?? '', topic]))
-    const byId = [...ids.keys()].every((id) => id !== '' && !/^A+$/.test(id))
+    const byId = [...ids.keys()].every(isTopicId)
     const response = await connection.call(
       FETCH,
       {

@@ -1,4 +1,4 @@
-import { errors } from '@samsa/protocol'
+import { errorByCode, errors } from '@samsa/protocol'
 import type { ClassicEffect, JoinAnswer, MemberAssignment, SyncAnswer } from './classic-effect.ts'
 
 export interface ClassicSettings {
@@ -22,7 +22,6 @@ const {
   MEMBER_ID_REQUIRED,
   FENCED_INSTANCE_ID,
   INCONSISTENT_GROUP_PROTOCOL,
-  GROUP_AUTHORIZATION_FAILED,
 } = errors
 
 /**
@@ -151,7 +150,7 @@ export class ClassicMembership {
         return this.#advance(nowMs)
       case UNKNOWN_MEMBER_ID.code:
       case ILLEGAL_GENERATION.code:
-        this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${nameOf(errorCode)} to SyncGroup`)
+        this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${errorByCode(errorCode).name} to SyncGroup`)
         return []
       case COORDINATOR_NOT_AVAILABLE.code:
       case NOT_COORDINATOR.code:
@@ -195,11 +194,8 @@ export class ClassicMembership {
         return []
       case UNKNOWN_MEMBER_ID.code:
       case ILLEGAL_GENERATION.code:
-        this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${nameOf(errorCode)} to a heartbeat`)
+        this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${errorByCode(errorCode).name} to a heartbeat`)
         return []
-      case GROUP_AUTHORIZATION_FAILED.code:
-      case FENCED_INSTANCE_ID.code:
-        return this.#fail(errorCode, null)
       default:
         return this.#fail(errorCode, null)
     }
@@ -215,7 +211,7 @@ export class ClassicMembership {
     if (errorCode === FENCED_INSTANCE_ID.code) return this.#fail(errorCode, null)
     if (errorCode === REBALANCE_IN_PROGRESS.code) this.requestRejoin('a commit was rejected because the group is rebalancing')
     else if (errorCode === UNKNOWN_MEMBER_ID.code || errorCode === ILLEGAL_GENERATION.code) {
-      this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${nameOf(errorCode)} to a commit`)
+      this.#reset(errorCode !== ILLEGAL_GENERATION.code, `the coordinator returned ${errorByCode(errorCode).name} to a commit`)
     }
     return []
   }
@@ -291,7 +287,7 @@ export class ClassicMembership {
     switch (errorCode) {
       case COORDINATOR_LOAD_IN_PROGRESS.code:
       case REBALANCE_IN_PROGRESS.code:
-        this.#unjoined(`the coordinator returned ${nameOf(errorCode)} to JoinGroup`)
+        this.#unjoined(`the coordinator returned ${errorByCode(errorCode).name} to JoinGroup`)
         waits()
         return []
       case COORDINATOR_NOT_AVAILABLE.code:
@@ -301,7 +297,7 @@ export class ClassicMembership {
         return [{ do: 'forget-coordinator' }]
       case UNKNOWN_MEMBER_ID.code:
       case ILLEGAL_GENERATION.code:
-        this.#reset(true, `the coordinator returned ${nameOf(errorCode)} to JoinGroup`)
+        this.#reset(true, `the coordinator returned ${errorByCode(errorCode).name} to JoinGroup`)
         waits()
         return []
       default:
@@ -338,10 +334,6 @@ export class ClassicMembership {
     this.state = 'failed'
     return [{ do: 'fail', errorCode, message }]
   }
-}
-
-function nameOf(errorCode: number): string {
-  return Object.entries(errors).find(([, error]) => error.code === errorCode)?.[0] ?? `${errorCode}`
 }
 
 /** The warning when `max.poll.interval.ms` has passed. */

@@ -1,15 +1,11 @@
-import { errorCodes, FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
+import { errorCodes } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { RpcApi } from '@samsa/wire'
+import { findCoordinators } from '../admin/lookup.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { isTransportError } from '../retry.ts'
-
-const FIND = { request: FindCoordinatorRequest, response: FindCoordinatorResponse }
-const GROUP = 0
-/** From this version on a request can contain several keys. */
-const BATCHED_VERSION = 4
 
 /** Finds the coordinator of a group and sends requests to it. They have their own connection, so that they do not wait behind fetches. */
 export class GroupCoordinator {
@@ -79,14 +75,9 @@ export class GroupCoordinator {
 
   async #find(): Promise<number> {
     try {
-      const connection = await this.#cluster.anyNode()
-      const key = this.groupId
-      const isBatched = (connection.versionFor(FindCoordinatorRequest) ?? 0) >= BATCHED_VERSION
-      const response = await connection.call(FIND, isBatched ? { keyType: GROUP, coordinatorKeys: [key] } : { key, keyType: GROUP })
-      const found = isBatched ? response.coordinators[0] : response
+      const [found] = await findCoordinators(this.#cluster, 'group', [this.groupId])
       if (found === undefined) throw new KafkaClientError(errorCodes.COORDINATOR_NOT_AVAILABLE)
       if (found.errorCode !== 0) throw new KafkaClientError(found.errorCode, found.errorMessage)
-      this.#cluster.learnNode(found.nodeId, { host: found.host, port: found.port })
       this.#nodeId = found.nodeId
       this.unknownSinceMs = undefined
       this.lastFailure = undefined

@@ -5,7 +5,6 @@ import { KafkaClientError } from '../kafka-client-error.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import type { PartitionQueue } from './batches/partition-queue.ts'
 import type { ProducerIdentity } from './batches/producer-batch.ts'
-import { partitionKey } from '../topic-partition.ts'
 
 const INIT_PRODUCER_ID = { request: InitProducerIdRequest, response: InitProducerIdResponse }
 const MAX_EPOCH = 0x7fff
@@ -124,7 +123,7 @@ export class TransactionalState implements ProducerState {
   }
 
   maySend(queue: PartitionQueue): boolean {
-    const may = this.#transactions.core.maySend(partitionKey(queue.topic, queue.partition))
+    const may = this.#transactions.core.maySend(queue.key)
     if (!may) this.#transactions.wake()
     return may
   }

@@ -1,10 +1,10 @@
-import { FetchRequest, FetchResponse, ZERO_UUID } from '@samsa/protocol'
+import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import { recycleResponse } from '@samsa/wire'
 import { backoffMs } from '../../backoff.ts'
 import type { BrokerConnection } from '../../broker-connection.ts'
+import { isTopicId } from '../../cluster.ts'
 import type { Cluster } from '../../cluster.ts'
-import { KafkaClientError } from '../../kafka-client-error.ts'
-import { isTransportError } from '../../retry.ts'
+import { isRetriable } from '../../retry.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import { FetchAnswers } from './fetch-responses.ts'
 import type { FetchFailure } from './fetch-responses.ts'
@@ -283,7 +283,7 @@ export class Fetcher {
         state.preferredReplica = -1
         state.failed(error, clock.monotonicMs())
       }
-      if (!isTransportError(error) && !(error instanceof KafkaClientError && error.retriable) && !this.#cluster.isClosed) {
+      if (!isRetriable(error) && !this.#cluster.isClosed) {
         this.#failures.push({ error, state: undefined, version: 0 })
       }
       this.#pause(node, backoffMs(node.failures++, random, this.#cluster.retryBackoff))
@@ -323,7 +323,7 @@ export class Fetcher {
     return {
       key: state.key,
       topic: state.topic,
-      topicId: knowsIds && topicId !== undefined && topicId !== '' && topicId !== ZERO_UUID ? topicId : undefined,
+      topicId: knowsIds && isTopicId(topicId) ? topicId : undefined,
       partition: state.partition,
       fetchOffset: state.fetchOffset,
       leaderEpoch: state.leaderEpoch,

@@ -19,11 +19,7 @@ export interface ReadConfig<D extends Definition> {
  * Parses a configuration. Names are in camelCase or Kafka's; values have their own type or are text. Throws a ConfigError that states what is
  * allowed. An unknown name results in a warning that suggests a known one. A key that is `undefined` counts as absent.
  */
-export function readConfig<D extends Definition>(
-  definition: D,
-  given: InputOf<D>,
-  ignored: ReadonlySet<string> = new Set(),
-): ReadConfig<D> {
+export function readConfig<D extends Definition>(definition: D, given: InputOf<D>): ReadConfig<D> {
   const names = new Map<string, string>()
   for (const name of Object.keys(definition)) names.set(name, name).set(camelName(name), name)
   const raw = new Map<string, unknown>()
@@ -35,7 +31,7 @@ export function readConfig<D extends Definition>(
       if (raw.has(known))
         throw new ConfigError(known, `The configuration contains ${known} twice: as '${known}' and as '${camelName(known)}'`)
       raw.set(known, value)
-    } else if (!ignored.has(name)) {
+    } else {
       const meant = suggestedName(name, names.keys())
       warnings.push(`The configuration '${name}' is not known${meant === undefined ? '' : `: did you mean '${meant}'?`}`)
     }

@@ -10,11 +10,10 @@ export interface ReadSettings {
 }
 
 /** Parses and validates the configuration of a consumer. Throws a ConfigError if it breaks one of Kafka's rules. */
-export function readConsumerConfig<K, V>(config: ConsumerConfig<K, V>, ignored: ReadonlySet<string> = new Set()): ReadSettings {
+export function readConsumerConfig<K, V>(config: ConsumerConfig<K, V>): ReadSettings {
   const { values, given, warnings } = readConfig(
     consumerKeys,
     config as ConsumerConfig as Parameters<typeof readConfig<typeof consumerKeys>>[1],
-    ignored,
   )
   const hasGroup = values.groupId !== undefined
   if (given.has('enable.auto.commit') && values.enableAutoCommit && !hasGroup) {

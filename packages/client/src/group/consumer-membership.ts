@@ -248,12 +248,6 @@ export class ConsumerMembership {
     return wasMember && !isSilent ? request : undefined
   }
 
-  /** Call it after `leave`. The member can then join again. */
-  unsubscribed(): void {
-    if (this.state === 'leaving') this.state = 'unsubscribed'
-    this.#isHeartbeating = false
-  }
-
   get #beats(): boolean {
     return this.state === 'joining' || this.state === 'reconciling' || this.state === 'acknowledging' || this.state === 'stable'
   }

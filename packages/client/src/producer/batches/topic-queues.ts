@@ -22,7 +22,6 @@ export class TopicQueues implements PartitionLoad {
   readonly #rack: string | undefined
   readonly #queues: (PartitionQueue | undefined)[] = []
   #metadata: TopicMetadata
-  lastUsedMs = 0
 
   constructor(
     cluster: Cluster,

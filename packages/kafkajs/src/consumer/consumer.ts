@@ -195,10 +195,10 @@ class KafkaJsConsumer implements Consumer {
 
   resume(topics: readonly { readonly topic: string; readonly partitions?: number[] }[] = []): void {
     checkSelection(topics, 'resume')
-    const { native } = this.#requireRun() ?? {}
+    const { native, loop } = this.#requireRun() ?? {}
     const before = this.#paused.of(native?.assignment() ?? [])
     this.#paused.resume(topics)
-    native?.resume(before.filter(({ topic, partition }) => !this.#paused.has(topic, partition)))
+    native?.resume(before.filter((place) => !this.#paused.has(place.topic, place.partition) && loop?.isBusy(place) !== true))
   }
 
   paused(): TopicPartitions[] {

@@ -101,6 +101,11 @@ export class ConsumerLoop {
     return places.filter(({ offset }) => offset >= 0)
   }
 
+  /** Whether a concurrent handler has records of the partition. The loop resumes the partition when it has finished. */
+  isBusy(place: TopicPartition): boolean {
+    return this.#busy.has(partitionName(place))
+  }
+
   /** Stops reading records. Running handlers continue. */
   stop(): void {
     this.#filteredTimer?.cancel()
@@ -228,6 +233,7 @@ export class ConsumerLoop {
   }
 
   async revoked(partitions: readonly TopicPartition[]): Promise<void> {
+    await Promise.all(partitions.flatMap((place) => this.#busy.get(partitionName(place)) ?? []))
     if (this.#options.config.autoCommit) {
       if (this.isRunning) await this.#resolvePositions(partitions)
       await this.commit().catch((error: unknown) => {

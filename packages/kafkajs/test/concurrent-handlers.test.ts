@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import { startKafka } from '@samsa/testing'
+import { Kafka } from '../src/index.ts'
+import type { EachMessagePayload } from '../src/index.ts'
+import { until } from './until.ts'
+
+async function member(brokers: string, eachMessage: (payload: EachMessagePayload) => Promise<void>) {
+  const consumer = new Kafka({ brokers: [brokers], logLevel: 0 }).consumer({ groupId: 'g', maxWaitTimeInMs: 50, heartbeatInterval: 100 })
+  await consumer.subscribe({ topic: 't', fromBeginning: true })
+  await consumer.run({ partitionsConsumedConcurrently: 2, eachMessage })
+  return consumer
+}
+
+test('a rebalance waits for concurrent handlers', { timeout: 60_000 }, async () => {
+  await using broker = await startKafka({ topics: [{ name: 't', partitions: 1 }] })
+  await broker.produce('t', [{ value: 'a' }])
+  const seen: string[] = []
+  const rebalancing = Promise.withResolvers<unknown>()
+  const handle = async ({ message }: EachMessagePayload): Promise<void> => {
+    seen.push(message.offset)
+    await rebalancing.promise
+    await setTimeout(300)
+  }
+  const first = await member(broker.bootstrapServers, handle)
+  await until('the first message', () => seen.length === 1)
+  first.on(first.events.REBALANCING, rebalancing.resolve)
+  const second = await member(broker.bootstrapServers, handle)
+  await broker.produce('t', [{ value: 'b' }])
+  await until('the second message', () => seen.includes('1'))
+  await Promise.all([first.disconnect(), second.disconnect()])
+  assert.deepEqual(seen, ['0', '1'])
+})
+
+test('resume does not start a second handler for a partition', { timeout: 60_000 }, async () => {
+  await using broker = await startKafka({ topics: [{ name: 't', partitions: 1 }] })
+  await broker.produce('t', [{ value: 'a' }])
+  const steps: string[] = []
+  const consumer = await member(broker.bootstrapServers, async ({ message, pause }) => {
+    if (message.offset === '0') {
+      const resume = pause()
+      await broker.produce('t', [{ value: 'b' }])
+      resume()
+      await setTimeout(500)
+    }
+    steps.push(message.offset)
+  })
+  await until('both messages', () => steps.length >= 2)
+  await consumer.disconnect()
+  assert.deepEqual(steps, ['0', '1'])
+})

@@ -28,8 +28,12 @@ export function createAdmin(environment: ClientEnvironment, retry: RetryOptions)
   let native: Promise<NativeAdmin> | undefined
   const ask: AdminContext['ask'] = async (use) =>
     await translating(async () => {
-      native ??= environment.native(wire).then((kafka) => kafka.admin(nativeRetries(retry)))
-      return await use(await native)
+      const made = (native ??= environment.native(wire).then((kafka) => kafka.admin(nativeRetries(retry))))
+      const admin = await made.catch((error: unknown) => {
+        if (native === made) native = undefined
+        throw error
+      })
+      return await use(admin)
     })
   const context = { ask, wire }
   return {

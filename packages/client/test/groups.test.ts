@@ -361,3 +361,20 @@ test('the leader of a classic group notices new partitions of topics that only o
     await kafka.close()
   })
 })
+
+test('a member stays in its group while one poll waits for longer than max.poll.interval.ms', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await createTopics(kafka, ['t'], 1)
+    const told: string[] = []
+    const consumer = kafka.consumer(config({ enableAutoCommit: false, maxPollIntervalMs: 5000 }))
+    consumer.subscribe(['t'], heard(told))
+    await pollUntil([consumer], () => consumer.assignment().length === 1, world)
+    consumer.pause(consumer.assignment())
+    await consumer.poll({ timeoutMs: 30_000 })
+    assert.deepEqual(told, ['assigned t-0'])
+    await kafka.close()
+  })
+})

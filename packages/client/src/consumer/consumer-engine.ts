@@ -268,8 +268,9 @@ export class ConsumerEngine {
   }
 
   #nextWakeMs(): number {
-    const atMs = this.member?.wakeAtMs()
-    return atMs === undefined ? LONGEST_WAIT_MS : Math.max(1, Math.min(LONGEST_WAIT_MS, atMs - this.nowMs))
+    // The member only knows that the caller is still polling when the wait ends.
+    const longestMs = Math.min(LONGEST_WAIT_MS, this.settings.maxPollIntervalMs / 2)
+    return Math.max(1, Math.min(longestMs, (this.member?.wakeAtMs() ?? Infinity) - this.nowMs))
   }
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { errors } from '@samsa/protocol'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
 import { Cluster, KafkaTimeoutError, LogTruncationError, offsetsFor } from '../src/index.ts'
 import type { Consumer, Kafka } from '../src/index.ts'
 import { ScriptedBrokers, recordsAt } from './scripted-brokers.ts'
@@ -138,24 +139,26 @@ test('unsubscribe discards the buffered records of assigned partitions', async (
   })
 })
 
-test('an iteration keeps the leader epoch of its position, so that an election repeats no records', async () => {
-  const brokers = new ScriptedBrokers()
-  brokers.leaderEpoch = 1
-  brokers.endOf = (epoch) => ({ endOffset: epoch === 0 ? 2 : 6, leaderEpoch: epoch })
-  brokers.fetch = ({ offset }) =>
-    offset < 6 ? { highWatermark: 6, records: Buffer.concat([recordsAt(0, 2, 0), recordsAt(2, 4, 1)]) } : undefined
-  await brokers.client(async (kafka: Kafka, world) => {
-    const consumer = kafka.consumer({ fetchMaxWaitMs: 100, metadataMaxAgeMs: 100 })
+test('a commit within an iteration has the leader epoch of the last record', async () => {
+  const cluster = new ClientCluster(1)
+  await cluster.ready()
+  await cluster.client(async (make) => {
+    const kafka = make()
+    const producer = kafka.producer()
+    await producer.send({ ...place, value: 'v' })
+    cluster.broker.kill()
+    cluster.broker.start()
+    await producer.sendBatch('t', [{ value: 'v' }, { value: 'v' }])
+    const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', enableAutoCommit: false })
     consumer.assign([place])
-    consumer.seek(place, { offset: 0, leaderEpoch: 0 })
-    const records = consumer.records()
-    for (let count = 0; count < 5; count++) await records.next()
-    brokers.leaderEpoch = 2
-    await sleep(world.clock, 2000)
-    assert.equal(await consumer.position(place), 4)
-    await sleep(world.clock, 2000)
-    assert.equal(await consumer.position(place), 4)
-    await consumer.close()
+    for await (const { offset, leaderEpoch = 0 } of consumer) {
+      if (offset < 2) continue
+      await consumer.commitSync()
+      assert.ok(leaderEpoch > 0)
+      assert.deepEqual((await consumer.committed([place])).get('t-0'), { offset: 2, leaderEpoch, metadata: '' })
+      break
+    }
+    await kafka.close()
   })
 })
 

@@ -13,8 +13,12 @@ const directoryIds = (node: BrokerNode): string[] =>
     }
   })
 
+/** A field with the ids of nodes, in JSON or in the output of a tool. */
+const PLACEMENT = /\b(?:leader(?:_?id)?|replicas|isrs?|controller_?id)"?[:=] ?(?:\[[^\]]*\]|\d[\d,]*)/gi
+
 export const normalise = (text: string, first: BrokerNode | undefined): string => {
-  let result = text
+  // Replicas are placed at random, so only their number is compared.
+  let result = first?.peers.length ? text.replaceAll(PLACEMENT, (field) => field.replaceAll(/(?<!-)\d+/g, 'N')) : text
   for (const node of first ? [first, ...first.peers] : []) {
     for (const [index, id] of directoryIds(node).entries()) result = result.replaceAll(id, `<directory ${index}>`)
     result = result

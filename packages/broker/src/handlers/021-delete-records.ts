@@ -43,10 +43,18 @@ class RecordsDeletion {
   }
 
   *steps(): Generator<void, void> {
+    // As in Kafka, the last offset of a repeated partition counts.
+    const offsetsByTopic = new Map<string, Map<number, number>>()
     for (const { name, partitions } of this.#request.topics) {
+      for (const { partitionIndex, offset } of partitions) {
+        offsetsByTopic.set(name, (offsetsByTopic.get(name) ?? new Map<number, number>()).set(partitionIndex, offset))
+        yield
+      }
+    }
+    for (const [name, offsets] of offsetsByTopic) {
       const answers: Answer[] = []
       this.#topics.push({ name, partitions: answers })
-      for (const { partitionIndex, offset } of partitions) {
+      for (const [partitionIndex, offset] of offsets) {
         answers.push(this.#delete(name, partitionIndex, offset))
         yield
       }

@@ -70,8 +70,15 @@ export class AutoTopicCreation {
 
   #topic(name: string): CreateTopicsRequest['topics'][number] {
     const config = this.#config.current
-    const plain = { name, numPartitions: config.get('num.partitions'), replicationFactor: config.get('default.replication.factor') }
-    const topic = { ...plain, assignments: [], configs: [] as { name: string; value: string | null }[] }
+    // Without a value of this broker's own, the controller's applies (KIP-1211).
+    const own = (key: 'num.partitions' | 'default.replication.factor'): number => (config.properties.has(key) ? config.get(key) : -1)
+    const topic = {
+      name,
+      numPartitions: own('num.partitions'),
+      replicationFactor: own('default.replication.factor'),
+      assignments: [],
+      configs: [],
+    }
     const internal = INTERNAL.get(name)
     if (internal === undefined) return topic
     const [partitionsKey, factorKey, segmentKey, policy] = internal

@@ -151,3 +151,19 @@ test('a request waits while the only controller restarts', async () => {
   })
   await cluster.ready()
 })
+
+test("a topic that is created on first use has the controller's defaults, unless the broker sets its own (KIP-1211)", async () => {
+  const configs = [{ 'num.partitions': '4', 'default.replication.factor': '3' }, {}, { 'num.partitions': '2' }]
+  const cluster = simNodes(8, oneController, { configOf: (id) => configs[id - 1] as Record<string, string> })
+  await cluster.ready()
+  await cluster.client(async (connect, { clock }) => {
+    const replicaCountsVia = async (nodeId: number): Promise<number[] | undefined> => {
+      const ask = () => connect(nodeId).request(metadataApi, 12, { topics: [{ name: `via-${nodeId}` }], allowAutoTopicCreation: true })
+      await ask()
+      await sleep(clock, 1000)
+      return (await ask()).topics[0]?.partitions.map(({ replicaNodes }) => replicaNodes.length)
+    }
+    assert.deepEqual(await replicaCountsVia(2), [3, 3, 3, 3])
+    assert.deepEqual(await replicaCountsVia(3), [3, 3])
+  })
+})

@@ -35,7 +35,6 @@ export class ProduceAppend {
   readonly #isAdminClient: boolean
   readonly #verdicts: Verdicts
   readonly #responses: { name: string; topicId: string; partitionResponses: PartitionAnswer[] }[] = []
-  #endpoints: NodeAddress[] | undefined
   #traced: TracedRecord[] | undefined
   #failed = false
   #uncommitted = 0
@@ -224,9 +223,26 @@ export class ProduceAppend {
   }
 
   #body(): Input<typeof ProduceResponse> {
-    return this.#endpoints === undefined
-      ? { responses: this.#responses }
-      : { responses: this.#responses, nodeEndpoints: this.#endpoints.map(({ id, host, port, rack }) => ({ nodeId: id, host, port, rack })) }
+    if (!this.#failed || this.#call.apiVersion < 10) return { responses: this.#responses }
+    return {
+      responses: this.#responses,
+      nodeEndpoints: this.#nameLeaders().map(({ id, host, port, rack }) => ({ nodeId: id, host, port, rack })),
+    }
+  }
+
+  /** Adds the current leader to each answer with NOT_LEADER_OR_FOLLOWER (KIP-951). Returns their addresses. */
+  #nameLeaders(): NodeAddress[] {
+    const { metadata } = this.#parts
+    const nodes = new Map<number, NodeAddress>()
+    for (const { name, topicId, partitionResponses } of this.#responses) {
+      for (const answer of partitionResponses) {
+        if (answer.errorCode !== code.NOT_LEADER_OR_FOLLOWER) continue
+        const { node, ...leader } = metadata.leader(metadata.topicById(topicId)?.name ?? name, answer.index ?? -1, this.#call.listenerName)
+        answer.currentLeader = leader
+        if (node !== undefined) nodes.set(node.id, node)
+      }
+    }
+    return [...nodes.values()]
   }
 
   #awaitCommit(leader: PartitionLeader, endOffset: number, answer: PartitionAnswer): void {
@@ -234,6 +250,7 @@ export class ProduceAppend {
     if (leader.replicas !== undefined) (this.#replicating ??= new Set()).add(leader)
     const answered = (errorCode: number): void => {
       answer.errorCode = errorCode
+      if (errorCode !== 0) this.#failed = true
       if (errorCode === code.KAFKA_STORAGE_ERROR) answer.baseOffset = -1
       this.#uncommitted--
       if (this.#uncommitted > 0 || !this.#deferred) return
@@ -264,18 +281,7 @@ export class ProduceAppend {
     answer.errorMessage = errorMessage
     answer.logStartOffset = logStartOffset
     answer.recordErrors = recordErrors.map((each) => ({ batchIndex: each.batchIndex, batchIndexErrorMessage: each.message }))
-    if (errorCode === code.NOT_LEADER_OR_FOLLOWER && this.#call.apiVersion >= 10) answer.currentLeader = this.#leaderOf(partition)
     return answer
-  }
-
-  /** The current leader, whose address is added to the response (KIP-951). */
-  #leaderOf({ topic, index }: Partition): PartitionAnswer['currentLeader'] {
-    const { leaderId, leaderEpoch, node } = this.#parts.metadata.leader(topic, index, this.#call.listenerName)
-    if (node !== undefined) {
-      this.#endpoints ??= []
-      if (!this.#endpoints.some((each) => each.id === node.id)) this.#endpoints.push(node)
-    }
-    return { leaderId, leaderEpoch }
   }
 }
 

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { errorCodes, ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import { OperatedCluster } from './operated-cluster.ts'
+import { batchOf } from './sim-cluster.ts'
+
+const produce = { request: ProduceRequest, response: ProduceResponse }
+
+/** Produces to broker 1. Returns the error, the leader that the response names, and the hosts of its endpoints. */
+async function hintOf(cluster: OperatedCluster, version: number): Promise<unknown[]> {
+  const topicId = cluster.parts(1).metadata.topic('orders')?.id ?? ''
+  const topicData = [{ name: 'orders', topicId, partitionData: [{ index: 0, records: batchOf(['a'], 1) }] }]
+  const { responses, nodeEndpoints } = await cluster.request(produce, version, { acks: -1, timeoutMs: 25_000, topicData })
+  const answer = responses[0]?.partitionResponses[0]
+  return [answer?.errorCode, answer?.currentLeader.leaderId, nodeEndpoints.map(({ host }) => host)]
+}
+
+test('a broker without a replica names the leader to a producer (KIP-951)', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('orders', [2])
+  for (const version of [10, 13]) assert.deepEqual(await hintOf(cluster, version), [errorCodes.NOT_LEADER_OR_FOLLOWER, 2, ['node2']])
+})
+
+test('a leader that is replaced while a producer waits names its successor (KIP-951)', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('orders', [1, 2])
+  cluster.nodes.simulation.network.partition(['node1'], ['node2'])
+  cluster.nodes.simulation.after(1000, () => void cluster.nodes.node(1).stop())
+  assert.deepEqual(await hintOf(cluster, 13), [errorCodes.NOT_LEADER_OR_FOLLOWER, 2, ['node2']])
+})

@@ -28,3 +28,14 @@ test('a leader that is replaced while a producer waits names its successor (KIP-
   cluster.nodes.simulation.after(1000, () => void cluster.nodes.node(1).stop())
   assert.deepEqual(await hintOf(cluster, 13), [errorCodes.NOT_LEADER_OR_FOLLOWER, 2, ['node2']])
 })
+
+test('the metrics of a topic end with its last replica on a broker', async () => {
+  const cluster = await OperatedCluster.start()
+  await cluster.create('orders', [1])
+  await cluster.write(1, 'orders')
+  const hasMetrics = (brokerId: number): boolean => cluster.parts(brokerId).registry.expose().includes('topic="orders"')
+  assert.deepEqual([hasMetrics(1), hasMetrics(2)], [true, false])
+  await cluster.reassign('orders', [2])
+  await cluster.run(5000)
+  assert.deepEqual([hasMetrics(1), hasMetrics(2)], [false, true])
+})

@@ -69,7 +69,6 @@ export class PartitionApplier {
     for (const id of delta.deletedTopics.keys()) {
       const hosted = partitions.topicById(id)
       for (const partition of [...(hosted?.partitions ?? [])]) if (partition !== undefined) this.#remove(partition)
-      if (hosted !== undefined) this.#options.meters.forget(hosted.name)
     }
     let count = 0
     for (const { partitions: changed } of delta.changedTopics.values()) count += [...changed].length
@@ -245,6 +244,7 @@ export class PartitionApplier {
     partition.openLater(undefined)
     this.#options.replication.fetchers.unfollow(partition)
     this.#options.partitions.remove(partition)
+    if (this.#options.partitions.topic(partition.topic) === undefined) this.#options.meters.forget(partition.topic)
     this.#deleteLog(partition.name)
     this.#undeleted.set(partition.name, partition)
     partition.log = undefined

@@ -21,14 +21,19 @@ export interface LedPartition {
   readonly fail: (action: 'sync' | 'read' | undefined, error?: 'EIO' | 'ENOMEM') => void
 }
 
-export function openLog({ disk, clock }: World, path: string, flushMessages: number): ReturnType<typeof openPartitionLog> {
+export function openLog(
+  { disk, clock }: World,
+  path: string,
+  flushMessages: number,
+  cleanupPolicy = DEFAULT_LOG_CONFIG.cleanupPolicy,
+): ReturnType<typeof openPartitionLog> {
   return openPartitionLog({
     disk,
     clock,
     logger: simLogging().logger('test'),
     path,
     topicId: TOPIC_ID,
-    config: { ...DEFAULT_LOG_CONFIG, flushMessages },
+    config: { ...DEFAULT_LOG_CONFIG, flushMessages, cleanupPolicy },
     wasCleanShutdown: true,
   })
 }

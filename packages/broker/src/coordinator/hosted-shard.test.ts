@@ -123,6 +123,23 @@ test('loading continues after a temporary disk fault', async () => {
   })
 })
 
+test('a log whose last records were compacted away is loaded', async () => {
+  await onPartition(1_000_000, async ({ world, partition, log, host }) => {
+    const [first, next] = [host(), host()]
+    first.hosted.load()
+    await sleep(world.clock, 100)
+    first.hosted.ask((shard) => shard.put(['a'], () => {}))
+    log.close()
+    world.disk.writeFile('/ledger-0/00000000000000000005.log', new Uint8Array(0))
+    const compacted = openLog(world, '/ledger-0', 1_000_000, ['compact'])
+    partition.log = compacted
+    compacted.updateHighWatermark(5)
+    next.hosted.load()
+    await sleep(world.clock, 300)
+    assert.deepEqual([compacted.logEndOffset, next.hosted.state, next.ledger.texts], [5, 'active', ['a']])
+  })
+})
+
 test('another shard loads the records, with committed transactions and without aborted and open ones', async () => {
   await onPartition(1_000_000, async ({ world, log, host }) => {
     const { hosted, ledger } = host()

@@ -74,6 +74,8 @@ export class ShardLoader<Record> {
       return
     }
     const { records } = read
+    // Compaction may have left no record between here and the end of the log.
+    if (records.sizeBytes === 0) return this.#done(undefined)
     const bytes = Buffer.allocUnsafe(records.sizeBytes)
     if (records.hot) this.#apply(bytes, records.copyTo(bytes, 0))
     else records.readCold(bytes, 0, (count) => this.#apply(bytes, count))
@@ -82,7 +84,7 @@ export class ShardLoader<Record> {
   #apply(bytes: Buffer, count: number): void {
     if (this.#isCancelled) return
     // No bytes come from a damaged batch. The next read reports whether it can be repaired.
-    if (count < 0 || (count === 0 && bytes.length > 0)) return this.#retry()
+    if (count <= 0) return this.#retry()
     const before = this.#position
     const problem = this.#applyBatches(bytes.subarray(0, count))
     if (problem !== undefined) this.#done(problem)

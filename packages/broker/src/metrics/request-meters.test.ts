@@ -52,3 +52,10 @@ test('errors in responses are counted by code', () => {
     registry.meter('kafka.network:type=RequestMetrics,name=ErrorsPerSec', { request: 'Heartbeat', error }).count
   assert.deepEqual([count('REBALANCE_IN_PROGRESS'), count('NONE')], [2, 1])
 })
+
+test('requests with unknown versions count as version 0, so that a client cannot add meters', () => {
+  const registry = new MetricRegistry()
+  const meters = new RequestMeters(registry)
+  for (const apiVersion of [-1, 100, 101]) meters.completed({ ...request(apiKeys.ApiVersions), apiVersion }, 115, 131)
+  assert.deepEqual(registry.expose().match(/(?<=_requests_total\{.*)version=.*/g), ['version="0"} 3'])
+})

@@ -1,4 +1,4 @@
-import { apiByKey, apiKeys, errorByCode } from '@samsa/protocol'
+import { apiByKey, apiKeys, errorByCode, parseVersions } from '@samsa/protocol'
 import type { MessageSchema } from '@samsa/protocol'
 import type { Histogram, Meter, MetricRegistry } from '@samsa/metrics'
 import type { ServerRequest } from '@samsa/wire'
@@ -49,6 +49,7 @@ const NO_RESPONSES: ResponseMeter = { count: () => {}, *countInSteps() {} }
 class ApiMeters {
   readonly #registry: MetricRegistry
   readonly #name: string
+  readonly #highestVersion: number
   readonly #perSecond: (Meter | undefined)[] = []
   readonly #errors = new Map<number, Meter>()
   readonly #requestBytes: Histogram
@@ -78,6 +79,7 @@ class ApiMeters {
     const api = apiKey === undefined ? undefined : apiByKey(apiKey)
     this.#registry = registry
     this.#name = name
+    this.#highestVersion = api === undefined ? Infinity : parseVersions(api.request.validVersions).highest
     this.responses = api === undefined ? NO_RESPONSES : this.#responseMeter(api.response)
     this.#requestBytes = histogram('RequestBytes')
     this.#requestQueueMs = histogram('RequestQueueTimeMs')
@@ -95,9 +97,12 @@ class ApiMeters {
   }
 
   completed({ apiVersion, frame, trace }: ServerRequest, writeMs: number, sentMs: number): void {
-    const known = this.#perSecond[apiVersion]
-    const meter = known ?? this.#registry.meter(`${PREFIX}RequestsPerSec`, { request: this.#name, version: `${apiVersion}` })
-    if (known === undefined) this.#perSecond[apiVersion] = meter
+    // Anyone can send ApiVersions with any version. The response to an unknown one has version 0.
+    const version = apiVersion >= 0 && apiVersion <= this.#highestVersion ? apiVersion : 0
+    const meter = (this.#perSecond[version] ??= this.#registry.meter(`${PREFIX}RequestsPerSec`, {
+      request: this.#name,
+      version: `${version}`,
+    }))
     meter.count++
     const { receivedMs, servedMs, answeredMs } = trace
     // A long response may be sent before its handler returns.

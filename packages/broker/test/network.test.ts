@@ -15,6 +15,8 @@ import {
   DescribeClusterResponse,
   encodeRequestFrame,
   errorByCode,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
   InitProducerIdRequest,
   MetadataRequest,
 } from '@samsa/protocol'
@@ -310,6 +312,35 @@ test('a waiting connection that is closed frees no slot, and controller connecti
     assert.ok(third.received().byteLength > 100)
     third.close()
     toController.close()
+  })
+})
+
+test('a connection that waits on a removed listener frees no slot', async () => {
+  const kept = 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093'
+  const cluster = simCluster(15, {
+    'max.connections': '1',
+    listeners: `${kept},EXTRA://broker:9099`,
+    'advertised.listeners': kept,
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:PLAINTEXT',
+  })
+  await cluster.ready()
+  await cluster.client(async (world, connect) => {
+    const admin = connect()
+    await sleep(world.clock, 50)
+    const waiting = dial(world, 9099)
+    await waiting.wait(50)
+    const api = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse }
+    const resources = [{ resourceType: 4, resourceName: '1', configs: [{ name: 'listeners', value: kept }] }]
+    assert.equal((await admin.request(api, 1, { resources })).responses[0]?.errorCode, 0)
+    await waiting.wait(200)
+    const next = dial(world, 9092)
+    await next.wait(20)
+    next.send(request(3))
+    await next.wait(100)
+    assert.equal(next.received().byteLength, 0)
+    admin.close()
+    await next.wait(100)
+    assert.ok(next.received().byteLength > 100)
   })
 })
 

@@ -105,13 +105,12 @@ export class SocketServer {
     const stopped = new Set(names)
     const isOurs = ({ session }: ServerConnection): boolean => stopped.has(session.listenerName)
     for (const name of names) this.#stopping.add(name)
-    for (const { own } of this.#waiting) if (isOurs(own)) own.connection.destroy()
-    this.#waiting = this.#waiting.filter(({ own }) => !isOurs(own))
+    for (const { own } of this.#waiting.filter((each) => isOurs(each.own))) own.close()
     const closing = names.map((name) => new Promise<void>((resolve) => this.#close(name, resolve)))
     const open = (): ServerConnection[] => [...this.#connections].filter(isOurs)
     for (const connection of open()) connection.endGracefully()
     const deadlineMs = this.#options.clock.monotonicMs() + graceMs
-    while (open().length > 0 && this.#options.clock.monotonicMs() < deadlineMs) await this.#pause(5)
+    while (open().length > 0 && this.#options.clock.monotonicMs() < deadlineMs) await sleep(this.#options.clock, 5)
     for (const connection of open()) connection.close()
     await Promise.all(closing)
   }
@@ -121,10 +120,6 @@ export class SocketServer {
     this.#listeners.delete(name)
     if (listener === undefined) done()
     else listener.close(done)
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return sleep(this.#options.clock, delayMs)
   }
 
   #accept(connection: Connection, specification: ListenerSpecification): ConnectionHandler {

@@ -10,6 +10,7 @@ import { MemoryBudget } from './memory-budget.ts'
 import { ServerConnection } from './server-connection.ts'
 import type { ServerRequest } from './server-connection.ts'
 import { ANONYMOUS } from './session.ts'
+import { Traffic } from './traffic.ts'
 
 const silent: Logger = {
   name: 'test',
@@ -88,6 +89,7 @@ function server({ clock, turns, budget } = shared()) {
   const received: ServerRequest[] = []
   const turn = new ReplyTurn()
   const pool = new BufferPool()
+  const traffic = new Traffic()
   const completed: { readonly request: ServerRequest; readonly writeMs: number; readonly sentMs: number }[] = []
   let answersAtOnce = true
   let serveMs = 0
@@ -112,6 +114,7 @@ function server({ clock, turns, budget } = shared()) {
       headerVersionOf: requestHeaderVersionOf,
       monotonicMs: () => clock.timeMs,
       logger: silent,
+      traffic,
       receive(_connection, request) {
         received.push(request)
         clock.timeMs += serveMs
@@ -126,6 +129,7 @@ function server({ clock, turns, budget } = shared()) {
     pipe,
     received,
     completed,
+    traffic,
     clock,
     connection,
     answer,
@@ -402,4 +406,13 @@ test('a response after the close only releases its memory', () => {
   let releases = 0
   connection.respond([new Uint8Array(8)], () => releases++)
   assert.deepEqual([releases, pipe.writes], [1, []])
+})
+
+test('a closed connection is counted once, whichever side has closed it', () => {
+  const [byServer, byPeer] = [server(), server()]
+  byServer.connection.close()
+  for (const { connection, traffic } of [byServer, byPeer]) {
+    connection.closed()
+    assert.deepEqual([traffic.opened, traffic.closed], [1, 1])
+  }
 })

@@ -229,7 +229,6 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   closed(error?: NetworkError): void {
     if (this.#closed) return
     this.#tearDown()
-    this.#traffic.closed++
     this.#environment.closed(this, error)
   }
 
@@ -467,6 +466,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   #tearDown(): void {
     this.#closed = true
+    this.#traffic.closed++
     this.unmute()
     this.#authenticator?.closed()
     this.#frames.stop()

@@ -2,7 +2,7 @@ import type { BufferPool } from './buffer-pool.ts'
 
 interface Kept {
   readonly buffer: Uint8Array
-  readonly end: number
+  end: number
 }
 
 /** Received bytes that have not been processed yet. They are copied, because the network reuses the read buffer. */
@@ -28,9 +28,14 @@ export class UnservedBytes {
   }
 
   keep(bytes: Uint8Array): void {
-    const buffer = this.#pool.take(bytes.byteLength)
-    buffer.set(bytes)
-    this.#kept.push({ buffer, end: bytes.byteLength })
+    let last = this.#kept.at(-1)
+    // A buffer has at least 4 KiB. With one for each read, a peer that sends single bytes would occupy thousands of times their size.
+    if (last === undefined || last.end + bytes.byteLength > last.buffer.byteLength) {
+      last = { buffer: this.#pool.take(bytes.byteLength), end: 0 }
+      this.#kept.push(last)
+    }
+    last.buffer.set(bytes, last.end)
+    last.end += bytes.byteLength
     this.#byteLength += bytes.byteLength
   }
 

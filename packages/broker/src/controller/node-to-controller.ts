@@ -118,7 +118,7 @@ export class NodeToControllerChannel implements ControllerChannel {
     this.#retry()
     const { quorum, link } = this.#options
     link.clock.after(ABANDON_MS, () => {
-      if (!this.#stopped && quorum.leader !== undefined) this.#connections.closeOthers(quorum.leader)
+      if (!this.#stopped && quorum.leader !== undefined) this.#connections.disconnectOthers(quorum.leader)
     })
   }
 

@@ -34,7 +34,6 @@ export class RemoteTransactions implements Transactions {
   readonly #connections: NodeConnections
   /** By broker, while a request to it is in flight. */
   readonly #waiting = new Map<number, Waiting[]>()
-  #isStopped = false
 
   constructor(options: RemoteTransactionsOptions) {
     const { link, nodeId, requestTimeoutMs } = options
@@ -43,7 +42,6 @@ export class RemoteTransactions implements Transactions {
   }
 
   stop(): void {
-    this.#isStopped = true
     this.#connections.close()
   }
 
@@ -62,7 +60,7 @@ export class RemoteTransactions implements Transactions {
   /** A coordinator answers the requests of a connection in order, each after a commit. So all that arrive meanwhile share the next request. */
   #send(brokerId: number, due: readonly Waiting[]): void {
     const { metadata, listenerName, turn } = this.#options
-    const address = this.#isStopped ? undefined : metadata.address(brokerId, listenerName)
+    const address = metadata.address(brokerId, listenerName)
     if (address === undefined || due.length === 0) {
       this.#waiting.delete(brokerId)
       for (const { done } of due) done(code.COORDINATOR_NOT_AVAILABLE)

@@ -2,8 +2,8 @@ import { ApiVersionsRequest, ApiVersionsResponse, parseVersions } from '@samsa/p
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Network } from '@samsa/ports'
 import { VERSION } from '@samsa/stdx'
-import { RpcClient } from '@samsa/wire'
-import type { RpcApi, RpcError, Traffic } from '@samsa/wire'
+import { RpcClient, RpcError } from '@samsa/wire'
+import type { RpcApi, Traffic } from '@samsa/wire'
 
 export interface HostAndPort {
   readonly host: string
@@ -40,6 +40,7 @@ interface OpenConnection {
 export class NodeConnections {
   readonly #options: NodeConnectionsOptions
   readonly #open = new Map<string, OpenConnection>()
+  #isClosed = false
 
   constructor(options: NodeConnectionsOptions) {
     this.#options = options
@@ -56,6 +57,7 @@ export class NodeConnections {
     answered: (response: Message<Response> | undefined, error: RpcError | undefined) => void,
     timeoutMs = this.#options.requestTimeoutMs,
   ): void {
+    if (this.#isClosed) return answered(undefined, new RpcError('closed', 'the connections are closed'))
     const connection = this.#connectionTo(to)
     const send = (error: RpcError | undefined): void => {
       if (error !== undefined) {
@@ -77,12 +79,19 @@ export class NodeConnections {
     else send(undefined)
   }
 
+  /** Fails the requests in flight, and all later ones. */
   close(): void {
+    this.#isClosed = true
+    this.disconnect()
+  }
+
+  /** Fails the requests in flight. The next request connects again. */
+  disconnect(): void {
     for (const { client } of this.#open.values()) client.close()
   }
 
   /** Closes the connections to all nodes but this one. Their requests fail. */
-  closeOthers({ host, port }: HostAndPort): void {
+  disconnectOthers({ host, port }: HostAndPort): void {
     for (const [address, { client }] of this.#open) if (address !== `${host}:${port}`) client.close()
   }
 

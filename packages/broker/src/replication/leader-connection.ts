@@ -91,7 +91,7 @@ export class LeaderConnection {
     if (sent === undefined || sent.heldUntilMs - clock.monotonicMs() < 2 * PATIENCE_MS) return
     sent.abandon ??= clock.after(PATIENCE_MS, () => {
       this.#sent = undefined
-      this.#connections.close()
+      this.#connections.disconnect()
       this.#fetcher.abandoned()
       this.#done()
     })

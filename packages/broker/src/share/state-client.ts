@@ -100,15 +100,13 @@ export class StateClient {
       done()
     }
     const timeoutMs = 2 * config.current.get('share.coordinator.write.timeout.ms')
-    if (this.#isStopped) answered(undefined)
-    else
-      this.#connections.send<StateApi['request'], StateApi['response']>(
-        address,
-        stateApis[operation],
-        body,
-        (response) => turn.run(() => answered(response)),
-        timeoutMs,
-      )
+    this.#connections.send<StateApi['request'], StateApi['response']>(
+      address,
+      stateApis[operation],
+      body,
+      (response) => turn.run(() => answered(response)),
+      timeoutMs,
+    )
   }
 
   #settle(call: StateCall, result: StateResult): void {

@@ -18,7 +18,6 @@ export class BrokerCalls {
   readonly #parts: TieredParts
   readonly #listenerName: string
   readonly #connections: NodeConnections
-  #isClosed = false
 
   constructor(parts: TieredParts, listenerName: string, clientId: string) {
     const requestTimeoutMs = parts.config.static.get('request.timeout.ms')
@@ -34,7 +33,7 @@ export class BrokerCalls {
   ): Promise<Message<Response>> {
     const broker = this.#parts.metadata.broker(brokerId)
     const address = broker && addressOn(broker, this.#listenerName)
-    if (address === undefined || this.#isClosed) return Promise.reject(new Error(`the leader (${brokerId}) cannot be reached`))
+    if (address === undefined) return Promise.reject(new Error(`the leader (${brokerId}) cannot be reached`))
     return new Promise((resolve, reject) =>
       this.#connections.send(address, api, body, (response, error) => (response === undefined ? reject(error) : resolve(response))),
     )
@@ -54,7 +53,6 @@ export class BrokerCalls {
   }
 
   close(): void {
-    this.#isClosed = true
     this.#connections.close()
   }
 }

@@ -69,9 +69,12 @@ export class GroupCoordinator {
     return this.#shards.ask(this.partitionOf(groupId), shardCall)
   }
 
-  /** Passes a request to all shards of this node. Returns the error codes of those that cannot answer. */
-  askAll(shardCall: ShardCall): number[] {
-    return this.#shards.askAll(shardCall)
+  /** See `HostedShards.list`. */
+  list<Entry>(
+    shardCall: (shard: GroupShard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly Effect[],
+    done: (entries: Entry[] | number) => void,
+  ): void {
+    this.#shards.list(shardCall, done)
   }
 
   /** Ends a transaction in one partition of `__consumer_offsets`: writes the marker, and applies or drops the pending offsets. */
@@ -79,10 +82,6 @@ export class GroupCoordinator {
     const shard = this.#shards.get(partition)
     if (shard === undefined) done(code.NOT_COORDINATOR)
     else shard.endTransaction(marker, done)
-  }
-
-  get shardCount(): number {
-    return this.#shards.size
   }
 
   shards(): IterableIterator<HostedGroupShard> {
@@ -102,7 +101,7 @@ export class GroupCoordinator {
 
   *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
     for (const [id, name] of deletedTopics) {
-      this.#shards.askAll((shard, nowMs) => shard.topicsDeleted(nowMs, new Map([[name, id]])))
+      this.#shards.tellAll((shard, nowMs) => shard.topicsDeleted(nowMs, new Map([[name, id]])))
       yield
     }
   }
@@ -114,7 +113,7 @@ export class GroupCoordinator {
       changed.push(name)
       hasCreated ||= created
     }
-    if (changed.length > 0) this.#shards.askAll((shard, nowMs) => shard.topicsChanged(nowMs, { changed, hasCreated }))
+    if (changed.length > 0) this.#shards.tellAll((shard, nowMs) => shard.topicsChanged(nowMs, { changed, hasCreated }))
   }
 
   stop(): void {

@@ -1,5 +1,6 @@
 import type { MetadataDelta } from '@samsa/metadata'
 import { code } from '../error-codes.ts'
+import { Gather } from '../gather.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
 import type { CoordinatorEffect } from '@samsa/coordinator'
@@ -20,10 +21,6 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
     this.#make = make
   }
 
-  get size(): number {
-    return this.#shards.size
-  }
-
   get isStopped(): boolean {
     return this.#isStopped
   }
@@ -42,15 +39,27 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
     return this.#shards.get(index)?.ask(shardCall) ?? code.NOT_COORDINATOR
   }
 
-  /** Passes a request to all shards. Returns the error codes of those that cannot answer. */
-  askAll(shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): number[] {
-    if (this.#isStopped) return [code.COORDINATOR_NOT_AVAILABLE]
-    const errors: number[] = []
-    for (const shard of this.#shards.values()) {
-      const error = shard.ask(shardCall)
-      if (error !== 0) errors.push(error)
+  /** Passes an event to all active shards. */
+  tellAll(shardCall: (shard: Shard, nowMs: number) => readonly CoordinatorEffect<Record, Outside>[]): void {
+    for (const shard of this.#shards.values()) shard.ask(shardCall)
+  }
+
+  /** Asks each shard for a list. Calls `done` once, with the entries of all lists or with an error code. */
+  list<Entry>(
+    shardCall: (shard: Shard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly CoordinatorEffect<Record, Outside>[],
+    done: (entries: Entry[] | number) => void,
+  ): void {
+    if (this.#isStopped) return done(code.COORDINATOR_NOT_AVAILABLE)
+    const lists = new Gather<readonly Entry[]>()
+    let failure = 0
+    for (const hosted of this.#shards.values()) {
+      const to = lists.add()
+      const error = hosted.ask((shard, nowMs) => shardCall(shard, nowMs, to))
+      if (error !== 0) to([])
+      // A shard that is being unloaded is left out. One that is loading causes an error, because it may have entries.
+      if (error !== 0 && error !== code.NOT_COORDINATOR) failure = error
     }
-    return errors
+    lists.end((all) => done(failure === 0 ? all.flatMap((entries) => entries) : failure))
   }
 
   /** Loads and unloads shards after the replicas of this node have changed. Without a delta all partitions are checked. */

@@ -76,13 +76,12 @@ export class TransactionCoordinator implements Transactions {
     return this.#shards.ask(this.partitionOf(transactionalId), shardCall)
   }
 
-  /** Passes a request to all shards of this node. Returns the error codes of those that cannot answer. */
-  askAll(shardCall: ShardCall): number[] {
-    return this.#shards.askAll(shardCall)
-  }
-
-  get shardCount(): number {
-    return this.#shards.size
+  /** See `HostedShards.list`. */
+  list<Entry>(
+    shardCall: (shard: TransactionShard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly Effect[],
+    done: (entries: Entry[] | number) => void,
+  ): void {
+    this.#shards.list(shardCall, done)
   }
 
   shards(): IterableIterator<HostedTransactionShard> {

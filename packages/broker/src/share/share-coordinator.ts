@@ -54,7 +54,7 @@ export class ShareCoordinator {
   metadataApplied(delta: MetadataDelta | undefined): void {
     this.#topic.look()
     this.#shards.metadataApplied(delta)
-    if (delta !== undefined && delta.deletedTopics.size > 0) this.#shards.askAll((shard, nowMs) => shard.topicsDeleted(nowMs))
+    if (delta !== undefined && delta.deletedTopics.size > 0) this.#shards.tellAll((shard, nowMs) => shard.topicsDeleted(nowMs))
   }
 
   stop(): void {

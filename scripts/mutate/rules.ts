@@ -197,7 +197,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'more than 10,000 records',
       faults: [
-        { file: 'loader/quorum-controller.ts', code: 'if (atomic && values.reduce', broken: 'if (false && values.reduce' },
+        { file: 'loader/quorum-controller.ts', code: '(atomic && values.reduce', broken: '(false && values.reduce' },
         { file: 'controller/api-error.ts', code: 'MAX_RECORDS_PER_OPERATION = 10_000', broken: 'MAX_RECORDS_PER_OPERATION = 10_001' },
       ],
     },

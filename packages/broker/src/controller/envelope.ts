@@ -7,6 +7,7 @@ import {
   encodeRequestFrame,
   EnvelopeRequest,
   EnvelopeResponse,
+  ProtocolError,
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerCaller } from './controller-channel.ts'
@@ -23,17 +24,25 @@ const SIZE_BYTES = 4
 /** The controller ignores the correlation id of a forwarded request. */
 const CORRELATION_ID = 0
 
-/** Creates the Envelope request for a client's request, with the principal and the address of the client (KIP-590). */
+/**
+ * Creates the Envelope request for a client's request, with the principal and the address of the client (KIP-590). Returns undefined if a
+ * text is too long to be encoded again.
+ */
 export function sealed<Request extends MessageSchema>(
   request: Request,
   caller: ControllerCaller,
   body: Input<Request>,
-): Input<typeof EnvelopeRequest> {
+): Input<typeof EnvelopeRequest> | undefined {
   const head = { correlationId: CORRELATION_ID, clientId: caller.clientId ?? '' }
-  return {
-    requestData: Buffer.concat(encodeRequestFrame(request, caller.apiVersion, head, body)).subarray(SIZE_BYTES),
-    requestPrincipal: principalBytes(caller),
-    clientHostAddress: parseAddress(caller.clientHost) ?? new Uint8Array(0),
+  try {
+    return {
+      requestData: Buffer.concat(encodeRequestFrame(request, caller.apiVersion, head, body)).subarray(SIZE_BYTES),
+      requestPrincipal: principalBytes(caller),
+      clientHostAddress: parseAddress(caller.clientHost) ?? new Uint8Array(0),
+    }
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    return undefined
   }
 }
 

@@ -103,7 +103,9 @@ export class NodeToControllerChannel implements ControllerChannel {
     answered: (response: Input<Response> | undefined) => void,
     done: (response: Input<Response> | undefined) => void,
   ): void {
-    this.#connections.send(leader, envelopeApi, sealed(api.request, caller, body as Input<Request>), (envelope) => {
+    const request = sealed(api.request, caller, body as Input<Request>)
+    if (request === undefined) return done(api.errorResponse(body, unexpected, caller.apiVersion))
+    this.#connections.send(leader, envelopeApi, request, (envelope) => {
       if (envelope === undefined || envelope.errorCode === code.NOT_CONTROLLER) answered(undefined)
       // The client must request ApiVersions again.
       else if (envelope.errorCode === code.UNSUPPORTED_VERSION) done(undefined)

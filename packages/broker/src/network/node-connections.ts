@@ -1,4 +1,4 @@
-import { ApiVersionsRequest, ApiVersionsResponse, parseVersions } from '@samsa/protocol'
+import { ApiVersionsRequest, ApiVersionsResponse, parseVersions, ProtocolError } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Network } from '@samsa/ports'
 import { VERSION } from '@samsa/stdx'
@@ -66,13 +66,19 @@ export class NodeConnections {
       }
       const known = parseVersions(api.request.validVersions).highest
       const version = Math.min(known, connection.versions?.get(api.request.apiKey ?? -1) ?? known)
-      connection.client.send(
-        api,
-        version,
-        typeof body === 'function' ? body(version) : body,
-        (failure, response) => answered(response, failure),
-        timeoutMs,
-      )
+      try {
+        connection.client.send(
+          api,
+          version,
+          typeof body === 'function' ? body(version) : body,
+          (failure, response) => answered(response, failure),
+          timeoutMs,
+        )
+      } catch (cause) {
+        // A text from a client may be too long to pass on. This must not stop the node, since no handler may be there to catch it.
+        if (!(cause instanceof ProtocolError)) throw cause
+        answered(undefined, new RpcError('malformed', cause.message))
+      }
     }
     // The callback of a failed request may send the next one. That one fails too, because this connection will never get versions.
     if (connection.versions === undefined && !connection.client.isClosed) connection.waiting.push(send)

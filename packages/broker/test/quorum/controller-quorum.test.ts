@@ -232,7 +232,11 @@ test('a follower answers a forwarded DescribeQuorum with NOT_CONTROLLER, and a d
   await cluster.client(async (connect) => {
     const rpc = connect(follower, 9093)
     const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
-    const forwarded = await rpc.request(envelopeApi, 0, sealed(DescribeQuorumRequest, { ...ownCaller(2), clientHost: '127.0.0.1' }, body))
+    const forwarded = await rpc.request(
+      envelopeApi,
+      0,
+      sealed(DescribeQuorumRequest, { ...ownCaller(2), clientHost: '127.0.0.1' }, body) ?? assert.fail(),
+    )
     assert.equal(forwarded.errorCode, errorCodes.NOT_CONTROLLER)
     const direct = await rpc.request(describeQuorumApi, 2, body)
     assert.equal(direct.topics[0]?.partitions[0]?.errorCode, errorCodes.NOT_LEADER_OR_FOLLOWER)

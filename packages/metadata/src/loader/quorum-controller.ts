@@ -1,5 +1,5 @@
 import type { Moment, QuorumRequest, QuorumResponse, RaftEffect, RaftNode } from '@samsa/raft'
-import { Refusal } from '@samsa/protocol'
+import { ProtocolError, Refusal } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import { activationRecords } from '../controller/activation.ts'
 import { Controller } from '../controller/controller.ts'
@@ -89,8 +89,8 @@ export class QuorumController {
       return []
     }
     const { records, atomic, response, kraftVersion } = operation(this.#controller)
-    const values = records.map(encodeMetadataRecord)
-    if (atomic && values.reduce((sum, value) => sum + value.length + 16, 0) > MAX_ATOMIC_BYTES) {
+    const values = encodeAll(records)
+    if (values === undefined || (atomic && values.reduce((sum, value) => sum + value.length + 16, 0) > MAX_ATOMIC_BYTES)) {
       const errorMessage = 'The server experienced an unexpected error when processing the request.'
       done(new Refusal('UNKNOWN_SERVER_ERROR', errorMessage))
       return []
@@ -222,6 +222,16 @@ export class QuorumController {
     if (!this.isActive) return snapshot
     const idle = this.#options.maxIdleIntervalMs
     return Math.min(snapshot, this.#controller.nextTickMs(), idle > 0 ? this.#lastAppendMs + idle : Infinity)
+  }
+}
+
+/** Undefined if a text from a client is too long for its record. */
+function encodeAll(records: readonly MetadataRecord[]): Uint8Array[] | undefined {
+  try {
+    return records.map(encodeMetadataRecord)
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined
+    throw error
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Input, MessageSchema } from '@samsa/protocol'
 import { LATER } from './api-handler.ts'
 import type { Call } from './call.ts'
+import { Gather } from './gather.ts'
 import { inTurns } from './in-turns.ts'
 import type { TurnParts } from './in-turns.ts'
 
@@ -16,15 +17,23 @@ export function answerInTurns<Response extends MessageSchema>(
   return handleInTurns(parts, call, answer())
 }
 
-/** Calls `handle` for each item of a request. The last one that is complete sends the response. */
-export function eachInTurns<Item>(parts: TurnParts, call: Call, items: Iterable<Item>, handle: (item: Item) => void): typeof LATER {
-  const handleAll = function* (): Generator<void, void> {
+/** Calls `ask` for each item of a request. When all have been answered, `reply` gets the results in the order of the items. */
+export function gatherInTurns<Item, Result>(
+  parts: TurnParts,
+  call: Call,
+  items: Iterable<Item>,
+  ask: (item: Item, answer: (result: Result) => void) => void,
+  reply: (results: Result[]) => void,
+): typeof LATER {
+  const askAll = function* (): Generator<void, void> {
+    const results = new Gather<Result>()
     for (const item of items) {
-      handle(item)
+      ask(item, results.add())
       yield
     }
+    results.end(reply)
   }
-  return handleInTurns(parts, call, handleAll())
+  return handleInTurns(parts, call, askAll())
 }
 
 /** Runs steps that send the response themselves. Stops when the connection is closed. An exception closes it, as an exception in the request's first turn does. */

@@ -2,8 +2,9 @@ import { OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { allPartitions, CommitAnswer } from './commit-answer.ts'
+import type { CommitBody } from './commit-answer.ts'
 
 /** 3 throttle time · 5 no retention · 6 leader epoch · 7 static members · 8 flexible · 9 consumer groups (KIP-848) · 10 topic ids */
 const TOPIC_ID_VERSION = 10
@@ -20,28 +21,16 @@ export const offsetCommit = apiHandler<BrokerParts, typeof OffsetCommitRequest, 
     const answer = new CommitAnswer(call.apiVersion >= TOPIC_ID_VERSION)
     const topics = answer.existing(parts.metadata, call.access, request.topics)
     if (topics.length === 0) return answer.body()
-    const pieces = inPieces(topics, PIECE_PARTITIONS)
-    let unanswered = pieces.length
-    const answered = (): void => {
-      unanswered--
-      if (unanswered === 0) call.reply(answer.body())
-    }
-    const commit = (piece: typeof topics): void => {
+    const commit = (piece: typeof topics, done: (body: CommitBody) => void): void => {
       const error = parts.groups.ask(request.groupId, (shard, nowMs) =>
-        shard.commitOffsets(nowMs, {
-          apiVersion: call.apiVersion,
-          request: { ...request, topics: piece },
-          to(body) {
-            answer.merge(body)
-            answered()
-          },
-        }),
+        shard.commitOffsets(nowMs, { apiVersion: call.apiVersion, request: { ...request, topics: piece }, to: done }),
       )
-      if (error === 0) return
-      answer.addAll(piece, error)
-      answered()
+      if (error !== 0) done(allPartitions({ topics: piece }, error))
     }
-    return eachInTurns(parts, call, pieces, commit)
+    return gatherInTurns(parts, call, inPieces(topics, PIECE_PARTITIONS), commit, (bodies) => {
+      for (const body of bodies) answer.merge(body)
+      call.reply(answer.body())
+    })
   },
 })
 

@@ -6,7 +6,7 @@ import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import { code } from '../error-codes.ts'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 
 /**
  * 2 all topics, error at the top · 3 throttle time · 5 leader epoch · 6 flexible · 7 stable offsets (KIP-447) · 8 several groups (KIP-709)
@@ -24,17 +24,9 @@ export const offsetFetch = apiHandler<BrokerParts, typeof OffsetFetchRequest, ty
   response: OffsetFetchResponse,
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle(parts, request, call) {
-    const asked = groupsOf(request, call.apiVersion)
-    const answers: (FetchedGroup | undefined)[] = asked.map(() => undefined)
-    let missing = asked.length
-    if (missing === 0) return {}
-    return eachInTurns(parts, call, asked.entries(), ([index, group]) => {
-      fetchGroup(parts, group, request.requireStable, call, (fetched) => {
-        answers[index] = fetched
-        missing--
-        if (missing === 0) call.reply(bodyOf(answers, call.apiVersion))
-      })
-    })
+    const ask = (group: AskedGroup, done: (fetched: FetchedGroup) => void): void =>
+      fetchGroup(parts, group, request.requireStable, call, done)
+    return gatherInTurns(parts, call, groupsOf(request, call.apiVersion), ask, (groups) => call.reply(bodyOf(groups, call.apiVersion)))
   },
 })
 
@@ -98,8 +90,7 @@ function failedTopic(topic: NonNullable<AskedGroup['topics']>[number], errorCode
   return { name, topicId, partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, committedOffset: -1, errorCode })) }
 }
 
-function bodyOf(answers: readonly (FetchedGroup | undefined)[], apiVersion: number): Input<typeof OffsetFetchResponse> {
-  const groups = answers.filter((answer) => answer !== undefined)
+function bodyOf(groups: readonly FetchedGroup[], apiVersion: number): Input<typeof OffsetFetchResponse> {
   if (apiVersion >= GROUPS_VERSION) return { groups }
   const [group] = groups
   const topics = (group?.topics ?? []).map(({ name, partitions }) => ({

@@ -4,7 +4,7 @@ import { apiHandler } from '../api-handler.ts'
 import { authorizedOperations } from '../authorization/authorized-operations.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { code } from '../error-codes.ts'
 
 /** 1 throttle time · 2 throttled after answering · 3 authorized operations · 4 static members · 5 flexible · 6 missing groups are an error (KIP-1043) */
@@ -13,25 +13,17 @@ export const describeGroups = apiHandler<BrokerParts, typeof DescribeGroupsReque
   response: DescribeGroupsResponse,
   needs: [eachOf('Group', 'Describe')],
   handle(parts, request, call) {
-    const answers: DescribedGroup[][] = request.groups.map(() => [])
-    let missing = answers.length
-    if (missing === 0) return {}
-    const answered = (index: number, described: DescribedGroup[]): void => {
-      answers[index] = described.map((group) =>
+    const describe = (groupId: string, done: (described: DescribedGroup[]) => void): void => {
+      if (!call.access.allows('Describe', 'Group', groupId)) return done([{ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED }])
+      const shown = (group: DescribedGroup): DescribedGroup =>
         request.includeAuthorizedOperations && (group.errorCode ?? 0) === 0
-          ? { ...group, authorizedOperations: authorizedOperations(call.access, 'Group', group.groupId ?? '') }
-          : group,
+          ? { ...group, authorizedOperations: authorizedOperations(call.access, 'Group', groupId) }
+          : group
+      const errorCode = parts.groups.ask(groupId, (shard, nowMs) =>
+        shard.describe(nowMs, [groupId], call.apiVersion, (described) => done(described.map(shown))),
       )
-      missing--
-      if (missing === 0) call.reply({ groups: answers.flat() })
+      if (errorCode !== 0) done([{ groupId, errorCode }])
     }
-    return eachInTurns(parts, call, request.groups.entries(), ([index, groupId]) => {
-      if (!call.access.allows('Describe', 'Group', groupId))
-        return answered(index, [{ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED }])
-      const error = parts.groups.ask(groupId, (shard, nowMs) =>
-        shard.describe(nowMs, [groupId], call.apiVersion, (described) => answered(index, described)),
-      )
-      if (error !== 0) answered(index, [{ groupId, errorCode: error }])
-    })
+    return gatherInTurns(parts, call, request.groups, describe, (groups) => call.reply({ groups: groups.flat() }))
   },
 })

@@ -7,7 +7,7 @@ import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
 import type { AddPartitionsResult, PartitionsByTopic } from '../coordinator/transactions.ts'
 import { code } from '../error-codes.ts'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { partitionsByTopic } from './partitions-by-topic.ts'
 
 /** The first version that supports PRODUCER_FENCED. */
@@ -48,15 +48,9 @@ export const addPartitionsToTxn = apiHandler<BrokerParts, typeof AddPartitionsTo
       add(parts, transaction, call, (resultsByTopicV3AndBelow) => call.reply({ resultsByTopicV3AndBelow }))
       return LATER
     }
-    const { transactions } = request
-    if (transactions.length === 0) return {}
-    const resultsByTransaction: TransactionResult[] = []
-    return eachInTurns(parts, call, transactions, (transaction) => {
-      add(parts, transaction, call, (topicResults) => {
-        resultsByTransaction.push({ transactionalId: transaction.transactionalId, topicResults })
-        if (resultsByTransaction.length === transactions.length) call.reply({ resultsByTransaction })
-      })
-    })
+    const addOne = (transaction: AskedTransaction, done: (result: TransactionResult) => void): void =>
+      add(parts, transaction, call, (topicResults) => done({ transactionalId: transaction.transactionalId, topicResults }))
+    return gatherInTurns(parts, call, request.transactions, addOne, (resultsByTransaction) => call.reply({ resultsByTransaction }))
   },
 })
 

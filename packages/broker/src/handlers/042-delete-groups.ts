@@ -1,7 +1,6 @@
 import { DeleteGroupsRequest, DeleteGroupsResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
-import { pushAll } from '@samsa/stdx'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import { eachOf } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
@@ -15,29 +14,16 @@ export const deleteGroups = apiHandler<BrokerParts, typeof DeleteGroupsRequest, 
   response: DeleteGroupsResponse,
   needs: [eachOf('Group', 'Delete')],
   handle(parts, request, call) {
-    const answers: Results[number][] = []
-    const byPartition = new Map<number, string[]>()
-    for (const groupId of new Set(request.groupsNames)) {
-      if (!call.access.allows('Delete', 'Group', groupId)) {
-        answers.push({ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED })
-        continue
-      }
-      const partition = parts.groups.partitionOf(groupId)
-      const others = byPartition.get(partition)
-      if (others === undefined) byPartition.set(partition, [groupId])
-      else others.push(groupId)
-    }
-    let missing = byPartition.size
-    if (missing === 0) return { results: answers }
-    const answered = (results: Results): void => {
-      pushAll(answers, results)
-      missing--
-      if (missing === 0) call.reply({ results: answers })
-    }
-    return eachInTurns(parts, call, byPartition.values(), (groupIds) => {
+    const { allowed = [], denied = [] } = Object.groupBy(new Set(request.groupsNames), (groupId) =>
+      call.access.allows('Delete', 'Group', groupId) ? 'allowed' : 'denied',
+    )
+    const refused: Results = denied.map((groupId) => ({ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED }))
+    const deleteOfShard = (groupIds: string[], done: (results: Results) => void): void => {
       const [first = ''] = groupIds
-      const error = parts.groups.ask(first, (shard, nowMs) => shard.deleteGroups(nowMs, groupIds, answered))
-      if (error !== 0) answered(groupIds.map((groupId) => ({ groupId, errorCode: error })))
-    })
+      const errorCode = parts.groups.ask(first, (shard, nowMs) => shard.deleteGroups(nowMs, groupIds, done))
+      if (errorCode !== 0) done(groupIds.map((groupId) => ({ groupId, errorCode })))
+    }
+    const byShard = Map.groupBy(allowed, (groupId) => parts.groups.partitionOf(groupId))
+    return gatherInTurns(parts, call, byShard.values(), deleteOfShard, (results) => call.reply({ results: [refused, ...results].flat() }))
   },
 })

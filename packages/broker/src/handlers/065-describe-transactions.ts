@@ -5,7 +5,7 @@ import { apiHandler } from '../api-handler.ts'
 import { eachOf, found } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import { code } from '../error-codes.ts'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 
 /** 0 first version (KIP-664). */
 export const describeTransactions = apiHandler<BrokerParts, typeof DescribeTransactionsRequest, typeof DescribeTransactionsResponse>({
@@ -13,18 +13,12 @@ export const describeTransactions = apiHandler<BrokerParts, typeof DescribeTrans
   response: DescribeTransactionsResponse,
   needs: [eachOf('TransactionalId', 'Describe'), found('Topic', 'Describe')],
   handle(parts, request, call) {
-    const { transactionalIds } = request
-    const answers: (DescribedTransaction | undefined)[] = transactionalIds.map(() => undefined)
-    let missing = transactionalIds.length
-    if (missing === 0) return {}
-    return eachInTurns(parts, call, transactionalIds.entries(), ([index, transactionalId]) => {
+    const ask = (transactionalId: string, done: (described: DescribedTransaction) => void): void =>
       describe(parts, call.access, transactionalId, (described) => {
         const topics = (described.topics ?? []).filter(({ topic = '' }) => call.access.has('Describe', 'Topic', topic))
-        answers[index] = { ...described, topics }
-        missing--
-        if (missing === 0) call.reply({ transactionStates: answers.filter((answer) => answer !== undefined) })
+        done({ ...described, topics })
       })
-    })
+    return gatherInTurns(parts, call, request.transactionalIds, ask, (transactionStates) => call.reply({ transactionStates }))
   },
 })
 

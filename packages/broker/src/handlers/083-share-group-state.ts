@@ -1,11 +1,10 @@
 import { errorByCode } from '@samsa/protocol'
 import type { StateOperation, StateRequest, StateResult } from '@samsa/share'
-import { handleInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { apiHandler } from '../api-handler.ts'
 import type { ApiHandler } from '../api-handler.ts'
 import { cluster } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { Gather } from '../gather.ts'
 import { byTopicId, stateApis } from '../share/state-apis.ts'
 import type { StateApi } from '../share/state-apis.ts'
 
@@ -30,16 +29,9 @@ function handlerOf(operation: StateOperation): ApiHandler<BrokerParts> {
     handle(parts, request: Request, call) {
       call.throttle?.exempt()
       if (request.groupId === '' || request.topics.some(({ partitions }) => partitions.length === 0)) return {}
-      const steps = function* (): Generator<void, void> {
-        const results = new Gather<Result>()
-        for (const each of partitionsOf(request)) {
-          const answer = results.add()
-          parts.shares.coordinator.handle(operation, each, (result) => answer(resultOf(each, result)))
-          yield
-        }
-        results.end((all) => call.reply({ results: byTopicId(all) }))
-      }
-      return handleInTurns(parts, call, steps())
+      const ask = (each: StateRequest, done: (result: Result) => void): void =>
+        parts.shares.coordinator.handle(operation, each, (result) => done(resultOf(each, result)))
+      return gatherInTurns(parts, call, partitionsOf(request), ask, (results) => call.reply({ results: byTopicId(results) }))
     },
   })
 }

@@ -13,7 +13,7 @@ interface AnsweredTopic extends NamedTopic {
 }
 
 /** The response of a coordinator. All fields are optional. */
-interface CommitBody {
+export interface CommitBody {
   readonly topics?:
     | readonly {
         readonly name?: string | undefined

@@ -1,5 +1,5 @@
 import type { Effect, GroupShard } from '@samsa/group'
-import { eachInTurns } from '../answer-in-turns.ts'
+import { gatherInTurns } from '../answer-in-turns.ts'
 import { authorizedOperations } from '../authorization/authorized-operations.ts'
 import type { BrokerParts } from '../broker-parts.ts'
 import type { Call } from '../call.ts'
@@ -27,9 +27,8 @@ export function describeEachGroup<Group extends { readonly errorCode?: number | 
   { groupIds, includeAuthorizedOperations }: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
   call: Call,
   describer: Describer<Group>,
-): ReturnType<typeof eachInTurns> | { groups: Failed[] } {
-  if (!describer.isEnabled || groupIds.length === 0)
-    return { groups: groupIds.map((groupId) => ({ groupId, errorCode: code.UNSUPPORTED_VERSION })) }
+): ReturnType<typeof gatherInTurns> | { groups: Failed[] } {
+  if (!describer.isEnabled) return { groups: groupIds.map((groupId) => ({ groupId, errorCode: code.UNSUPPORTED_VERSION })) }
   const { access } = call
   const shown = (groupId: string, group: Group): Group | Failed => {
     if (new Set(describer.topicsOf(group)).values().some((topic) => !access.allows('Describe', 'Topic', topic))) {
@@ -38,18 +37,13 @@ export function describeEachGroup<Group extends { readonly errorCode?: number | 
     if (!includeAuthorizedOperations || (group.errorCode ?? 0) !== 0) return group
     return { ...group, authorizedOperations: authorizedOperations(access, 'Group', groupId) }
   }
-  const answers: (Group | Failed)[][] = groupIds.map(() => [])
-  let missing = answers.length
-  return eachInTurns(parts, call, groupIds.entries(), ([index, groupId]) => {
-    const answered = (groups: (Group | Failed)[]): void => {
-      answers[index] = groups
-      if (--missing === 0) describer.reply(answers.flat())
-    }
+  const ask = (groupId: string, answered: (groups: (Group | Failed)[]) => void): void => {
     if (!access.allows('Describe', 'Group', groupId)) return answered([{ groupId, errorCode: code.GROUP_AUTHORIZATION_FAILED }])
     if (groupId === '') return answered([{ groupId, errorCode: code.INVALID_GROUP_ID }])
     const errorCode = parts.groups.ask(groupId, (shard, nowMs) =>
       describer.describe(shard, nowMs, [groupId], (groups) => answered(groups.map((group) => shown(groupId, group)))),
     )
     if (errorCode !== 0) answered([{ groupId, errorCode }])
-  })
+  }
+  return gatherInTurns(parts, call, groupIds, ask, (answers) => describer.reply(answers.flat()))
 }

@@ -21,7 +21,6 @@ import { addQuorumGauges } from './controller/quorum-gauges.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
 import { clusterOf } from './start/directory-identity.ts'
 import { formatIfEmpty } from './start/first-format.ts'
-import { CUSTOMARY_LOGGERS } from './start/kafka-logger-names.ts'
 import type { BrokerState } from './lifecycle/broker-lifecycle.ts'
 import { MetadataView } from './metadata-view.ts'
 import { isOnlyController } from './start/node-checks.ts'
@@ -54,7 +53,6 @@ export class Broker implements MetadataPublisher {
     const turn = new ReplyTurn()
     const metadata = new MetadataView(emptyImage)
     this.#logger = logging.logger('kafka.server.BrokerServer')
-    for (const name of CUSTOMARY_LOGGERS) logging.logger(name)
     const closed = (connection: ServerConnection): void => {
       this.#brokerRole.connectionClosed(connection)
       this.#probes?.closed(connection)

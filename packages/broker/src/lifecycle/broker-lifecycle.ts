@@ -81,10 +81,6 @@ export class BrokerLifecycle {
     return this.#state
   }
 
-  get isFenced(): boolean {
-    return this.#state !== 'RUNNING'
-  }
-
   /** Registers the broker. Resolves when the controller has accepted it. */
   start(): Promise<void> {
     this.#state = 'STARTING'

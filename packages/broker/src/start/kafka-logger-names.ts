@@ -78,13 +78,3 @@ const configured = ['kafka', 'kafka.authorizer.logger', 'org.apache.kafka', 'org
 const written = Object.entries(namesByPackage).flatMap(([prefix, names]) => names.split(' ').map((name) => `${prefix}.${name}`))
 
 export const kafkaLoggerNames: readonly string[] = [...configured, ...written]
-
-/** The loggers in Kafka's log4j2.yaml. They exist even if nothing uses them, so that their levels can be set. */
-export const CUSTOMARY_LOGGERS = [
-  'kafka',
-  'org.apache.kafka',
-  'kafka.request.logger',
-  'org.apache.kafka.controller',
-  'state.change.logger',
-  'kafka.authorizer.logger',
-]

@@ -42,7 +42,7 @@ export {
   metadataVersionSupports,
   parseMetadataVersion,
 } from './features/metadata-version.ts'
-export { DIRECTORY_LOST, DIRECTORY_UNASSIGNED } from './image/directory-id.ts'
+export { DIRECTORY_LOST, DIRECTORY_UNASSIGNED, isOnlineDirectory } from './image/directory-id.ts'
 export { emptyImage } from './image/empty-image.ts'
 export { imageRecords } from './image/image-records.ts'
 export { configKey, ResourceType, scramKey } from './image/keys.ts'

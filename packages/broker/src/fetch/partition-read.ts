@@ -63,7 +63,8 @@ const NO_EPOCH = -1
 const NO_REPLICA = -1
 /** Remote records are copied from the cache on the event loop. This many take one or two milliseconds. */
 const REMOTE_BYTES_PER_FETCH = 8 * 1024 * 1024
-const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
+/** The offset of a log up to which a reader with each isolation may read. */
+export const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
 
 export interface ReplicaSource {
   readonly metadata: MetadataView

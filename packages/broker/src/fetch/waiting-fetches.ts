@@ -3,6 +3,7 @@ import type { Clock, Timer } from '@samsa/ports'
 import type { Flushable, ReplyTurn, ServerConnection } from '@samsa/wire'
 import type { Partition, PartitionWatcher } from '../partitions/partition.ts'
 import type { IdlePartitions } from './idle-partitions.ts'
+import { END_OF } from './partition-read.ts'
 import type { PartitionRead } from './partition-read.ts'
 
 /** What a fetch waits for. */
@@ -18,8 +19,6 @@ export interface FetchWait {
   /** Partitions of the fetch that were not read. */
   readonly idle: IdlePartitions | undefined
 }
-
-const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
 
 /**
  * Fetches that wait for more records (Kafka's fetch purgatory). Each append adds its bytes to the waiting fetches of its partition. Fetches

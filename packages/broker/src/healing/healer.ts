@@ -1,6 +1,7 @@
 import type { ClosedSegment, Damage, PartitionLog, ScanResult } from '@samsa/log'
 import { sleep } from '@samsa/ports'
 import type { Clock, Logger, Timer } from '@samsa/ports'
+import { partitionName } from '@samsa/stdx'
 import type { HealingCounts } from './healing-counts.ts'
 import { repairRange } from './range-repair.ts'
 import type { RangeOutcome } from './range-repair.ts'
@@ -83,8 +84,8 @@ export class Healer {
     this.#isWorking = true
     for (const [segment, state] of [...this.#cases]) {
       if (this.#isStopped || state.dueMs > Math.max(dueMs, clock.monotonicMs())) continue
-      const ofLog = failures.get(nameOf(segment)) ?? new Map<string, string>()
-      failures.set(nameOf(segment), ofLog)
+      const ofLog = failures.get(partitionName(segment.log)) ?? new Map<string, string>()
+      failures.set(partitionName(segment.log), ofLog)
       const isSound = await this.#attempt(segment, state, ofLog).catch((error: unknown) => {
         logger.error('A repair failed', { path: segment.path, error })
         return false
@@ -113,7 +114,7 @@ export class Healer {
       const { damage, damagedIndexes } = result
       if (damagedIndexes.length > 0) {
         if (!(await new Promise<boolean>((done) => segment.rebuildIndexes(done)))) return false
-        logger.warn('Rebuilt damaged indexes', { partition: nameOf(segment), path: segment.path, indexes: damagedIndexes })
+        logger.warn('Rebuilt damaged indexes', { partition: partitionName(segment.log), path: segment.path, indexes: damagedIndexes })
         counts.rebuiltIndexes += damagedIndexes.length
         state.changes++
       }
@@ -173,10 +174,6 @@ export class Healer {
   }
 }
 
-function nameOf({ log }: ClosedSegment): string {
-  return `${log.topic}-${log.partition}`
-}
-
 function factsOf(segment: ClosedSegment, { firstOffset, nextOffset, fault, position, end }: Damage): Record<string, string | number> {
-  return { partition: nameOf(segment), firstOffset, nextOffset, fault, path: segment.path, position, bytes: end - position }
+  return { partition: partitionName(segment.log), firstOffset, nextOffset, fault, path: segment.path, position, bytes: end - position }
 }

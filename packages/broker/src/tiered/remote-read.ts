@@ -2,12 +2,11 @@ import type { AbortedTransaction, PartitionLog, ReadOptions, ReadOutcome, Record
 import { batchHeader, RECORD_BATCH_OVERHEAD, Refusal } from '@samsa/protocol'
 import { abortedEntries } from '@samsa/tier'
 import type { History, PartitionId } from '@samsa/tier'
+import { END_OF } from '../fetch/partition-read.ts'
 import type { Loading } from './object-cache.ts'
 import { lengthOf, RemoteFile } from './remote-file.ts'
 import type { BatchPlace } from './remote-file.ts'
 import type { Tier } from './tier.ts'
-
-const END_OF = { logEnd: 'logEndOffset', highWatermark: 'highWatermark', lastStable: 'lastStableOffset' } as const
 
 /** A replica with its remote part. */
 export interface TieredLog {

@@ -11,7 +11,6 @@ import type { ControllerChannels } from './controller/controller-channels.ts'
 import type { ControllerChannel } from './controller/controller-channel.ts'
 import type { QuorumHost } from './controller/quorum-host.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
-import type { RemoteMarkersOptions } from './coordinator/remote-markers.ts'
 import { RemoteMarkers } from './coordinator/remote-markers.ts'
 import { RemoteTransactions } from './coordinator/remote-transactions.ts'
 import { TransactionCoordinator, TRANSACTIONS_TOPIC } from './coordinator/transaction-coordinator.ts'
@@ -21,6 +20,7 @@ import { WaitingFetches } from './fetch/waiting-fetches.ts'
 import type { TurnParts } from './in-turns.ts'
 import type { BrokerLifecycle } from './lifecycle/broker-lifecycle.ts'
 import { DirectoryAssignments } from './lifecycle/directory-assignments.ts'
+import type { BetweenBrokers } from './network/node-connections.ts'
 import { startLogUpkeep } from './start/log-upkeep.ts'
 import { checkLogDirCount, warnOfIgnoredProperties } from './start/node-checks.ts'
 import { loadLogs } from './start/open-logs.ts'
@@ -278,7 +278,7 @@ export class BrokerRole {
   }
 
   /** The parts for requests to other brokers. */
-  get #betweenBrokers(): RemoteMarkersOptions {
+  get #betweenBrokers(): BetweenBrokers {
     const { config } = this.#options
     const { nodeId, interBrokerListenerName: listenerName } = config.static
     const link = this.#shared.sasl.link(listenerName)

@@ -1,19 +1,9 @@
 import { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { addressOn } from '../metadata-view.ts'
-import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
-import type { NodeLink } from '../network/node-connections.ts'
+import type { BetweenBrokers } from '../network/node-connections.ts'
 import type { EndMarkers, MarkerResult } from '../partitions/marker-writer.ts'
-
-export interface RemoteMarkersOptions {
-  readonly link: NodeLink
-  readonly nodeId: number
-  readonly metadata: MetadataView
-  /** Of the brokers among themselves. */
-  readonly listenerName: string
-  readonly requestTimeoutMs: number
-}
 
 interface Waiting {
   readonly marker: EndMarkers
@@ -24,12 +14,12 @@ const api = { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse
 
 /** Sends markers to the brokers that lead the partitions (Kafka's TransactionMarkerChannelManager): one request at a time to each, with all that wait. */
 export class RemoteMarkers {
-  readonly #options: RemoteMarkersOptions
+  readonly #options: BetweenBrokers
   readonly #connections: NodeConnections
   readonly #waiting = new Map<number, Waiting[]>()
   readonly #busy = new Set<number>()
 
-  constructor(options: RemoteMarkersOptions) {
+  constructor(options: BetweenBrokers) {
     const { link, nodeId, requestTimeoutMs } = options
     this.#options = options
     this.#connections = new NodeConnections({ link, clientId: `broker-${nodeId}-txn-marker-sender`, requestTimeoutMs })

@@ -1,18 +1,11 @@
 import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../error-codes.ts'
-import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
-import type { NodeLink } from '../network/node-connections.ts'
+import type { BetweenBrokers } from '../network/node-connections.ts'
 import type { AddPartitions, AddPartitionsResult, Transactions } from './transactions.ts'
 
-export interface RemoteTransactionsOptions {
-  readonly link: NodeLink
-  readonly nodeId: number
-  readonly metadata: MetadataView
-  /** Of the brokers among themselves. */
-  readonly listenerName: string
-  readonly requestTimeoutMs: number
+export interface RemoteTransactionsOptions extends BetweenBrokers {
   /** The coordinator of this broker. */
   readonly local: Transactions
   /** The partition of `__transaction_state` that a transactional id lives in. */

@@ -4,7 +4,7 @@ import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@
 import { apiHandler, LATER } from '../api-handler.ts'
 import { eachOf, one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { consumerGroupSettings } from '../coordinator/consumer-group-settings.ts'
+import { consumerGroupSettings } from '../coordinator/group-settings.ts'
 import { code } from '../error-codes.ts'
 import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
 

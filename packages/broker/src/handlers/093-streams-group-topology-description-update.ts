@@ -5,7 +5,7 @@ import {
 import { apiHandler, LATER } from '../api-handler.ts'
 import { one } from '../authorization/needs.ts'
 import type { BrokerParts } from '../broker-parts.ts'
-import { streamsGroupSettings } from '../coordinator/consumer-group-settings.ts'
+import { streamsGroupSettings } from '../coordinator/group-settings.ts'
 import { code } from '../error-codes.ts'
 import { isStreamsProtocolEnabled } from './streams-protocol.ts'
 

@@ -2,9 +2,8 @@ import type { Copy, PartitionLog } from '@samsa/log'
 import { errorByCode, FetchRequest, FetchResponse } from '@samsa/protocol'
 import { code } from '../error-codes.ts'
 import { DEBUGGING_REPLICA } from '../fetch/partition-read.ts'
-import type { MetadataView } from '../metadata-view.ts'
 import { NodeConnections } from '../network/node-connections.ts'
-import type { NodeLink } from '../network/node-connections.ts'
+import type { BetweenBrokers } from '../network/node-connections.ts'
 import { NO_COPY } from './repair-source.ts'
 import type { RepairSources } from './repair-source.ts'
 
@@ -14,22 +13,15 @@ const FETCH_BYTES = 256 * 1024
 /** Repairs run one after another, so a silent broker must not hold them up for long. */
 const TIMEOUT_MS = 5000
 
-export interface ReplicaSourcesOptions {
-  readonly link: NodeLink
-  readonly nodeId: number
-  readonly metadata: MetadataView
-  readonly listenerName: string
-}
-
 /**
  * Reads copies from the other replicas with the Fetch of a consumer. Followers answer it too (KIP-392), also those of Apache Kafka. It returns
  * only committed records, and does not count as replication.
  */
 export class ReplicaSources {
-  readonly #options: ReplicaSourcesOptions
+  readonly #options: BetweenBrokers
   readonly #connections: NodeConnections
 
-  constructor(options: ReplicaSourcesOptions) {
+  constructor(options: BetweenBrokers) {
     this.#options = options
     const clientId = `broker-${options.nodeId}-repair`
     this.#connections = new NodeConnections({ link: options.link, clientId, requestTimeoutMs: TIMEOUT_MS })

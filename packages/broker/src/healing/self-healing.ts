@@ -7,7 +7,7 @@ import { Healer } from './healer.ts'
 import { addHealingMetrics, HealingCounts } from './healing-counts.ts'
 import type { RepairSources } from './repair-source.ts'
 import { ReplicaSources } from './replica-sources.ts'
-import type { ReplicaSourcesOptions } from './replica-sources.ts'
+import type { BetweenBrokers } from '../network/node-connections.ts'
 import { Scrubber } from './scrubber.ts'
 
 type Parts = Pick<BrokerParts, 'world' | 'config' | 'logging' | 'registry' | 'store' | 'partitions' | 'topicMeters' | 'turn'>
@@ -19,7 +19,7 @@ export class SelfHealing {
   readonly #scrubber: Scrubber | undefined
 
   /** `otherSources` are asked after the replicas. */
-  constructor(parts: Parts, brokers: ReplicaSourcesOptions, cleaner: LogCleaner | undefined, otherSources: readonly RepairSources[] = []) {
+  constructor(parts: Parts, brokers: BetweenBrokers, cleaner: LogCleaner | undefined, otherSources: readonly RepairSources[] = []) {
     const { world, config, store, topicMeters } = parts
     const counts = new HealingCounts()
     this.#replicas = new ReplicaSources(brokers)

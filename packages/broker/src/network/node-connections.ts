@@ -4,6 +4,7 @@ import type { Clock, Network } from '@samsa/ports'
 import { VERSION } from '@samsa/stdx'
 import { RpcClient, RpcError } from '@samsa/wire'
 import type { RpcApi, Traffic } from '@samsa/wire'
+import type { MetadataView } from '../metadata-view.ts'
 
 export interface HostAndPort {
   readonly host: string
@@ -17,6 +18,16 @@ export interface NodeLink {
   readonly traffic?: Traffic
   /** Starts the SASL login of a new connection, if the listener requires one. */
   readonly logIn?: (connection: RpcClient, versions: ApiVersionsResponse, to: HostAndPort) => void
+}
+
+/** How a broker reaches the other brokers. */
+export interface BetweenBrokers {
+  readonly link: NodeLink
+  readonly nodeId: number
+  readonly metadata: MetadataView
+  /** `inter.broker.listener.name` */
+  readonly listenerName: string
+  readonly requestTimeoutMs: number
 }
 
 export interface NodeConnectionsOptions {

@@ -1,12 +1,12 @@
 import type { Disposables } from '@samsa/stdx'
 import type { BrokerParts } from '../broker-parts.ts'
 import { startCleaner } from '../cleaner/start-cleaner.ts'
-import type { ReplicaSourcesOptions } from '../healing/replica-sources.ts'
+import type { BetweenBrokers } from '../network/node-connections.ts'
 import { SelfHealing } from '../healing/self-healing.ts'
 import { tierSource } from '../healing/tier-source.ts'
 
 /** Starts the background work on loaded logs: compaction and self-healing. */
-export function startLogUpkeep(parts: BrokerParts, brokers: ReplicaSourcesOptions, owned: Disposables): void {
+export function startLogUpkeep(parts: BrokerParts, brokers: BetweenBrokers, owned: Disposables): void {
   const cleaner = startCleaner({ ...parts, clock: parts.world.clock })
   if (cleaner !== undefined) owned.own(cleaner)
   owned.own(new SelfHealing(parts, brokers, cleaner, [tierSource(parts.partitions)]))

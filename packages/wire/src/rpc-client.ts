@@ -70,7 +70,7 @@ const INT32_MAX = 0x7fffffff
 
 /**
  * A client's connection to one broker. Any number of requests can be in flight, and are answered in order. The requests of one turn are
- * written together. Responses own their memory. After `closed` a new object is needed.
+ * written together. Responses own their memory, unless `reusesMemory` is set. After `closed` a new object is needed.
  */
 export class RpcClient {
   readonly #options: RpcClientOptions

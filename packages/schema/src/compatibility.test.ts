@@ -160,3 +160,12 @@ test('the work and the result of a comparison are bounded', () => {
   const members = Object.fromEntries(fields.map(({ name }) => [name, true]))
   assert.throws(() => problems(json({ properties: members }), json({ patternProperties: members })), /too complex to compare/)
 })
+
+test("the branches of a writer's union and the aliases of a field count as steps", () => {
+  const names = Array.from({ length: 720 }, (_, index) => `n${index}`)
+  const variants = (...fields: object[]) => avro(names.map((namespace) => ({ ...record(...fields), namespace })))
+  const fixed = { type: 'fixed', name: 'F', size: 1 }
+  const wide = avro(record({ name: 'f', type: names.map((namespace) => ({ ...fixed, namespace })) }))
+  assert.throws(() => problems(wide, variants({ name: 'f', type: fixed }, x)), /too complex to compare/)
+  assert.throws(() => problems(variants(x), avro(record({ ...x, aliases: names }))), /too complex to compare/)
+})

@@ -61,10 +61,12 @@ class Resolution {
   }
 
   #compare(reader: AvroType, writer: AvroType, place: Place): Incompatibility[] {
-    if (writer.kind === 'union')
+    if (writer.kind === 'union') {
+      this.#count(writer.branches.length)
       return writer.branches.flatMap((branch, index) =>
         reader.kind === 'union' ? this.#branch(reader, branch, below(place, index)) : this.check(reader, branch, below(place, index)),
       )
+    }
     if (reader.kind === 'union') return this.#branch(reader, writer, place)
     if (reader.kind === 'array' && writer.kind === 'array') return this.check(reader.items, writer.items, below(place, 'items'))
     if (reader.kind === 'map' && writer.kind === 'map') return this.check(reader.values, writer.values, below(place, 'values'))
@@ -116,6 +118,7 @@ class Resolution {
     const written = new Map(writer.fields.map((field) => [field.name, field]))
     return reader.fields.flatMap((field, index) => {
       const place = { path: `${path}/fields/${index}`, field: `${simpleName(reader.name)}.${field.name}` }
+      this.#count(field.aliases.length)
       const [source, second] = [field.name, ...field.aliases].flatMap((name) => written.get(name) ?? [])
       if (second !== undefined) {
         const words = `its name and aliases match several fields of the ${this.#roles.writer} schema`

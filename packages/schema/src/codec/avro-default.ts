@@ -1,7 +1,6 @@
 import { isValidDefault } from '../avro/defaults.ts'
 import type { AvroField, AvroType } from '../avro/types.ts'
 import { JsonNumber } from '../json-number.ts'
-import { plainJson } from '../json-text.ts'
 import type { JsonNode } from '../json-text.ts'
 import { written } from './byte-writer.ts'
 import type { ByteWriter } from './byte-writer.ts'
@@ -15,6 +14,7 @@ export function defaultBytes({ type, default: node }: AvroField): Buffer | undef
 
 function writeDefault(writer: ByteWriter, type: AvroType, node: JsonNode): void {
   const members = node instanceof Map ? node : new Map<string, JsonNode>()
+  const digits = node instanceof JsonNumber ? node.text : ''
   switch (type.kind) {
     case 'null':
       return
@@ -22,10 +22,10 @@ function writeDefault(writer: ByteWriter, type: AvroType, node: JsonNode): void 
       return writer.uint32(node === true ? 1 : 0)
     case 'int':
     case 'long':
-      return writer.zigzag64(node instanceof JsonNumber && /^-?\d+$/.test(node.text) ? BigInt(node.text) : Number(plainJson(node)))
+      return writer.zigzag64(BigInt(digits))
     case 'float':
     case 'double':
-      return writer[type.kind](Number(plainJson(node)))
+      return writer[type.kind](Number(digits))
     case 'string':
       return writer.string(String(node), 1)
     case 'bytes':

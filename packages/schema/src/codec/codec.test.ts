@@ -288,3 +288,9 @@ test('JSON Schemas that a registry accepts read their valid records', () => {
   both(json({ properties, additionalProperties: false }), { a: null, nullable: 1 })
   assert.deepEqual(resolved(json({}), {}, json({ properties: { a: { type: 'string', default: null } } })), {})
 })
+
+test('the default of a floating-point field can be NaN or infinite', () => {
+  const schema = avro(record('R', {}, { name: 'a', type: 'double', default: 'NaN' }, { name: 'b', type: 'float', default: '-Infinity' }))
+  assert.deepEqual(resolved(schema, {}, schema), { a: NaN, b: -Infinity })
+  assert.deepEqual(resolved(avro(record('R', {})), {}, schema), { a: NaN, b: -Infinity })
+})

@@ -1,6 +1,6 @@
 // Object container files (Avro specification 1.12), which some producers write as the value of a record.
 import { parseSchema } from '../formats.ts'
-import { avroDecoder } from './avro-decoder.ts'
+import { avroItemDecoder } from './avro-decoder.ts'
 import { ByteReader } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { fail } from './value-error.ts'
@@ -48,7 +48,7 @@ export class AvroContainerReader {
     if (++this.#schemas > MAX_SCHEMAS || this.#schemaCharacters > MAX_SCHEMA_CHARACTERS)
       fail('the containers have too many or too large schemas')
     const schema = parseSchema({ type: 'AVRO', text })
-    const read = schema.type === 'AVRO' ? avroDecoder(schema.root, schema.root, this.#logicalTypes) : fail('the schema is not Avro')
+    const read = schema.type === 'AVRO' ? avroItemDecoder(schema.root, this.#logicalTypes) : fail('the schema is not Avro')
     this.#reads.set(text, read)
     return read
   }

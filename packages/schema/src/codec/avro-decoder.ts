@@ -44,15 +44,21 @@ export function avroDecoder(from: AvroType, to: AvroType, logicalTypes: boolean)
   return new Resolver(logicalTypes, from).compile(from, to)
 }
 
+/** Compiles the reader of one of several values that follow each other. */
+export function avroItemDecoder(type: AvroType, logicalTypes: boolean): Read {
+  return new Resolver(logicalTypes, undefined).compile(type, type)
+}
+
 class Resolver {
   readonly #logicalTypes: boolean
-  readonly #root: AvroType
+  /** The type of the value, if it fills its payload. */
+  readonly #root: AvroType | undefined
   readonly #records = new Map<string, Read>()
   /** Compile the writer's fields that are skipped, and the reader's defaults. They have the same names for other pairs of types. */
   #skipped: Resolver | undefined
   #defaults: Resolver | undefined
 
-  constructor(logicalTypes: boolean, root: AvroType) {
+  constructor(logicalTypes: boolean, root: AvroType | undefined) {
     this.#logicalTypes = logicalTypes
     this.#root = root
   }

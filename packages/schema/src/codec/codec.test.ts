@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Prng } from '@samsa/stdx'
-import { compileDecoder, compileEncoder, InvalidValueError, parseSchema } from '../index.ts'
+import { AvroContainerReader, compileDecoder, compileEncoder, InvalidValueError, parseSchema } from '../index.ts'
 import type { DecoderOptions, Schema } from '../index.ts'
 import { ByteReader } from './byte-reader.ts'
 
@@ -293,4 +293,14 @@ test('the default of a floating-point field can be NaN or infinite', () => {
   const schema = avro(record('R', {}, { name: 'a', type: 'double', default: 'NaN' }, { name: 'b', type: 'float', default: '-Infinity' }))
   assert.deepEqual(resolved(schema, {}, schema), { a: NaN, b: -Infinity })
   assert.deepEqual(resolved(avro(record('R', {})), {}, schema), { a: NaN, b: -Infinity })
+})
+
+test('in a container, values of the type bytes have their length', () => {
+  const sync = '00'.repeat(16)
+  const metadata = encode(avro({ type: 'map', values: 'string' }), { 'avro.schema': '"bytes"' })
+  const file = Buffer.from(`4f626a01${metadata}${sync}040a0201040203${sync}`, 'hex')
+  assert.deepEqual(
+    new AvroContainerReader().read(file, (_codec, block) => block),
+    [Buffer.of(1), Buffer.of(2, 3)],
+  )
 })

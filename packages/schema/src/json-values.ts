@@ -1,5 +1,6 @@
 // The reverse of `printJson`: texts become bytes, Dates and numbers where the schema expects them. The encoder checks the result.
 import { isPlainObject, mapValues } from '@samsa/stdx'
+import { optionalOf } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { conversionOf } from './codec/avro-logical.ts'
 import { findMessage } from './codec/message-indexes.ts'
@@ -16,7 +17,11 @@ export function valueOfJson(schema: Schema, json: unknown, messageName?: string)
 function avroValue(type: AvroType, json: unknown): unknown {
   if (type.kind === 'union') {
     const fitting = type.branches.filter((branch) => fits(branch, json))
-    const branch = fitting.find(({ kind }) => kind === 'string') ?? fitting[0] ?? type.branches.find(({ kind }) => kind === 'record')
+    const branch =
+      optionalOf(type)?.branch ??
+      fitting.find(({ kind }) => kind === 'string') ??
+      fitting[0] ??
+      type.branches.find(({ kind }) => kind === 'record')
     return branch === undefined ? json : avroValue(branch, json)
   }
   const logical = conversionOf(type)?.valueType

@@ -69,3 +69,11 @@ export type AvroType = AvroPrimitive | AvroArray | AvroMap | AvroUnion | AvroNam
 export function branchName(type: AvroType): string {
   return 'name' in type ? type.name : type.kind
 }
+
+/** The other branch of a union with null. */
+export function optionalOf(type: AvroType): { readonly branch: AvroType; readonly index: number } | undefined {
+  if (type.kind !== 'union' || type.branches.length !== 2) return undefined
+  const index = 1 - type.branches.findIndex(({ kind }) => kind === 'null')
+  const branch = type.branches[index]
+  return branch && { branch, index }
+}

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Prng } from '@samsa/stdx'
-import { AvroContainerReader, compileDecoder, compileEncoder, InvalidValueError, parseSchema } from '../index.ts'
+import { AvroContainerReader, compileDecoder, compileEncoder, InvalidValueError, parseSchema, valueOfJson } from '../index.ts'
 import type { DecoderOptions, Schema } from '../index.ts'
 import { ByteReader } from './byte-reader.ts'
 
@@ -303,4 +303,12 @@ test('in a container, values of the type bytes have their length', () => {
     new AvroContainerReader().read(file, (_codec, block) => block),
     [Buffer.of(1), Buffer.of(2, 3)],
   )
+})
+
+test('a JSON number for an optional field is converted like one for a required field', () => {
+  const optional = (type: unknown, given: unknown): unknown => valueOfJson(avro(['null', type]), given)
+  assert.deepEqual(optional({ type: 'long', logicalType: 'timestamp-millis' }, 5), new Date(5))
+  assert.equal(optional({ type: 'bytes', logicalType: 'decimal', precision: 4, scale: 2 }, 1.5), '1.5')
+  assert.equal(optional('double', 2n ** 60n), 2 ** 60)
+  assert.equal(optional({ type: 'long', logicalType: 'timestamp-millis' }, null), null)
 })

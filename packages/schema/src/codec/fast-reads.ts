@@ -1,9 +1,10 @@
 // Source text that reads the most common values of a record's fields: the counterpart of fast-writes.ts. A fast path never fails. It leaves all other
 // bytes to the field's general function, which also reports the errors.
+import { optionalOf } from '../avro/types.ts'
 import type { AvroType } from '../avro/types.ts'
 import type { ProtoField } from '../protobuf/types.ts'
 import { conversionOf } from './avro-logical.ts'
-import { comparedSymbols, optionalOf } from './fast-writes.ts'
+import { comparedSymbols } from './fast-writes.ts'
 import { literal } from './generated-code.ts'
 import { isMessage } from './protobuf-scalars.ts'
 

@@ -1,5 +1,6 @@
 // Source text that writes the most common values of a record's fields. V8 inlines only the first few calls of a function, and a call costs more than most
 // values. A fast path never fails: it leaves all other values to the field's general function.
+import { optionalOf } from '../avro/types.ts'
 import type { AvroEnum, AvroType } from '../avro/types.ts'
 import type { ProtoEnum, ProtoField, ProtoScalar } from '../protobuf/types.ts'
 import { conversionOf } from './avro-logical.ts'
@@ -21,14 +22,6 @@ const LOAD = `view = writer.view; at = writer.at | 0; limit = (writer.capacity -
 
 /** The variables of a function with fast paths. It must store `at` in the writer before it returns. */
 export const FAST_WRITE_VARIABLES = `let view, at, limit, member; ${LOAD}`
-
-/** The other branch of a union with null. */
-export function optionalOf(type: AvroType): { readonly branch: AvroType; readonly index: number } | undefined {
-  if (type.kind !== 'union' || type.branches.length !== 2) return undefined
-  const index = 1 - type.branches.findIndex(({ kind }) => kind === 'null')
-  const branch = type.branches[index]
-  return branch && { branch, index }
-}
 
 /** A statement that writes the variable `member` to `writer`, if necessary with the statement `general`. */
 export function fastAvroWrite(type: AvroType, general: string): string {

@@ -7,12 +7,16 @@ export function invalid(reason: string): never {
   throw new InvalidSchemaError(reason)
 }
 
+export function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message.includes('call stack')
+}
+
 /** Runs a walk over a schema. A flat text can chain types by name until the stack ends; such a schema is invalid. */
 export function withinStack<T>(walk: () => T): T {
   try {
     return walk()
   } catch (error) {
-    if (error instanceof RangeError && error.message.includes('call stack')) invalid('The types of the schema are nested too deeply')
+    if (isStackOverflow(error)) invalid('The types of the schema are nested too deeply')
     throw error
   }
 }

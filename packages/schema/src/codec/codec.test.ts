@@ -216,6 +216,8 @@ test('any bytes give a value or an InvalidValueError, with bounded depth and siz
   const list = avro(record('L', { next: ['null', 'L'] }))
   refuses(() => decode(list, `${'02'.repeat(500)}00`), /500 levels/)
   refuses(() => decode(avro({ type: 'array', items: 'null' }), `${encode(avro('int'), 2 ** 20 + 1)}00`), /too many items/)
+  const nested = '5b'.repeat(100_000) + '5d'.repeat(100_000)
+  refuses(() => decode(json({ type: 'array', items: { $ref: '#' } }), nested), /nested too deeply/)
   const prng = new Prng(1)
   const mixed = avro(record('R', { a: ['null', 'R', 'double', 'bytes'], m: { type: 'map', values: ['boolean', 'string'] } }))
   for (const schema of [mixed, proto('M m = 1; map<int32, string> s = 2; repeated fixed32 f = 3;')]) {

@@ -1,4 +1,5 @@
 // Code that is generated from the schema reads and writes the usual records. `JSON.parse` and `JSON.stringify` take all others, with equal results.
+import { isStackOverflow } from '../invalid-schema.ts'
 import type { JsonSchema } from '../schema.ts'
 import { MAX_DEPTH, MAX_PADDED_BYTES } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
@@ -91,13 +92,21 @@ function checkJson(value: unknown, bigints: boolean, depth: number): boolean {
 
 /** Tries `validators` until one accepts the value. Each gets its own copy, because a validator may add defaults. */
 function generalDecoder(validators: readonly JsonValidator[], bigints: boolean): Read {
-  return (reader) => {
-    const text = reader.string(reader.end - reader.at)
+  const decode = (text: string): unknown => {
     let value = parse(text)
     let error = validators[0]?.(value)
     for (let next = 1; error !== undefined && next < validators.length; next++) error = validators[next]?.((value = parse(text)))
     if (error !== undefined) throw error
     return bigints && /\d{16}/.test(text) ? withBigints(value, JSON.parse(text, readBigint)) : value
+  }
+  return (reader) => {
+    try {
+      return decode(reader.string(reader.end - reader.at))
+    } catch (error) {
+      // `JSON.parse` takes any depth, but a recursive schema is validated by recursion.
+      if (isStackOverflow(error)) fail('the value is nested too deeply')
+      throw error
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 // JSON for canonical texts. `JSON.parse` would move keys such as "1" to the front and round a 64-bit default.
+import { compareText } from '@samsa/stdx'
 import { invalid, positionIn } from './invalid-schema.ts'
 import { JsonNumber } from './json-number.ts'
-import { compareText } from './names.ts'
 
 export type JsonObject = Map<string, JsonNode>
 export type JsonNode = null | boolean | string | JsonNumber | JsonNode[] | JsonObject

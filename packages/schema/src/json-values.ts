@@ -4,7 +4,7 @@ import { optionalOf } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { conversionOf } from './codec/avro-logical.ts'
 import { findMessage } from './codec/message-indexes.ts'
-import { InvalidValueError } from './codec/value-error.ts'
+import { fail } from './codec/value-error.ts'
 import type { ProtoField } from './protobuf/types.ts'
 import type { Schema } from './schema.ts'
 
@@ -33,7 +33,7 @@ function avroValue(type: AvroType, json: unknown): unknown {
   if (type.kind !== 'record' || !isPlainObject(json)) return scalar(type.kind, json)
   // The encoder would drop a misspelt field.
   const typeOf = (name: string): AvroType =>
-    type.fields.find((field) => field.name === name)?.type ?? refuse(`${type.name} has no field ${name}`)
+    type.fields.find((field) => field.name === name)?.type ?? fail(`${type.name} has no field ${name}`)
   return mapValues(json, (item, name) => (name === '$type' ? item : avroValue(typeOf(name), item)))
 }
 
@@ -69,9 +69,5 @@ function scalar(kind: string, json: unknown): unknown {
 
 function bytesOf(base64: string): Buffer {
   const text = base64.replace(/\s/g, '')
-  return /^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : refuse('bytes must be given as base64')
-}
-
-function refuse(reason: string): never {
-  throw new InvalidValueError(reason)
+  return /^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : fail('bytes must be given as base64')
 }

@@ -2,7 +2,7 @@
 import { MAX_INCOMPATIBILITIES, PairMap, stepCounter } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
 import { simpleName } from '../names.ts'
-import { branchName } from './types.ts'
+import { answersTo, branchName } from './types.ts'
 import type { AvroEnum, AvroNamed, AvroRecord, AvroType, AvroUnion } from './types.ts'
 
 /** The other types that a reader's type can read. */
@@ -139,10 +139,6 @@ class Resolution {
     const message = `{errorType:'${type}', description:'${wording(this.#roles, path, detail)[type]}', additionalInfo:'${detail}'}`
     return { type, path, message, description: place.field === undefined ? words : `${place.field}: ${words}` }
   }
-}
-
-function answersTo(reader: AvroNamed, writer: AvroNamed): boolean {
-  return simpleName(reader.name) === simpleName(writer.name) || reader.aliases.includes(writer.name)
 }
 
 function mismatch(reader: AvroType, writer: AvroType): string {

@@ -1,5 +1,6 @@
 // Avro's types with all names resolved. A recursive record is a cycle of objects.
 import type { JsonNode } from '../json-text.ts'
+import { simpleName } from '../names.ts'
 
 export const AVRO_PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 
@@ -76,4 +77,9 @@ export function optionalOf(type: AvroType): { readonly branch: AvroType; readonl
   const index = 1 - type.branches.findIndex(({ kind }) => kind === 'null')
   const branch = type.branches[index]
   return branch && { branch, index }
+}
+
+/** Whether the names let a reader's type read a writer's. */
+export function answersTo(reader: AvroNamed, writer: AvroNamed): boolean {
+  return simpleName(reader.name) === simpleName(writer.name) || reader.aliases.includes(writer.name)
 }

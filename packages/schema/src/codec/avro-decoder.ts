@@ -1,5 +1,5 @@
 // Reads data of a writer's schema as values of a reader's schema (Avro 1.12, "Schema Resolution"). `from` is the writer's type, `to` the reader's.
-import { branchName } from '../avro/types.ts'
+import { answersTo, branchName } from '../avro/types.ts'
 import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
 import { conversionOf, decimalOf, timeRescaling } from './avro-logical.ts'
@@ -144,7 +144,7 @@ class Resolver {
 
 function namesMatch(from: AvroType, to: AvroType): boolean {
   if (from.kind !== to.kind || !('name' in from) || !('name' in to)) return false
-  return from.name.split('.').at(-1) === to.name.split('.').at(-1) || to.aliases.includes(from.name)
+  return answersTo(to, from)
 }
 
 function branchFor(from: AvroType, { branches }: AvroUnion): AvroType | undefined {

@@ -1,4 +1,5 @@
 // The logical types of Avro 1.12. The specification requires that unknown and invalid ones are treated as their underlying type.
+import { uuidText } from '@samsa/stdx'
 import type { AvroType } from '../avro/types.ts'
 import { plainJson } from '../json-text.ts'
 import { ByteReader } from './byte-reader.ts'
@@ -38,7 +39,7 @@ const fineTimestamp = (unitsPerMs: bigint): Conversion => ({
 const fixedUuid: Conversion = {
   valueType: 'string',
   toRaw: (value) => Buffer.from(asUuid(value).replaceAll('-', ''), 'hex'),
-  fromRaw: (raw: Buffer) => raw.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+  fromRaw: (raw: Buffer) => uuidText(raw.toString('hex')),
 }
 
 const duration: Conversion = {

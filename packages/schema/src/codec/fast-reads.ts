@@ -2,11 +2,11 @@
 // bytes to the field's general function, which also reports the errors.
 import { optionalOf } from '../avro/types.ts'
 import type { AvroType } from '../avro/types.ts'
+import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField } from '../protobuf/types.ts'
 import { conversionOf } from './avro-logical.ts'
 import { comparedSymbols } from './fast-writes.ts'
 import { literal } from './generated-code.ts'
-import { isMessage } from './protobuf-scalars.ts'
 
 /** The byte is a whole zigzag varint that is not negative. */
 const IS_SMALL_ZIGZAG = '(byte & 0x81) === 0'

@@ -2,11 +2,12 @@
 // values. A fast path never fails: it leaves all other values to the field's general function.
 import { optionalOf } from '../avro/types.ts'
 import type { AvroEnum, AvroType } from '../avro/types.ts'
+import { isMessage } from '../protobuf/types.ts'
 import type { ProtoEnum, ProtoField, ProtoScalar } from '../protobuf/types.ts'
 import { conversionOf } from './avro-logical.ts'
 import { SPARE_BYTES } from './byte-writer.ts'
 import { literal } from './generated-code.ts'
-import { isMessage, scalarOf, tagOf } from './protobuf-scalars.ts'
+import { scalarOf, tagOf } from './protobuf-scalars.ts'
 
 /** Lengths, indexes and integers below this take one byte. */
 const SMALL = 64

@@ -1,4 +1,5 @@
 // Code that is generated from the schema reads and writes the usual records. `JSON.parse` and `JSON.stringify` take all others, with equal results.
+import { messageOf } from '@samsa/stdx'
 import { isStackOverflow } from '../invalid-schema.ts'
 import type { JsonSchema } from '../schema.ts'
 import { MAX_DEPTH, MAX_PADDED_BYTES } from './byte-reader.ts'
@@ -122,6 +123,6 @@ function parse(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    return fail(`the payload is not JSON: ${error instanceof Error ? error.message : String(error)}`)
+    return fail(`the payload is not JSON: ${messageOf(error)}`)
   }
 }

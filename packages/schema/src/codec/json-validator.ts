@@ -1,4 +1,5 @@
 // Validates values against a JSON Schema with Ajv.
+import { messageOf } from '@samsa/stdx'
 import { Ajv, MissingRefError } from 'ajv'
 import type { ErrorObject, KeywordDefinition, Options, ValidateFunction } from 'ajv'
 import draft04 from 'ajv-draft-04'
@@ -89,7 +90,7 @@ function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
         references.find(([name]) => `/${uri}`.endsWith(`/${name.replace(/^[./]+/, '')}`)) ??
         []
       if (target === undefined || added.has(uri) || added.size > references.length ** 2)
-        throw new InvalidSchemaError(`The JSON Schema cannot be compiled: ${error instanceof Error ? error.message : String(error)}`)
+        throw new InvalidSchemaError(`The JSON Schema cannot be compiled: ${messageOf(error)}`)
       added.add(uri)
       ajv.addSchema({ ...documentOf(target), [idKeyword]: uri })
     }

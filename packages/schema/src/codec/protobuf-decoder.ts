@@ -1,9 +1,10 @@
 // Reads Protobuf messages as plain objects. Unknown fields and extensions are skipped.
+import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import type { ByteReader, Read } from './byte-reader.ts'
 import { FAST_READ_VARIABLES, fastProtobufRead } from './fast-reads.ts'
 import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
-import { isMessage, mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
+import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import type { Scalar } from './protobuf-scalars.ts'
 import { EMPTY_SPAN, readSized, readSpan, skipField, spanAfter } from './protobuf-spans.ts'
 import type { Span } from './protobuf-spans.ts'

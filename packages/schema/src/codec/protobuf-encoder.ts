@@ -1,11 +1,12 @@
 // Protobuf's binary encoding (protobuf.dev, "Encoding"). Fields are written by ascending number, as Google's libraries do.
 import { isBytes, nearestName } from '@samsa/stdx'
+import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import { putBigint } from './byte-writer.ts'
 import type { Write } from './byte-writer.ts'
 import { FAST_WRITE_VARIABLES, fastProtobufWrite } from './fast-writes.ts'
 import { compileOnce, expectedKeys, generate, literal, numbered, propertyOfValue } from './generated-code.ts'
-import { isMessage, mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
+import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import { asArray, asObject } from './value-checks.ts'
 import { fail, InvalidValueError, within } from './value-error.ts'
 

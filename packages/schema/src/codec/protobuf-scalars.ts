@@ -58,10 +58,6 @@ const scalars: Readonly<Record<ProtoScalar, Scalar>> = {
 const unzigzag = (raw: number): number => (raw >>> 1) ^ -(raw & 1)
 const unsigned = (value: bigint): bigint => BigInt.asUintN(64, value)
 
-export function isMessage(type: ProtoField['type']): type is ProtoMessage {
-  return typeof type !== 'string' && type.kind === 'message'
-}
-
 export function scalarOf(type: ProtoScalar | ProtoEnum): Scalar {
   return typeof type === 'string' ? scalars[type] : enumScalar(type)
 }

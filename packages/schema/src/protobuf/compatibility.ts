@@ -3,7 +3,7 @@ import { MAX_INCOMPATIBILITIES, PairMap } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
 import type { ProtobufSchema } from '../schema.ts'
 import { effectiveFile, Linker } from './link.ts'
-import { withNested } from './types.ts'
+import { isMessage, withNested } from './types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from './types.ts'
 
 /** Scalars with the same encoding can replace each other. An enum is a varint. */
@@ -157,8 +157,6 @@ class Comparison {
 const pathOf = ({ localName }: ProtoMessage): string => `#/${localName.replaceAll('.', '/')}`
 
 const byNumber = ({ fields }: ProtoMessage): Map<number, ProtoField> => new Map(fields.map((field) => [field.number, field]))
-
-const isMessage = (type: FieldType): type is ProtoMessage => typeof type === 'object' && type.kind === 'message'
 
 const encodingOf = (type: Exclude<FieldType, ProtoMessage>): string => (typeof type === 'string' ? ENCODINGS[type] : 'varint')
 

@@ -1,6 +1,7 @@
 // The normal form: names are fully qualified, and whatever has no meaningful order is sorted. Messages keep their order, because the
 // wire format counts them.
-import { compareText, qualify, scopeOf } from '../names.ts'
+import { compareText } from '@samsa/stdx'
+import { qualify, scopeOf } from '../names.ts'
 import type { ProtobufSchema } from '../schema.ts'
 import { aggregateOf, integerOf, isMapEntry, listOf } from './options.ts'
 import { Symbols } from './symbols.ts'

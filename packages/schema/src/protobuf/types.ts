@@ -70,3 +70,7 @@ export function isScalar(name: string): name is ProtoScalar {
 export function withNested(message: ProtoMessage): ProtoMessage[] {
   return [message, ...message.messages.flatMap(withNested)]
 }
+
+export function isMessage(type: ProtoField['type']): type is ProtoMessage {
+  return typeof type !== 'string' && type.kind === 'message'
+}

@@ -1,9 +1,10 @@
 // The places of a schema that can have tags, with the paths that the REST API gives them.
+import { compareText } from '@samsa/stdx'
 import { textAt } from '../json-text.ts'
 import type { JsonNode } from '../json-text.ts'
 import type { ShapeLoader } from '../json/load.ts'
 import type { Shape } from '../json/shape.ts'
-import { compareText, qualify } from '../names.ts'
+import { qualify } from '../names.ts'
 import { hasName, listOf, quote, unquote, valuesAt } from '../protobuf/options.ts'
 import type { MessageNode, Option, OptionValue } from '../protobuf/syntax-tree.ts'
 

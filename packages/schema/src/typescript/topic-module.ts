@@ -1,7 +1,7 @@
 // The module that `samsa schemas types` writes.
+import { compareText } from '@samsa/stdx'
 import { invalid, naming } from '../invalid-schema.ts'
 import { shapeOf } from '../json/load.ts'
-import { compareText } from '../names.ts'
 import { protoMessages } from '../protobuf/link.ts'
 import { withNested } from '../protobuf/types.ts'
 import type { Schema } from '../schema.ts'

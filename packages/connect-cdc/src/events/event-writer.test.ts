@@ -27,6 +27,12 @@ test('settings omit tombstones, operations and updates without a change', () => 
   assert.equal(recordsOf(['1', 'a'], ['1', 'b'], { 'skip.messages.without.change': 'true', 'column.exclude.list': '.*name' }).length, 0)
 })
 
+test('skipped operations also apply to the two events of a changed key', () => {
+  const without = (operation: string): string[] => recordsOf(['1', 'Ann'], ['2', 'Ann'], { 'skipped.operations': operation }).map(textOf)
+  assert.match(without('d').join('\n'), /^.*op:c.*$/)
+  assert.match(without('c').join('\n'), /^.*op:d.*\n\{id:1\} null.*$/)
+})
+
 test('columns are masked, hashed and truncated as by Debezium', () => {
   const withRule = (key: string, name = 'Ann'): string =>
     recordsOf(undefined, ['1', name], { [key]: 'db.people.NAME' })

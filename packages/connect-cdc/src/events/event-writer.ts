@@ -73,14 +73,17 @@ export class EventWriter {
   change({ table, before, after, source }: RowChange): void {
     const format = this.formats.of(table)
     const op = before && !after ? 'd' : before === undefined ? 'c' : 'u'
-    if (this.#config['skipped.operations'].includes(op)) return
+    const skipped = this.#config['skipped.operations']
+    if (skipped.includes(op)) return
     if (before && after) {
       // An old row without a required key column only has the columns of another replica identity.
       const differs = (index: number): boolean =>
         before[index] !== after[index] && (before[index] !== null || table.columns[index]?.optional === true)
       if (format.keyIndexes.some(differs)) {
-        this.#event(format, 'd', before, undefined, source, this.#withKey('__debezium.newkey', format.keyOf(after)))
-        this.#event(format, 'c', undefined, after, source, this.#withKey('__debezium.oldkey', format.keyOf(before)))
+        if (!skipped.includes('d'))
+          this.#event(format, 'd', before, undefined, source, this.#withKey('__debezium.newkey', format.keyOf(after)))
+        if (!skipped.includes('c'))
+          this.#event(format, 'c', undefined, after, source, this.#withKey('__debezium.oldkey', format.keyOf(before)))
         return
       }
       if (this.#config['skip.messages.without.change'] && format.valueIndexes.every((index) => before[index] === after[index])) return

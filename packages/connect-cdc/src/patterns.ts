@@ -1,7 +1,12 @@
+import { wholeMatch } from '@samsa/connect'
+
 export type NameFilter = (name: string) => boolean
 
-/** A pattern for whole names, in any case. Throws a SyntaxError. */
-export const patternOf = (text: string): RegExp => new RegExp(`^(?:${text.trim()})$`, 'i')
+/** A regular expression of Java for whole names, in any case. Throws a SyntaxError. */
+export function patternOf(text: string): RegExp {
+  const pattern = wholeMatch(text.trim())
+  return pattern.ignoreCase ? pattern : new RegExp(pattern, `${pattern.flags}i`)
+}
 
 /** Splits a list of regular expressions at the commas that are neither escaped nor part of a quantifier. */
 export function patternsOf(list: string): RegExp[] {

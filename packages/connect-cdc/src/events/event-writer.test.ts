@@ -45,6 +45,11 @@ test('columns are masked, hashed and truncated as by Debezium', () => {
   assert.throws(() => withRule('column.mask.with.two.chars'), /not a rule/)
 })
 
+test("the patterns of names have Java's syntax", () => {
+  for (const pattern of ['\\Qdb.people.name\\E', 'db.people.\\p{Alpha}+', '\\Adb.people.name\\z', '(?i)DB.people.name'])
+    assert.match(recordsOf(undefined, ['1', 'Ann'], { 'column.mask.with.2.chars': pattern }).map(textOf).join(), /name:\*\*\}/, pattern)
+})
+
 test('validation refuses conflicting and unsupported settings before it connects', async () => {
   const errorsOf = (properties: Properties) => validateCapture(properties, () => Promise.reject(new Error('refused')))
   assert.deepEqual(await errorsOf({}), { 'database.hostname': 'refused' })

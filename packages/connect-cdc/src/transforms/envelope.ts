@@ -1,5 +1,6 @@
 import { fieldOf, Struct } from '@samsa/connect'
 import type { ConnectRecord, Field, Schema, StructSchema, Value } from '@samsa/connect'
+import { ownValue } from '@samsa/stdx'
 
 /** The value of a change event. Heartbeats, schema changes and other records give undefined. */
 export function envelopeOf({ value }: ConnectRecord): Struct | undefined {
@@ -20,3 +21,12 @@ export function mapFields(struct: Struct, change: (value: Value, field: Field) =
 
 /** The fields of a schema, in a form that `Schema.struct` accepts. */
 export const fieldsOf = ({ fields }: StructSchema): Map<string, Schema> => new Map(fields.map(({ name, schema }) => [name, schema]))
+
+const timestampUnits = {
+  'io.debezium.time.Timestamp': 1n,
+  'io.debezium.time.MicroTimestamp': 1000n,
+  'io.debezium.time.NanoTimestamp': 1_000_000n,
+}
+
+/** The units in a millisecond, for the schema of a timestamp that is a number. */
+export const unitsPerMs = ({ name }: Schema): bigint | undefined => ownValue(timestampUnits, name ?? '')

@@ -13,7 +13,7 @@ import {
   wholeMatch,
 } from '@samsa/connect'
 import type { ConfigOf, ConnectRecord, StepContext, Value } from '@samsa/connect'
-import { blockOf, envelopeOf } from './envelope.ts'
+import { blockOf, envelopeOf, unitsPerMs } from './envelope.ts'
 import { expandPayload } from './json-payload.ts'
 
 const placement = valid.that('column:place or column:place:name', (text) =>
@@ -71,11 +71,6 @@ interface Typed {
 }
 
 const MAX_SCHEMAS = 1000
-const unitsPerMs = new Map([
-  ['io.debezium.time.Timestamp', 1n],
-  ['io.debezium.time.MicroTimestamp', 1000n],
-  ['io.debezium.time.NanoTimestamp', 1_000_000n],
-])
 
 function columnOf(row: Struct, name: string): Typed {
   const field = fieldOf(row.schema, name)
@@ -87,7 +82,7 @@ function timestampOf(row: Struct, name: string): number | undefined {
   const { schema, value } = columnOf(row, name)
   if (value === null || value instanceof Date) return value?.getTime()
   if (typeof value === 'string' && schema.name?.endsWith('Timestamp')) return Date.parse(value)
-  const units = unitsPerMs.get(schema.name ?? '')
+  const units = unitsPerMs(schema)
   if (units && (typeof value === 'number' || typeof value === 'bigint')) return Number(BigInt(value) / units)
   throw new DataError(`The column ${name} of the outbox is not a timestamp`)
 }

@@ -3,7 +3,7 @@ import type { ConfigOf, Field, Transform, Value } from '@samsa/connect'
 import { ownValue } from '@samsa/stdx'
 import { parsedBy } from '../settings.ts'
 import { isoTime, microsOf } from '../types/calendar.ts'
-import { blockOf, envelopeOf, mapFields } from './envelope.ts'
+import { blockOf, envelopeOf, mapFields, unitsPerMs } from './envelope.ts'
 
 const settings = {
   'converted.timezone': setting.string({
@@ -17,12 +17,7 @@ const settings = {
   'exclude.list': setting.list({ default: [], doc: 'What not to convert, in the same form.' }),
 }
 
-/** The units in a millisecond, by the name of a schema and of a field in `source`. */
-const timestampUnits = {
-  'io.debezium.time.Timestamp': 1n,
-  'io.debezium.time.MicroTimestamp': 1000n,
-  'io.debezium.time.NanoTimestamp': 1_000_000n,
-}
+/** The units in a millisecond, by the name of a field in `source`. */
 const sourceUnits = { ts_ms: 1n, ts_us: 1000n, ts_ns: 1_000_000n }
 
 /** Later times stand for infinity, and stay as they are. */
@@ -51,7 +46,7 @@ function converterFor(zone: string, nowMs: () => number): (value: Value, field: 
     if (typeof value === 'string' && schema.name === 'io.debezium.time.ZonedTimestamp') return inZone(value, offsetAt)
     if (typeof value === 'string' && schema.name === 'io.debezium.time.ZonedTime')
       return inZone(`1970-01-01T${value}`, () => offsetAt(nowMs())).replace(/.*T/, '')
-    const units = block === 'source' ? ownValue(sourceUnits, name) : ownValue(timestampUnits, schema.name ?? '')
+    const units = block === 'source' ? ownValue(sourceUnits, name) : unitsPerMs(schema)
     if (units === undefined || (typeof value !== 'number' && typeof value !== 'bigint') || Math.abs(Number(value)) > 9.223e18) return value
     const ms = Number(BigInt(value) / units)
     return BigInt(value) + BigInt(block === 'source' ? offsetAt(ms) : -offsetOfLocal(ms)) * units

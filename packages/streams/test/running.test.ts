@@ -30,6 +30,22 @@ simulated('close() waits for asynchronous steps and commits; only cleanUp() make
   assert.deepEqual(await cluster.read('out', 3), ['a=1', 'a=2', 'a=3'])
 })
 
+simulated('what a processor forwards while it closes passes the asynchronous steps after it', async (cluster) => {
+  const topology = topologyOf((builder) =>
+    builder
+      .stream('in')
+      .process<string, string>((context) => ({
+        process() {},
+        close: () => context.forward({ key: context.taskId, value: 'closed', timestamp: 0, headers: [] }),
+      }))
+      .mapValues(async (value) => await cluster.sleep(50).then(() => value))
+      .to('out'),
+  )
+  const streams = await cluster.start(topology, EXACTLY_ONCE)
+  assert.equal(await streams.close({ timeoutMs: 5000 }), true)
+  assert.deepEqual((await cluster.read('out', 2)).sort(), ['0_0=closed', '0_1=closed'])
+})
+
 simulated('a new instance warms up and takes over a task without restoring it', async (cluster) => {
   const config = { ...EXACTLY_ONCE, acceptableRecoveryLag: 0 }
   const first = await cluster.start(counting(), config)

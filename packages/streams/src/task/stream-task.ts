@@ -136,6 +136,15 @@ export class StreamTask {
     await this.scope.settle()
   }
 
+  /** Closes the processors in turn. What one forwards meanwhile passes the asynchronous steps after it before these are closed. */
+  async finish(): Promise<void> {
+    for (const step of this.processors) {
+      this.#withoutInput(() => step.close())
+      if (this.inFlight > 0) await this.settle()
+    }
+    this.close()
+  }
+
   /** Closes all processors, then throws the first error. The results of calls that are still in flight are discarded. */
   close(): void {
     const errors: unknown[] = []

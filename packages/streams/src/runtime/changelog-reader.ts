@@ -1,6 +1,6 @@
-import { LogTruncationError, OffsetOutOfRangeError, partitionKey } from '@samsa/client'
+import { LogTruncationError, OffsetOutOfRangeError } from '@samsa/client'
 import type { Consumer, RecordSlice, TopicPartition } from '@samsa/client'
-import { assert } from '@samsa/stdx'
+import { assert, partitionName } from '@samsa/stdx'
 
 export interface Reading extends TopicPartition {
   readonly fromOffset: number
@@ -36,7 +36,7 @@ export class ChangelogReader {
   async read(reading: Reading, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
     if (reading.fromOffset >= reading.toOffset) return
-    const key = partitionKey(reading.topic, reading.partition)
+    const key = partitionName(reading)
     assert(!this.#entries.has(key), `${key} is read once at a time`)
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const aborted = (): void => end(signal.reason)
@@ -66,7 +66,7 @@ export class ChangelogReader {
       try {
         await this.#poll()
       } catch (error) {
-        if (isOutOfRange(error)) this.#entries.get(partitionKey(error.topic, error.partition))?.end(error)
+        if (isOutOfRange(error)) this.#entries.get(partitionName(error))?.end(error)
         else for (const entry of this.#entries.values()) entry.end(error)
       }
     }
@@ -78,7 +78,7 @@ export class ChangelogReader {
     const isRestoring = this.#entries.values().some(({ reading }) => reading.toOffset < Infinity)
     const { partitions } = await this.consumer.poll({ timeoutMs: isRestoring ? POLL_MS.restoring : POLL_MS.following })
     for (const records of partitions) {
-      const entry = this.#entries.get(partitionKey(records.topic, records.partition))
+      const entry = this.#entries.get(partitionName(records))
       // If the position has not moved, the records were fetched for an earlier reading of the partition.
       if (entry === undefined || this.consumer.currentPosition(records) === entry.reading.fromOffset) continue
       entry.count += records.count

@@ -1,6 +1,5 @@
-import { partitionKey } from '@samsa/client'
 import type { Metric, TopicPartition } from '@samsa/client'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, partitionName } from '@samsa/stdx'
 
 import { MissingSourceTopicError } from '../assignment/assignment-errors.ts'
 import { StreamsError } from '../errors.ts'
@@ -142,7 +141,7 @@ export class GlobalStores {
     )
     const [firsts, ends] = [await this.#clients.offsets(places, 'earliest'), await this.#clients.offsets(places, 'latest')]
     return places.map((place) => {
-      const key = partitionKey(place.topic, place.partition)
+      const key = partitionName(place)
       return { ...place, firstOffset: firsts.get(key) ?? 0, endOffset: ends.get(key) ?? 0 }
     })
   }

@@ -1,6 +1,6 @@
 import { partitionKey } from '@samsa/client'
 import type { TopicPartition } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { partitionName, present } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
@@ -24,7 +24,7 @@ export async function startOffsets(thread: ThreadContext, inputs: readonly Topic
 
 /** The offset for a partition without a valid one. Throws a StreamsError if its policy is `none`. */
 export async function resetOffset({ app, clients }: ThreadContext, input: TopicPartition): Promise<number> {
-  const key = partitionKey(input.topic, input.partition)
+  const key = partitionName(input)
   const source = app.plan.subtopologies.flatMap(sourcesOf).find((each) => reads(each, input.topic))
   // Other tasks may write to a repartition topic before this one starts. None of these records may be skipped.
   const policy = app.plan.repartitionTopics.has(input.topic) ? 'earliest' : (source?.offsetReset ?? clients.offsetReset)

@@ -1,7 +1,8 @@
-import { OffsetOutOfRangeError, partitionKey } from '@samsa/client'
+import { OffsetOutOfRangeError } from '@samsa/client'
 import type { RecordSlice, TopicPartition } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 
+import { partitionName } from '@samsa/stdx'
 import type { TaskState } from '../state/task-state.ts'
 import { parseTaskId } from '../task/task-id.ts'
 import type { TaskId } from '../task/task-id.ts'
@@ -94,7 +95,7 @@ export class TaskRestore {
   /** An input topic is restored up to the committed offset; the task processes the rest. */
   async #range({ store, offset }: Changelog, place: TopicPartition): Promise<{ startOffset: number; endOffset: number }> {
     const { clients } = this.#thread
-    const key = partitionKey(place.topic, place.partition)
+    const key = partitionName(place)
     const lookUp = async (): Promise<(number | undefined)[]> => [
       offset ?? (await clients.offsets([place], 'earliest')).get(key),
       store.isSourceChangelog

@@ -1,6 +1,6 @@
-import { partitionKey } from '@samsa/client'
 import type { TopicPartition } from '@samsa/client'
 
+import { partitionName } from '@samsa/stdx'
 import { RUNNING_OFFSET_SUM } from '../assignment/user-data.ts'
 import type { Membership, ThreadAssignment } from '../group/membership.ts'
 import type { TaskId } from '../task/task-id.ts'
@@ -38,11 +38,7 @@ export class ThreadTasks {
 
   /** The active tasks that an assignment takes away or gives other partitions. */
   changedBy({ active }: ThreadAssignment): AssignedTask[] {
-    const text = (inputs: readonly TopicPartition[] = []): string =>
-      inputs
-        .map((each) => partitionKey(each.topic, each.partition))
-        .sort()
-        .join()
+    const text = (inputs: readonly TopicPartition[] = []): string => inputs.map(partitionName).sort().join()
     return this.withRole('active').filter((task) => !active.has(task.id) || text(task.inputs) !== text(active.get(task.id)))
   }
 

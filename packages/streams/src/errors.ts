@@ -1,4 +1,4 @@
-/** Kafka's StreamsException: the base of all errors of this package. */
+/** Kafka's StreamsException: the base of this package's errors, except SerializationError. */
 export class StreamsError extends Error {
   override name = 'StreamsError'
 }

@@ -39,7 +39,7 @@ export interface HostPartitions extends HostInfo {
 
 /** Kafka's AssignmentInfo. */
 export interface AssignmentData {
-  /** The task of each assigned partition, in the order of `byTopicAndPartition`. */
+  /** The task of each assigned partition, in the order of `comparePartitions`. */
   readonly active: readonly TaskId[]
   readonly standby: ReadonlyMap<TaskId, readonly TopicPartition[]>
   readonly hosts: readonly HostPartitions[]

@@ -1,5 +1,5 @@
 import { fsync } from 'node:fs'
-import { link, mkdir, mkdtemp, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { link, mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { IcebergError, UnavailableError } from '../errors.ts'
@@ -72,9 +72,17 @@ async function unless<T>(code: string, work: Promise<T>): Promise<T | undefined>
   }
 }
 
+/** Returns the outermost folder that was missing. Node's `recursive` option can hang instead of failing. */
+async function makeWithParents(folder: string): Promise<string | undefined> {
+  if ((await unless('ENOENT', stat(folder))) !== undefined) return undefined
+  const outermost = await makeWithParents(dirname(folder))
+  await unless('EEXIST', mkdir(folder))
+  return outermost ?? folder
+}
+
 async function publish(path: string, bytes: Uint8Array, move: (from: string, to: string) => Promise<void>): Promise<void> {
   const folder = dirname(path)
-  const firstCreated = await mkdir(folder, { recursive: true })
+  const firstCreated = await makeWithParents(folder)
   const scratch = await mkdtemp(join(folder, '.writing-'))
   try {
     await writeFile(join(scratch, 'file'), bytes, { flush: true })

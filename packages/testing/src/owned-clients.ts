@@ -4,7 +4,7 @@ interface Closable {
   close(options?: { readonly timeoutMs?: number }): Promise<void>
 }
 
-const MAKERS = ['producer', 'consumer', 'admin'] as const
+const MAKERS = ['producer', 'consumer', 'shareConsumer', 'admin'] as const
 /** How long the broker waits for its clients to close. A broker that has stopped does not respond to them. */
 const CLOSE_MS = 2000
 

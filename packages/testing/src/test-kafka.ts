@@ -23,6 +23,7 @@ import { Topics } from './topics.ts'
 import type { OutgoingRecord, StoredRecord } from './records.ts'
 import type { PartitionReplicas, RecordsOptions } from './topics.ts'
 import { AdvanceableClock } from './world/advanceable-clock.ts'
+import { RunClock } from './world/run-clock.ts'
 
 /** The clock of the broker. It follows real time and can be moved forward. */
 export interface KafkaClock {
@@ -43,6 +44,8 @@ export class TestKafka implements AsyncDisposable {
   readonly #replicas: Replicas
   readonly #rpc: Rpc
   readonly #delays: TestDelays
+  /** Has the timers of delayed requests and responses, which `close` cancels. */
+  readonly #faultClock: RunClock
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
   #registry: RegistryServer | undefined
@@ -64,7 +67,8 @@ export class TestKafka implements AsyncDisposable {
     this.#replicas = new Replicas(rpc, this.#topics, nodes)
     this.brokers = nodes.brokers.map(({ id }) => new TestBroker(nodes, id))
     this.groups = new Groups(rpc, this.#topics)
-    this.faults = new KafkaFaults(time, { nodes, rpc, groups: this.groups, replicas: this.#replicas }, listenerNames(options))
+    this.#faultClock = new RunClock(time)
+    this.faults = new KafkaFaults(this.#faultClock, { nodes, rpc, groups: this.groups, replicas: this.#replicas }, listenerNames(options))
     this.#delays = new TestDelays({ world: this.#world, time, nodes, options, servers: () => this.bootstrapServers })
     this.clock = {
       nowMs: () => time.nowMs(),
@@ -207,6 +211,7 @@ export class TestKafka implements AsyncDisposable {
     await this.#registry?.close()
     await this.#delays.close()
     await this.#nodes.close(() => this.#clients.close())
+    this.#faultClock.end()
     await this.#world.close()
   }
 

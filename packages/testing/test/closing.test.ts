@@ -23,17 +23,33 @@ test('caughtUp does not wait for transaction markers and aborted records', async
 })
 
 test('clients that a test leaves open are closed with the broker, and nothing keeps the process alive', () => {
-  const program = `
-    import { startKafka } from ${JSON.stringify(import.meta.resolve('../src/index.ts'))}
-    const kafka = await startKafka({ topics: ['t'] })
+  assertEnds(`
     const client = kafka.client()
     await client.producer().send({ topic: 't', value: 'a' })
     const consumer = client.consumer({ groupId: 'g', autoOffsetReset: 'earliest' })
     consumer.subscribe(['t'])
     await consumer.poll()
     await client.admin().listTopics()
+    const worker = client.shareConsumer({ groupId: 's' })
+    worker.subscribe(['t'])
+    await worker.poll({ timeoutMs: 100 })`)
+})
+
+test('a response that is still delayed does not keep the process alive', () => {
+  assertEnds(`
+    const fault = kafka.faults.delay('CreateTopics', { at: 'request', ms: 3_600_000 })
+    void kafka.client().admin().createTopics([{ name: 'late' }]).catch(() => undefined)
+    await fault.done`)
+})
+
+/** Runs `steps` in a process of its own, between the start of a broker and its `close`. */
+function assertEnds(steps: string): void {
+  const program = `
+    import { startKafka } from ${JSON.stringify(import.meta.resolve('../src/index.ts'))}
+    const kafka = await startKafka({ topics: ['t'] })
+    ${steps}
     await kafka.close()
     console.log('closed')`
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '--eval', program]
   assert.equal(execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000 }), 'closed\n')
-})
+}

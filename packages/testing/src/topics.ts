@@ -18,7 +18,7 @@ import {
   ZERO_UUID,
 } from '@samsa/protocol'
 import type { RecordInput } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
+import { present, pushAll } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
 import { checkName, checkOptions, nameHint } from './names.ts'
@@ -213,7 +213,7 @@ export class Topics {
       const { partitions } = await this.facts(topic)
       const wanted = options.partition === undefined ? Array.from({ length: partitions }, (_, index) => index) : [options.partition]
       found = []
-      for (const partition of wanted) found.push(...(await this.#readAll(facts, partition, options.isolation === 'read_committed')))
+      for (const partition of wanted) pushAll(found, await this.#readAll(facts, partition, options.isolation === 'read_committed'))
       return found.length >= (options.atLeast ?? 0) ? found : undefined
     }
     return await this.#rpc.poll(read, options.timeoutMs ?? 10_000, () => `${topic} has ${found.length} of ${options.atLeast} records`)

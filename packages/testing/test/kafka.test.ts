@@ -127,3 +127,10 @@ test('records expire when the clock advances past the retention time', async () 
   assert.deepEqual(valuesOf(await kafka.records('t')), ['after'])
   assert.throws(() => kafka.clock.advance(-1), RangeError)
 })
+
+test('records returns a partition with more records than a call can have arguments', async () => {
+  await using kafka = await startKafka({ topics: ['t'] })
+  const values = Array.from({ length: 50_000 }, () => 'a')
+  for (let round = 0; round < 3; round++) await kafka.produce('t', values)
+  assert.equal((await kafka.records('t')).length, 150_000)
+})

@@ -25,7 +25,7 @@ export function errorAnswer(request: MessageSchema, response: MessageSchema, ver
   return Object.keys(body).length === 0 ? mirror.fallback() : body
 }
 
-/** Sets the error code in a decoded response, in each error field that is 0 and for whose topic `concerns` returns true. The topic name is undefined outside of topics. */
+/** Sets the error code in a decoded response, in each error field that is 0 and belongs to `topic`, or to any topic if that is undefined. */
 export function setErrorCodes(
   response: MessageSchema,
   version: number,

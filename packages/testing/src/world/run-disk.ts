@@ -69,9 +69,9 @@ export class RunDisk implements Disk {
     return this.#disk.list(path)
   }
 
-  makeDirectory: Disk['makeDirectory'] = (path) => {
+  makeDirectory: Disk['makeDirectory'] = (path, mode) => {
     this.checkWrite(path)
-    this.#disk.makeDirectory(path)
+    this.#disk.makeDirectory(path, mode)
   }
 
   rename: Disk['rename'] = (from, to) => {

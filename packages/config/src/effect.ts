@@ -4,7 +4,6 @@ import type { KeyDescription, Pending } from './key.ts'
 export type Effect = 'live' | 'restart' | `none yet: ${string}`
 
 const reasons: Readonly<Record<Pending, string>> = {
-  quotas: 'quotas are stored but not enforced',
   'Java plugins': 'Samsa runs no Java classes',
   'Java threads': 'Samsa runs on one event loop',
   'Kerberos library': 'the Kerberos library renews tickets',

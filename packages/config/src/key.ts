@@ -7,7 +7,7 @@ export type Importance = 'HIGH' | 'MEDIUM' | 'LOW'
 export type UpdateMode = 'per-broker' | 'cluster-wide'
 
 /** Why a key is accepted and described but has no effect yet. */
-export type Pending = 'quotas' | 'Java plugins' | 'Java threads' | 'Kerberos library' | 'not built'
+export type Pending = 'Java plugins' | 'Java threads' | 'Kerberos library' | 'not built'
 
 type Default = boolean | number | string | readonly string[] | null | undefined
 

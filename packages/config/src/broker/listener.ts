@@ -110,7 +110,6 @@ function checkEndpoints(endpoints: readonly Endpoint[], entries: readonly string
     if (group.length - numeric.length > 1) throw new ConfigException(`Each listener must have a different port, ${listed}`)
     if (numeric.length === 0) continue
     if (numeric.length !== 2) {
-      if (numeric.length === 1 && group.length === 1) continue
       const rule = 'Each listener must have a different port unless exactly one listener has an IPv4 address and the other IPv6 address'
       throw new ConfigException(`${rule}, ${listed}, port: ${port}`)
     }

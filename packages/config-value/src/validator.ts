@@ -123,15 +123,3 @@ export const throttledReplicaList: Validator = {
     )
   },
 }
-
-/** The values of `share.auto.offset.reset` (KIP-932). */
-export const shareOffsetReset: Validator = {
-  text: '[latest, earliest, by_duration:PnDTnHnMn.nS]',
-  check(name, parsed) {
-    const value = String(parsed.value)
-    if (value === 'latest' || value === 'earliest' || /^by_duration:P(?=.)(\d+D)?(T(?=.)(\d+H)?(\d+M)?(\d+(\.\d{0,9})?S)?)?$/i.test(value))
-      return
-    const allowed = "The value must be either 'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'."
-    throw invalidValue(name, parsed.text, `Invalid value \`${value}\` for configuration ${name}. ${allowed}`)
-  },
-}

@@ -5,7 +5,7 @@ import { errorCodes } from '@samsa/protocol'
 import type { Refusal } from '@samsa/protocol'
 import { malformedOperations, validateBrokerOperations } from './alter.ts'
 import { BrokerConfig } from './broker/broker-config.ts'
-import { validateClientMetricsConfigs } from './resources/client-metrics-validation.ts'
+import { parseMatchPatterns, validateClientMetricsConfigs } from './resources/client-metrics-validation.ts'
 import { AlterOperation } from './config-entry.ts'
 import type { ConfigOperation, ConfigResourceType, Properties } from './config-entry.ts'
 import { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts'
@@ -100,3 +100,20 @@ for (const [type, name, given, expected] of facts.errors) {
     assert.equal(ours, expected)
   })
 }
+
+test("the patterns of a subscription have Java's syntax", () => {
+  const matches = (pattern: string, text: string) => parseMatchPatterns(`client_id=${pattern}`).get('client_id')?.test(text)
+  assert.equal(matches('(?i)app.*', 'APP-1'), true)
+  assert.equal(matches(String.raw`\Qa.b\E-\p{Digit}+`, 'a.b-12'), true)
+  assert.equal(
+    validateClientMetricsConfigs('s', new Map([['match', 'client_id=a)|(b']]))?.errorMessage,
+    'Illegal client matching pattern: client_id=a)|(b',
+  )
+})
+
+test('share.auto.offset.reset takes the durations of Java that are not negative', () => {
+  const broker = new BrokerConfig(started)
+  const isValid = (text: string): boolean => validateGroupConfigs('g', new Map([['share.auto.offset.reset', text]]), broker) === undefined
+  for (const text of ['earliest', 'by_duration:pt1h', 'by_duration:PT0,5S', 'by_duration:+P1DT-1H']) assert.ok(isValid(text), text)
+  for (const text of ['none', 'BY_DURATION:PT1H', 'by_duration:-PT1H', 'by_duration:P', 'PT1H']) assert.ok(!isValid(text), text)
+})

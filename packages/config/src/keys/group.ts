@@ -1,5 +1,19 @@
-import { atLeast, listOf, oneOf, shareOffsetReset } from '@samsa/config-value'
+import { atLeast, invalidValue, listOf, oneOf } from '@samsa/config-value'
+import type { Validator } from '@samsa/config-value'
+import { parseDurationMs } from '@samsa/stdx'
 import { boolean, int, list, long, string } from '../key.ts'
+
+/** The values of `share.auto.offset.reset` (KIP-932). */
+const shareOffsetReset: Validator = {
+  text: '[latest, earliest, by_duration:PnDTnHnMn.nS]',
+  check(name, parsed) {
+    const value = String(parsed.value)
+    const durationMs = parseDurationMs(/^by_duration:(.*)$/.exec(value)?.[1] ?? '')
+    if (value === 'latest' || value === 'earliest' || (durationMs !== undefined && durationMs >= 0)) return
+    const allowed = "The value must be either 'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'."
+    throw invalidValue(name, parsed.text, `Invalid value \`${value}\` for configuration ${name}. ${allowed}`)
+  },
+}
 
 /** Keys of a group (KIP-848, KIP-932, KIP-1071). */
 export const groupKeys = {

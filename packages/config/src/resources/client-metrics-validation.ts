@@ -1,5 +1,6 @@
 import { ConfigException } from '@samsa/config-value'
 import { Refusal } from '@samsa/protocol'
+import { unlessThrown, wholeMatch } from '@samsa/stdx'
 import { clientMetricsDefinition } from '../definitions.ts'
 import { nullValues } from './null-values.ts'
 
@@ -47,17 +48,9 @@ export function parseMatchPatterns(text: string): ReadonlyMap<string, RegExp> {
     // Java's split drops empty parts at the end, so `a=b=` counts as one pair.
     while (parts.length > 0 && parts.at(-1) === '') parts.pop()
     const [attribute = '', pattern = ''] = parts.map((part) => part.trim())
-    const expression = parts.length === 2 && attributes.includes(attribute) ? compile(pattern) : undefined
+    const expression = parts.length === 2 && attributes.includes(attribute) ? unlessThrown(() => wholeMatch(pattern)) : undefined
     if (expression === undefined) throw new ConfigException(`Illegal client matching pattern: ${pair}`)
     patterns.set(attribute, expression)
   }
   return patterns
-}
-
-function compile(pattern: string): RegExp | undefined {
-  try {
-    return new RegExp(`^(?:${pattern})$`, 's')
-  } catch {
-    return undefined
-  }
 }

@@ -1,4 +1,5 @@
-import { ownValue } from '@samsa/stdx'
+import { invalidValue } from '@samsa/config-value'
+import { ownValue, unlessThrown, wholeMatch } from '@samsa/stdx'
 import type { Properties } from '../config-entry.ts'
 import { parseProperties } from './properties-file.ts'
 
@@ -31,12 +32,9 @@ export function resolveVariables(
   for (const name of (properties.get('config.providers') ?? '').split(',').map((part) => part.trim())) {
     const className = properties.get(`config.providers.${name}.class`)?.trim()
     if (name === '' || className === undefined) continue
-    const provider = makeProvider(className, (parameter) => properties.get(`config.providers.${name}.param.${parameter}`), access)
-    if (provider !== undefined) providers.set(name, provider)
-    else {
-      const why = 'Could not load config provider class or one of its dependencies'
-      problems.add(`Invalid value ${className} for configuration config.providers.${name}.class: ${why}`)
-    }
+    const provider = makeProvider(`config.providers.${name}`, className, properties, access)
+    if (typeof provider === 'string') problems.add(provider)
+    else providers.set(name, provider)
   }
   if (providers.size === 0) return { properties, problems: [...problems] }
   const resolved = new Map<string, string>()
@@ -60,11 +58,15 @@ export function withoutProvidedValues(message: string, given: Properties, resolv
   }, message)
 }
 
-function makeProvider(className: string, parameter: (name: string) => string | undefined, access: ProviderAccess): Lookup | undefined {
+/** Returns the problem if the keys that begin with `prefix` are invalid. */
+function makeProvider(prefix: string, className: string, properties: Properties, access: ProviderAccess): Lookup | string {
+  const parameter = (name: string): string | undefined => properties.get(`${prefix}.param.${name}`)
   const allowed = (path: string): string | undefined => allowedPath(path, parameter('allowed.paths') ?? '', access)
   switch (className) {
     case `${PACKAGE_NAME}EnvVarConfigProvider`: {
-      const pattern = new RegExp(`^(?:${parameter('allowlist.pattern') ?? '.*'})$`)
+      const text = parameter('allowlist.pattern') ?? '.*'
+      const pattern = unlessThrown(() => wholeMatch(text))
+      if (pattern === undefined) return invalidValue(`${prefix}.param.allowlist.pattern`, text, 'Expected a regular expression').message
       return (path, key) => (path === '' && pattern.test(key) ? ownValue(access.environment ?? {}, key) : undefined)
     }
     case `${PACKAGE_NAME}FileConfigProvider`:
@@ -81,7 +83,7 @@ function makeProvider(className: string, parameter: (name: string) => string | u
         return file === undefined ? undefined : access.readFile?.(file)
       }
     default:
-      return undefined
+      return invalidValue(`${prefix}.class`, className, 'Could not load config provider class or one of its dependencies').message
   }
 }
 

@@ -180,3 +180,21 @@ test("the container image's variables configure the authorizer", () => {
   })
   assert.deepEqual([properties.get('super.users'), warnings], ['User:a', []])
 })
+
+test("allowlist.pattern has Java's syntax, and an invalid one is a problem", () => {
+  const load = (pattern: string) =>
+    loadBrokerConfig({
+      propertiesText: file,
+      environment: { RACK: 'r1' },
+      overrides: [
+        'config.providers=env',
+        'config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+        `config.providers.env.param.allowlist.pattern=${pattern}`,
+        'broker.rack=${env:RACK}',
+      ],
+    })
+  assert.equal(load('(?i)rack').config?.get('broker.rack'), 'r1')
+  assert.deepEqual(load('*').problems, [
+    'Invalid value * for configuration config.providers.env.param.allowlist.pattern: Expected a regular expression',
+  ])
+})

@@ -6,7 +6,7 @@ import type { MetricRegistry } from '@samsa/metrics'
 import type { World } from '@samsa/ports'
 import { CompressionError, compressionTypeOf, crc32c, decompress, ZERO_UUID } from '@samsa/protocol'
 import type { PushTelemetryRequest } from '@samsa/protocol'
-import { asBuffer } from '@samsa/stdx'
+import { asBuffer, unlessThrown } from '@samsa/stdx'
 import type { Session } from '@samsa/wire'
 import { code } from '../error-codes.ts'
 import { PushedMetrics } from './pushed-metrics.ts'
@@ -138,11 +138,12 @@ export class ClientTelemetry {
     if (signature === this.#signature) return
     this.#signature = signature
     this.#version++
-    this.#subscriptions = resources.map(({ values }) => ({
-      metrics: listOf(values.get('metrics')),
-      intervalMs: Number(values.get('interval.ms') ?? DEFAULT_PUSH_INTERVAL_MS),
-      match: parseMatchPatterns(values.get('match') ?? ''),
-    }))
+    this.#subscriptions = resources.flatMap(({ values }) => {
+      // A controller of Apache Kafka may have accepted a pattern that only Java can read. Such a subscription matches no client.
+      const match = unlessThrown(() => parseMatchPatterns(values.get('match') ?? ''))
+      if (match === undefined) return []
+      return { metrics: listOf(values.get('metrics')), intervalMs: Number(values.get('interval.ms') ?? DEFAULT_PUSH_INTERVAL_MS), match }
+    })
   }
 }
 

@@ -226,3 +226,17 @@ describe('the end of a process and of a machine', () => {
     assert.equal(run(), run())
   })
 })
+
+test('a flush in the background reports in a later turn, and succeeds if its path is gone', () => {
+  const disk = new MemoryDisk()
+  const codes: (string | undefined)[] = []
+  const done = (error: DiskError | undefined): void => void codes.push(error?.code)
+  disk.syncFileLater('/gone', done)
+  disk.syncDirectoryLater('/gone', done)
+  disk.writeFile('/file', bytes('a'))
+  disk.volume.fault = () => 'EIO'
+  disk.syncFileLater('/file', done)
+  assert.deepEqual(codes, [])
+  disk.settle()
+  assert.deepEqual(codes, [undefined, undefined, 'EIO'])
+})

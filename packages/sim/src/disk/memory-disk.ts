@@ -165,7 +165,8 @@ export class MemoryDisk implements Disk, Mount {
   }
 
   syncDirectoryLater(path: string, done: Completion): void {
-    const directory = this.#directory(path)
+    const directory = this.#openForSync(path, done, () => this.#directory(path))
+    if (directory === undefined) return
     this.background({ action: 'sync', path, bytes: 0 }, () => {
       try {
         this.check('syncDirectory', path)
@@ -179,8 +180,8 @@ export class MemoryDisk implements Disk, Mount {
   }
 
   syncFileLater(path: string, done: Completion): void {
-    const file = this.open(path, { readOnly: true })
-    file.sync((error) => {
+    const file = this.#openForSync(path, done, () => this.open(path, { readOnly: true }))
+    file?.sync((error) => {
       file.close()
       done(error)
     })
@@ -220,6 +221,17 @@ export class MemoryDisk implements Disk, Mount {
       release: () => {
         if (this.volume.locks.get(path) === this) this.volume.locks.delete(path)
       },
+    }
+  }
+
+  /** As on a real disk, a failure to open is passed to `done` in a later turn, and a path that is gone needs no flush. */
+  #openForSync<T>(path: string, done: Completion, open: () => T): T | undefined {
+    try {
+      return open()
+    } catch (cause) {
+      if (!(cause instanceof DiskError)) throw cause
+      this.background({ action: 'sync', path, bytes: 0 }, () => done(cause.code === 'ENOENT' ? undefined : cause))
+      return undefined
     }
   }
 

@@ -1,4 +1,4 @@
-/** A broken invariant: a fault of this program, never of its input. It is not caught but stops the node. */
+/** A broken invariant: a fault of this program, never of its input. It stops the node, or in a request handler closes the connection. */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure'
 }

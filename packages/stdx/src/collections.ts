@@ -8,6 +8,10 @@ export function ownValue<T>(table: { readonly [name: string]: T }, name: string)
   return Object.hasOwn(table, name) ? table[name] : undefined
 }
 
+export function mapValues<T, U>(object: Readonly<Record<string, T>>, map: (value: T, key: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value, key)]))
+}
+
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, each) => total + each, 0)
 }

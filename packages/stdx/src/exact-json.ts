@@ -28,7 +28,3 @@ export function printJson(root: unknown, indent?: number): string {
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Date)
 }
-
-export function mapValues<T, U>(object: Readonly<Record<string, T>>, map: (value: T, key: string) => U): Record<string, U> {
-  return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value, key)]))
-}

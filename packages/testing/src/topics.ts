@@ -1,5 +1,6 @@
 import type { Clock } from '@samsa/ports'
 import {
+  batchSizeUpperBound,
   buildBatch,
   CreateTopicsRequest,
   CreateTopicsResponse,
@@ -64,6 +65,8 @@ const LEADER_CHANGE: ReadonlySet<string> = new Set([
   'UNKNOWN_TOPIC_ID',
   'OFFSET_NOT_AVAILABLE',
 ])
+/** Well below the default of `max.message.bytes`. */
+const BATCH_BYTES = 256 * 1024
 const LATEST = -1
 const EARLIEST = -2
 const MAX_BYTES = 16 * 1024 * 1024
@@ -171,15 +174,9 @@ export class Topics {
   /** Writes the records and resolves to their partitions and offsets, in the same order. */
   async produce(topic: string, records: readonly OutgoingRecord[]): Promise<{ readonly partition: number; readonly offset: number }[]> {
     const facts = await this.facts(topic, { create: true })
-    const byPartition = new Map<number, { readonly record: RecordInput; readonly at: number }[]>()
-    records.forEach((given, at) => {
-      const { partition, record } = this.#record(given, facts)
-      const found = byPartition.get(partition)
-      if (found === undefined) byPartition.set(partition, [{ record, at }])
-      else found.push({ record, at })
-    })
+    const placed = records.map((given, at) => ({ ...this.#record(given, facts), at }))
     const places: { partition: number; offset: number }[] = []
-    for (const [index, batch] of byPartition) {
+    for (const [index, batch] of batchesOf(placed)) {
       const partitionData = [
         {
           index,
@@ -289,4 +286,22 @@ export class Topics {
 function checkPartition({ name, partitions }: TopicFacts, partition: number): void {
   if (Number.isInteger(partition) && partition >= 0 && partition < partitions) return
   throw new RangeError(`There is no partition ${partition} of ${name}: it has ${partitions} partitions, starting with 0`)
+}
+
+/** The records of each partition, in batches that a broker accepts. */
+function* batchesOf<Placed extends { partition: number; record: RecordInput }>(all: readonly Placed[]): Generator<[number, Placed[]]> {
+  for (const [partition, placed] of Map.groupBy(all, (each) => each.partition)) {
+    let [batch, bytes]: [Placed[], number] = [[], 0]
+    for (const each of placed) {
+      const { key, value, headers } = each.record
+      const recordBytes = batchSizeUpperBound(key ?? null, value ?? null, headers)
+      if (bytes + recordBytes > BATCH_BYTES && batch.length > 0) {
+        yield [partition, batch]
+        ;[batch, bytes] = [[], 0]
+      }
+      batch.push(each)
+      bytes += recordBytes
+    }
+    yield [partition, batch]
+  }
 }

@@ -128,9 +128,9 @@ test('records expire when the clock advances past the retention time', async () 
   assert.throws(() => kafka.clock.advance(-1), RangeError)
 })
 
-test('records returns a partition with more records than a call can have arguments', async () => {
+test('produce and records handle more records than fit in a batch, or in the arguments of a call', async () => {
   await using kafka = await startKafka({ topics: ['t'] })
-  const values = Array.from({ length: 50_000 }, () => 'a')
-  for (let round = 0; round < 3; round++) await kafka.produce('t', values)
+  const places = await kafka.produce('t', Array<string>(150_000).fill('a'))
+  assert.deepEqual(places.at(-1), { partition: 0, offset: 149_999 })
   assert.equal((await kafka.records('t')).length, 150_000)
 })

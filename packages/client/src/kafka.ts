@@ -142,6 +142,7 @@ function warnProcess(message: string): void {
   process.emitWarning(message, 'SamsaConnectionWarning')
 }
 
+/** A key that is `undefined` counts as absent, so it does not hide a common setting such as `ssl`. */
 function camelConfig(config: object): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(config).map(([name, value]) => [camelName(name), value]))
+  return Object.fromEntries(Object.entries(config).flatMap(([name, value]) => (value === undefined ? [] : [[camelName(name), value]])))
 }

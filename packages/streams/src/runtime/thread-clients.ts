@@ -49,8 +49,10 @@ export class ThreadClients {
     this.#app = app
     setMaxListeners(0, this.signal)
     this.#index = Number(index)
+    // Each client gets its own ids, or none.
+    const shared = { ...config.clients, groupId: undefined, groupInstanceId: undefined, transactionalId: undefined }
     // A Kafka only loads native codecs if it creates its own world.
-    this.#kafka = new Kafka({ ...config.clients, logger: clientLogger(logger), ...('world' in config.given ? { world } : {}) })
+    this.#kafka = new Kafka({ ...shared, logger: clientLogger(logger), ...('world' in config.given ? { world } : {}) })
     this.admin = this.#kafka.admin({ ...config.admin, clientId: `${this.name}-admin` })
   }
 

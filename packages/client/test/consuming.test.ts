@@ -91,6 +91,24 @@ test('auto commit runs periodically and only commits processed records', async (
   })
 })
 
+test('auto commit repeats an unchanged offset, so that it does not expire', async () => {
+  await story(2, async (kafka) => {
+    await fill(kafka, 't', 1, 3)
+    const consumer = kafka.consumer({ ...SETTINGS, autoCommitIntervalMs: 1000 })
+    consumer.assign([{ topic: 't', partition: 0 }])
+    const idle = async (): Promise<void> => {
+      for (let polls = 0; polls < 30; polls++) await consumer.poll({ timeoutMs: 100 })
+    }
+    await idle()
+    const admin = kafka.admin()
+    ;(await admin.deleteGroups(['g'])).all()
+    await admin.close()
+    await idle()
+    assert.equal(await committedBy(kafka, 't'), 3)
+    await consumer.close()
+  })
+})
+
 test('a handler may take longer than the session timeout, because heartbeats continue', async () => {
   await story(3, async (kafka, sleepFor) => {
     await fill(kafka, 't', 1, 2)

@@ -39,7 +39,7 @@ export class Commits {
   #timer: Timer | undefined
   #isDue = false
   #isBusy = false
-  /** The last committed offset of each partition. Auto commit skips partitions whose position has not changed. */
+  /** The last committed offset of each partition. The commit before a revocation skips partitions whose position has not changed. */
   readonly #last = new Map<string, number>()
   readonly meters: CommitMeters = { commits: 0, failures: 0, latencyMs: 0, latencyMaxMs: 0 }
 
@@ -119,7 +119,8 @@ export class Commits {
   automatic(): void {
     if (!this.#isDue || this.#isBusy) return
     this.#isDue = false
-    const offsets = this.#changedOffsets()
+    // Unchanged offsets too: `offsets.retention.minutes` may count from the last commit.
+    const offsets = this.committable()
     if (offsets.length === 0) return
     this.#isBusy = true
     this.#queue
@@ -141,7 +142,7 @@ export class Commits {
   /** Commits before partitions are revoked and when the consumer closes, if auto commit is on. Never rejects. */
   async beforeLeaving(timeoutMs: number): Promise<void> {
     if (!this.#settings.isAutomatic) return
-    const offsets = this.#changedOffsets()
+    const offsets = this.committable().filter((each) => this.#last.get(partitionKey(each.topic, each.partition)) !== each.offset)
     if (offsets.length === 0) return
     try {
       await this.sync(offsets, { timeoutMs })
@@ -157,10 +158,6 @@ export class Commits {
   /** Resolves when all commits have finished. */
   async settled(): Promise<void> {
     await this.#queue.idle()
-  }
-
-  #changedOffsets(): TopicPartitionOffset[] {
-    return this.committable().filter((each) => this.#last.get(partitionKey(each.topic, each.partition)) !== each.offset)
   }
 
   #done(offsets: readonly TopicPartitionOffset[]): void {

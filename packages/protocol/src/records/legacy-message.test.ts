@@ -20,11 +20,12 @@ function message(
   key: string | null,
   value: Uint8Array | null,
   compression: CompressionType = 'none',
+  logAppendTime?: bigint,
 ): Buffer {
   const head = Buffer.alloc(magic === 0 ? 2 : 10)
   head[0] = magic
-  head[1] = compressionIdOf(compression)
-  if (magic === 1) head.writeBigInt64BE(77n, 2)
+  head[1] = compressionIdOf(compression) | (logAppendTime === undefined ? 0 : 0x08)
+  if (magic === 1) head.writeBigInt64BE(logAppendTime ?? 77n, 2)
   const body = Buffer.concat([head, field(key === null ? null : Buffer.from(key)), field(value)])
   const front = Buffer.alloc(16)
   front.writeBigInt64BE(BigInt(offset))
@@ -68,6 +69,18 @@ test('wrappers: relative offsets in magic 1, absolute ones in magic 0', () => {
       ],
     )
   }
+})
+
+test('the LogAppendTime of a wrapper is the time of its messages', () => {
+  const inner = compress('gzip', message(1, 0, 'a', null))
+  const set = Buffer.concat([message(1, 0, null, inner, 'gzip'), message(1, 1, null, inner, 'gzip', 99n)])
+  assert.deepEqual(
+    Array.from(readLegacyMessages(set), ({ timestamp, isLogAppendTime }) => [timestamp, isLogAppendTime]),
+    [
+      [77, false],
+      [99, true],
+    ],
+  )
 })
 
 test('changed bytes are a CorruptBatchError, or leave the offset or size changed', () => {

@@ -3,7 +3,7 @@ import { asBuffer } from '@samsa/stdx'
 import { CompressionError } from '../compression/compression-error.ts'
 import { compressionTypeOf } from '../compression/compression-type.ts'
 import { decompress } from '../compression/codec.ts'
-import { COMPRESSION_MASK, LOG_OVERHEAD, MAGIC_AT } from './batch-layout.ts'
+import { COMPRESSION_MASK, LOG_APPEND_TIME_FLAG, LOG_OVERHEAD, MAGIC_AT } from './batch-layout.ts'
 import { batchSizeAt } from './batch-reader.ts'
 import { readInt64 } from '../codec/big-endian.ts'
 import { CorruptBatchError } from './corrupt-batch-error.ts'
@@ -15,6 +15,7 @@ export interface LegacyMessage {
   readonly offset: number
   /** -1 for magic 0. */
   readonly timestamp: number
+  readonly isLogAppendTime: boolean
   readonly key: Buffer | null
   readonly value: Buffer | null
 }
@@ -61,13 +62,15 @@ function parseMessage(buffer: Buffer, at: number, size: number): ParsedMessage {
   const keyAt = at + (magic === 0 ? TIMESTAMP_AT : TIMESTAMP_AT + 8)
   const key = sizedBytes(buffer, keyAt, end)
   const value = sizedBytes(buffer, keyAt + 4 + (key?.length ?? 0), end)
+  const attributes = buffer[at + ATTRIBUTES_AT] ?? 0
   return {
     magic,
     offset: readInt64(buffer, at),
     timestamp: magic === 0 ? -1 : readInt64(buffer, at + TIMESTAMP_AT),
+    isLogAppendTime: magic === 1 && (attributes & LOG_APPEND_TIME_FLAG) !== 0,
     key,
     value,
-    compressionId: (buffer[at + ATTRIBUTES_AT] ?? 0) & COMPRESSION_MASK,
+    compressionId: attributes & COMPRESSION_MASK,
   }
 }
 
@@ -88,7 +91,14 @@ function innerMessages(wrapper: ParsedMessage, maxBytes: number): LegacyMessage[
   if (last === undefined) throw new CorruptBatchError('Found invalid compressed record set with no inner records')
   if (inner.some((message) => message.compressionId !== 0)) throw new CorruptBatchError('Inner messages must not be compressed')
   if (wrapper.magic === 0) return inner
-  return inner.map((message) => ({ ...message, offset: wrapper.offset - last.offset + message.offset }))
+  // A broker wrote the time of the append only to the wrapper.
+  const { isLogAppendTime } = wrapper
+  return inner.map((message) => ({
+    ...message,
+    offset: wrapper.offset - last.offset + message.offset,
+    timestamp: isLogAppendTime ? wrapper.timestamp : message.timestamp,
+    isLogAppendTime,
+  }))
 }
 
 function unpack(type: 'none' | 'gzip' | 'snappy' | 'lz4', value: Buffer, maxBytes: number): Buffer {

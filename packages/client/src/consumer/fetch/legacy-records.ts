@@ -15,8 +15,8 @@ export function modernRecords(records: Uint8Array): Buffer {
     end += size
   }
   // Each message becomes a batch, because compaction may have left gaps between the offsets.
-  const batches = Array.from(readLegacyMessages(buffer.subarray(0, end)), ({ offset, timestamp, key, value }) =>
-    buildBatch({ baseOffset: offset }, [{ timestamp, key, value }]),
+  const batches = Array.from(readLegacyMessages(buffer.subarray(0, end)), ({ offset, timestamp, isLogAppendTime, key, value }) =>
+    buildBatch({ baseOffset: offset, ...(isLogAppendTime && { logAppendTimeMs: timestamp }) }, [{ timestamp, key, value }]),
   )
   return Buffer.concat([...batches, buffer.subarray(end)])
 }

@@ -5,7 +5,12 @@ import { translate } from '../errors/translation.ts'
 import type { AdminContext } from './context.ts'
 
 export async function listGroups({ ask }: AdminContext): Promise<{ readonly groups: GroupOverview[] }> {
-  const { groups } = await ask(async (admin) => await admin.listGroups())
+  const groups = await ask(async (admin) => {
+    const listed = await admin.listGroups()
+    // Without the groups of one broker the list would look complete.
+    if (listed.errors.length > 0) throw listed.errors[0]
+    return listed.groups
+  })
   return { groups: groups.map(({ groupId, protocolType }) => ({ groupId, protocolType })) }
 }
 

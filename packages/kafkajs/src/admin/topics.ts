@@ -88,13 +88,13 @@ export async function fetchTopicMetadata(
     return {
       topics: [...described.values()].map(({ name, partitions }) => ({
         name,
-        partitions: partitions.map(({ partition, leaderId, replicas, isr }) => ({
+        partitions: partitions.map(({ partition, leaderId, replicas, isr, offlineReplicas }) => ({
           partitionErrorCode: 0,
           partitionId: partition,
           leader: leaderId,
           replicas: [...replicas],
           isr: [...isr],
-          offlineReplicas: [],
+          offlineReplicas: [...offlineReplicas],
         })),
       })),
     }

@@ -248,6 +248,13 @@ function recordMetadata(runs: readonly WrittenRun[]): RecordMetadata[] {
   }))
 }
 
-function partitionMetadata({ partition, leaderId, replicas, isr }: NativePartition): PartitionMetadata {
-  return { partitionErrorCode: 0, partitionId: partition, leader: leaderId, replicas: [...replicas], isr: [...isr], offlineReplicas: [] }
+function partitionMetadata({ partition, leaderId, replicas, isr, offlineReplicas }: NativePartition): PartitionMetadata {
+  return {
+    partitionErrorCode: 0,
+    partitionId: partition,
+    leader: leaderId,
+    replicas: [...replicas],
+    isr: [...isr],
+    offlineReplicas: [...offlineReplicas],
+  }
 }

@@ -46,6 +46,17 @@ simulated('what a processor forwards while it closes passes the asynchronous ste
   assert.deepEqual((await cluster.read('out', 2)).sort(), ['0_0=closed', '0_1=closed'])
 })
 
+simulated('what a processor writes while it closes leaves the caches', async (cluster) => {
+  const store = Stores.keyValue('last', { key: Serdes.string, value: Serdes.string, caching: true })
+  const topology = new Topology()
+    .addSource('in', 'in')
+    .addProcessor('write', ['in'], (context) => ({ process() {}, close: () => context.getStateStore(store).put(context.taskId, 'closed') }))
+    .addStateStore(store, 'write')
+  const streams = await cluster.start(topology, EXACTLY_ONCE)
+  assert.equal(await streams.close({ timeoutMs: 5000 }), true)
+  assert.deepEqual((await cluster.read('app-last-changelog', 2)).sort(), ['0_0=closed', '0_1=closed'])
+})
+
 simulated('a new instance warms up and takes over a task without restoring it', async (cluster) => {
   const config = { ...EXACTLY_ONCE, acceptableRecoveryLag: 0 }
   const first = await cluster.start(counting(), config)

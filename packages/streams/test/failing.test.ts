@@ -35,6 +35,21 @@ simulated('a thread that has lost its membership cannot commit', async (cluster)
 })
 
 for (const groupProtocol of ['classic', 'streams'] as const) {
+  simulated(`${groupProtocol}: a thread that is stuck gives up its tasks, and joins again later`, async (cluster) => {
+    const held = Promise.withResolvers<string>()
+    let calls = 0
+    const topology = counting(async (value) => (calls++ === 0 ? await held.promise : value))
+    const config = { ...EXACTLY_ONCE, groupProtocol, consumer: { maxPollIntervalMs: 2000, heartbeatIntervalMs: 500 } }
+    const instances = [await cluster.start(topology, config), await cluster.start(topology, { ...config, stateDir: '/second' })]
+    const balance = async (): Promise<void> => await cluster.until('balance', () => instances.every((each) => runningTasks(each) === 1))
+    await balance()
+    await cluster.send('in', 'a=x')
+    await cluster.until('the takeover', () => instances.some((each) => runningTasks(each) === 2))
+    held.resolve('x')
+    await balance()
+    assert.deepEqual(await cluster.read('out', 1), ['a=1'])
+  })
+
   simulated(`${groupProtocol}: shutdown-application ends the other instances`, async (cluster) => {
     const other = await cluster.start(counting(), { groupProtocol, stateDir: '/other' })
     const failing = await cluster.start(

@@ -54,6 +54,8 @@ export class StreamsHeartbeats {
   readonly #coordinator: GroupCoordinator
   readonly #offsetSums: () => Map<TaskId, number>
   readonly #wakeup: toolkit.Wakeup
+  readonly #maxPollIntervalMs: number
+  #polledAtMs = 0
   #owned = NO_TASKS
   #assigned = NO_TASKS
   #endpointEpoch = 0
@@ -68,14 +70,16 @@ export class StreamsHeartbeats {
     this.#coordinator = coordinator
     this.#offsetSums = offsetSums
     this.#wakeup = new toolkit.Wakeup(app.world.clock)
+    this.#maxPollIntervalMs = Number(clients.mainSetting('maxPollIntervalMs') ?? MAX_POLL_INTERVAL_MS)
   }
 
   async run(): Promise<void> {
     for (let failures = 0; !this.#isStopped && this.failure === undefined;) {
       this.#wakeup.hasRung = false
+      if (this.#isStuck) await this.#giveUpTasks()
       let pauseMs = IMPATIENT_MS
       try {
-        if (!this.isFenced && !this.hasMissedResponse) pauseMs = this.#accept(await this.#send({}))
+        if (!this.#isStopped && !this.isFenced && !this.hasMissedResponse) pauseMs = this.#accept(await this.#send({}))
         failures = 0
       } catch (error) {
         if (KafkaClientError.is(error, 'FENCED_MEMBER_EPOCH') || KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID')) this.isFenced = true
@@ -84,6 +88,11 @@ export class StreamsHeartbeats {
       }
       if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)
     }
+  }
+
+  /** The loop of the thread has begun another round. */
+  polled(): void {
+    this.#polledAtMs = this.#app.world.clock.monotonicMs()
   }
 
   /** The thread has exactly these tasks now. */
@@ -109,6 +118,19 @@ export class StreamsHeartbeats {
   async leave(isTemporary: boolean, shutdownApplication: boolean): Promise<void> {
     if (this.epoch === Epoch.join || this.isFenced) return
     await this.#send({ memberEpoch: isTemporary ? Epoch.leaveStatic : Epoch.leave, shutdownApplication }, { timeoutMs: LEAVE_TIMEOUT_MS })
+  }
+
+  get #isStuck(): boolean {
+    return !this.isFenced && this.epoch !== Epoch.join && this.#app.world.clock.monotonicMs() - this.#polledAtMs > this.#maxPollIntervalMs
+  }
+
+  /** Leaves the group, so that others get the tasks. The thread joins again when its loop continues. */
+  async #giveUpTasks(): Promise<void> {
+    this.#app.logger.warn('The thread has not polled within max.poll.interval.ms and leaves its group', { thread: this.#clients.name })
+    const leaving = this.leave(this.#clients.groupInstanceId !== undefined, false)
+    this.isFenced = true
+    // If the request fails, the end of the session has the same effect.
+    await leaving.catch(() => undefined)
   }
 
   /** After a crash, the id of a static member is taken until the session of its former life has ended. */
@@ -159,7 +181,7 @@ export class StreamsHeartbeats {
       topology: groupTopology(this.#app),
       processId: instanceId,
       rackId: this.#clients.mainSetting('clientRack') ?? null,
-      rebalanceTimeoutMs: Number(this.#clients.mainSetting('maxPollIntervalMs') ?? MAX_POLL_INTERVAL_MS),
+      rebalanceTimeoutMs: this.#maxPollIntervalMs,
       userEndpoint: hostOf(config.applicationServer) ?? null,
       clientTags: keyValues(config.clientTags),
     }

@@ -68,6 +68,7 @@ export class StreamsMembership implements Membership {
   }
 
   async poll(options: PollOptions): Promise<readonly PartitionRecords[]> {
+    this.#heartbeats.polled()
     if (this.consumer.assignment().length > 0) return (await this.consumer.poll(options)).partitions
     await sleep(this.#app.world.clock, options.timeoutMs ?? 0, options.signal)
     return []

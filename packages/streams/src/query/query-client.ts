@@ -24,6 +24,8 @@ export interface QueryServerOptions {
 export const QUERY_PATH = '/v1/query'
 const MAX_RESPONSE_BYTES = 128 * 1024 * 1024
 const MAX_CONNECTIONS_PER_HOST = 16
+/** A caller may wait without a limit, but one request must end, so that the next can go to the new host of a task. */
+const MAX_REQUEST_MS = 300_000
 
 /** Sends queries to other instances, over connections that it keeps open. */
 export class QueryClient {
@@ -59,7 +61,7 @@ export class QueryClient {
       path: QUERY_PATH,
       headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
       agent: (this.#agent ??= new http.Agent({ ...tls, keepAlive: true, maxSockets: MAX_CONNECTIONS_PER_HOST })),
-      signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
+      signal: AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, MAX_REQUEST_MS))),
     }
     const response = await new Promise<IncomingMessage>(
       (resolve, reject) => void http.request(options, resolve).on('error', reject).end(body),

@@ -111,6 +111,11 @@ test('a damaged text is refused, or its canonical text can be parsed again', () 
   }
 })
 
+test('an Avro file finds a type that it names in an object', () => {
+  const files = { 'a.avsc': record('{"name":"b","type":{"type":"B"}}', 'n.A'), 'b.avsc': record('', 'n.B') }
+  assert.equal(parseSchemaFiles(new Map(Object.entries(files))).get('a.avsc')?.references[0]?.name, 'n.B')
+})
+
 test('files find the files that they use', () => {
   const files = {
     'a.avsc': record('{"name":"b","type":"B"}', 'n.A'),

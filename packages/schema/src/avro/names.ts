@@ -2,6 +2,8 @@ import { textAt } from '../json-text.ts'
 import type { JsonNode } from '../json-text.ts'
 import { qualify, scopeOf } from '../names.ts'
 
+const NAMED_TYPES = new Set(['record', 'error', 'enum', 'fixed'])
+
 /** A name with a dot is already a full name. A leading dot means no namespace. */
 export function fullName(name: string, namespace: string): string {
   return name.includes('.') ? name.replace(/^\./, '') : qualify(namespace, name)
@@ -20,7 +22,9 @@ export function avroNames(document: JsonNode): { defines: string[]; uses: string
     if (typeof node === 'string') uses.push(fullName(node, namespace))
     if (Array.isArray(node)) for (const branch of node) visit(branch, namespace)
     if (!(node instanceof Map)) return
-    visit(node.get('items') ?? node.get('values'), namespace)
+    const type = textAt(node, 'type') ?? ''
+    if (type === 'array' || type === 'map') return visit(node.get('items') ?? node.get('values'), namespace)
+    if (!NAMED_TYPES.has(type)) return visit(node.get('type'), namespace)
     const written = textAt(node, 'name')
     if (written === undefined) return
     const name = fullName(written, textAt(node, 'namespace') ?? namespace)

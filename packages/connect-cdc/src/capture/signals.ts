@@ -27,8 +27,11 @@ async function executeSnapshot(session: Session, data: SignalData): Promise<void
     return { id, filter: condition?.filter, surrogateKey: data['surrogate-key'] }
   })
   const type = data.type?.toLowerCase() ?? 'incremental'
-  if (type === 'incremental') progress.incremental = [...progress.incremental, ...tables]
-  else if (type === 'blocking') {
+  if (type === 'incremental') {
+    // A pause ends with its snapshot, which may have been stopped or have finished its last chunk.
+    if (progress.incremental.length === 0) progress.incrementalPaused = false
+    progress.incremental = [...progress.incremental, ...tables]
+  } else if (type === 'blocking') {
     // An invalid filter would fail the task at each start, so it is tried before it becomes part of the offset.
     for (const pending of tables) {
       for (const table of await database.tables(pending.id))
@@ -45,12 +48,11 @@ export async function applySignal(session: Session, id: string, type: string, te
   try {
     const data: SignalData = JSON.parse(text || '{}')
     if (type === 'execute-snapshot') await executeSnapshot(session, data)
-    else if (type === 'pause-snapshot') progress.incrementalPaused = progress.incremental.length > 0
+    else if (type === 'pause-snapshot') progress.incrementalPaused = true
     else if (type === 'resume-snapshot') progress.incrementalPaused = false
     else if (type === 'stop-snapshot') {
       const stopped = data['data-collections']?.length ? data['data-collections'] : ['.*']
       progress.incremental = progress.incremental.filter((table) => !stopped.some((collection) => matches(collection, table.id)))
-      progress.incrementalPaused &&= progress.incremental.length > 0
     } else if (type !== 'log') throw new Error(`The type "${type}" is unknown.`)
     context.log.info('Received a signal', { id, type, text: data.message })
     context.warning('signal', undefined)

@@ -148,6 +148,22 @@ test('signals pause, resume and stop a snapshot, and invalid ones cause a warnin
   assert.equal(capture.markers().length, 15)
 })
 
+test('a pause during the last chunk does not pause the next snapshot', async () => {
+  const capture = new Capture(1, true, { ...SIGNALS, 'incremental.snapshot.chunk.size': '100' })
+  const { database } = capture
+  const { writeSignal } = database
+  database.writeSignal = async (table, id, type) => {
+    if (type === 'snapshot-window-close') database.signal('pause-snapshot')
+    await writeSignal(table, id, type)
+  }
+  await capture.settle()
+  for (const count of [15, 30]) {
+    database.signal('execute-snapshot', '{"data-collections": ["db.a"]}')
+    await capture.settle()
+    assert.equal(capture.markers().length, count)
+  }
+})
+
 test('a snapshot marks the first and last rows, and only the mode always repeats it', async () => {
   for (const [mode, count] of Object.entries({ initial: 30, always: 60 })) {
     const capture = new Capture(1, false, { 'snapshot.mode': mode })

@@ -4,7 +4,7 @@ import { quotaKey } from '../image/keys.ts'
 import type { QuotaEntity } from '../image/metadata-image.ts'
 import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
-import { errorFields, noError } from './api-error.ts'
+import { errorFields, MAX_RECORDS_PER_OPERATION, noError, tooLarge } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
 import type { ControllerResult } from './types.ts'
 
@@ -37,6 +37,10 @@ export function alterClientQuotas(
     const altered = alterEntity(state, entity, key, entry)
     if ('records' in altered) records.push(...altered.records)
     seen.set(key, { error: altered instanceof Refusal ? altered : noError, entity })
+  }
+  if (records.length > MAX_RECORDS_PER_OPERATION) {
+    const entries = request.entries.map(({ entity }) => ({ ...errorFields(tooLarge), entity }))
+    return { records: [], atomic: false, response: { entries } }
   }
   const entries = [...seen.values()].map(({ error, entity }) => ({ ...errorFields(error), entity: entityFields(entity) }))
   return { records: request.validateOnly ? [] : records, atomic: true, response: { entries } }

@@ -159,3 +159,15 @@ test('one resource with very many keys is refused', () => {
   const { records, response } = controller.alterConfigs(context, request)
   assert.deepEqual([records.length, response.responses?.[0]?.errorCode], [0, protocol.errorCodes.POLICY_VIOLATION])
 })
+
+test('a request changes at most 10,000 quotas', () => {
+  const { controller } = new ScriptedController().begin()
+  const alter = (length: number): unknown[] => {
+    const ops = [{ key: 'producer_byte_rate', value: 1, remove: false }]
+    const entries = Array.from({ length }, (_, index) => ({ entity: [{ entityType: 'user', entityName: `u${index}` }], ops }))
+    const { records, response } = controller.alterClientQuotas(context, { entries, validateOnly: false })
+    return [records.length, response.entries?.[0]?.errorCode]
+  }
+  assert.deepEqual(alter(10_000), [10_000, 0])
+  assert.deepEqual(alter(10_001), [0, protocol.errorCodes.POLICY_VIOLATION])
+})

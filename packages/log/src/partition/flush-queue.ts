@@ -287,20 +287,20 @@ export class FlushQueue {
     if (!log.folderDirty && this.#folderSyncs === 0) return syncParent()
     log.folderDirty = false
     this.#folderSyncs++
-    this.#syncDirectoryLater(disk, path, () => {
-      this.#folderSyncs--
-      syncParent()
-    })
+    this.#syncDirectoryLater(disk, path, syncParent, () => this.#folderSyncs--)
   }
 
-  #syncDirectoryLater(disk: Disk, path: string, done: () => void): void {
+  /** `ended` is called first, also after a failure. */
+  #syncDirectoryLater(disk: Disk, path: string, done: () => void, ended?: () => void): void {
     try {
       disk.syncDirectoryLater(path, (error) => {
+        ended?.()
         if (this.#dead) return
         if (error === undefined) done()
         else this.#fail(error)
       })
     } catch (error) {
+      ended?.()
       this.#fail(error)
     }
   }

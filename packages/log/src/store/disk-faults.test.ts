@@ -82,6 +82,24 @@ for (const [name, run] of Object.entries(OPERATIONS)) {
   })
 }
 
+test('after a temporary fault only the next flush syncs the folder again', () => {
+  const world = new StoreWorld(['/a'])
+  const log = world.create('words', 0, TOPIC_ID)
+  const syncsOfFlush = (code?: string): number => {
+    let syncs = 0
+    world.volume.fault = (action, path) => {
+      if (action !== 'syncDirectory' || path !== '/a/words-0') return undefined
+      // The first sync is that of the leader epochs.
+      return syncs++ === 1 ? code : undefined
+    }
+    append(world, log, 'value')
+    log.flush(() => {})
+    for (let turn = 0; turn < 30; turn++) world.pass(1)
+    return syncs
+  }
+  assert.deepEqual([syncsOfFlush('ENOMEM'), syncsOfFlush(), syncsOfFlush()], [2, 1, 0])
+})
+
 test('a store starts with its other directory whichever call of the disk fails', () => {
   for (let index = 0; ; index++) {
     const world = new StoreWorld(['/a', '/b'])

@@ -248,6 +248,34 @@ test('after max.connections a new connection waits until another one is closed',
   })
 })
 
+test('at max.connections each connection between brokers replaces one that is served, also after a wait', async () => {
+  const cluster = simCluster(14, {
+    listeners: 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093,EXTRA://broker:9099',
+    'advertised.listeners': 'PLAINTEXT://broker:9092,CONTROLLER://broker:9093,EXTRA://broker:9099',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:PLAINTEXT',
+    'inter.broker.listener.name': 'PLAINTEXT',
+    'max.connections': '4',
+    'listener.name.plaintext.max.connection.creation.rate': '1',
+    'quota.window.num': '2',
+  })
+  await cluster.ready()
+  await cluster.client(async (world) => {
+    const served = Array.from({ length: 4 }, () => dial(world, 9099))
+    await sleep(world.clock, 50)
+    const waiting = dial(world, 9099)
+    await waiting.wait(50)
+    for (const talk of served) talk.send(request(0))
+    await waiting.wait(50)
+    const brokers = [dial(world, 9092), dial(world, 9092)]
+    const closed = (): number => served.filter((talk) => talk.isClosed()).length
+    await waiting.wait(50)
+    assert.deepEqual([closed(), waiting.isClosed()], [1, false])
+    await waiting.wait(2000)
+    assert.deepEqual([closed(), waiting.isClosed()], [2, false])
+    for (const talk of [...served, waiting, ...brokers]) talk.close()
+  })
+})
+
 test('connections that exceed the creation rate are served later', async () => {
   const cluster = simCluster(18, { 'max.connection.creation.rate': '2', 'quota.window.num': '2' })
   await cluster.ready()

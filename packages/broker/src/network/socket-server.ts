@@ -210,16 +210,21 @@ export class SocketServer {
    */
   startWaiting(): void {
     const nowMs = this.#options.clock.monotonicMs()
+    const overLimit: string[] = []
     this.#waiting = this.#waiting.filter(({ own, dueMs }) => {
       const { listenerName } = own.session
       const limits = this.#options.limitsOf(listenerName)
-      if (nowMs < dueMs || limits.slot(listenerName) === 'wait') return true
+      const slot = nowMs < dueMs ? 'wait' : limits.slot(listenerName)
+      if (slot === 'wait') return true
+      if (slot === 'evict') overLimit.push(listenerName)
       limits.take(listenerName)
       const gate = this.#closedGates.get(listenerName)
       if (gate === undefined) own.connection.resume()
       else gate.push(own.connection)
       return false
     })
+    // Not within the filter: closing a connection calls this method again.
+    for (const listener of overLimit) this.#evict(listener)
     this.#awaitDue(nowMs)
   }
 
@@ -233,8 +238,11 @@ export class SocketServer {
 
   /** Closes the connection of another listener that was idle for longest, as Kafka does for the inter-broker listener. */
   #evict(listener: string): void {
+    // A waiting connection has no slot to give.
+    const waiting = new Set(this.#waiting.map(({ own }) => own))
     let oldest: ServerConnection | undefined
     for (const each of this.#connections) {
+      if (waiting.has(each)) continue
       const other = each.session.listenerName
       if (other === listener || this.#options.limitsOf(other) !== this.#options.limitsOf(listener)) continue
       if (oldest === undefined || each.lastActiveMs < oldest.lastActiveMs) oldest = each

@@ -20,6 +20,7 @@ interface Waiting {
 }
 
 const api = { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnResponse }
+const MAX_STRING_BYTES = 0x7fff
 
 /** Asks the coordinator of a transaction, wherever it is (Kafka's AddPartitionsToTxnManager): before the first write of a transaction to a partition. */
 export class RemoteTransactions implements Transactions {
@@ -43,6 +44,11 @@ export class RemoteTransactions implements Transactions {
     const leader = metadata.partition(topic, partitionOf(request.transactionalId))?.leader ?? -1
     if (leader === nodeId) {
       local.addPartitions(request, done)
+      return
+    }
+    // Bytes that are not UTF-8 grow when they are decoded. No coordinator knows such an id, and it would fail the request that others share.
+    if (Buffer.byteLength(request.transactionalId) > MAX_STRING_BYTES) {
+      done(code.INVALID_PRODUCER_ID_MAPPING)
       return
     }
     const waiting = this.#waiting.get(leader)

@@ -13,6 +13,7 @@ import {
 } from '@samsa/protocol'
 import type { Input, Message } from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
+import type { BrokerTopicMeters } from '../src/metrics/topic-meters.ts'
 import { batchOf, createTopic, produce, simCluster, valuesOf } from './sim-cluster.ts'
 
 const fetchApi = { request: FetchRequest, response: FetchResponse }
@@ -177,4 +178,19 @@ test('a missing topic in a metadata request is created', async () => {
     }
     assert.fail('the topic was not created')
   })
+})
+
+test('a fetch counts as failed only if its error is unexpected', async () => {
+  let meters: BrokerTopicMeters | undefined
+  const cluster = simCluster(1, {}, undefined, { serving: (parts) => void (meters = parts.topicMeters) })
+  await cluster.ready()
+  await cluster.client(async (world, connect) => {
+    const rpc = connect()
+    await createTopic(rpc, 'orders', 1)
+    await produce(rpc, 'orders', 0, batchOf(['a'], world.clock.nowMs()))
+    await fetch(rpc, { topics: at('orders', 5) })
+    await fetch(rpc, { topics: [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: -1 }] }] })
+    rpc.close()
+  })
+  assert.deepEqual([meters?.all.failedFetchRequests.count, meters?.find('orders')?.failedFetchRequests.count], [1, 1])
 })

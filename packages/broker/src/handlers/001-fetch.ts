@@ -196,7 +196,7 @@ function answer(
     }
     sessionId = beginSession(parts.fetchSessions, context.targets, reported, options)
   }
-  countBytes(parts, call, parameters, included)
+  countReads(parts, call, parameters, included)
   parts.recordBuffers.fill(
     call.connection,
     included,
@@ -223,9 +223,15 @@ function responseBytes(context: ServedContext, reads: readonly PartitionRead[]):
   return bytes
 }
 
-function countBytes({ topicMeters, world }: BrokerParts, call: Call, { follower }: FetchParameters, reads: readonly PartitionRead[]): void {
-  for (const { partition, slice } of reads) {
-    if (partition === undefined || slice === undefined) continue
+function countReads({ topicMeters, world }: BrokerParts, call: Call, { follower }: FetchParameters, reads: readonly PartitionRead[]): void {
+  for (const { partition, slice, errorCode } of reads) {
+    if (partition === undefined) continue
+    // As in Kafka, only unexpected errors count as failures: not those of leadership, of offsets, or of an offline disk.
+    if (errorCode === code.CORRUPT_MESSAGE || errorCode === code.UNKNOWN_SERVER_ERROR) {
+      partition.meters.failedFetchRequests.count++
+      topicMeters.all.failedFetchRequests.count++
+    }
+    if (slice === undefined) continue
     if (follower === undefined) {
       partition.meters.bytesOut.count += slice.sizeBytes
       topicMeters.all.bytesOut.count += slice.sizeBytes

@@ -47,14 +47,14 @@ def topic(name):
 def metadata():
     m = admin.list_topics(timeout=10)
     return {'cluster': m.cluster_id, 'brokers': [[b.id, b.host] for b in m.brokers.values()],
-            'topics': {n: [[p.id, p.leader, p.replicas, p.isrs, str(p.error)] for p in t.partitions.values()] for n, t in sorted(m.topics.items()) if n.startswith(prefix)}}
+            'topics': {n: [{'id': p.id, 'leader': p.leader, 'replicas': p.replicas, 'isr': p.isrs, 'error': str(p.error)} for p in t.partitions.values()] for n, t in sorted(m.topics.items()) if n.startswith(prefix)}}
 
 
 step('create', lambda: each(admin.create_topics([NewTopic(topic('a'), 3, 1), NewTopic(topic('b'), 1, 1, config={'cleanup.policy': 'compact'}), NewTopic(topic('bad name'), 1, 1), NewTopic(topic('r3'), 1, 3), NewTopic(topic('c'), -1, -1)])))
 step('create again', lambda: each(admin.create_topics([NewTopic(topic('a'), 3, 1)])))
 step('validate only', lambda: each(admin.create_topics([NewTopic(topic('v'), 3, 1), NewTopic(topic('v2'), 0, 1)], validate_only=True)))
 step('metadata', metadata)
-step('describe topics', lambda: [[t.name, t.is_internal, [[p.id, p.leader.id, [r.id for r in p.replicas], [r.id for r in p.isr]] for p in t.partitions]] for t in (f.result() for f in admin.describe_topics(TopicCollection([topic('a')])).values())])
+step('describe topics', lambda: [[t.name, t.is_internal, [{'id': p.id, 'leader': p.leader.id, 'replicas': [r.id for r in p.replicas], 'isr': [r.id for r in p.isr]} for p in t.partitions]] for t in (f.result() for f in admin.describe_topics(TopicCollection([topic('a')])).values())])
 step('describe unknown topic', lambda: each(admin.describe_topics(TopicCollection([topic('nope')]))))
 step('describe cluster', lambda: (lambda c: [c.cluster_id, c.controller.id, [n.id for n in c.nodes]])(admin.describe_cluster().result()))
 step('partitions', lambda: each(admin.create_partitions([NewPartitions(topic('a'), 4), NewPartitions(topic('nope'), 4), NewPartitions(topic('b'), 1)])))

@@ -42,7 +42,10 @@ public class Calls {
         step("cluster", () -> admin.describeCluster().nodes().get());
         step("topic", () -> admin.describeTopics(List.of(name)).all().get());
         step("missing topic", () -> admin.describeTopics(List.of("none")).all().get());
-        step("log directories", () -> admin.describeLogDirs(List.of(1)).all().get().get(1).values().iterator().next().replicaInfos.get(first).offsetLag);
+        step("log directories", () -> {
+            int leader = admin.describeTopics(List.of(name)).all().get().get(name).partitions().get(0).leader().id();
+            return admin.describeLogDirs(List.of(leader)).all().get().get(leader).values().iterator().next().replicaInfos.get(first).offsetLag;
+        });
         step("groups", () -> admin.describeConsumerGroups(List.of(name, "none")).all().get());
         step("offsets", () -> admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get());
         step("ACLs", () -> admin.describeAcls(AclBindingFilter.ANY).values().get());

@@ -14,7 +14,7 @@ const directoryIds = (node: BrokerNode): string[] =>
   })
 
 /** A field with the ids of nodes, in JSON or in the output of a tool. */
-const PLACEMENT = /\b(?:leader(?:_?id)?|replicas|isrs?|controller_?id)"?[:=] ?(?:\[[^\]]*\]|\d[\d,]*)/gi
+const PLACEMENT = /\b(?:leader(?:_?id)?|replicas|isrs?|controller_?id)"?[:=] ?(?:\[[^\]]*\]|\d[\d,]*(?![\d.]))|\(id: \d+ rack/gi
 
 export const normalise = (text: string, first: BrokerNode | undefined): string => {
   // Replicas are placed at random, so only their number is compared.

@@ -331,6 +331,7 @@ export class BrokerNode {
   remove(): void {
     for (const peer of this.peers) peer.remove()
     this.#child?.kill('SIGKILL')
+    for (const stream of [this.#child?.stdout, this.#child?.stderr]) stream?.removeAllListeners('data')
     temporary.delete(this)
     rmSync(this.dir, { recursive: true, force: true, maxRetries: 3 })
   }

@@ -13,8 +13,8 @@ const directoryIds = (node: BrokerNode): string[] =>
     }
   })
 
-/** A field with the ids of nodes, in JSON or in the output of a tool. */
-const PLACEMENT = /\b(?:leader(?:_?id)?|replicas|isrs?|controller_?id)"?[:=] ?(?:\[[^\]]*\]|\d[\d,]*(?![\d.]))|\(id: \d+ rack/gi
+/** A field with the ids of nodes, in JSON or in the output of a tool, or an id behind an address. */
+const PLACEMENT = /\b(?:leader(?:_?id)?|replicas|isrs?|controller_?id)"?[:=] ?(?:\[[^\]]*\]|\d[\d,]*(?![\d.]))|(?<=:\d+ +)\((?:id: )?\d+/gi
 
 export const normalise = (text: string, first: BrokerNode | undefined): string => {
   // Replicas are placed at random, so only their number is compared.

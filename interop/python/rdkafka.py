@@ -153,6 +153,7 @@ step('after alterations', lambda: described(ConfigResource(ResourceType.TOPIC, t
 step('legacy alter', lambda: each(admin.alter_configs([ConfigResource(ResourceType.TOPIC, topic('a'), set_config={'max.message.bytes': '5000'})])))
 step('after legacy alter', lambda: described(ConfigResource(ResourceType.TOPIC, topic('a')), ['max.message.bytes', 'cleanup.policy']))
 step('scram upsert', lambda: each(admin.alter_user_scram_credentials([UserScramCredentialUpsertion('carl', ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), b'pw', b'salt')])))
+time.sleep(0.5)
 step('scram describe', lambda: [[k, str(f.result().scram_credential_infos[0].mechanism), f.result().scram_credential_infos[0].iterations] for k, f in admin.describe_user_scram_credentials(['carl']).items()])
 step('scram delete', lambda: each(admin.alter_user_scram_credentials([UserScramCredentialDeletion('carl', ScramMechanism.SCRAM_SHA_256)])))
 step('scram delete again', lambda: each(admin.alter_user_scram_credentials([UserScramCredentialDeletion('carl', ScramMechanism.SCRAM_SHA_256)])))

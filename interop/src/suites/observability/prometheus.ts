@@ -14,6 +14,8 @@ import type { Suite, Transcript } from '../../harness/suite.ts'
 const read = (path: string): string => readFileSync(join(repositoryDir, path), 'utf8')
 /** They need a SASL listener, or a recent election or load. */
 const OCCASIONAL = /authentication|expired_connections|election_latency|partition_load_time/
+/** These nodes have no tiered storage. */
+const TIERED = /remote(?!time)/
 
 class Prometheus extends Server {
   /** By the default ports in prometheus.yml. */
@@ -139,7 +141,7 @@ async function checkNames(server: Prometheus, log: Transcript): Promise<void> {
   const scraped = await server.get<string[]>('label/__name__/values')
   const missing = (text: string): string[] =>
     (text.match(/\b(kafka|samsa|burrow)_\w+/g) ?? []).filter(
-      (name) => !scraped.includes(name) && !scraped.includes(`${name}_info`) && !OCCASIONAL.test(name),
+      (name) => !scraped.includes(name) && !scraped.includes(`${name}_info`) && !OCCASIONAL.test(name) && !TIERED.test(name),
     )
   log.equal('missing for alerts', missing(read('deploy/monitoring/alerts.yml')), [])
   log.equal('missing from the reference', missing(read('docs/reference/metrics.md').replace(/## What Samsa lacks.*/s, '')), [])

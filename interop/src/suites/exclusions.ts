@@ -44,7 +44,7 @@ export const NOT_ON_THREE: Exclusions = {
   `,
   'pipelines-cluster is its form for three nodes': 'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',
   'it sends raw frames to one node, which must lead every partition and group': `
-    protocol-* fetch-sessions frames *-frames permissions security-judge fuzz
+    protocol-* fetch-sessions frames *-frames permissions security-judge fuzz transactions
   `,
   'it reads, damages or hands over the files of one node; the mixed suites and chaos do so in clusters': `
     files compaction* crash *-group-handover coordinator-handover storage-tool tools-internals tools-metadata-shell tiered-small-disk

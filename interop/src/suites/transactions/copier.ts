@@ -1,36 +1,23 @@
 // Apache's TransactionalMessageCopier, as its system tests use it: two copy a topic, abort at random, and the broker is killed meanwhile.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import { Kafka } from '@samsa/client'
 import { kafkaJars } from '../../harness/artifacts.ts'
 import { exited, sleep, start } from '../../harness/children.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
-import { batch } from '../../wire/batch.ts'
-import { Speaker } from '../../wire/exchange.ts'
 
 const PARTITIONS = 2
 const MOST_STARTS = 10
 
-const createTopics = async (speaker: Speaker, names: readonly string[]): Promise<void> => {
-  await speaker.ask('CreateTopics', 5, {
-    timeoutMs: 10_000,
-    topics: names.map((name) => ({ name, numPartitions: PARTITIONS, replicationFactor: 1 })),
-  })
-  await sleep(1000)
-}
-
-/** Records 0, 1, 2, … in each partition. */
-const fill = async (speaker: Speaker, topic: string, count: number): Promise<void> => {
-  for (let index = 0; index < PARTITIONS; index++) {
-    for (let from = 0; from < count; from += 500) {
-      const records = Array.from({ length: Math.min(500, count - from) }, (_, at) => ({ key: `${index}`, value: `${from + at}` }))
-      const answer = await speaker.ask('Produce', 9, {
-        acks: -1,
-        timeoutMs: 5000,
-        topicData: [{ name: topic, partitionData: [{ index, records: batch({ records, baseTimestamp: Date.now() }) }] }],
-      })
-      const [found] = typeof answer === 'string' ? [] : (answer['responses'] as { partitionResponses: { errorCode: number }[] }[])
-      if (found?.partitionResponses[0]?.errorCode !== 0) throw new Error('the input cannot be written')
-    }
-  }
+/** Creates both topics. Each partition of the input gets the records 0, 1, 2, … */
+const prepare = async (bootstrapServers: string, input: string, output: string, count: number): Promise<void> => {
+  const kafka = new Kafka({ bootstrapServers })
+  await using admin = kafka.admin()
+  await using producer = kafka.producer({ allowAutoCreateTopics: false })
+  ;(await admin.createTopics([input, output].map((name) => ({ name, partitions: PARTITIONS })))).all()
+  for (let partition = 0; partition < PARTITIONS; partition++)
+    await Promise.all(
+      Array.from({ length: count }, (_, at) => producer.send({ topic: input, partition, key: `${partition}`, value: `${at}` })),
+    )
 }
 
 /** A copier that times out during a broker restart is started again; its successor fences what it left. */
@@ -126,10 +113,7 @@ interface Round {
 const copy = async (context: SuiteContext, { name, count, kills, isGroup }: Round): Promise<void> => {
   const { node } = context
   const [input, output] = [`${name}-in`, `${name}-out`]
-  const speaker = new Speaker(node.port)
-  await createTopics(speaker, [input, output])
-  await fill(speaker, input, count)
-  speaker.end()
+  await prepare(node.bootstrap, input, output, count)
   const jars = await kafkaJars()
   const copiers = Array.from({ length: PARTITIONS }, (_, index) => {
     const common = ['--broker-list', node.bootstrap, '--input-topic', input, '--output-topic', output, '--input-partition', String(index)]

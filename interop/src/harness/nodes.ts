@@ -243,7 +243,6 @@ export class BrokerNode {
     const address = `localhost:${port ?? (await freePort())}`
     const listeners = `${this.#settings['listeners']},${name}://${address}`
     const protocols = `${this.#settings['listener.security.protocol.map']},${name}:${protocol}`
-    for (const peer of this.peers) await peer.addListener(name, protocol)
     this.configure({ listeners, 'advertised.listeners': listeners, 'listener.security.protocol.map': protocols })
     return address
   }
@@ -251,8 +250,17 @@ export class BrokerNode {
   /** Formats the directories that are not formatted yet. `flags` are for the storage tool. */
   async format(flags: readonly string[] = ['--standalone']): Promise<void> {
     const chosen = this.peers.length > 0 ? flags.filter((flag) => flag !== '--standalone') : flags
-    for (const peer of this.peers) peer.target = this.target
+    for (const peer of this.peers) await peer.#resemble(this)
     await Promise.all([this, ...this.peers].map((node) => node.#format(chosen)))
+  }
+
+  /** Takes the implementation of the first node, and its other listeners with ports of its own. */
+  async #resemble(first: BrokerNode): Promise<void> {
+    this.target = first.target
+    let listeners = this.#settings['listeners'] ?? ''
+    for (const [, name, host] of (first.#settings['listeners'] ?? '').matchAll(/(\w+):\/\/([^,]*):\d+/g))
+      if (!`,${listeners}`.includes(`,${name}:`)) listeners += `,${name}://${host}:${await freePort()}`
+    this.configure({ listeners, 'advertised.listeners': listeners })
   }
 
   async #format(flags: readonly string[]): Promise<void> {

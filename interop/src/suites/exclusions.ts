@@ -44,12 +44,12 @@ export const NOT_ON_THREE: Exclusions = {
   `,
   'pipelines-cluster is its form for three nodes': 'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',
   'it sends raw frames to one node, which must lead every partition and group': `
-    protocol-* fetch-sessions frames *-frames permissions security-judge fuzz transactions
+    protocol-* fetch-sessions frames *-frames permissions security-judge fuzz transactions streams-custom-assignor
   `,
   'it reads, damages or hands over the files of one node; the mixed suites and chaos do so in clusters': `
     files compaction* crash *-group-handover coordinator-handover storage-tool tools-internals tools-metadata-shell tiered-small-disk
   `,
-  'it measures one node or limits its rate': 'login-storm quota-rates console-scale client-soak prometheus',
+  'it measures one node, or reads its metrics': 'login-storm quota-rates console-scale client-soak prometheus traces client-telemetry',
   'the tests of this client expect one broker with fixed ports': 'kafka-go-tests kafkajs-specs',
 }
 

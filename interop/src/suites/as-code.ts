@@ -115,7 +115,7 @@ topics:
   fine:
   shop.orders: { partitions: 2 }
   typo: { configs: { retension.ms: 1 } }
-  wide: { replicationFactor: 3 }
+  wide: { replicationFactor: 4 }
   no spaces:
 schemas: { shop.orders-value: other.avsc }
 quotas: [{ ip: 127.0.0.2, producer_byte_rate: 1 }]

@@ -15,11 +15,13 @@ export const serializers: Suite = {
   name: 'serializers',
   title: "Confluent's Python and JavaScript serializers read our records and write the same bytes, which a validating broker accepts",
   ownNode: true,
-  async run({ log }) {
+  async run({ log, nodes }) {
     const address = `127.0.0.1:${await freePort()}`
     const topics = cases.flatMap(({ name }) => [name, `${name}-python`, `${name}-javascript`])
     const rules = Object.fromEntries(topics.map((topic) => [`schema.validation.value.${topic}`, 'payload']))
-    const node = await BrokerNode.start('samsa', { settings: { 'registry.listener': address, ...rules } })
+    // Peers have no registry of their own.
+    const peers = nodes > 1 ? { 'schema.validation.registry.url': `http://${address}` } : {}
+    const node = await BrokerNode.start('samsa', { settings: { 'registry.listener': address, ...peers, ...rules } })
     try {
       await exchange(log, `http://${address}`, node.bootstrap)
     } finally {

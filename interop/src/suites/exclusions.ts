@@ -42,6 +42,7 @@ export const NOT_ON_THREE: Exclusions = {
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster login-cluster
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed delays-* tools-cluster
   `,
+  'it has the Kerberos principal of one node and counts the logins there; login-cluster is its form for clusters': 'logins',
   'pipelines-cluster is its form for three nodes': 'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',
   'it sends raw frames to one node, which must lead every partition and group': `
     protocol-* fetch-sessions frames *-frames permissions security-judge fuzz transactions streams-custom-assignor

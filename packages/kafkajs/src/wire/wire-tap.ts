@@ -29,6 +29,15 @@ export interface WireListener {
 
 const REQUEST_HEAD_BYTES = 8
 const RESPONSE_HEAD_BYTES = 4
+/** The native client starts its own timeout shortly before the request is written. */
+const TIMEOUT_LEAD_MS = 10
+
+interface Waiting {
+  readonly request: SeenRequest
+  timer?: Timer
+  /** On the monotonic clock. Infinity if there is no timeout, or it has been reported. */
+  timeoutAtMs: number
+}
 
 /**
  * Observes the sockets of the native client and reports their requests and responses to a listener. The events of kafkajs for requests, fetches and
@@ -51,7 +60,7 @@ class ConnectionTap {
   readonly #clock: Clock
   readonly #listener: WireListener
   /** The requests without a response by correlation id, in the order in which they were sent. */
-  readonly #waiting = new Map<number, { readonly request: SeenRequest; readonly timer: Timer | undefined }>()
+  readonly #waiting = new Map<number, Waiting>()
   readonly #requests: FrameScanner
   readonly #responses: FrameScanner
 
@@ -96,6 +105,9 @@ class ConnectionTap {
       return inner.write(chunks, released)
     }
     const destroy = (): void => {
+      // A timeout closes the connection, often before the timer here has run.
+      const soonMs = this.#clock.monotonicMs() + TIMEOUT_LEAD_MS
+      for (const waiting of this.#waiting.values()) if (waiting.timeoutAtMs <= soonMs) this.#timedOut(waiting)
       this.#closed()
       inner.destroy()
     }
@@ -133,10 +145,16 @@ class ConnectionTap {
       sentAtMs: this.#clock.nowMs(),
     }
     const timeoutMs = this.#listener.timeoutMs?.()
-    const timer = timeoutMs === undefined ? undefined : this.#clock.after(timeoutMs, () => this.#listener.timedOut?.(request))
-    this.#waiting.set(request.correlationId, { request, timer })
+    const waiting: Waiting = { request, timeoutAtMs: this.#clock.monotonicMs() + (timeoutMs ?? Infinity) }
+    if (timeoutMs !== undefined) waiting.timer = this.#clock.after(timeoutMs, () => this.#timedOut(waiting))
+    this.#waiting.set(request.correlationId, waiting)
     this.#listener.sent?.(request)
     this.#listener.waiting?.(this.#broker, this.#waiting.size)
+  }
+
+  #timedOut(waiting: Waiting): void {
+    waiting.timeoutAtMs = Infinity
+    this.#listener.timedOut?.(waiting.request)
   }
 
   #answered(frame: Buffer, bytes: number): void {

@@ -20,5 +20,6 @@ const passed = await runSteps([
   ['packages', node, ['scripts/pack-check.ts']],
   ['release', node, ['scripts/release-check.ts']],
   ['interop', node, ['interop/src/main.ts', '--nightly']],
+  ['interop on three nodes', node, ['interop/src/main.ts', '--nodes', '3']],
 ])
 if (!passed) process.exitCode = 1

@@ -40,7 +40,8 @@ export const NOT_ON_THREE: Exclusions = {
   'it starts a cluster itself': `
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster login-cluster
-    console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed delays-* tools-cluster
+    console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
+    delays-* tools-cluster
   `,
   'it has the Kerberos principal of one node and counts the logins there; login-cluster is its form for clusters': 'logins',
   'pipelines-cluster is its form for three nodes': 'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',
@@ -51,7 +52,8 @@ export const NOT_ON_THREE: Exclusions = {
     files compaction* crash *-group-handover coordinator-handover storage-tool tools-internals tools-metadata-shell tiered-small-disk
   `,
   'it measures one node, or reads its metrics': 'login-storm quota-rates console-scale client-soak prometheus traces client-telemetry',
-  'the tests of this client expect one broker with fixed ports': 'kafka-go-tests kafkajs-specs',
+  'the tests of this client expect one broker with fixed ports': 'kafka-go-tests',
+  'it maps the ports of the specs to one node, so those for three brokers fail with both clients': 'kafkajs-specs',
 }
 
 /** The names and patterns of a table. */

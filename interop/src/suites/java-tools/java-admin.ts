@@ -14,8 +14,13 @@ export const javaAdmin: Suite = {
   title: 'Offsets, records, log directories, elections, reassignments, features, quorum, cluster: the tools and their errors',
   smoke: true,
   async run(context) {
-    const { node } = context
-    await quietly(context, 'TopicCommand --create --topic counted --partitions 2')
+    const { node, nodes } = context
+    const unknownBroker = nodes + 1
+    /** In a cluster, any node may be the active controller. */
+    const anyController = (text: string): string =>
+      nodes === 1 ? text : text.replaceAll(/(?<=Local controller )\d+|^\d+(?= .* (?:Leader|Follower)\b)/gm, 'N')
+    // The reassignments below expect both partitions on the first node.
+    await quietly(context, 'TopicCommand --create --topic counted --replica-assignment 1,1')
     await quietly(
       context,
       'ConsoleProducer --topic counted --reader-property parse.key=true --reader-property key.separator=:',
@@ -93,8 +98,14 @@ export const javaAdmin: Suite = {
       ClusterTool list-endpoints --include-fenced-brokers
       ClusterTool unregister --id 9
     `.replaceAll('\n      FeatureCommand', `\n      FeatureCommand --bootstrap-server ${node.bootstrap}`),
-      { clean: (text) => text.replaceAll(/(Epoch: )\d+/g, '$1<epoch>').replaceAll(/"size":\d+/g, '"size":<n>') },
+      {
+        clean: (text) =>
+          anyController(text)
+            .replaceAll(/(Epoch: )\d+/g, '$1<epoch>')
+            .replaceAll(/"size":\d+/g, '"size":<n>'),
+      },
     )
+    const quorum = (text: string): string => anyController(withoutLags(text))
     for (const line of [
       'describe --status',
       'describe --replication',
@@ -136,13 +147,13 @@ export const javaAdmin: Suite = {
     )
     await tool(
       context,
-      `ReassignPartitionsCommand --generate --topics-to-move-json-file ${topics} --broker-list 1,2`,
+      `ReassignPartitionsCommand --generate --topics-to-move-json-file ${topics} --broker-list 1,${unknownBroker}`,
       named('reassign: generate with an unknown broker'),
     )
     for (const [name, file] of [
       ['in place', plan('r1.json', move('counted', 0, 1))],
       ['unknown broker', plan('r2.json', move('counted', 0, 9))],
-      ['two brokers', plan('r3.json', move('counted', 0, 1, 2))],
+      ['two brokers', plan('r3.json', move('counted', 0, 1, unknownBroker))],
       ['unknown topic', plan('r4.json', move('no-such', 0, 1))],
       ['unknown partition', plan('r5.json', move('counted', 9, 1))],
       ['no replicas', plan('r6.json', move('counted', 0))],
@@ -161,14 +172,18 @@ export const javaAdmin: Suite = {
       context,
       'TransactionsCommand --bootstrap-server BROKER describe-producers --topic counted --partition 0'.replace('BROKER', node.bootstrap),
       {
-        clean: (text) => text.replaceAll(/\b\d{13}\b/g, '<ms>').replaceAll(/[ \t]+/g, ' '),
+        clean: (text) => {
+          const table = text.replaceAll(/\b\d{13}\b/g, '<ms>').replaceAll(/[ \t]+/g, ' ')
+          // Each node hands out producer ids from a block of its own.
+          return nodes === 1 ? table : table.replaceAll(/^\d+/gm, 'N')
+        },
       },
     )
   },
 }
 
 /** Times and lags of the moment. */
-const quorum = (text: string): string =>
+const withoutLags = (text: string): string =>
   text
     .replaceAll(/(LeaderEpoch|HighWatermark|MaxFollowerLag|MaxFollowerLagTimeMs):\s+-?\d+/g, '$1: <n>')
     .replaceAll(/^(\d+\s+\S+)\s+\d+\s+\d+\s+.*?\b(Leader|Follower|Observer)\b/gm, '$1 <n> <n> <times> $2')

@@ -26,13 +26,15 @@ const anyNumbers = (text: string): string =>
     .replaceAll(/samsa-interop-\w+-\w+/g, 'DIR')
     .replaceAll(/[\w-]{22}(?![\w-])/g, 'ID')
     .replaceAll(/\d+ */g, 'N')
-const noMilliseconds = (text: string): string =>
-  text.replaceAll(/(LastFetchTimestamp|LastCaughtUpTimestamp):\s*\d+/g, '$1: N').replaceAll(/\b\d{13}\b/g, 'T')
+const noEpochs = (text: string): string => text.replaceAll(/(?<=Epoch: )\d+/g, 'N')
+/** In a cluster, any node may be the active controller. */
+const anyController = (text: string): string => text.replaceAll(/(?<=Local controller )\d+/g, 'N')
 
 /** Everything about the cluster itself. */
-export const adminLines: readonly TwinStep[] = [
+export const adminLines = (nodes: number): TwinStep[] => [
   files,
-  'kafka-topics --create --topic moved --partitions 2',
+  // The plans leave both partitions on the first node. tools-cluster moves replicas.
+  `kafka-topics --create --topic moved ${nodes === 1 ? '--partitions 2' : '--replica-assignment 1,1'}`,
   'kafka-topics --create --topic kept --partitions 1',
   ['kafka-console-producer --topic kept --sync', { stdin: 'a\n' }],
   'kafka-reassign-partitions --list',
@@ -55,12 +57,12 @@ export const adminLines: readonly TwinStep[] = [
   'kafka-cluster cluster-id',
   'kafka-cluster list-endpoints --controller',
   'kafka-cluster unregister --id 99',
-  ['kafka-features --before describe', { clean: anyNumbers }],
-  'kafka-features --before upgrade --feature bogus=3',
+  ['kafka-features --before describe', { clean: noEpochs }],
+  ['kafka-features --before upgrade --feature bogus=3', nodes === 1 ? {} : { clean: anyController }],
   'kafka-features --before bogus',
   'kafka-features --before downgrade --feature group.version=0 --dry-run',
   ['kafka-metadata-quorum --before describe --status', { clean: anyNumbers }],
-  ['kafka-metadata-quorum --before describe --replication', { clean: (text) => noMilliseconds(anyNumbers(text)) }],
+  ['kafka-metadata-quorum --before describe --replication', { clean: anyNumbers }],
   'kafka-metadata-quorum --before remove-controller --controller-id 1',
   'kafka-acls --list',
   'kafka-acls --add --topic moved --allow-principal User:alice --operation Read',

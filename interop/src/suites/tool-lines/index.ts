@@ -18,12 +18,15 @@ import { topicLines } from './topics.ts'
 import { transactionLines } from './transactions.ts'
 import { usageLines } from './usage.ts'
 
-const suite = (name: string, steps: readonly TwinStep[], settings: Settings = {}): Suite => ({
+/** A function gets the number of nodes. */
+type Lines = readonly TwinStep[] | ((nodes: number) => readonly TwinStep[])
+
+const suite = (name: string, lines: Lines, settings: Settings = {}): Suite => ({
   name: `tools-${name}`,
   title: `Apache's tools compared with ours: ${name}`,
   ownNode: true,
   async run(context) {
-    await twins(context, steps, { settings })
+    await twins(context, typeof lines === 'function' ? lines(context.nodes) : lines, { settings })
   },
 })
 

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { sleep } from '../../harness/children.ts'
 import type { TwinStep } from '../../harness/twin-tools.ts'
 
 const reset = (options: string): string => `kafka-streams-application-reset --application-id app ${options}`
@@ -48,6 +49,8 @@ export const streamsResetLines: readonly TwinStep[] = [
   'kafka-topics --create --topic app-most-changelog --partitions 1',
   reset('--internal-topics app-output'),
   reset('--internal-topics app-more-changelog'),
+  // The next line may ask a broker that has not yet learnt of the deletion.
+  () => sleep(500),
   reset('--dry-run --force'),
   'kafka-topics --list',
   reset('--to-latest --to-earliest'),

@@ -10,23 +10,29 @@ const settled = (text: string): string =>
     .replaceAll('PrepareCommit ', 'CompleteCommit')
     .replaceAll(/\s*\tpaid-0\s*$/gm, '')
 
+/** The columns of the coordinator and the producer id. In a cluster any node may coordinate, and each has its own block of ids. */
+const OWN_IDS = /^\d+ *(?=\t)|(?<=\bpay +\t|^pay +\t\d+ *\t)\d+ */gm
+
 /** A transaction that ended, and what the tool says about it and about what is not there. */
-export const transactionLines: readonly TwinStep[] = [
-  'kafka-topics --create --topic paid --partitions 1',
-  `${AT} list`,
-  [
-    'kafka-producer-perf-test --topic paid --num-records 20 --record-size 20 --throughput -1 --transactional-id pay --transaction-duration-ms 60000',
-    { clean: timeless },
-  ],
-  [`${AT} list`, { clean: settled }],
-  [`${AT} describe --transactional-id pay`, { clean: settled }],
-  `${AT} describe --transactional-id none`,
-  [`${AT} describe-producers --topic paid --partition 0`, { clean: timeless }],
-  `${AT} find-hanging --topic paid --partition 0`,
-  `${AT} find-hanging --broker-id 1 --max-transaction-timeout 5`,
-  `${AT} find-hanging`,
-  `${AT} abort --topic paid --partition 0 --start-offset 5`,
-  `${AT} abort --topic paid --partition 0`,
-  `${AT} list --duration-filter 1000000`,
-  `${AT} bogus`,
-]
+export function transactionLines(nodes: number): TwinStep[] {
+  const anyIds = (text: string): string => (nodes === 1 ? text : text.replaceAll(OWN_IDS, 'N'))
+  return [
+    'kafka-topics --create --topic paid --partitions 1',
+    `${AT} list`,
+    [
+      'kafka-producer-perf-test --topic paid --num-records 20 --record-size 20 --throughput -1 --transactional-id pay --transaction-duration-ms 60000',
+      { clean: timeless },
+    ],
+    [`${AT} list`, { clean: (text) => anyIds(settled(text)) }],
+    [`${AT} describe --transactional-id pay`, { clean: (text) => anyIds(settled(text)) }],
+    `${AT} describe --transactional-id none`,
+    [`${AT} describe-producers --topic paid --partition 0`, { clean: (text) => anyIds(timeless(text)) }],
+    `${AT} find-hanging --topic paid --partition 0`,
+    `${AT} find-hanging --broker-id 1 --max-transaction-timeout 5`,
+    `${AT} find-hanging`,
+    `${AT} abort --topic paid --partition 0 --start-offset 5`,
+    `${AT} abort --topic paid --partition 0`,
+    `${AT} list --duration-filter 1000000`,
+    `${AT} bogus`,
+  ]
+}

@@ -94,9 +94,11 @@ class Scene {
 
   async begin(): Promise<void> {
     const speaker = new Speaker(this.#node.port)
+    // The source talks only to this node, so it must lead all partitions. Any node may coordinate the group.
+    const assignments = Array.from({ length: PARTITIONS }, (_, partitionIndex) => ({ partitionIndex, brokerIds: [this.#node.id] }))
     await speaker.ask('CreateTopics', 7, {
       timeoutMs: 10_000,
-      topics: [{ name: this.#name, numPartitions: PARTITIONS, replicationFactor: 1 }],
+      topics: [{ name: this.#name, numPartitions: -1, replicationFactor: -1, assignments }],
     })
     speaker.end()
     await sleep(500)
@@ -129,7 +131,7 @@ class Scene {
     for (let waited = 0; waited < 300 && !this.ledger.hasAll(ends); waited++) await sleep(100)
     clearInterval(this.#timer)
     const { log } = this.#context
-    log.equal(`${this.#name}: partitions`, ends.length, PARTITIONS)
+    log.equal(`${this.#name}: partitions with records`, ends.filter((end) => end > 0).length, PARTITIONS)
     log.check(`${this.#name}: nothing is lost`, this.ledger.missing(ends) === '', this.ledger.missing(ends))
     for (const member of this.#members) log.check(`${this.#name}: ${member.name} lives`, member.isAlive, () => member.output)
     await Promise.all([...this.#members].map((member) => member.leave()))

@@ -164,7 +164,7 @@ async function handover(scene: Scene): Promise<void> {
 
 /** The checkpoints and heartbeats under the first aliases are now those of Apache Kafka's MirrorMaker. */
 async function outage({ log, sites: [apache, samsa], mirrors: [mirror], copies }: Scene): Promise<void> {
-  await apache.node.kill()
+  await Promise.all([apache.node, ...apache.node.peers].map((node) => node.kill()))
   const plan = await mirror.failover('audit', 0, '--execute', '--accept-loss')
   log.check(
     'a failover without the source',

@@ -9,7 +9,7 @@ import type { Target } from '../../harness/nodes.ts'
 
 export type Two<T> = readonly [T, T]
 
-/** MirrorMaker of Apache Kafka or of Samsa, which copies the topic `orders` both ways between two single nodes. */
+/** MirrorMaker of Apache Kafka or of Samsa, which copies the topic `orders` both ways between the clusters of two nodes. */
 export class MirrorProcess implements AsyncDisposable {
   /** The implementation of the next start. */
   target: Target
@@ -40,7 +40,7 @@ export class MirrorProcess implements AsyncDisposable {
         `${alias}.scheduled.rebalance.max.delay.ms=0`,
         `${alias}.plugin.discovery=service_load`,
       ]),
-      ...replicated.map((prefix) => `${prefix}replication.factor=1`),
+      ...replicated.map((prefix) => `${prefix}replication.factor=${1 + nodes[0].peers.length}`),
       ...['refresh.groups', 'emit.checkpoints'].map((job) => `${job}.interval.seconds=3`),
       'plugin.discovery=service_load',
       'offset.storage.partitions=3',

@@ -54,7 +54,7 @@ export class Follower {
   }
 }
 
-/** A cluster of one node, with a producer of numbers. */
+/** A node and its peers, with a producer of numbers. */
 export class Site implements AsyncDisposable {
   readonly node: BrokerNode
   readonly kafka: Kafka

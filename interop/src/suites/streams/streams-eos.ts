@@ -47,9 +47,12 @@ class Program {
   }
 }
 
-const createTopics = async (port: number, names: readonly string[], numPartitions: number): Promise<void> => {
-  const speaker = new Speaker(port)
-  await speaker.ask('CreateTopics', 5, { timeoutMs: 20_000, topics: names.map((name) => ({ name, numPartitions, replicationFactor: 1 })) })
+const createTopics = async ({ node, nodes }: SuiteContext, names: readonly string[], numPartitions: number): Promise<void> => {
+  const speaker = new Speaker(node.port)
+  await speaker.ask('CreateTopics', 5, {
+    timeoutMs: 20_000,
+    topics: names.map((name) => ({ name, numPartitions, replicationFactor: nodes })),
+  })
   speaker.end()
   await sleep(1000)
 }
@@ -75,7 +78,7 @@ const smokeTopics = [
 const smokeTest = async (context: SuiteContext, dir: string, kills: number): Promise<void> => {
   const { node } = context
   const name = kills === 0 ? 'smoke test' : 'smoke test with kills'
-  await createTopics(node.port, smokeTopics, 2)
+  await createTopics(context, smokeTopics, 2)
   const [keys, records, seconds] = context.smoke ? [10, 200, 15] : [20, 500, 40]
   const clients: Program[] = []
   for (const index of [0, 1]) {
@@ -87,7 +90,7 @@ const smokeTest = async (context: SuiteContext, dir: string, kills: number): Pro
     }
     const more = {
       'session.timeout.ms': '10000',
-      'replication.factor': '1',
+      'replication.factor': `${context.nodes}`,
       'num.standby.replicas': '0',
       'transaction.timeout.ms': '60000',
     }
@@ -125,7 +128,7 @@ const smokeTest = async (context: SuiteContext, dir: string, kills: number): Pro
 
 const wordCount = async (context: SuiteContext, dir: string): Promise<void> => {
   const { node } = context
-  await createTopics(node.port, ['wc-lines', 'wc-counts'], 3)
+  await createTopics(context, ['wc-lines', 'wc-counts'], 3)
   const [count, seconds] = context.smoke ? [3000, 10] : [20_000, 25]
   const application = await Program.start('word count', 'StreamsExam', ['count', node.bootstrap, join(dir, 'word-count')])
   const writer = await Program.start('writer', 'StreamsExam', ['lines', node.bootstrap, String(count), String(seconds)])

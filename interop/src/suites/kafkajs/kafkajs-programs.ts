@@ -1,12 +1,10 @@
 // Published packages that were written for kafkajs, each in a small program: it must print the same with @samsa/kafkajs in kafkajs's place.
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import kafkajs from 'kafkajs'
+import { Kafka } from '@samsa/client'
 import { cacheDir, interopDir, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
 import type { Suite } from '../../harness/suite.ts'
-
-const { Kafka } = kafkajs
 
 const PACKAGES = [
   'kafkajs@2.2.4',
@@ -77,17 +75,16 @@ export const kafkaJsPrograms: Suite = {
   title: 'packages written for kafkajs (OpenTelemetry, NestJS, fastify, …), with kafkajs and with @samsa/kafkajs in its place',
   async run(context) {
     await install()
-    const admin = new Kafka({ brokers: [context.node.bootstrap], logLevel: 0 }).admin()
-    await admin.connect()
+    // kafkajs's createTopics fails if the broker that it asks next does not know the topic yet.
+    await using admin = new Kafka({ bootstrapServers: context.node.bootstrap }).admin()
     const names = readdirSync(programs).sort()
     for (const program of names.filter((name) => context.nightly || SMOKE.test(name))) {
       const [theirTopic, ourTopic] = ['theirs', 'ours'].map((who) => context.topic(`${who}-${program.replace(/\W/g, '-')}`))
-      await admin.createTopics({ topics: [theirTopic, ourTopic].map((topic = '') => ({ topic, numPartitions: 1 })) })
+      ;(await admin.createTopics([theirTopic, ourTopic].map((name = '') => ({ name, partitions: 1 })))).all()
       const theirs = await outputOf(program, 'kafkajs', context.node.bootstrap, theirTopic ?? '')
       const ours = await outputOf(program, 'samsa', context.node.bootstrap, ourTopic ?? '')
       context.log.check(`${program} runs on kafkajs`, !/^exit \d+$/m.test(theirs), theirs)
       context.log.equal(program, ours.split('\n'), theirs.split('\n'))
     }
-    await admin.disconnect()
   },
 }

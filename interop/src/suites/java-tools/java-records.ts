@@ -1,11 +1,13 @@
-import { createHash } from 'node:crypto'
-import { readFileSync, readdirSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Suite } from '../../harness/suite.ts'
 import { quietly, script, tool } from '../../harness/tool-script.ts'
 
 const lines = (from: number, to: number): string =>
   Array.from({ length: to - from }, (_, index) => `key${(from + index) % 7}:value ${from + index}\n`).join('')
+
+/** What DumpLogSegments says of a damaged file. It reports indexes on standard error, and still ends with 0. */
+const DAMAGE = /isvalid: false|invalid bytes|Mismatches in|timestamp mismatch|out of order timestamp|indexed offsets are not found/
 
 export const javaRecords: Suite = {
   name: 'java-records',
@@ -129,7 +131,7 @@ export const javaRecords: Suite = {
             join(dir, `${base}.${kind}`),
             ...(kind === 'log' ? ['--deep-iteration'] : []),
           ])
-          const bad = /Mismatches|isvalid: false|Found .* out of order|does not end|non-monotonic/i.exec(outcome.stdout)
+          const bad = DAMAGE.exec(outcome.stdout + outcome.stderr)
           context.log.check(
             `DumpLogSegments accepts ${topic}/${base}.${kind}`,
             outcome.code === 0 && !bad,
@@ -138,7 +140,6 @@ export const javaRecords: Suite = {
         }
       }
     }
-    const digest = createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 8)
-    context.log.check('the log file has content', digest !== 'e3b0c442')
+    context.log.check('the log file has content', statSync(file).size > 0)
   },
 }

@@ -1,5 +1,5 @@
 // kafkajs's own specs, run by Jest on kafkajs itself and on @samsa/kafkajs: what passes there and not here must be in the list of reasons.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheDir, interopDir } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
@@ -64,6 +64,7 @@ async function packages(): Promise<string> {
 async function verdicts(face: Face, source: string, ports: NodeJS.ProcessEnv): Promise<Verdict[]> {
   const modules = await packages()
   const report = join(cacheDir, 'kafkajs-specs', `${face}.json`)
+  rmSync(report, { force: true })
   const args = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', join(modules, 'jest/bin/jest.js')]
   const options = ['-c', join(specsDir, 'jest.config.cjs'), '--forceExit', '--json', '--outputFile', report]
   const { KAFKAJS_FILES, KAFKAJS_TESTS = '' } = process.env
@@ -169,6 +170,7 @@ export const kafkaJsSpecs: Suite = {
       const missing = [...there.values()].filter((each) => !here.has(keyOf(each)))
       const both = [...there.keys()].filter((key) => here.has(key)).length
       context.log.note(`${there.size} pass on kafkajs, ${both} of them here; ${here.size - both} pass here alone\n${table(theirs, ours)}`)
+      context.log.check('specs pass on kafkajs', there.size > 0, theirs[0]?.message)
       for (const each of missing) {
         const reason = reasonFor(each.file, each.test)
         if (reason !== undefined) context.log.note(`not here: ${keyOf(each)}: ${reason}`)

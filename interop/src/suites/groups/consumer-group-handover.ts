@@ -1,5 +1,5 @@
 // Apache Kafka continues Samsa's consumer groups and the reverse. Members keep their epochs.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { sleep } from '../../harness/children.ts'
@@ -19,7 +19,8 @@ const TOPICS = { 'hand-one': 5, 'hand-two': 1 }
 
 /** Three nodes on one directory, one after another. The responses must not depend on the order of the implementations. */
 async function handOver(context: SuiteContext, targets: readonly Target[], isKilled: boolean): Promise<void> {
-  const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-groups-'))
+  await using owned = new AsyncDisposableStack()
+  const dir = owned.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-interop-groups-'))).path
   const first = await BrokerNode.prepare(targets[0] ?? 'samsa', { dir, settings })
   await first.format()
   const a = { name: 'a', memberId: 'member-a', epoch: 0, owned: [] }
@@ -28,7 +29,7 @@ async function handOver(context: SuiteContext, targets: readonly Target[], isKil
   let round = 0
   for (const target of targets) {
     round++
-    const node = await BrokerNode.prepare(target, { dir, settings })
+    const node = owned.adopt(await BrokerNode.prepare(target, { dir, settings }), (each) => each.kill())
     await node.start()
     await ready(node)
     const group = new GroupDialogue(context, node.port, 'handed')
@@ -74,7 +75,6 @@ async function handOver(context: SuiteContext, targets: readonly Target[], isKil
     if (isKilled) await node.kill()
     else await node.stop()
   }
-  rmSync(dir, { recursive: true, force: true })
 }
 
 export const consumerGroupHandover: Suite = {

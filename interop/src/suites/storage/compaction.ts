@@ -391,8 +391,8 @@ const exchange = async (context: SuiteContext, first: Target, second: Target, is
     if (isRecorded) await context.log.step(name, () => output)
     else seen.set(name, output)
   }
+  let node = await BrokerNode.prepare(first, { dir, settings: SETTINGS })
   try {
-    let node = await BrokerNode.prepare(first, { dir, settings: SETTINGS })
     await node.format()
     await node.start(180_000)
     let writer = new Writer(node.port, startMs, 0)
@@ -446,6 +446,7 @@ const exchange = async (context: SuiteContext, first: Target, second: Target, is
     context.log.equal(`${label}: ${first} stops again`, (await node.stop()) === 124, false)
     for (const topic of Object.keys(TOPICS)) await dump(context, node, topic, `${label}, cleaned again`)
   } finally {
+    await node.kill()
     rmSync(dir, { recursive: true, force: true })
   }
 }

@@ -125,8 +125,8 @@ const other = (target: Target): Target => (target === 'kafka' ? 'samsa' : 'kafka
 const exchange = async (context: SuiteContext, first: Target, second: Target): Promise<void> => {
   const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-files-'))
   const label = first === context.target ? 'handover' : 'handover from the other'
-  const expected = async (name: string, node: BrokerNode, previous: string): Promise<string> => {
-    const speaker = new Speaker(node.port)
+  const expected = async (name: string, { port }: BrokerNode, previous: string): Promise<string> => {
+    const speaker = new Speaker(port)
     const all = await readAll(speaker)
     context.log.check(
       `${label}: ${name} reads every batch`,
@@ -136,9 +136,9 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
     speaker.end()
     return all
   }
+  let node = await BrokerNode.prepare(first, { dir })
   try {
     sequence = 0
-    let node = await BrokerNode.prepare(first, { dir })
     await node.format()
     await node.start()
     let speaker = new Speaker(node.port)
@@ -207,6 +207,7 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
       if (round === 0) await dumpAll(context, partition, `${label}, ${target} appended`)
     }
   } finally {
+    await node.kill()
     rmSync(dir, { recursive: true, force: true })
   }
 }

@@ -78,6 +78,7 @@ public class ClientBench {
                         bytes += record.value().length;
                     }
                 }
+                if (began == 0) throw new IllegalStateException("All records were read during the warm-up");
                 print(seen - before, bytes, System.nanoTime() - began, os.getProcessCpuTime() - cpu, null);
             }
             return;
@@ -112,14 +113,18 @@ public class ClientBench {
                     done.incrementAndGet();
                     if (began != 0) latencies.add(System.nanoTime() - now);
                 } else {
-                    if (row.equals("rate")) Thread.sleep(1);
                     boolean isMeasured = began != 0;
                     open.acquire();
                     producer.send(record, (metadata, error) -> {
+                        if (error != null) {
+                            error.printStackTrace();
+                            Runtime.getRuntime().halt(1);
+                        }
                         open.release();
                         done.incrementAndGet();
                         if (isMeasured && row.equals("rate")) synchronized (latencies) { latencies.add(System.nanoTime() - now); }
                     });
+                    if (row.equals("rate")) Thread.sleep(1);
                 }
             }
             long count = done.get() - before;

@@ -37,7 +37,7 @@ export const open: OpenClient = async ({ bootstrap, compression, idempotent }) =
     send: (topic, value) => producer.send({ topic, messages: [{ value }] }),
     sendBatch: (topic, values) => producer.send({ topic, messages: values.map((value) => ({ value })) }),
     async consume(topic, form, seen) {
-      const consumer = kafka.consumer({ 'group.id': `bench-${process.pid}`, 'auto.offset.reset': 'earliest' })
+      const consumer = kafka.consumer({ 'group.id': `bench-${process.pid}`, 'auto.offset.reset': 'earliest', 'enable.auto.commit': false })
       await consumer.connect()
       await consumer.subscribe({ topic })
       await new Promise<void>((done, failed) => {

@@ -27,8 +27,12 @@ export const open: OpenClient = async ({ bootstrap, compression, idempotent }) =
         }
         const started =
           form === 'record'
-            ? consumer.run({ eachMessage: async ({ message }) => await Promise.resolve(took(1, message.value?.length ?? 0)) })
+            ? consumer.run({
+                autoCommit: false,
+                eachMessage: async ({ message }) => await Promise.resolve(took(1, message.value?.length ?? 0)),
+              })
             : consumer.run({
+                autoCommit: false,
                 eachBatch: async ({ batch }) => {
                   let bytes = 0
                   for (const message of batch.messages) bytes += message.value?.length ?? 0

@@ -28,11 +28,10 @@ export async function takeTurns(
       // All warm up, one after another.
       await seat.next()
     }
+    const all = [...seats]
     for (let round = 0; round < rounds; round++) {
-      const order = [...seats].map((_seat, place, all) => all[(place + round) % all.length])
-      for (const each of round % 2 === 0 ? order : order.toReversed()) {
-        if (each === undefined) continue
-        const [client, seat] = each
+      const first = round % all.length
+      for (const [client, seat] of [...all.slice(first), ...all.slice(0, first)]) {
         seat.go()
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- printed by the child
         taken.push({ client, outcome: JSON.parse(await seat.next()) as Outcome })

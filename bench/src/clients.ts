@@ -13,6 +13,7 @@ import { buildConfluent, isConfluentBuilt } from './clients/confluent-build.ts'
 import { warmBroker } from './clients/broker-warm-up.ts'
 import { takeTurns } from './clients/turns.ts'
 import { values } from './clients/values.ts'
+import { median } from './table.ts'
 import { touchMemory } from './touched-memory.ts'
 
 const { values: options } = parseArgs({
@@ -39,7 +40,7 @@ const row = (name: string, title: string, of: Partial<Row>): Row => ({
   ...of,
 })
 
-/** Enough for the fastest to read on until its time is over. */
+/** The fastest clients have read them before their time is over. */
 const CONSUMED = 5_000_000
 /** Extra records after those that are read: at the end of a topic its partitions end one by one, and the last fetches wait for records that never come. */
 const BEYOND = 1_000_000
@@ -60,9 +61,14 @@ const rows: readonly Row[] = [
 ]
 /** kafkajs has only gzip by itself; frames only write. */
 const lacks = (client: string, { compression, row: kind }: Row): boolean =>
-  (client === 'kafkajs' && compression !== 'none' && compression !== 'gzip') || (client === 'frames' && kind === 'consume')
+  (client === 'kafkajs' && compression !== 'none' && compression !== 'gzip') ||
+  (client === 'frames' && (kind === 'consume' || kind === 'first'))
 
 const wanted = options.rows.split(',').filter(Boolean)
+if (!wanted.every((name) => rows.some((each) => each.name === name)) || !['kafka', 'samsa', 'both'].includes(options.target)) {
+  console.error(`--rows takes ${rows.map(({ name }) => name).join(', ')}; --target is kafka, samsa or both`)
+  process.exit(2)
+}
 const chosen = rows.filter(({ name }) => wanted.length === 0 || wanted.includes(name))
 let clients = options.clients.split(',').filter(Boolean)
 const targets: readonly Target[] = options.target === 'both' ? ['kafka', 'samsa'] : [options.target === 'samsa' ? 'samsa' : 'kafka']
@@ -166,6 +172,7 @@ for (const target of targets) {
             const outcome = await measure(client, each, node.bootstrap, topic)
             measured.push({ target, row: each.name, client, outcome })
           } catch (error) {
+            process.exitCode = 1
             console.error(`${target} ${each.name} ${client}: ${error instanceof Error ? error.message.slice(-400) : String(error)}`)
           }
         }
@@ -179,7 +186,6 @@ for (const target of targets) {
   }
 }
 
-const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN
 const shown = (value: number): string =>
   Number.isNaN(value) ? '-' : value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(3)
 

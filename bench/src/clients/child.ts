@@ -119,7 +119,8 @@ async function read(client: BenchClient, task: Task, window: Window): Promise<Ou
     outcome = window.close()
     return true
   })
-  return outcome ?? window.close()
+  if (outcome === undefined || outcome.recordsPerSecond === 0) throw new Error('No record was read after the warm-up')
+  return outcome
 }
 
 /** Single awaited sends: warms up, then measures once for each line of standard input (`turns.ts`). */

@@ -5,7 +5,7 @@ import { mustRun, sleep } from '../../interop/src/harness/children.ts'
 import { batch } from '../../interop/src/wire/batch.ts'
 import { Peer } from './peer.ts'
 import type { Row } from './row.ts'
-import { INITIAL_DELAY_MS } from './session.ts'
+import { INITIAL_DELAY_MS, OFFSETS_PARTITIONS } from './session.ts'
 import type { Measures, Session } from './session.ts'
 
 const timed = async (action: () => Promise<void>): Promise<number> => {
@@ -276,7 +276,8 @@ const load: Row = {
     const groupCount = 10_000
     await session.createTopic('t-load', partitions)
     const names: string[] = []
-    for (let index = 0; names.length < groupCount; index++) if (partitionForId(`load-${index}`, 50) === 7) names.push(`load-${index}`)
+    for (let index = 0; names.length < groupCount; index++)
+      if (partitionForId(`load-${index}`, OFFSETS_PARTITIONS) === 0) names.push(`load-${index}`)
     const [first = ''] = names
     await awaitCoordinator(session, first)
     const peers = await each(4, async () => await Peer.open(session.node.port))

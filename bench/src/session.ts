@@ -19,6 +19,7 @@ export interface Cost {
 }
 
 export const INITIAL_DELAY_MS = 100
+export const OFFSETS_PARTITIONS = 3
 
 export interface SessionOptions {
   quick: boolean
@@ -56,6 +57,7 @@ export class Session {
         'group.initial.rebalance.delay.ms': String(INITIAL_DELAY_MS),
         // Otherwise a consumer group waits between two assignments, on both alike.
         'group.consumer.assignment.interval.ms': '0',
+        'offsets.topic.num.partitions': String(OFFSETS_PARTITIONS),
         ...nodeOptions.settings,
       },
     })

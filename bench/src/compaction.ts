@@ -88,7 +88,7 @@ const clean = async (session: Session): Promise<number> => {
   return bytes / 1e6 / seconds
 }
 
-const compaction: Row = {
+export const compaction: Row = {
   name: 'compaction',
   title: 'a log of 1 million keys cleaned, alone and under a producer',
   async run(session) {
@@ -103,16 +103,11 @@ const compaction: Row = {
       'segment.bytes': String(64 * 1024 * 1024),
       'file.delete.delay.ms': '500',
     }
-    await session.speaker.ask('CreateTopics', 7, {
-      timeoutMs: 60_000,
-      topics: [
-        {
-          name: TOPIC,
-          numPartitions: 1,
-          replicationFactor: 1,
-          configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
-        },
-      ],
+    await session.requestTopic({
+      name: TOPIC,
+      numPartitions: 1,
+      replicationFactor: 1,
+      configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
     })
     await session.createTopic('t-beside', 1)
     // Both brokers look for work at once.
@@ -123,6 +118,8 @@ const compaction: Row = {
     const measured = await session.measured(() => clean(session))
     await fill()
     const { mbs: besideMbs, latency: during } = await cleanBeside(session)
+    // The generator does not look at the responses. Compaction keeps the end offset.
+    await session.mustHold(TOPIC, 1, 2 * passes * requests * RECORDS_PER_BATCH)
     await configure(session, 4, '', { 'log.cleaner.backoff.ms': '15000' })
     rmSync(file)
     await session.deleteTopic(TOPIC)
@@ -155,13 +152,11 @@ const latencyOf = async (session: Session): Promise<Latency> => {
 
 /** One record after the other from before the cleaning begins until it has ended. */
 const cleanBeside = async (session: Session): Promise<{ mbs: number; latency: Latency }> => {
-  const probe = session.launch('probe', ['latency', session.node.bootstrap, 't-beside', '1000000', '100'])
+  using probe = session.launch('probe', ['latency', session.node.bootstrap, 't-beside', '1000000', '100'])
   const output = Session.output(probe)
-  await new Promise((resolve) => probe.stderr.once('data', resolve))
+  await Promise.race([new Promise((resolve) => probe.stderr.once('data', resolve)), output])
   const mbs = await clean(session)
   probe.kill('SIGTERM')
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the probe's own format
   return { mbs, latency: JSON.parse(await output) as Latency }
 }
-
-export const compactionRows: readonly Row[] = [compaction]

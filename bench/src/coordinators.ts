@@ -3,6 +3,7 @@ import { partitionForId } from '@samsa/coordinator'
 import { kafkaJars } from '../../interop/src/harness/artifacts.ts'
 import { mustRun, sleep } from '../../interop/src/harness/children.ts'
 import { batch } from '../../interop/src/wire/batch.ts'
+import type { Body } from '../../interop/src/wire/exchange.ts'
 import { Peer } from './peer.ts'
 import type { Row } from './row.ts'
 import { INITIAL_DELAY_MS, OFFSETS_PARTITIONS } from './session.ts'
@@ -104,20 +105,28 @@ const consumerGroups: Row = {
   },
 }
 
+/** Commits without being a member. Returns the first error code of a partition, or 0. */
+const commit = async (peer: Peer | undefined, groupId: string | undefined, topics: readonly Body[]): Promise<number> => {
+  const answer = await peer?.ask('OffsetCommit', 8, { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics })
+  const [topic] = (answer?.['topics'] ?? []) as { partitions: { errorCode: number }[] }[]
+  return topic?.partitions.find(({ errorCode }) => errorCode !== 0)?.errorCode ?? 0
+}
+
 const commits: Row = {
   name: 'commits',
   title: 'offset commits per second, 20 connections',
   async run(session) {
     await session.createTopic('t-commits', 1)
-    await awaitCoordinator(session, 'c-0')
     const peers = await each(20, async () => await Peer.open(session.node.port))
+    for (const index of peers.keys()) await awaitCoordinator(session, `c-${index}`)
     const perPeer = session.options.quick ? 1500 : 6000
     const measured = await session.measured(
       async () =>
         await each(peers.length, async (index) => {
           for (let done = 0; done < perPeer; done++) {
             const topics = [{ name: 't-commits', partitions: [{ partitionIndex: 0, committedOffset: done, committedMetadata: '' }] }]
-            await peers[index]?.ask('OffsetCommit', 8, { groupId: `c-${index}`, generationIdOrMemberEpoch: -1, memberId: '', topics })
+            const errorCode = await commit(peers[index], `c-${index}`, topics)
+            if (errorCode !== 0) throw new Error(`OffsetCommit: error ${errorCode}`)
           }
         }),
     )
@@ -293,17 +302,10 @@ const load: Row = {
     ]
     await each(peers.length, async (index) => {
       for (let at = index; at < names.length;) {
-        const answer = await peers[index]?.ask('OffsetCommit', 8, {
-          groupId: names[at],
-          generationIdOrMemberEpoch: -1,
-          memberId: '',
-          topics,
-        })
-        const [topic] = (answer?.['topics'] ?? []) as { partitions: { errorCode: number }[] }[]
-        const refused = topic?.partitions.find(({ errorCode }) => errorCode !== 0)
+        const errorCode = await commit(peers[index], names[at], topics)
         // A machine with other things to do may lose its coordinators for a while.
-        if (refused !== undefined && [14, 15, 16].includes(refused.errorCode)) await sleep(50)
-        else if (refused !== undefined) throw new Error(`OffsetCommit: error ${refused.errorCode}`)
+        if ([14, 15, 16].includes(errorCode)) await sleep(50)
+        else if (errorCode !== 0) throw new Error(`OffsetCommit: error ${errorCode}`)
         else at += peers.length
       }
     })

@@ -1,7 +1,8 @@
 // The rows of the table. Each is run in a session and gives its measures.
-import { sleep } from '../../interop/src/harness/children.ts'
+import { once } from 'node:events'
+import { exited, sleep } from '../../interop/src/harness/children.ts'
 import { Connection } from '../../interop/src/wire/connection.ts'
-import { compactionRows } from './compaction.ts'
+import { compaction } from './compaction.ts'
 import { coordinatorRows } from './coordinators.ts'
 import { replayProduce } from './replay.ts'
 import type { Row, Setup } from './row.ts'
@@ -70,12 +71,11 @@ const tail: Row = {
     const count = session.options.quick ? 500_000 : 1_500_000
     await session.createTopic('t-tail', PARTITIONS)
     await session.touchMemory()
-    const reader = session.launch('probe', ['tail', session.node.bootstrap, 't-tail', String(PARTITIONS), String(count)])
-    await new Promise((resolve) => reader.stdout.once('data', resolve))
-    const output = Session.output(reader)
+    using reader = session.launch('probe', ['tail', session.node.bootstrap, 't-tail', String(PARTITIONS), String(count)])
+    await Promise.race([once(reader.stdout, 'data'), exited(reader)])
     const measured = await session.measured(async () => {
-      await session.produce('t-tail', 1024, count, 'none', [])
-      await output
+      await session.produce('t-tail', 1024, count, 'none')
+      if ((await exited(reader)) !== 0) throw new Error('the reader did not get all records')
     })
     await session.deleteTopic('t-tail')
     return {
@@ -210,7 +210,7 @@ const rows: readonly Row[] = [
   latency,
   manyPartitions,
   ...coordinatorRows,
-  ...compactionRows,
+  compaction,
   end,
   tenThousandPartitions,
 ]

@@ -19,7 +19,7 @@ interface Deliveries {
 /** Writes steadily to all partitions of a new topic during the disturbance, and waits for all acknowledgements. */
 async function produceDuring(session: ClusterSession, topic: string, disturb: () => Promise<unknown>): Promise<Deliveries> {
   await session.createTopic(topic, PARTITIONS)
-  const producer = session.launch('probe', ['steady', session.cluster.bootstrap, topic, String(PARTITIONS), String(PAUSE_MS)])
+  using producer = session.launch('probe', ['steady', session.cluster.bootstrap, topic, String(PARTITIONS), String(PAUSE_MS)])
   producer.stderr.resume()
   await Promise.race([once(producer.stdout, 'data'), exited(producer)])
   const output = Session.output(producer)

@@ -113,7 +113,7 @@ const quotas: Row<SecuredSession> = {
     for (const topic of ['t-limited', 't-neighbour']) await session.createTopic(topic, PARTITIONS)
     await neighbourSeconds(session, 5000)
     const before = await neighbourSeconds(session, 5000)
-    const limited = session.launch('performance', [
+    using limited = session.launch('performance', [
       '-P',
       '-q',
       '-b',

@@ -73,7 +73,7 @@ console.log(
 )
 await receive(BURST - first)
 const { cpuSeconds, residentMib } = usageOf(node.pid)
-const perSecond = Math.round((1000 * BURST) / (performance.now() - firstMs))
+const perSecond = Math.round((1000 * (BURST - first)) / (performance.now() - firstMs))
 console.log(
   `${BURST} overdue records: ${perSecond} a second (${(cpuSeconds - cpuAtFirst).toFixed(1)} s of CPU), ${Math.round(residentMib)} MiB`,
 )

@@ -72,8 +72,9 @@ class Side {
     return figures
   }
 
-  median(topic: string, name: string): string {
-    return median(this.#figures.get(topic + name) ?? []).toPrecision(3)
+  /** Of the last `turns` reads. Those before them warm up. */
+  median(topic: string, name: string, turns: number): string {
+    return median(this.#figures.get(topic + name)?.slice(-turns) ?? []).toPrecision(3)
   }
 }
 
@@ -81,7 +82,7 @@ async function compare(title: string, topic: string, pair: readonly [Side, Side]
   for (const { node } of pair) await mustRun('taskset', ['-apc', '0', `${node.pid}`])
   await mustRun('taskset', ['-apc', '1', `${process.pid}`])
   for (const [name, { median: ratio, low, high }] of await compareInPairs(pair, pairs, (side) => side.read(topic))) {
-    const medians = pair.map((side) => side.median(topic, name)).join(' | ')
+    const medians = pair.map((side) => side.median(topic, name, pairs)).join(' | ')
     console.log(`| ${title} ${name} | ${medians} | ${ratio.toFixed(2)} (${low.toFixed(2)}-${high.toFixed(2)}) |`)
   }
 }

@@ -25,3 +25,13 @@ test('each invariant needs an entry, and each fault its code', () => {
     'rules.ts: packages/x/src/a.ts does not have this code once: gone()',
   ])
 })
+
+test('a fault must leave a source that can be loaded', () => {
+  const path = 'packages/x/src/a.ts'
+  const sources = new Map([[path, parseSource(path, 'for (const a of all) lead(a)\n')]])
+  const rules = [{ line: 'A leads', faults: [{ file: 'a.ts', code: 'lead(a)', broken: '' }] }]
+  assert.deepEqual(ruleFaults('x', '## Invariants\n- A leads.\n', rules, sources), {
+    faults: [],
+    problems: ['rules.ts: packages/x/src/a.ts has a syntax error with the fault for: lead(a)'],
+  })
+})

@@ -1,3 +1,5 @@
+import { parseSync } from 'oxc-parser'
+
 import type { Source } from '../tidy/sources.ts'
 import type { Mutant } from './mutants.ts'
 import type { Rule } from './rules.ts'
@@ -8,6 +10,11 @@ export function invariantsOf(readme: string): string[] {
   return sections
     .flatMap((section) => (section.split(/^##? /m)[0] ?? '').split(/^(?:-|\d+\.) /m).slice(1))
     .map((item) => item.replace(/\s+/g, ' ').trim())
+}
+
+/** A source that cannot be loaded fails all tests, so its fault would always count as found. */
+function isValidWith(path: string, text: string, code: string, broken: string): boolean {
+  return parseSync(path, text.split(code).join(broken)).errors.length === 0
 }
 
 /** The faults that break a package's rules, and what is wrong with the list of rules itself. */
@@ -32,6 +39,7 @@ export function ruleFaults(
       const text = sources.get(path)?.text ?? ''
       const start = text.indexOf(code)
       if (start < 0 || text.indexOf(code, start + 1) >= 0) problems.push(`rules.ts: ${path} does not have this code once: ${code}`)
+      else if (!isValidWith(path, text, code, broken)) problems.push(`rules.ts: ${path} has a syntax error with the fault for: ${code}`)
       else {
         const at = text.slice(0, start).split('\n').length
         faults.push({ path, line: at, kind: 'broken rule', before: line, after: broken, start, end: start + code.length })

@@ -428,7 +428,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'Only the active controller changes metadata',
-      faults: [{ file: 'partitions/partition-applier.ts', code: 'if (partition !== undefined) this.#remove(partition)', broken: '' }],
+      faults: [{ file: 'partitions/partition-applier.ts', code: 'if (partition !== undefined) this.#remove(partition)', broken: ';' }],
     },
     { line: 'All writes to a partition that this node leads go through', heldBy: 'scripts/tidy.ts: owners' },
     {

@@ -15,6 +15,7 @@ import type { Mutant } from './mutate/mutants.ts'
 import { ruleFaults } from './mutate/rule-faults.ts'
 import { rules } from './mutate/rules.ts'
 import { runTests, testsOf } from './mutate/trial.ts'
+import { numberOption } from './number-option.ts'
 import { loadSources } from './tidy/sources.ts'
 
 const { values, positionals } = parseArgs({
@@ -27,6 +28,9 @@ const { values, positionals } = parseArgs({
     rules: { type: 'boolean', default: false },
   },
 })
+const limit = numberOption('limit', values.limit ?? (values.rules ? '0' : '1'), 0)
+const sample = numberOption('sample', values.sample, 1)
+const jobs = numberOption('jobs', values.jobs, 1)
 
 interface Tally {
   readonly name: string
@@ -76,7 +80,6 @@ console.table(
 const planted = tallies.reduce((sum, tally) => sum + tally.planted, 0)
 const survived = tallies.reduce((sum, tally) => sum + tally.survived, 0)
 for (const problem of problems) console.log(problem)
-const limit = Number(values.limit ?? (values.rules ? 0 : 1))
 if (interrupted.signal.aborted || problems.length > 0 || survived > planted * limit) process.exitCode = 1
 
 /** Plants faults in one package, several at a time, each in a process of its own. */
@@ -114,7 +117,7 @@ async function examine(tally: Tally, mutants: readonly Mutant[]): Promise<void> 
       if (tally.planted % 25 === 0) console.log(`${tally.planted} of ${mutants.length} planted, ${tally.survived} survived`)
     }
   }
-  await Promise.all(Array.from({ length: Number(values.jobs) }, work))
+  await Promise.all(Array.from({ length: jobs }, work))
 }
 
 function brokenRules(name: string): readonly Mutant[] {
@@ -133,6 +136,6 @@ function sampled(all: readonly Mutant[]): readonly Mutant[] {
   const ranked = all.map((mutant) => ({ mutant, rank: hash('sha1', `${values.seed} ${keyOf(mutant)}`) }))
   return ranked
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))
-    .slice(0, Number(values.sample))
+    .slice(0, sample)
     .map(({ mutant }) => mutant)
 }

@@ -7,13 +7,14 @@ import { parseArgs } from 'node:util'
 import type { Scenario } from '@samsa/sim'
 
 import { root, run } from './command.ts'
+import { numberOption } from './number-option.ts'
 import { keepSeed } from './sim/kept-seeds.ts'
 import { plantBug } from './sim/known-bugs.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    seed: { type: 'string', default: '1' },
+    seed: { type: 'string' },
     seeds: { type: 'string' },
     seconds: { type: 'string', default: '3600' },
     jobs: { type: 'string', default: '1' },
@@ -23,11 +24,12 @@ const { values, positionals } = parseArgs({
     bug: { type: 'string' },
   },
 })
-const firstSeed = Number(values.seed)
-const stride = Number(values.stride)
+const firstSeed = numberOption('seed', values.seed ?? '1', 0)
+const stride = numberOption('stride', values.stride, 1)
 // `--seed` without a count runs only that seed.
-const count = Number(values.seeds ?? (process.argv.includes('--seed') ? 1 : 100))
-const jobs = Number(values.jobs)
+const count = numberOption('seeds', values.seeds ?? (values.seed === undefined ? '100' : '1'), 1)
+const limitMs = numberOption('seconds', values.seconds, 1) * 1000
+const jobs = numberOption('jobs', values.jobs, 1)
 const bugArguments = values.bug === undefined ? [] : ['--bug', values.bug]
 let failures = 0
 /** Of the seeds that have passed, in the scenarios that report it. */
@@ -55,7 +57,6 @@ async function inProcesses(): Promise<void> {
 
 /** Seed by seed, so that a limit of time is shared by all scenarios. */
 async function here(): Promise<void> {
-  const deadline = performance.now() + Number(values.seconds) * 1000
   const files = globSync(['packages/*/{src,test,scenarios}/**/*.sim.ts', 'scripts/scenarios/*.sim.ts'], { cwd: root })
   const scenarios: (Scenario & { readonly file: string })[] = []
   for (const file of files.sort()) {
@@ -64,6 +65,7 @@ async function here(): Promise<void> {
   }
   if (scenarios.length === 0) throw new Error(`No scenario that could be loaded matches: ${positionals.join(' ')}`)
   const spentMs = new Map(scenarios.map((scenario) => [scenario, 0]))
+  const deadline = performance.now() + limitMs
   let seeds = 0
   for (; seeds < count && performance.now() < deadline; seeds += 1) {
     if (values.bail && failures > 0) break

@@ -11,6 +11,7 @@ import { bundle } from './pack/bundle.ts'
 import { bundleDeclarations, declare } from './pack/declarations.ts'
 import { manifestOf, publishedManifest } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
+import { prepareOutput } from './pack/output-folder.ts'
 import { publications } from './pack/publications.ts'
 
 const PUBLICATIONS = publications()
@@ -21,8 +22,8 @@ if (unknown !== undefined) throw new Error(`there is no package ${unknown}: ${PU
 const out = resolve(root, values.out)
 const declared = join(out, 'declared')
 
-rmSync(out, { recursive: true, force: true })
-mkdirSync(declared, { recursive: true })
+prepareOutput(out)
+mkdirSync(declared)
 const chosen = PUBLICATIONS.filter(({ folder }) => positionals.length === 0 || positionals.includes(folder))
 declare(
   declared,
@@ -75,8 +76,7 @@ if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw ne
 
 /**
  * The equivalent of the clone's shell launcher. A file for each tool, with and without `.sh`: package managers that write scripts instead of
- * links lose the name that a
- * command was called by.
+ * links lose the name that a command was called by.
  */
 function launcher(target: string, command: string, needed: string): string {
   const tool = command.replace(/\.sh$/, '')

@@ -1,7 +1,7 @@
 import type { Finding, Source } from './sources.ts'
 
-export const MAX_FILE_LINES = 500
-export const MAX_FUNCTION_LINES = 80
+const MAX_FILE_LINES = 500
+const MAX_FUNCTION_LINES = 80
 
 /** Data, not code: messages, keys, tables. */
 const data = /^packages\/(protocol\/src\/(messages|apis|errors)|config\/src\/keys\/|metrics\/src\/)/
@@ -10,23 +10,15 @@ const functionStart =
   /^(\s*)(?:export )?(?:default )?(?:static |private |public |override |readonly )*(?:async )?(?:(?:function\*?\s+)([\w$]+)|(?:const|let)\s+([\w$]+)\b.*=>|(?:get |set )?(#?[\w$]+)(?:<[^(]*>)?\(.*\)(?:: .*)?|(?:get |set )?(#?[\w$]+)(?:<[^(]*>)?\()/
 const keywords: ReadonlySet<string> = new Set(['if', 'for', 'while', 'switch', 'catch', 'return', 'describe', 'test', 'constructor'])
 
-/** Keys of the exemption list: a path, or `path#function`. */
-export function sizeFindings(sources: ReadonlyMap<string, Source>): (Finding & { readonly key: string; readonly size: number })[] {
-  const found: (Finding & { readonly key: string; readonly size: number })[] = []
+export function sizeFindings(sources: ReadonlyMap<string, Source>): Finding[] {
+  const found: Finding[] = []
   for (const { path, lines, isTest } of sources.values()) {
     if (data.test(path)) continue
     const size = lines.length - 1
-    if (size > MAX_FILE_LINES) found.push({ path, line: 1, key: path, size, what: `${size} lines; a file ends at ${MAX_FILE_LINES}` })
+    if (size > MAX_FILE_LINES) found.push({ path, line: 1, what: `${size} lines; a file ends at ${MAX_FILE_LINES}` })
     if (isTest || path.startsWith('interop/')) continue
-    for (const each of longFunctions(lines)) {
-      found.push({
-        path,
-        line: each.line,
-        key: `${path}#${each.name}`,
-        size: each.size,
-        what: `${each.name} has ${each.size} lines; a function fits a screen (${MAX_FUNCTION_LINES})`,
-      })
-    }
+    for (const each of longFunctions(lines))
+      found.push({ path, line: each.line, what: `${each.name} has ${each.size} lines; a function fits a screen (${MAX_FUNCTION_LINES})` })
   }
   return found
 }

@@ -89,10 +89,7 @@ test('cycles of values are found, cycles of types are not', () => {
 test('long files and functions are found', () => {
   const body = '    x()\n'.repeat(100)
   const findings = sizeFindings(sources({ 'packages/x/src/a.ts': `class A {\n  long(): void {\n${body}  }\n}\n${'\n'.repeat(400)}` }))
-  assert.deepEqual(
-    findings.map(({ key }) => key),
-    ['packages/x/src/a.ts', 'packages/x/src/a.ts#long'],
-  )
+  assert.deepEqual(said(findings), ['504 lines; a file ends at 500', 'long has 102 lines; a function fits a screen (80)'])
 })
 
 test('a partition that this node leads is written to in one place', () => {

@@ -11,7 +11,6 @@ export interface Import {
   /** Names taken from it; undefined means all (`import *`, `export *`, `import()`). */
   readonly names: readonly string[] | undefined
   readonly typeOnly: boolean
-  readonly reexport: boolean
   readonly line: number
 }
 
@@ -49,7 +48,7 @@ export function loadSources(): Map<string, Source> {
 }
 
 const fromClause =
-  /^(import|export)\s+(type\s+)?(\*(?:\s+as\s+\w+)?|[\w$]+\s*(?:,\s*(?:\{[^}]*\}|\*\s+as\s+\w+))?|\{[^}]*\})\s+from\s+'([^']+)'/gm
+  /^(?:import|export)\s+(type\s+)?(\*(?:\s+as\s+\w+)?|[\w$]+\s*(?:,\s*(?:\{[^}]*\}|\*\s+as\s+\w+))?|\{[^}]*\})\s+from\s+'([^']+)'/gm
 const bareImport = /^import\s+'([^']+)'/gm
 const dynamicImport = /(?:\bimport|\bimport\.meta\.resolve|\bnew URL)\(\s*'([^']+)'/g
 const declaration = /^export\s+(?:declare\s+)?(?:abstract\s+)?(?:async\s+)?(?:function\*?|const|let|class|interface|type)\s+([\w$]+)/gm
@@ -61,16 +60,16 @@ export function parseSource(path: string, text: string): Source {
   const imports: Import[] = []
   const add = (from: string, index: number, rest: Partial<Import>): void => {
     const file = from.startsWith('.') ? posix.normalize(posix.join(posix.dirname(path), from)) : undefined
-    imports.push({ from, file, names: undefined, typeOnly: false, reexport: false, line: lineOf(index), ...rest })
+    imports.push({ from, file, names: undefined, typeOnly: false, line: lineOf(index), ...rest })
   }
   for (const match of text.matchAll(fromClause)) {
-    const [, keyword, type, clause = '', from = ''] = match
+    const [, type, clause = '', from = ''] = match
     const listed = /\{([^}]*)\}/.exec(clause)?.[1]
     const items = listed?.split(',').flatMap((item) => item.trim() || []) ?? []
     const names = clause.includes('*') ? undefined : items.map((item) => item.replace(/^type\s+/, '').split(/\s+as\s+/)[0] ?? '')
     if (names !== undefined && !clause.startsWith('{')) names.push('default')
     const typeOnly = type !== undefined || (clause.startsWith('{') && items.length > 0 && items.every((item) => item.startsWith('type ')))
-    add(from, match.index, { names, typeOnly, reexport: keyword === 'export' })
+    add(from, match.index, { names, typeOnly })
   }
   for (const match of text.matchAll(bareImport)) add(match[1] ?? '', match.index, { names: [] })
   for (const match of text.matchAll(dynamicImport)) add(match[1] ?? '', match.index, {})

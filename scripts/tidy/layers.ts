@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 import { root } from '../command.ts'
+import { codeOf } from './sources.ts'
 import type { Finding, Source } from './sources.ts'
 
 /** The table in docs/architecture.md: a package imports only from the rows above it … */
@@ -114,8 +115,7 @@ function pureness(source: Source): Finding[] {
   }
   if (!cores.has(own)) return found
   source.lines.forEach((line, index) => {
-    if (/^\s*(await\b|.*[=(]\s*await\b|(export )?async\b)/.test(line))
-      found.push({ path: source.path, line: index + 1, what: 'a core awaits nothing' })
+    if (/(?<![\w$.])(await|async)\b/.test(codeOf(line))) found.push({ path: source.path, line: index + 1, what: 'a core awaits nothing' })
   })
   return found
 }

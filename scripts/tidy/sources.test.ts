@@ -46,12 +46,14 @@ test('packages import only lower layers, and cores import nothing from Node', ()
       'packages/log/src/b.ts': "import { x } from '../../broker/src/x.ts'\n",
       'packages/log/src/a.test.ts': "import { x } from '@samsa/sim'\n",
       'packages/log/src/c.ts': 'export async function f(): Promise<void> {}\n',
+      'packages/log/src/d.ts': 'const f = async () => await g()\nconst $async = 1 // await\n',
     }),
   )
   assert.deepEqual(said(findings), [
     'log must not import broker (layers, docs/architecture.md)',
     "a core imports nothing of Node's: node:fs",
     'reaches into packages/broker/src/x.ts; import the package',
+    'a core awaits nothing',
     'a core awaits nothing',
   ])
 })

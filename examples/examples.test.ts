@@ -6,7 +6,11 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
 
+import { startKafka } from '@samsa/testing'
+
 import { exampleNames } from './runner/names.ts'
+import { Stage } from './runner/stage.ts'
+import { groupsWithPrefix } from './runner/topics.ts'
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8')
 const example = (...args: string[]) => promisify(execFile)(process.execPath, [join(import.meta.dirname, 'run.ts'), ...args])
@@ -31,6 +35,20 @@ test('the programs import nothing of the runner, so they can be copied', () => {
 test('event sourcing ends right, across a restart', async () => {
   const { stdout } = await example('event-sourcing')
   assert.match(stdout, /loaded [1-9] snapshots[^]*event-sourcing ended right/)
+})
+
+test("a run deletes its own groups, and keeps those of the cluster's users", async () => {
+  await using kafka = await startKafka({ topics: ['payments'] })
+  const admin = kafka.client().admin()
+  const commit = async (group: string) =>
+    (await admin.alterConsumerGroupOffsets(group, [{ topic: 'payments', partition: 0, offset: 0 }])).all()
+  await commit('bank.fraud')
+  {
+    await using stage = new Stage(import.meta.dirname, { prefix: 'bank.', topics: [{ name: 'bank.events' }], play: async () => {} }, 0)
+    await stage.prepare(kafka.bootstrapServers, false)
+    await commit('bank.accounts')
+  }
+  assert.deepEqual(await groupsWithPrefix(admin, 'bank.'), ['bank.fraud'])
 })
 
 test('an unknown name is answered with the known ones', async () => {

@@ -13,7 +13,7 @@ import { freePort } from '../../interop/src/harness/nodes.ts'
 import { compileCache } from '../../scripts/command.ts'
 import { Program } from './program.ts'
 import { postgresql, rabbitmq } from './servers.ts'
-import { deleteWithPrefix, lagOf, readTopic, topicsWithPrefix } from './topics.ts'
+import { deleteWithPrefix, groupsWithPrefix, lagOf, readTopic, topicsWithPrefix } from './topics.ts'
 import type { TextRecord } from './topics.ts'
 
 /** A wait fails after this time without a kill. */
@@ -80,7 +80,9 @@ export class Stage implements AsyncDisposable {
     const existing = await topicsWithPrefix(admin, prefix)
     if (existing.length > 0)
       throw new Error(`The cluster already has ${existing.join(', ')}. --reset deletes all topics and groups that begin with "${prefix}".`)
-    this.cleanup.defer(() => deleteWithPrefix(admin, prefix))
+    // They may belong to other programs, which read other topics.
+    const earlierGroups = await groupsWithPrefix(admin, prefix)
+    this.cleanup.defer(() => deleteWithPrefix(admin, prefix, earlierGroups))
     const created = await admin.createTopics(topics.map((topic) => ({ partitions: 3, ...topic })))
     created.all()
 

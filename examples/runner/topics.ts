@@ -27,9 +27,13 @@ export async function topicsWithPrefix(admin: Admin, prefix: string): Promise<st
   return (await admin.listTopics()).map(({ name }) => name).filter((name) => name.startsWith(prefix))
 }
 
+export async function groupsWithPrefix(admin: Admin, prefix: string): Promise<string[]> {
+  return (await admin.listGroups()).groups.map(({ groupId }) => groupId).filter((id) => id.startsWith(prefix))
+}
+
 /** Deletes the topics and groups whose names begin with the prefix. A group that still has members remains, without its offsets. */
-export async function deleteWithPrefix(admin: Admin, prefix: string): Promise<void> {
-  const groups = (await admin.listGroups()).groups.map(({ groupId }) => groupId).filter((id) => id.startsWith(prefix))
+export async function deleteWithPrefix(admin: Admin, prefix: string, keptGroups: readonly string[] = []): Promise<void> {
+  const groups = (await groupsWithPrefix(admin, prefix)).filter((id) => !keptGroups.includes(id))
   for (const group of groups) await admin.removeMembersFromConsumerGroup(group, 'all').catch(() => undefined)
   await admin.deleteGroups(groups)
   const deleted = await admin.deleteTopics(await topicsWithPrefix(admin, prefix))

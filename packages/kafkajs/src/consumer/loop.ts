@@ -5,7 +5,7 @@ import { partitionName } from '@samsa/stdx'
 import { KafkaJsBatch, BatchOffsets, messageOf } from './batch.ts'
 import { consumerEvents } from './types.ts'
 import type { RunSettings } from './settings.ts'
-import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors/errors.ts'
+import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } from '../errors/errors.ts'
 import type { Instrumentation } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
 import { ResolvedOffsets, offsetsFrom, offsetsOf } from './resolved-offsets.ts'
@@ -52,6 +52,7 @@ export class ConsumerLoop {
   /** The first message of each partition that a handler received in this run. */
   readonly #first = new Map<string, number>()
   #filteredTimer: Timer | undefined
+  #hasJoined = false
   #isAtWork = false
   #isFiltering = false
   #idleTimer: Timer | undefined
@@ -223,6 +224,7 @@ export class ConsumerLoop {
 
   /** Partitions were assigned: earlier seeks are applied now. */
   assigned(partitions: readonly TopicPartition[]): void {
+    this.#hasJoined = true
     for (const place of partitions) {
       const pending = this.#pendingSeeks.get(partitionName(place))
       if (pending !== undefined) this.#settle(place, pending.offset)
@@ -437,6 +439,10 @@ export class ConsumerLoop {
   async #retry(error: Error): Promise<void> {
     this.#failure = undefined
     if (error.name === 'KafkaJSNotImplemented') throw error
+    // Programs read the `type` of a broker's refusal. kafkajs reports that of the first join itself, and a later one as the cause.
+    if (error instanceof KafkaJSProtocolError && !error.retriable) {
+      throw this.#hasJoined ? new KafkaJSNonRetriableError(error, { cause: error }) : error
+    }
     if (UNRECOVERABLE.includes(error.name) || ('retriable' in error && error.retriable === false)) {
       throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
     }

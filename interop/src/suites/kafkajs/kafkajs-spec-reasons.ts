@@ -31,31 +31,32 @@ interface Difference {
   readonly reason: string
 }
 
-const SPIES = 'asks whether a part of kafkajs was called (jest.spyOn, jest.mock); what it expects a program to see holds here'
-const MOCKED =
-  'puts a mock in the place of a broker, so that the call never meets one; the native client tries such errors again, in its own tests'
-const PUT_TOGETHER = 'mocks every client and asks what the constructor hands to them'
+const SPIES = 'asks whether an internal function of kafkajs was called'
+const CLUSTER = "reads the state of kafkajs's cluster object, which programs never receive"
+const MOCKED = "throws from a mock of kafkajs's broker class; in packages/kafkajs/test/refused-requests.test.ts a broker sends the errors"
 
 const differences: readonly Difference[] = [
-  { file: 'index.spec.js', tests: /./, reason: PUT_TOGETHER },
-  { file: 'producer/compression.spec.js', tests: /not configured/, reason: 'all codecs are built in: nothing is there to be configured' },
   {
-    file: 'producer/index.spec.js',
-    tests: /reconnects the cluster|MAX_SAFE_INTEGER|only calls initProducerId|supports sending offsets/,
-    reason: SPIES,
+    file: 'index.spec.js',
+    tests: /commit mapping|passes options|isolation level|retry configurations/,
+    reason: 'mocks every client and checks the arguments of their constructors',
   },
-  { file: 'producer/__tests__/idempotentProduceMessages.spec.js', tests: /retriable error/, reason: MOCKED },
-  { file: 'admin/__tests__/createTopics.spec.js', tests: /controller has moved|return false|waitForLeaders|non ignorable/, reason: MOCKED },
-  { file: 'admin/__tests__/deleteTopics.spec.js', tests: /target group|controller has moved|REQUEST_TIMED_OUT/, reason: MOCKED },
+  { file: 'producer/compression.spec.js', tests: /not configured/, reason: 'expects that a codec is missing, and all are built in' },
+  { file: 'producer/index.spec.js', tests: /MAX_SAFE_INTEGER|only calls initProducerId|supports sending offsets/, reason: SPIES },
+  { file: 'producer/index.spec.js', tests: /reconnects the cluster/, reason: CLUSTER },
+  { file: 'admin/__tests__/createTopics.spec.js', tests: /waitForLeaders/, reason: SPIES },
+  { file: 'admin/__tests__/createTopics.spec.js', tests: /return false|non ignorable/, reason: MOCKED },
+  { file: 'admin/__tests__/deleteTopics.spec.js', tests: /target group/, reason: CLUSTER },
+  { file: 'admin/__tests__/deleteTopics.spec.js', tests: /REQUEST_TIMED_OUT/, reason: MOCKED },
+  { file: 'admin/__tests__/deleteTopicRecords.spec.js', tests: /refresh stale metadata/, reason: MOCKED },
   {
-    file: 'admin/__tests__/deleteTopicRecords.spec.js',
-    tests: /refresh stale metadata|retriable error|are retriable|non-retriable, will not/,
-    reason: MOCKED,
+    file: 'admin/__tests__/describeConfigs.spec.js',
+    tests: /controller has moved/,
+    reason: 'mocks NOT_CONTROLLER, which no broker answers to DescribeConfigs',
   },
   { file: 'admin/__tests__/', tests: /controller has moved/, reason: MOCKED },
-  { file: 'consumer/__tests__/connection.spec.js', tests: /reconnects the cluster/, reason: SPIES },
-  { file: 'consumer/__tests__/consumeMessages.spec.js', tests: /consume messages$|before stopping|with 0.11 format/, reason: SPIES },
-  { file: 'consumer/__tests__/commitOffsets.spec.js', tests: /committed offset to the given/, reason: SPIES },
+  { file: 'consumer/__tests__/connection.spec.js', tests: /reconnects the cluster/, reason: CLUSTER },
+  { file: 'consumer/__tests__/commitOffsets.spec.js', tests: /committed offset to the given/, reason: CLUSTER },
   { file: 'consumer/__tests__/errorRecovery.spec.js', tests: /crashes due to|bail out/, reason: MOCKED },
   {
     file: 'consumer/__tests__/errorRecovery.spec.js',

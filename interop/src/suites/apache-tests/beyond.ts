@@ -1,20 +1,26 @@
-/** Why a test, or a whole class, fails on Samsa: by `Class.method` or `Class`. The glue itself skips tests that load Java classes into a broker or call its objects. */
+/** Why a test fails on Samsa. The glue itself skips tests that configure a Java class for a broker or call its objects. */
 const reasons: Readonly<Record<string, string>> = {
-  'it pauses or counts the threads or acceptors of a server': `
-    KRaftClusterTest.testTimedOutHeartbeats KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
+  "it blocks the thread of a controller's event queue, and Samsa has no such queue": 'KRaftClusterTest.testTimedOutHeartbeats',
+  'it counts the threads of a pool in its own JVM': `
+    KRaftClusterTest.testStartupWithNonDefaultKControllerDynamicConfiguration
+    DynamicBrokerReconfigurationTest.testThreadPoolResize DynamicBrokerReconfigurationTest.testLogCleanerConfig
+  `,
+  'it counts acceptor objects; packages/broker/test/dynamic-listeners.test.ts adds and removes listeners': `
+    DynamicBrokerReconfigurationTest.testReconfigureRemovedListener
+  `,
+  'it blocks the updates of its own Java authorizer with a semaphore': `
     SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
     SslAdminIntegrationTest.testAclUpdatesUsingAsynchronousAuthorizer SslAdminIntegrationTest.testAclUpdatesUsingSynchronousAuthorizer
     SslAdminIntegrationTest.testSynchronousAuthorizerAclUpdatesBlockRequestThreads
-    DynamicBrokerReconfigurationTest.testThreadPoolResize DynamicBrokerReconfigurationTest.testLogCleanerConfig
-    DynamicBrokerReconfigurationTest.testReconfigureRemovedListener
   `,
-  'it loads Java classes into a running broker': `
+  'its brokers start with a Java class as an assignor; streams-custom-assignor selects one that is a module': `
     StreamsGroupHeartbeatRequestTest.testAlterStreamsAssignorNameGroupConfigWithCustomAssignor
-    DynamicBrokerReconfigurationTest.testMetricsReporterUpdate DynamicBrokerReconfigurationTest.testUpdatesUsingConfigProvider
   `,
-  'it sets the level of a logger that only the JVM of the test has': `
-    KRaftClusterTest.testSetLog4jConfigurations ConfigCommandIntegrationTest.testBrokerLoggerConfigUpdate
+  'it loads a Java class as a metrics reporter into running brokers': 'DynamicBrokerReconfigurationTest.testMetricsReporterUpdate',
+  'it loads Java classes as a config provider and a reporter; Samsa also resolves only secrets in dynamic values (docs/authorization.md)': `
+    DynamicBrokerReconfigurationTest.testUpdatesUsingConfigProvider
   `,
+  'it sets the levels of the loggers of its own class, which no node has': 'KRaftClusterTest.testSetLog4jConfigurations',
   'a race in the test itself: it creates a topic and then waits for its absence, so it passes only if the creation is slow': `
     ProducerFailureHandlingTest.testCannotSendToInternalTopic
   `,
@@ -33,4 +39,4 @@ const byTest: ReadonlyMap<string, string> = new Map(
 )
 
 /** Why a test is expected to fail; undefined if it must pass. */
-export const expectedFailure = (className: string, test: string): string | undefined => byTest.get(test) ?? byTest.get(className)
+export const expectedFailure = (test: string): string | undefined => byTest.get(test)

@@ -50,12 +50,15 @@ export class HostedNode {
     if (config === undefined) throw new Error(problems.join('\n'))
     this.registry = new PolledRegistry(world.clock.monotonicMs())
     this.#run = new RunWorld({ ...world, fault: () => undefined, isCutOff: () => false })
+    const logging = createLogging({ sink: ({ level, message, fields }) => this.#note(`${level} ${message} ${JSON.stringify(fields)}`) })
+    // ConfigCommandIntegrationTest expects a logger in this package to inherit the level that the log4j2.yaml of its JVM sets.
+    logging.setLevel('org.apache.kafka.server.quota', 'ERROR')
     this.#node = startNode({
       world: this.#run.world,
       config,
       providers,
       registry: this.registry,
-      logging: createLogging({ sink: ({ level, message, fields }) => this.#note(`${level} ${message} ${JSON.stringify(fields)}`) }),
+      logging,
       onFatal: (error) => this.#fail(error),
       hooks: {
         ...(principalPort === 0 ? {} : builtPrincipals(principalPort, () => this.isRunning)),

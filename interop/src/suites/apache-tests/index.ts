@@ -72,15 +72,16 @@ const judge = ({ log, target }: SuiteContext, results: readonly TestResult[]): v
   for (const className of new Set(results.map((result) => result.className))) {
     const own = results.filter((result) => result.className === className)
     const failed = own.filter((result) => result.outcome === 'failed')
-    const reasonOf = (test: string): string | undefined => expectedFailure(className, test)
-    const faults = target === 'samsa' ? failed.filter(({ test }) => reasonOf(test) === undefined) : failed
+    const faults = target === 'samsa' ? failed.filter(({ test }) => expectedFailure(test) === undefined) : failed
     log.check(className, faults.length === 0, () => faults.map(({ test, message }) => `${test}: ${message}`).join('\n'))
     const count = (outcome: TestResult['outcome']): number => own.filter((result) => result.outcome === outcome).length
-    const expected = new Set(failed.filter((each) => !faults.includes(each)).map(({ test }) => reasonOf(test)))
+    const expected = new Set(failed.filter((each) => !faults.includes(each)).map(({ test }) => expectedFailure(test)))
     const because = expected.size > 0 ? ` (${[...expected].join(', ')})` : ''
     log.note(`${className}: ${count('passed')} passed, ${failed.length} failed${because}, ${count('skipped')} skipped`)
     const skipped = own.filter((result) => result.outcome === 'skipped').map(({ test, message }) => `${test} is skipped: ${message}`)
     for (const line of new Set(skipped)) log.note(line)
+    const listed = new Set(own.map(({ test }) => test).filter((test) => target === 'samsa' && expectedFailure(test) !== undefined))
+    for (const test of listed.difference(new Set(failed.map((each) => each.test)))) log.note(`${test} is in beyond.ts, but has not failed`)
   }
 }
 

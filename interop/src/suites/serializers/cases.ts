@@ -89,6 +89,7 @@ const jsonMoney = { name: 'money.json', schema: { type: 'object', properties: { 
 
 export const cases: readonly Case[] = [
   { name: 'avro-string', schema: avro('"string"'), value: TEXT },
+  // Confluent's serializers write these bytes without a length, so Java's Avro alone cannot read them.
   { name: 'avro-bytes', schema: avro('"bytes"'), value: Buffer.from(TEXT), without: ['java'] },
   { name: 'avro-union', schema: avro(['null', 'string']), value: TEXT },
   {

@@ -23,8 +23,20 @@ export class Transcript {
     this.verbose = verbose
   }
 
-  /** Records what a step printed, for comparison between the targets. A step that throws records its error. */
-  async step(name: string, action: () => Promise<string> | string): Promise<string> {
+  /** Records what a step printed, for comparison between the targets. A step that throws is a problem, also if it does so on both. */
+  step(name: string, action: () => Promise<string> | string): Promise<string> {
+    return this.stepOrError(name, async () => {
+      try {
+        return await action()
+      } catch (error) {
+        this.check(name, false, String(error))
+        throw error
+      }
+    })
+  }
+
+  /** A step whose error is a result like any other. */
+  async stepOrError(name: string, action: () => Promise<string> | string): Promise<string> {
     const began = performance.now()
     let output: string
     try {

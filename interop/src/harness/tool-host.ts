@@ -56,6 +56,7 @@ export class ToolHost {
       const answer = await answers.next()
       if (answer.done) throw new Error('the tool host ended')
       const [status, stdout, stderr] = answer.value.split(' ')
+      if (status === '125') throw new Error(`the tool host cannot run ${className}: ${unword(stderr)}`)
       return { code: Number(status), stdout: unword(stdout), stderr: unword(stderr) }
     })
     this.#turn = turn.catch(() => {})

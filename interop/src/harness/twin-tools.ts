@@ -99,7 +99,6 @@ export async function clusterTwins(
   for (const by of ['apache', 'samsa'] as const) {
     await using cluster = await Cluster.start(members)
     const found = await runAll(context, cluster.node(1), by, stepsOf(cluster))
-    for (const { line, text } of found) context.log.check(`${line} ends in time (${by})`, !text.startsWith('status 124'))
     answers.set(
       by,
       found.map(({ line, text }) => ({ line, text: cluster.nodes.reduce(normalise, text) })),
@@ -131,6 +130,7 @@ async function runAll(context: SuiteContext, node: BrokerNode, by: 'apache' | 's
     let outcome = await (by === 'apache' ? runApache(context, name, args, options) : runOurs(name, args, options))
     for (let again = 0; again < 20 && by === 'apache' && options.until?.test(outcome.stdout) === false; again++)
       outcome = await runApache(context, name, args, options)
+    context.log.check(`${line} ends in time (${by})`, outcome.code !== 124)
     context.log.check(`${line} prints ${options.stopAt}`, options.stopAt?.test(outcome.stdout) !== false, outcome.stdout)
     // The broker learns of a change a moment after the controller has answered.
     if (/--(create|delete|alter|execute|add|remove|interval)\b/.test(line)) await sleep(150)

@@ -53,7 +53,9 @@ export const rest: Suite = {
       lines.push(`GET /connector-plugins/${name}/config`)
       if (chain !== undefined) lines.push(`validate {SINK,"name":"n","${chain}":"a","${chain}.a.type":"${name}"}`)
     }
-    for (const line of lines) if (/^\w/.test(line)) await log.step(line, () => play(worker, line))
+    // Apache's worker must reach each state. If ours does not, that is a difference, which may be a known one.
+    const step = target === 'kafka' ? 'step' : 'stepOrError'
+    for (const line of lines) if (/^\w/.test(line)) await log[step](line, () => play(worker, line))
   },
 }
 

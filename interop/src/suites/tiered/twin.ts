@@ -48,10 +48,10 @@ export const twin: Suite = {
         `the offset at second ${second}`,
         async () => `${await offsetOf(admin, TOPIC, { atOrAfterMs: FIRST_TIME_MS + 1000 * second })}`,
       )
-    for (const values of INVALID) await log.step(`set ${JSON.stringify(values)}`, () => set(values))
+    for (const values of INVALID) await log.stepOrError(`set ${JSON.stringify(values)}`, () => set(values))
     ;(await admin.deleteRecords([{ topic: TOPIC, partition: 0, beforeOffset: 12 }])).all()
     await state('after DeleteRecords', 9)
-    await log.step('a fetch below the start', async () => {
+    await log.stepOrError('a fetch below the start', async () => {
       await using kafka = new Kafka({ bootstrapServers: bootstrap })
       const consumer = kafka.consumer({ autoOffsetReset: 'none' })
       consumer.assign([{ topic: TOPIC, partition: 0, offset: 11 }])

@@ -57,6 +57,10 @@ export const report = (
       if (result?.skipped) details.push(`## ${suite.name} on ${target}: skipped\n${result.skipped}`)
       for (const note of result?.notes ?? []) details.push(`## ${suite.name} on ${target}: note\n${note}`)
     }
+    if (ours && ours.steps.length > 0 && !reference && !recorded)
+      details.push(
+        `## ${suite.name}: only its checks count\nThere is no run on Apache Kafka to compare its ${ours.steps.length} steps with.`,
+      )
     for (const text of differences.filter((each) => whyKnown(suite.name, stepOf(each))))
       details.push(`## ${suite.name}: known difference, ${whyKnown(suite.name, stepOf(text))}\n${text.split('\n')[0]}`)
     const compared = ours && (reference ?? recorded) ? ours.steps.map(({ name }) => name) : []

@@ -33,14 +33,8 @@ const recordingFile = join(interopDir, 'recording.json')
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('base64url').slice(0, 10)
 export type Recording = { [suite: string]: { [step: string]: string } }
 
-const readRecording = (): Recording => {
-  try {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by record
-    return JSON.parse(readFileSync(recordingFile, 'utf8')) as Recording
-  } catch {
-    return {}
-  }
-}
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by record
+const readRecording = (): Recording => JSON.parse(readFileSync(recordingFile, 'utf8')) as Recording
 
 export const record = (results: ReadonlyMap<string, SuiteResult>): void => {
   const recording = readRecording()
@@ -50,8 +44,7 @@ export const record = (results: ReadonlyMap<string, SuiteResult>): void => {
 
 /** The steps that differ from the recording, by name. */
 export const differsFromRecording = (suite: string, result: SuiteResult): string[] => {
-  const expected = readRecording()[suite]
-  if (!expected) return []
+  const expected = readRecording()[suite] ?? {}
   const got = new Map(result.steps.map((step) => [step.name, hashOf(step.output)]))
   return [...new Set([...Object.keys(expected), ...got.keys()])].filter((name) => expected[name] !== got.get(name))
 }

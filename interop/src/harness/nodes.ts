@@ -31,6 +31,11 @@ export const useNodes = (count: number): void => {
   peerCount = count - 1
 }
 
+const endedPeers: string[] = []
+
+/** The last output of the peers that have ended since the last call. No suite ends one, and two nodes would pass without it. */
+export const takeEndedPeers = (): string[] => endedPeers.splice(0)
+
 /** The settings that a node does not share with its peers. */
 const OWN_SETTING = /listeners?$|^node\.id$|^log\.dirs?$/
 
@@ -127,6 +132,7 @@ export class BrokerNode {
   readonly #options: NodeOptions
   #settings: Settings = {}
   #child: ChildProcessWithoutNullStreams | undefined
+  #isPeer = false
   /** The other nodes of `--nodes 3`. They get its settings and start with it, but continue when it is stopped or killed. */
   readonly peers: BrokerNode[] = []
   /** Milliseconds from the start of the process to its first answer to ApiVersions. */
@@ -218,7 +224,9 @@ export class BrokerNode {
   async #addPeers(): Promise<void> {
     for (let index = 0; index < peerCount; index++) {
       const options = { cheapJvm: true, logDirs: this.logDirs.length, settings: { 'node.id': `${this.id + index + 1}` } }
-      this.peers.push(await BrokerNode.withoutPeers(this.target, options))
+      const peer = await BrokerNode.withoutPeers(this.target, options)
+      peer.#isPeer = true
+      this.peers.push(peer)
     }
     const nodes = [this, ...this.peers]
     this.configure({
@@ -293,6 +301,9 @@ export class BrokerNode {
     const began = performance.now()
     const child = start(program, args, { cwd: this.dir, env: { ...process.env, TZ: 'UTC', ...this.#options.environment } })
     this.#child = child
+    child.on('close', () => {
+      if (this.#isPeer && temporary.has(this)) endedPeers.push(`node ${this.id}\n${this.output().slice(-3000)}`)
+    })
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => appendFileSync(this.outputFile, chunk))
     while (!(await answers(this.host, this.hasRole('broker') ? this.port : this.controllerPort))) {
       if (!this.running) throw new Error(`${this.target} ended at start\n${this.output().slice(-3000)}`)

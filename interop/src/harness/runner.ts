@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { interopDir } from './artifacts.ts'
 import { isIsolated, runIsolated } from './isolation.ts'
-import { BrokerNode, removeNodes } from './nodes.ts'
+import { BrokerNode, removeNodes, takeEndedPeers } from './nodes.ts'
 import type { Target } from './nodes.ts'
 import { kafkaVersion, releaseCache } from './release.ts'
 import { Transcript } from './suite.ts'
@@ -86,7 +86,7 @@ export const runTarget = async (target: Target, suites: readonly Suite[], modes:
       const log = new Transcript(() => own ?? shared, modes.verbose)
       try {
         if (suite.ownNode) own = await BrokerNode.prepare(target)
-        else if (!shared?.running) shared = await BrokerNode.start(target)
+        else if (!shared?.running || shared.peers.some((peer) => !peer.running)) shared = await BrokerNode.start(target)
         const node = own ?? shared
         if (!node) throw new Error('no node')
         await suite.run({ ...modes, target, node, tools, log, topic: (name) => `${suite.name}-${name}` })
@@ -97,6 +97,7 @@ export const runTarget = async (target: Target, suites: readonly Suite[], modes:
         await own?.kill()
         removeNodes(shared)
       }
+      for (const output of takeEndedPeers()) log.check('the peers live', false, output)
       const { steps, problems, notes, skipped } = log
       const result = { steps, problems, notes, skipped, seconds: (performance.now() - began) / 1000 }
       results.set(suite.name, result)

@@ -4,9 +4,11 @@ import type { ChildProcessWithoutNullStreams, SpawnOptionsWithoutStdio } from 'n
 
 const alive = new Set<ChildProcessWithoutNullStreams>()
 
-process.on('exit', () => {
-  for (const child of alive) child.kill('SIGKILL')
-})
+/** Kills all children, except those with these ids. */
+export const killChildren = (except: readonly (number | undefined)[] = []): void => {
+  for (const child of alive) if (!except.includes(child.pid)) child.kill('SIGKILL')
+}
+process.on('exit', () => killChildren())
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => process.exit(130))
 
 export const start = (command: string, args: readonly string[], options: SpawnOptionsWithoutStdio = {}): ChildProcessWithoutNullStreams => {

@@ -88,7 +88,9 @@ export class GuideShell implements AsyncDisposable {
     spawnSync(join(repositoryDir, 'packages/samsa/bin/samsa'), ['cluster', 'stop'], { cwd: this.dir })
     for (const file of globSync(join(this.dir, '*/*.pid'))) {
       try {
-        process.kill(Number(readFileSync(file, 'utf8')), 'SIGKILL')
+        const pid = Number(readFileSync(file, 'utf8'))
+        // An empty file gives 0, which is our own process group.
+        if (pid > 0) process.kill(pid, 'SIGKILL')
       } catch {
         // The node has already ended.
       }

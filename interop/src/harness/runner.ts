@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { interopDir } from './artifacts.ts'
+import { killChildren } from './children.ts'
 import { isIsolated, runIsolated } from './isolation.ts'
 import { BrokerNode, removeNodes, takeEndedPeers } from './nodes.ts'
 import type { Target } from './nodes.ts'
@@ -96,6 +97,8 @@ export const runTarget = async (target: Target, suites: readonly Suite[], modes:
       } finally {
         await own?.kill()
         removeNodes(shared)
+        // A suite that has stopped may have left clients and servers, which would slow down the next suites.
+        killChildren([await tools.pid(), shared?.pid, ...(shared?.peers ?? []).map(({ pid }) => pid)])
       }
       for (const output of takeEndedPeers()) log.check('the peers live', false, output)
       const { steps, problems, notes, skipped } = log

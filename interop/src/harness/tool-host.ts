@@ -63,6 +63,11 @@ export class ToolHost {
     return turn
   }
 
+  /** The id of the JVM, if it has started. */
+  async pid(): Promise<number | undefined> {
+    return (await this.#running?.catch(() => {}))?.child.pid
+  }
+
   async close(): Promise<void> {
     const running = await this.#running?.catch(() => {})
     running?.child.kill('SIGKILL')

@@ -12,7 +12,7 @@ async function background(shell: GuideShell, command: string): Promise<void> {
   await prints(shell, 'cat worker.log', /Connect started/)
 }
 
-const END_WORKER = 'kill $WORKER; while grep -qs "State:.[^Z]" /proc/$WORKER/status; do sleep 0.1; done'
+const END_WORKER = 'kill $WORKER; while grep -qs "State:.[^Z]" /proc/$WORKER/status; do sleep 0.1; done; rm run/$WORKER.pid'
 
 export const fileGuide: Suite = {
   name: 'connect-file-guide',

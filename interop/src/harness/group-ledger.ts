@@ -1,7 +1,8 @@
 // Records what the members of a group are assigned, revoke, read and commit, and checks the group's invariants.
 import { createInterface } from 'node:readline'
+import { setTimeout } from 'node:timers/promises'
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { exited, sleep, start } from './children.ts'
+import { exited, start } from './children.ts'
 
 interface Ownership {
   readonly member: string
@@ -37,7 +38,7 @@ export class GroupLedger {
     for (const partition of this.#partitions.values()) partition.owners.delete(member)
   }
 
-  /** Whether all records below these ends were read and committed. */
+  /** Whether all records below these ends were committed. */
   hasAll(ends: readonly number[]): boolean {
     return ends.every((end, index) => this.#at(index).committed >= end)
   }
@@ -122,11 +123,11 @@ export class MemberProcess {
   /** Leaves the group and ends. */
   async leave(): Promise<void> {
     this.#child.stdin.end('\n')
-    const code = await Promise.race([exited(this.#child), sleep(25_000).then(() => undefined)])
+    const code = await Promise.race([exited(this.#child), setTimeout(25_000, undefined, { ref: false })])
     if (code === undefined) {
       this.#ledger.problems.push(`${this.name} does not end`)
       this.#child.kill('SIGKILL')
-    }
+    } else if (code !== 0) this.#ledger.problems.push(`${this.name} has ended with ${code}\n${this.output}`)
     this.#ledger.gone(this.name)
   }
 

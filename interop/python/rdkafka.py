@@ -122,8 +122,11 @@ def offsets(spec, partition, isolation=IsolationLevel.READ_UNCOMMITTED):
     return [r.offset, r.timestamp if r.timestamp < 1700000000001 else 'now', r.leader_epoch]
 
 
+# The first admin keeps its metadata from before partition 3 was added, and would find no leader for it.
+admin = AdminClient(common)
 for name, spec in [('earliest', OffsetSpec.earliest()), ('latest', OffsetSpec.latest()), ('max timestamp', OffsetSpec.max_timestamp()), ('by time', OffsetSpec.for_timestamp(1600000000500)), ('late time', OffsetSpec.for_timestamp(9999999999999))]:
-    step(f'list offsets {name}', lambda spec=spec: [offsets(spec, 3), offsets(spec, 0, IsolationLevel.READ_COMMITTED)])
+    listed = step(f'list offsets {name}', lambda spec=spec: [offsets(spec, 3), offsets(spec, 0, IsolationLevel.READ_COMMITTED)])
+    check(f'list offsets {name} returns offsets', isinstance(listed[0], list), listed)
 step('list offsets unknown', lambda: offsets(OffsetSpec.latest(), 99))
 step('delete records', lambda: [[k, r.low_watermark] if hasattr(r, 'low_watermark') else r for k, r in ((str(k), f.result()) for k, f in admin.delete_records([TopicPartition(topic('a'), 0, 60)]).items())])
 step('delete records to the end', lambda: [f.result().low_watermark for f in admin.delete_records([TopicPartition(topic('a'), 3, -1)]).values()])

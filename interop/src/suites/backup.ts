@@ -2,6 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { Kafka } from '@samsa/client'
 import { kcat, repositoryDir } from '../harness/artifacts.ts'
 import { exited, mustRun, run, sleep, start } from '../harness/children.ts'
@@ -49,9 +50,12 @@ async function withKills(args: readonly string[], env: NodeJS.ProcessEnv, progre
   for (let kills = 0; kills < KILLS; kills++) {
     const before = await progress()
     const child = start(program, rest, { env })
+    const errors = text(child.stderr)
+    child.stdout.resume()
     while (child.exitCode === null && (await progress()) === before) await sleep(10)
     child.kill('SIGKILL')
     if ((await exited(child)) === 0) return kills
+    if (child.signalCode !== 'SIGKILL') throw new Error(`samsa ${args[0]} has failed before its kill: ${await errors}`)
   }
   return KILLS
 }

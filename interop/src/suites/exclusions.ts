@@ -26,7 +26,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   'it controls its brokers, and reads and writes their records, with @samsa/testing': `
     connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
   `,
-  'it starts both implementations itself': 'login-cluster mixed-validation self-healing-mixed tiered-handover mirror',
+  'it starts both implementations itself': 'login-cluster mixed-validation self-healing-mixed tiered-handover mirror delays-mixed',
   "it replays Apache Kafka's recorded answers": 'security-judge connect-rest-judge',
   "it tests a function that only Samsa's nodes have": `
     self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk

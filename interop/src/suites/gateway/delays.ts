@@ -120,8 +120,6 @@ export const delaySuites: Suite[] = [
     name: 'delays-mixed',
     title: 'the same in a cluster with a node of Apache Kafka',
     ownNode: true,
-    async run({ target, log, nightly }) {
-      if (target === 'samsa') await deliverWithKills(log, ['samsa', 'kafka', 'samsa'], nightly ? 30 : 3)
-    },
+    run: ({ log, nightly }) => deliverWithKills(log, ['samsa', 'kafka', 'samsa'], nightly ? 30 : 3),
   },
 ]

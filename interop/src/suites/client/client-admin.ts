@@ -3,22 +3,22 @@ import type { Admin } from '@samsa/client'
 import { sleep } from '../../harness/children.ts'
 import type { SuiteContext } from '../../harness/suite.ts'
 
+/** Among several nodes, these ids differ between runs. */
+const ELECTED_NODE = /(?<="coordinator": \{\s+"id": |Local controller )\d+/g
+
 /** Every operation of the admin as its outcome reads, the same on both targets. */
 export async function adminSteps(context: SuiteContext, admin: Admin): Promise<void> {
   const show = async (name: string, operation: () => Promise<unknown>): Promise<void> => {
     await context.log.step(`admin ${name}`, async () => {
-      try {
-        return text(await operation())
-      } catch (error) {
-        return text(error)
-      }
+      const outcome = await Promise.resolve().then(operation).then(text, text)
+      return context.nodes > 1 ? outcome.replaceAll(ELECTED_NODE, 'N') : outcome
     })
   }
   const a = 'client-admin-a'
   const partition = { topic: a, partition: 0 }
-  await show('creates', () =>
-    admin.createTopics([{ name: a, partitions: 3, replicationFactor: 1, configs: { 'retention.ms': '5000' } }, { name: 'bad name' }]),
-  )
+  // Later steps ask broker 1 for its replicas.
+  const assignments = new Map([0, 1, 2].map((index) => [index, [1]]))
+  await show('creates', () => admin.createTopics([{ name: a, assignments, configs: { 'retention.ms': '5000' } }, { name: 'bad name' }]))
   await show('creates again', () => admin.createTopics([{ name: a }, { name: 'client-admin-b', replicationFactor: 3 }]))
   await show('checks only', () =>
     admin.createTopics([{ name: 'client-admin-c', assignments: new Map([[0, [1]]]) }], { validateOnly: true }),
@@ -124,6 +124,7 @@ export async function adminSteps(context: SuiteContext, admin: Admin): Promise<v
       { user: 'v', mechanism: 'SCRAM-SHA-256', delete: true },
     ]),
   )
+  await sleep(300)
   await show('scram then', () => admin.describeUserScramCredentials(['u', 'v']))
   await show('quotas', () =>
     admin.alterClientQuotas([

@@ -101,12 +101,15 @@ export const apacheTestClassPath = async (): Promise<{ readonly glue: string; re
 
 const onPath = async (program: string): Promise<boolean> => (await run('sh', ['-c', `command -v ${program}`])).code === 0
 
-/** A program, installed from a package of Debian if it is missing. */
-export const debianProgram = async (program: string, debianPackage: string): Promise<string> => {
-  if (await onPath(program)) return program
+export const installFromDebian = async (debianPackage: string): Promise<void> => {
   // A new machine has no package lists.
   await run('apt-get', ['update', '-qq'], { timeoutMs: 120_000 })
-  await mustRun('apt-get', ['install', '-y', '-qq', debianPackage], { timeoutMs: 300_000 })
+  await mustRun('apt-get', ['install', '-y', '-qq', debianPackage], { timeoutMs: 600_000 })
+}
+
+/** A program, installed from a package of Debian if it is missing. */
+export const debianProgram = async (program: string, debianPackage: string): Promise<string> => {
+  if (!(await onPath(program))) await installFromDebian(debianPackage)
   return program
 }
 
@@ -158,30 +161,22 @@ export const avroValuesClassPath = (main: 'Values' | 'Speed'): Promise<string> =
 
 const goProgram = async (name: string, folder: string): Promise<string> => {
   const program = join(cacheDir, name)
-  if (olderThan(program, join(interopDir, 'go', folder, 'main.go'))) {
-    await mustRun('go', ['build', '-mod=mod', '-o', program, `./${folder}`], { cwd: join(interopDir, 'go'), timeoutMs: 600_000 })
-  }
+  const cwd = join(interopDir, folder)
+  if (olderThan(program, join(cwd, 'main.go'))) await mustRun('go', ['build', '-mod=mod', '-o', program, '.'], { cwd, timeoutMs: 600_000 })
   return program
 }
 
 /** The franz-go program, built through the Go module proxy. */
-export const franzProgram = (): Promise<string> => goProgram('franz', '.')
+export const franzProgram = (): Promise<string> => goProgram('franz', 'go')
 
 /** The same for transactions. */
-export const franzTransactions = (): Promise<string> => goProgram('franz-transactions', 'transactions')
+export const franzTransactions = (): Promise<string> => goProgram('franz-transactions', 'go/transactions')
 
 /** The same for logins. */
-export const franzLogin = (): Promise<string> => goProgram('franz-login', 'login')
+export const franzLogin = (): Promise<string> => goProgram('franz-login', 'go/login')
 
 /** Members of groups by franz-go and sarama, built through the Go module proxy. */
-export const goMember = async (): Promise<string> => {
-  const program = join(cacheDir, 'member')
-  const folder = join(interopDir, 'members/go')
-  if (olderThan(program, join(folder, 'main.go'))) {
-    await mustRun('go', ['build', '-mod=mod', '-o', program, '.'], { cwd: folder, timeoutMs: 600_000 })
-  }
-  return program
-}
+export const goMember = (): Promise<string> => goProgram('member', 'members/go')
 
 /** The folder with Debezium's connectors for PostgreSQL, MariaDB and MySQL. */
 export const debeziumJars = (): Promise<string> => fetched('debezium/pom.xml', 'debezium-libs', /^debezium-connector-mariadb-/)

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
 import pg from 'pg'
-import { cacheDir, debianProgram } from './artifacts.ts'
+import { cacheDir, debianProgram, installFromDebian } from './artifacts.ts'
 import { exited, mustRun, run, start } from './children.ts'
 import { eventually } from './eventually.ts'
 import { freePort } from './nodes.ts'
@@ -50,7 +50,7 @@ const postgresql: Product = {
   database: 'postgres',
   async commands(dir, port) {
     const find = (): string | undefined => globSync('/usr/lib/postgresql/*/bin/initdb').sort().at(-1)
-    if (!find()) await mustRun('apt-get', ['install', '-y', '-qq', 'postgresql'], { timeoutMs: INSTALL_MS })
+    if (!find()) await installFromDebian('postgresql')
     return postgresCommands(find() ?? 'initdb', dir, port)
   },
   async query(port, text) {

@@ -3,7 +3,7 @@ import { BatchReader, decodeMessage, groupRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
 import { sleep } from '../harness/children.ts'
 import type { SuiteContext } from '../harness/suite.ts'
-import { apiOf, show, Speaker } from './exchange.ts'
+import { apiOf, isBody, show, Speaker } from './exchange.ts'
 import type { Body } from './exchange.ts'
 
 export interface Member {
@@ -16,14 +16,10 @@ export interface Member {
 
 const recordTypes: Readonly<Record<number, CoordinatorRecordType>> = groupRecordTypes
 
-const isBody = (value: unknown): value is Body =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array)
-
 /** One group of one scenario. */
 export class GroupDialogue {
   readonly groupId: string
   readonly #context: SuiteContext
-  readonly #what: string
   readonly #names = new Map<string, string>()
   readonly #speaker: Speaker
   readonly #hashes: string[] = []
@@ -31,7 +27,6 @@ export class GroupDialogue {
   constructor(context: SuiteContext, port: number, groupId: string) {
     this.#context = context
     this.groupId = groupId
-    this.#what = groupId
     this.#speaker = new Speaker(port)
   }
 
@@ -75,7 +70,7 @@ export class GroupDialogue {
   async ask(what: string, api: string, asked: number, body: Body): Promise<Body> {
     const version = Math.min(asked, apiOf(api).versions.at(-1) ?? 0)
     let answer: Body | string = ''
-    await this.#context.log.step(`${this.#what}: ${what} ${api} v${version}`, async () => {
+    await this.#context.log.step(`${this.groupId}: ${what} ${api} v${version}`, async () => {
       answer = await this.#speaker.ask(api, version, body, 20_000)
       return typeof answer === 'string' ? answer : this.#shown(answer)
     })
@@ -126,7 +121,7 @@ export class GroupDialogue {
       await this.ask(what, 'ConsumerGroupDescribe', version, { groupIds: [groupId], includeAuthorizedOperations: version === 1 })
     }
     await this.ask(what, 'DescribeGroups', 6, { groups: [groupId] })
-    await this.#context.log.step(`${this.#what}: ${what} in the list`, async () => {
+    await this.#context.log.step(`${this.groupId}: ${what} in the list`, async () => {
       const answer = await this.#speaker.ask('ListGroups', 5, {})
       if (typeof answer === 'string') return answer
       return show(listOf(answer, 'groups').find((each) => each['groupId'] === groupId) ?? {})
@@ -135,7 +130,7 @@ export class GroupDialogue {
 
   /** The records that the coordinator has written for the group, in order. */
   async log(): Promise<void> {
-    await this.#context.log.step(`${this.#what}: records`, async () => {
+    await this.#context.log.step(`${this.groupId}: records`, async () => {
       const lines: string[] = []
       for (let index = 0; index < 3; index++) await this.#readPartition(index, lines)
       return inSortedRuns(lines).join('\n')

@@ -29,7 +29,7 @@ export const apiOf = (name: string): ApiFacts => {
   return found
 }
 
-const isObject = (value: unknown): value is Body =>
+export const isBody = (value: unknown): value is Body =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array)
 
 /** Drops the fields that a version lacks, so that one body serves all versions. */
@@ -43,8 +43,8 @@ export const prune = (schema: MessageSchema, version: number, body: Body, fields
     )
       continue
     const inner = field.fields ?? schema.commonStructs?.[field.type.replace('[]', '')]?.fields
-    if (inner && Array.isArray(value)) result[name] = value.map((each) => (isObject(each) ? prune(schema, version, each, inner) : each))
-    else if (inner && isObject(value)) result[name] = prune(schema, version, value, inner)
+    if (inner && Array.isArray(value)) result[name] = value.map((each) => (isBody(each) ? prune(schema, version, each, inner) : each))
+    else if (inner && isBody(value)) result[name] = prune(schema, version, value, inner)
     else if (value === null && field.nullableVersions && !inVersions(field.nullableVersions, version)) continue
     else result[name] = value
   }
@@ -79,11 +79,11 @@ const canonical = (value: unknown, name: string): unknown => {
   if (Array.isArray(value)) {
     const items = value.map((each) => canonical(each, name))
     // Answers list topics, partitions and entries in the order of the broker's own maps.
-    return items.every((each) => isObject(each)) || name === 'nodes'
+    return items.every((each) => isBody(each)) || name === 'nodes'
       ? items.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
       : items
   }
-  if (isObject(value)) return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, canonical(each, key)]))
+  if (isBody(value)) return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, canonical(each, key)]))
   if (volatile.has(name) && !plainStates.has(value)) return `<${name}>`
   if (
     name.endsWith('Id') &&
@@ -99,7 +99,7 @@ const canonical = (value: unknown, name: string): unknown => {
 /** A field that equals its default says nothing: leaving it out makes differences short. */
 const compact = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(compact)
-  if (!isObject(value)) return value
+  if (!isBody(value)) return value
   return Object.fromEntries(
     Object.entries(value)
       .filter(([, each]) => !(Array.isArray(each) && each.length === 0))

@@ -35,7 +35,6 @@ export function captureConfig(database: Database, bootstrap: string, name: strin
   }
 }
 
-/** The broker is always Samsa. The target of these suites selects the worker and its connectors. */
 /** A suite that compares workers passes `samsa`, so that both use the same broker. */
 export async function startBroker(node: BrokerNode, target = node.target): Promise<void> {
   node.target = target

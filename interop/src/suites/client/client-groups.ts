@@ -156,7 +156,7 @@ async function restarts(scene: Scene): Promise<void> {
   await scene.end()
 }
 
-/** A static member of ours is killed and comes back before its session ends: no other member gets its partitions. */
+/** A static member of ours is killed and comes back before its session ends; then it leaves and comes back. */
 async function staticRestart(scene: Scene): Promise<void> {
   await scene.begin()
   scene.join('java', 'java', 'one')

@@ -166,7 +166,7 @@ async function contents(kafka: Kafka, topic: string): Promise<number[][]> {
   return found
 }
 
-/** Waits until all readers have all records sent so far. Returns false on a timeout. */
+/** Waits until all readers have all records sent so far. A timeout is a problem in the log. */
 async function caughtUp(log: Transcript, what: string, writer: Writer, readers: readonly Reader[]): Promise<void> {
   const target = writer.sent
   const startedAtMs = performance.now()

@@ -217,3 +217,22 @@ test('a loop ends without an error if the consumer is closed while its body runs
     }
   })
 })
+
+test('a partition that fails while the caller does not poll causes one error', async () => {
+  const brokers = new ScriptedBrokers()
+  let isDenied = true
+  brokers.fetch = ({ offset }) => {
+    if (offset === 1 && isDenied) return { errorCode: errors.TOPIC_AUTHORIZATION_FAILED.code, highWatermark: -1, records: null }
+    return offset < 2 ? { highWatermark: 2, records: recordsAt(offset, 1) } : undefined
+  }
+  await brokers.client(async (kafka: Kafka, world) => {
+    const consumer = kafka.consumer()
+    consumer.assign([{ ...place, offset: 0 }])
+    await read(consumer, 1)
+    await sleep(world.clock, 30_000)
+    isDenied = false
+    await assert.rejects(consumer.poll({ timeoutMs: 2000 }), { errorName: 'TOPIC_AUTHORIZATION_FAILED' })
+    assert.deepEqual(await read(consumer, 1), [1])
+    await consumer.close()
+  })
+})

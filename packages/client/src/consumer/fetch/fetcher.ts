@@ -67,7 +67,8 @@ export class Fetcher {
   readonly #nodes = new Map<number, FetchNode>()
   /** Fetched records in the order of the responses. */
   #ready: FetchedPartition[] = []
-  readonly #failures: FetchFailure[] = []
+  /** The last error of each partition, and of whole fetches. Fetches are repeated in the background, also while no poll takes their errors. */
+  readonly #failures = new Map<PartitionState | undefined, FetchFailure>()
   readonly #refreshing = new Set<string>()
   /** The responses from which a partition has been taken completely; undefined until the first `recycle`. */
   #taken: Set<ArrayBufferLike> | undefined
@@ -81,7 +82,7 @@ export class Fetcher {
     this.#settings = settings
     this.#wakeup = wakeup
     this.#meters = meters
-    this.#answers = new FetchAnswers(cluster, subscription, settings, (failure) => this.#failures.push(failure))
+    this.#answers = new FetchAnswers(cluster, subscription, settings, (failure) => this.#failures.set(failure.state, failure))
   }
 
   /** Sends fetch requests for all partitions that need records. */
@@ -201,7 +202,8 @@ export class Fetcher {
   }
 
   #throwFailure(): void {
-    for (let failure = this.#failures.shift(); failure !== undefined; failure = this.#failures.shift()) {
+    for (const failure of this.#failures.values()) {
+      this.#failures.delete(failure.state)
       if (failure.state === undefined || failure.state.version === failure.version) throw failure.error
     }
   }
@@ -284,7 +286,7 @@ export class Fetcher {
         state.failed(error, clock.monotonicMs())
       }
       if (!isRetriable(error) && !this.#cluster.isClosed) {
-        this.#failures.push({ error, state: undefined, version: 0 })
+        this.#failures.set(undefined, { error, state: undefined, version: 0 })
       }
       this.#pause(node, backoffMs(node.failures++, random, this.#cluster.retryBackoff))
     } finally {

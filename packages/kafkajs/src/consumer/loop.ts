@@ -230,6 +230,8 @@ export class ConsumerLoop {
       if (pending !== undefined) this.#settle(place, pending.offset)
       this.#pendingSeeks.delete(partitionName(place))
     }
+    // The handler of a partition that was lost may still be running.
+    this.#options.native.pause(partitions.filter((place) => this.isBusy(place)))
     this.#heartbeatMs = clock.monotonicMs()
     this.#idle()
   }

@@ -25,6 +25,8 @@ const anchors: Readonly<Record<string, string>> = { '\\A': '^', '\\z': '$', '\\Z
 const QUOTATION = /\\Q(.*?)(?:\\E|$)|\\./gs
 /** An escape, a character class, a quantifier, the start of an atomic group, or any character. */
 const TOKEN = /\\[pP]\{\w+\}|\\.|\[(?:\\.|[^\]\\])*\]|(?:[*+?]|\{\d+,?\d*\})[+?]?|\(\?>|./gsu
+/** A class that Java does not end at its first closing bracket: that one ends a nested class, or is the first member. */
+const UNFINISHED_CLASS = /^\[(?:\^?\]|(?:\\.|[^\\])*\[)/s
 /** Starts the groups that `translatedPattern` adds. */
 export const HIDDEN_GROUP = '(?<$'
 
@@ -39,7 +41,10 @@ export function translatedPattern(pattern: string): RegExp {
   let added = 0
   // A lookahead never gives back what it has matched.
   const atomic = (body: string): string => `(?:(?=${HIDDEN_GROUP}${++added}>${body}))\\k<$${added}>)`
+  let isInClass = false
   for (const [token] of unquoted.matchAll(TOKEN)) {
+    if (token === ']' && isInClass) throw new SyntaxError('within a character class, brackets must be escaped')
+    isInClass ||= UNFINISHED_CLASS.test(token)
     if (token.startsWith('(')) groupStarts.push(atoms.length)
     if (token === ')') {
       const group = atoms.splice(groupStarts.pop() ?? atoms.length).join('')
@@ -52,6 +57,7 @@ export function translatedPattern(pattern: string): RegExp {
 }
 
 function translated(token: string): string {
+  if (token === ']' || token === '}') return `\\${token}`
   if (!/^(\[.|\\p)/.test(token)) return anchors[token] ?? token
   // In Java a hyphen after a class such as \w stands for itself.
   const members = (token.startsWith('[') ? token.slice(1, -1) : token).replace(/(\\[wdsWDS]|\\p\{\w+\})-/g, '$1\\-')

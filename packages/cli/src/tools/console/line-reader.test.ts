@@ -26,3 +26,8 @@ test('headers come first', () => {
   assert.match(String(read(line, { 'parse.headers': 'true' })), /^\|value\|.*h1.*\|.*h2/)
   assert.throws(() => read('h1\tvalue', { 'parse.headers': 'true' }), /No header key separator found in pair 'h1' on line number 1/)
 })
+
+test("the separator of headers has Java's syntax", () => {
+  const properties = { 'parse.headers': 'true', 'headers.separator': '\\Q|\\E' }
+  assert.equal(read('h1:v1|h2:v2\tvalue', properties), read('h1:v1,h2:v2\tvalue', { 'parse.headers': 'true' }))
+})

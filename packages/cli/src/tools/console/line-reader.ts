@@ -1,4 +1,5 @@
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
+import { translatedPattern } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
 import { javaSplit } from '../java/split.ts'
 
@@ -25,7 +26,7 @@ export class LineReader {
     this.#parseHeaders = flag('parse.headers')
     this.#headersDelimiter = properties.get('headers.delimiter') ?? '\t'
     const separator = properties.get('headers.separator') ?? ','
-    this.#headersSeparator = new RegExp(separator)
+    this.#headersSeparator = translatedPattern(separator)
     this.#headersKeySeparator = properties.get('headers.key.separator') ?? ':'
     this.#ignoreError = flag('ignore.error')
     this.#nullMarker = properties.get('null.marker')

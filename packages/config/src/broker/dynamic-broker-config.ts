@@ -22,6 +22,8 @@ const listenerOnly: readonly string[] = [
   'ssl.truststore.certificates',
 ]
 
+const NO_SECRET = 'A config provider has no value for a variable in these configs. Check that its file is readable and has the key'
+
 const clusterWideListenerKeys: readonly string[] = ['max.connections', 'max.connection.creation.rate', 'num.network.threads']
 
 /**
@@ -107,7 +109,11 @@ export class DynamicBrokerConfig {
     if (problem !== undefined) throw new ConfigException(problem)
     if (!perBroker) refuse(perBrokerOnly(proposed), 'Cannot update these configs at default cluster level, broker id must be specified')
     const merged = new Map(this.static.properties)
-    for (const layer of perBroker ? [this.#default, proposed] : [proposed, this.#broker]) override(merged, this.#withSecrets(layer))
+    for (const layer of perBroker ? [this.#default, proposed] : [proposed, this.#broker]) {
+      const { configs, unresolved } = this.#withSecrets(layer)
+      if (layer === proposed) refuse(unresolved, NO_SECRET)
+      override(merged, configs)
+    }
     const next = new BrokerConfig(merged)
     let refused = reconfigurationProblem(this.#current, next)
     for (const check of this.#checks) refused ??= check(next)
@@ -118,28 +124,42 @@ export class DynamicBrokerConfig {
     }
   }
 
-  /** Resolves variables with the providers of the static configuration. Only secrets are resolved, or DescribeConfigs could read any file. */
-  #withSecrets(layer: Properties): Properties {
+  /**
+   * Resolves variables with the providers of the static configuration. Only secrets are resolved, or DescribeConfigs could read any file.
+   * An `unresolved` key keeps the value that is in effect: the variable's text is no secret, and a lower level may have a revoked one.
+   */
+  #withSecrets(layer: Properties): { readonly configs: Properties; readonly unresolved: readonly string[] } {
     const secrets = [...layer].filter(
       ([name]) => (brokerKeyType(name) ?? 'PASSWORD') === 'PASSWORD' && !name.startsWith('config.providers'),
     )
     const providers = [...this.static.properties].filter(([name]) => name.startsWith('config.providers'))
-    return new Map([...layer, ...resolveVariables(new Map([...secrets, ...providers]), this.#providers).properties])
+    const { properties, unresolved } = resolveVariables(new Map([...secrets, ...providers]), this.#providers)
+    const configs = new Map([...layer, ...properties])
+    for (const name of unresolved) {
+      const inEffect = this.#current.properties.get(name)
+      if (inEffect === undefined) configs.delete(name)
+      else configs.set(name, inEffect)
+    }
+    return { configs, unresolved: [...unresolved] }
   }
 
   #apply(): readonly string[] {
     const merged = new Map(this.static.properties)
-    override(merged, this.#withSecrets(this.#default))
-    override(merged, this.#withSecrets(this.#broker))
+    const ignored: string[] = []
+    for (const layer of [this.#default, this.#broker]) {
+      const { configs, unresolved } = this.#withSecrets(layer)
+      if (unresolved.length > 0) ignored.push(`${NO_SECRET}: [${unresolved.join(', ')}]`)
+      override(merged, configs)
+    }
     clampAssignmentIntervals(merged)
     try {
       const before = this.#current
       this.#current = new BrokerConfig(merged)
       for (const listener of this.#listeners) listener(this.#current, before)
-      return []
+      return ignored
     } catch (error) {
       if (!(error instanceof ConfigException)) throw error
-      return [error.message]
+      return [...ignored, error.message]
     }
   }
 }

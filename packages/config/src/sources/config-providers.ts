@@ -22,11 +22,13 @@ const PACKAGE_NAME = 'org.apache.kafka.common.config.provider.'
  * Replaces `${provider:path:key}` and `${provider:key}` in values with the values of the providers in `config.providers` (KIP-297,
  * KIP-421). Supports Kafka's three providers: environment variables, properties files, and directories with a file per key. Unknown
  * variables stay unchanged. A properties file that cannot be read is a problem, since its variable would otherwise become a password.
+ * `unresolved` names the keys with a variable for which a configured provider has no value, for any reason.
  */
 export function resolveVariables(
   properties: Properties,
   access: ProviderAccess,
-): { readonly properties: Properties; readonly problems: readonly string[] } {
+): { readonly properties: Properties; readonly problems: readonly string[]; readonly unresolved: ReadonlySet<string> } {
+  const unresolved = new Set<string>()
   const problems = new Set<string>()
   const providers = new Map<string, Lookup>()
   for (const name of (properties.get('config.providers') ?? '').split(',').map((part) => part.trim())) {
@@ -36,18 +38,20 @@ export function resolveVariables(
     if (typeof provider === 'string') problems.add(provider)
     else providers.set(name, provider)
   }
-  if (providers.size === 0) return { properties, problems: [...problems] }
+  if (providers.size === 0) return { properties, problems: [...problems], unresolved }
   const resolved = new Map<string, string>()
   for (const [name, value] of properties) {
     const replaced = value.replaceAll(
       /\$\{([^}]*?):(([^}]*?):)?([^}]*?)\}/g,
       (whole, provider: string, _: unknown, path: string, key: string) => {
-        return providers.get(provider)?.(path ?? '', key, (problem) => problems.add(problem)) ?? whole
+        const provided = providers.get(provider)?.(path ?? '', key, (problem) => problems.add(problem))
+        if (provided === undefined && providers.has(provider)) unresolved.add(name)
+        return provided ?? whole
       },
     )
     resolved.set(name, replaced)
   }
-  return { properties: resolved, problems: [...problems] }
+  return { properties: resolved, problems: [...problems], unresolved }
 }
 
 /** Replaces provided values in an error message by the variables that they came from, since they may be secrets. */

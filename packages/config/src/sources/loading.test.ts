@@ -173,6 +173,37 @@ test('variables in dynamic values are resolved only for secrets', () => {
   )
 })
 
+for (const [provider, variable, content] of [
+  ['File', '${p:/secrets:password}', 'password=hunter2'],
+  ['Directory', '${p:/run:password}', 'hunter2'],
+] as const) {
+  test(`a dynamic secret that a ${provider}ConfigProvider cannot read is refused, and a stored one is never its own text`, () => {
+    const overrides = ['config.providers=p', `config.providers.p.class=org.apache.kafka.common.config.provider.${provider}ConfigProvider`]
+    const { config } = loadBrokerConfig({ propertiesText: file, overrides })
+    let isReadable = false
+    const dynamic = new DynamicBrokerConfig(config ?? assert.fail(), { readFile: () => (isReadable ? content : undefined) })
+    const key = 'listener.name.controller.ssl.keystore.password'
+    const stored = new Map([
+      [key, variable],
+      ['message.max.bytes', '77'],
+    ])
+    const inEffect = (): unknown[] => [dynamic.current.properties.get(key), dynamic.current.get('message.max.bytes')]
+    const problem = /has no value for a variable .*: \[listener.name.controller.ssl.keystore.password\]$/
+
+    assert.match(dynamic.validate(stored, true)?.errorMessage ?? '', problem)
+    assert.match(dynamic.setBrokerConfigs(stored).join(), problem)
+    assert.deepEqual(inEffect(), [undefined, 77])
+    assert.equal(dynamic.validate(new Map([['log.roll.ms', '5']]), false), undefined)
+
+    isReadable = true
+    assert.equal(dynamic.validate(stored, true), undefined)
+    assert.deepEqual(dynamic.setBrokerConfigs(stored), [])
+    isReadable = false
+    assert.match(dynamic.setDefaultConfigs(new Map()).join(), problem)
+    assert.deepEqual(inEffect(), ['hunter2', 77])
+  })
+}
+
 test("the container image's variables configure the authorizer", () => {
   const { properties, warnings } = loadBrokerConfig({
     propertiesText: withProvider.join('\n'),

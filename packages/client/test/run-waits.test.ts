@@ -87,3 +87,66 @@ test('a run that starts at the end does not skip the records that are written du
     await kafka.close()
   })
 })
+
+for (const orderedBy of ['partition', 'key'] as const) {
+  test(`a seek drops queued records, and later ones wait for the running handler (ordered by ${orderedBy})`, async () => {
+    await withConsumer(6, {}, async (consumer, world, committed) => {
+      const seen: number[] = []
+      const seeks = new Map([
+        [1, 4],
+        [5, 3],
+      ])
+      const run = consumer.run({
+        orderedBy,
+        eachRecord: async (record, { wait }) => {
+          if (record.partition !== 0) return
+          const target = seeks.get(record.offset)
+          if (target !== undefined && seeks.delete(record.offset)) {
+            consumer.seek(record, target)
+            await wait(2000)
+          }
+          seen.push(record.offset)
+        },
+      })
+      await sleep(world.clock, 30_000)
+      await run.stop()
+      assert.deepEqual(seen, [0, 1, 4, 5, 3, 4, 5])
+      assert.deepEqual(await committed(), [6, 6])
+    })
+  })
+}
+
+test('a seek applies to records that were taken with those of the seeking handler, and outlasts the run', async () => {
+  await withConsumer(6, {}, async (consumer, world, committed) => {
+    const seen: number[][] = [[], []]
+    let first: number | undefined
+    const run = consumer.run({
+      eachRecord: (record) => {
+        if (first === undefined) consumer.seek({ topic: 't', partition: 1 - (first = record.partition) }, 4)
+        seen[record.partition === first ? 0 : 1]?.push(record.offset)
+      },
+    })
+    await sleep(world.clock, 30_000)
+    assert.deepEqual(seen.map(String), ['0,1,2,3,4,5', '4,5'])
+    consumer.seek({ topic: 't', partition: 0 }, 2)
+    await run.stop()
+    assert.deepEqual([consumer.currentPosition({ topic: 't', partition: 0 }), await committed()], [2, [2, 6]])
+  })
+})
+
+test('a pause keeps queued records until the partition is resumed', async () => {
+  await withConsumer(4, {}, async (consumer, world, committed) => {
+    const seen: number[] = []
+    const run = consumer.run({
+      eachRecord: (record) => {
+        if (record.partition === 0 && seen.push(record.offset) === 2) consumer.pause([record])
+      },
+    })
+    await sleep(world.clock, 30_000)
+    assert.deepEqual([seen.join(), await committed()], ['0,1', [2, 4]])
+    consumer.resume(consumer.paused())
+    await sleep(world.clock, 10)
+    assert.equal(seen.join(), '0,1,2,3')
+    await run.stop()
+  })
+})

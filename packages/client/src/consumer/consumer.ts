@@ -231,7 +231,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     const epoch = typeof offset === 'number' ? -1 : (offset.leaderEpoch ?? -1)
     state.seek(target, epoch, this.#engine.nowMs)
     if (epoch >= 0) state.enter('validating', this.#engine.nowMs)
-    this.#engine.wakeup.ring()
+    this.#sought(state)
   }
 
   /** Without an argument this applies to all assigned partitions. The offset is looked up by the next poll. */
@@ -252,6 +252,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   resume(partitions: readonly TopicPartition[]): void {
     for (const each of partitions) this.#engine.subscription.must(each.topic, each.partition).pausedSinceMs = undefined
+    this.#engine.currentRun.records?.resumed()
     this.#engine.wakeup.ring()
   }
 
@@ -413,7 +414,15 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
       partitions.length === 0
         ? [...subscription.assigned.values()]
         : partitions.map((each) => subscription.must(each.topic, each.partition))
-    for (const state of states) state.reset({ to }, nowMs)
+    for (const state of states) {
+      state.reset({ to }, nowMs)
+      this.#sought(state)
+    }
+  }
+
+  #sought(state: PartitionState): void {
+    state.seeks++
+    this.#engine.currentRun.records?.sought(state)
     this.#engine.wakeup.ring()
   }
 

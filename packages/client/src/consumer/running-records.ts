@@ -9,6 +9,10 @@ export interface RunningRecords {
   leaving(partitions: readonly TopicPartition[]): Promise<void> | undefined
   /** The member has a new assignment. */
   assigned(): void
+  /** The application has moved the position of the partition. */
+  sought(partition: TopicPartition): void
+  /** The application has resumed partitions. */
+  resumed(): void
 }
 
 /** The current run of a consumer, if there is one. Commits and rebalances use it, because the positions are ahead of the handlers. */

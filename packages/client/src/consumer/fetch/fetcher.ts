@@ -40,6 +40,8 @@ export interface TakenRecords {
   readonly nextOffset: number
   /** The leader epoch of the batch before `nextOffset`. */
   readonly leaderEpoch: number
+  /** `state.seeks` when the records were taken. */
+  readonly seeks: number
 }
 
 interface FetchNode {
@@ -148,7 +150,15 @@ export class Fetcher {
       // The first record waits for its deserializer.
       if (count === 0 && state.preparation?.isPending) continue
       if (count > 0) {
-        taken.push({ state, slices, count, firstOffset, nextOffset: fetched.nextOffset, leaderEpoch: fetched.leaderEpoch })
+        taken.push({
+          state,
+          slices,
+          count,
+          firstOffset,
+          nextOffset: fetched.nextOffset,
+          leaderEpoch: fetched.leaderEpoch,
+          seeks: state.seeks,
+        })
         left -= count
         state.hasReturned = true
         if (advance) state.advance(fetched.nextOffset, fetched.leaderEpoch)

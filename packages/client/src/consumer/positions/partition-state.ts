@@ -43,6 +43,8 @@ export class PartitionState {
   pausedSinceMs: number | undefined
   /** Whether `run` has paused the partition, because its handlers have enough records. */
   isHeld = false
+  /** How often the application has moved the position. A run drops the records that it took before. */
+  seeks = 0
   /** Whether the partition is being revoked. No more records are returned then. */
   isRevoking = false
   /** Whether the rebalance listener for the new assignment has not returned yet. */

@@ -65,7 +65,7 @@ export class Lane<K, V> {
 /** One assigned partition during a run. */
 export class WorkSource<K, V> {
   readonly state: PartitionState
-  readonly done: DoneOffsets
+  done: DoneOffsets
   readonly lanes = new Map<number, Lane<K, V>>()
   readonly abort = new AbortController()
   /** Aborted before the run waits for the last handlers of the partition. It ends their waits. */
@@ -74,10 +74,31 @@ export class WorkSource<K, V> {
   readonly fetchEnds: number[] = []
   /** When the current handler of each lane started, on the monotonic clock; Infinity while it is in `wait`. */
   readonly busySince = new Map<Lane<K, V>, number>()
+  #seeks: number
 
   constructor(state: PartitionState, start: number) {
     this.state = state
     this.done = new DoneOffsets(start)
+    this.#seeks = state.seeks
+  }
+
+  /** Whether `done` describes records from before a seek. */
+  get isSought(): boolean {
+    return this.#seeks !== this.state.seeks
+  }
+
+  /** After a seek back, records that were handled are open again. Negative if nothing can be committed. */
+  get committable(): number {
+    const { state, done } = this
+    if (!this.isSought) return done.committable
+    return state.hasPosition ? Math.min(done.committable, state.position) : -1
+  }
+
+  /** Continues with the first records after a seek. No handler may be running. */
+  restart(start: number): void {
+    this.done = new DoneOffsets(start)
+    this.fetchEnds.length = 0
+    this.#seeks = this.state.seeks
   }
 
   lane(key: number): Lane<K, V> {

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { sleep, unlessAborted } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { inMicrotask, messageOf } from '@samsa/stdx'
 import { checkOptions } from '../../configuration/other-names.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
@@ -66,6 +66,8 @@ class Runner<K, V> implements RunningRecords {
   readonly #sources = new Map<string, WorkSource<K, V>>()
   /** The lanes that have records but no running handler. */
   readonly #runnable: Lane<K, V>[] = []
+  /** The lanes that have records of a paused partition. */
+  readonly #paused = new Set<Lane<K, V>>()
   /** Handlers whose `wait` is over. They get a free place before any lane does. */
   readonly #resuming: (() => void)[] = []
   #busyHandlers = 0
@@ -146,8 +148,11 @@ class Runner<K, V> implements RunningRecords {
 
   #take(taken: TakenRecords): void {
     const { state, nextOffset } = taken
+    // A handler may have moved the position since the records were taken.
+    if (taken.seeks !== state.seeks) return
     const records = this.#wrap(taken)
     let source = this.#sources.get(state.key)
+    if (source?.state === state && source.isSought) source.restart(taken.firstOffset)
     if (source === undefined || source.state !== state || source.done.returned > nextOffset) {
       source = new WorkSource(state, taken.firstOffset)
       this.#sources.set(state.key, source)
@@ -188,6 +193,10 @@ class Runner<K, V> implements RunningRecords {
       const lane = this.#isStopping || this.#failure !== undefined ? undefined : this.#runnable.shift()
       if (lane === undefined) return
       if (lane.isEmpty || lane.isBusy) continue
+      if (lane.source.state.isPaused) {
+        this.#paused.add(lane)
+        continue
+      }
       lane.isBusy = true
       this.#busyHandlers++
       void insideOf.run(this.#engine, () => this.#work(lane))
@@ -210,13 +219,13 @@ class Runner<K, V> implements RunningRecords {
         }
         if (source.state.isHeld) this.#fetchIfRoom(source)
         if (this.#options.commitAfter !== undefined && this.#isCommitDue(work, source)) await this.#commit()
-        if (this.#isStopping || this.#failure !== undefined) break
+        if (this.#isStopping || this.#failure !== undefined || source.state.isPaused) break
         if (++handled % RECORDS_PER_CHECK !== 0) continue
         if (this.#engine.isTurnDue) {
           await this.#engine.turn()
           source.busySince.set(lane, clock.monotonicMs())
         }
-        if (this.#runnable.length > 0 || this.#resuming.length > 0) break
+        if (this.#runnable.length > 0 || this.#resuming.length > 0 || source.state.isPaused) break
       }
     } catch (error) {
       if (!hasLeft(source, error)) this.#failure ??= { error }
@@ -226,6 +235,7 @@ class Runner<K, V> implements RunningRecords {
       lane.current = undefined
       lane.isBusy = false
       this.#busyHandlers--
+      if (source.isSought) this.#fetchIfRoom(source)
       if (!lane.isEmpty) this.#runnable.push(lane)
       this.#dispatch()
       const waiters = this.#idleWaiters
@@ -234,8 +244,9 @@ class Runner<K, V> implements RunningRecords {
     }
   }
 
-  #fetchIfRoom({ state, done }: WorkSource<K, V>): void {
-    if (!state.isHeld || done.open > this.#maxOpen / 2) return
+  /** The records after a seek wait for the handlers that were running, which keeps the order. */
+  #fetchIfRoom({ state, done, isSought, busySince }: WorkSource<K, V>): void {
+    if (!state.isHeld || (isSought ? busySince.size > 0 : done.open > this.#maxOpen / 2)) return
     state.isHeld = false
     this.#engine.wakeup.ring()
   }
@@ -290,13 +301,13 @@ class Runner<K, V> implements RunningRecords {
 
   committable(): TopicPartitionOffset[] {
     const offsets: TopicPartitionOffset[] = []
-    for (const { state, done } of this.#sources.values()) {
-      if (this.#engine.subscription.assigned.get(state.key) !== state || done.committable < 0) continue
-      const isAll = done.committable === state.position && state.positionEpoch >= 0
+    for (const { state, committable } of this.#sources.values()) {
+      if (this.#engine.subscription.assigned.get(state.key) !== state || committable < 0) continue
+      const isAll = committable === state.position && state.positionEpoch >= 0
       offsets.push({
         topic: state.topic,
         partition: state.partition,
-        offset: done.committable,
+        offset: committable,
         ...(isAll ? { leaderEpoch: state.positionEpoch } : {}),
       })
     }
@@ -320,6 +331,23 @@ class Runner<K, V> implements RunningRecords {
   /** Removes the partitions that are no longer assigned. */
   assigned(): void {
     for (const [key, { state }] of this.#sources) if (this.#engine.subscription.assigned.get(key) !== state) this.#sources.delete(key)
+    for (const lane of this.#paused) if (lane.isEmpty) this.#paused.delete(lane)
+  }
+
+  /** Discards the queued records of the partition. */
+  sought({ topic, partition }: TopicPartition): void {
+    const source = this.#sources.get(partitionKey(topic, partition))
+    if (source?.isSought !== true) return
+    for (const lane of source.lanes.values()) lane.clear()
+    source.state.isHeld = true
+    this.#fetchIfRoom(source)
+  }
+
+  resumed(): void {
+    for (const lane of this.#paused) this.#runnable.push(lane)
+    this.#paused.clear()
+    // No handler runs within the application's call.
+    inMicrotask(() => this.#dispatch())
   }
 
   async #idle(sources: readonly WorkSource<K, V>[]): Promise<void> {
@@ -339,6 +367,7 @@ class Runner<K, V> implements RunningRecords {
       source.abort.abort()
       const { state, done } = source
       state.isHeld = false
+      if (source.isSought) continue
       // Records that were not handled are read again by the next poll or run.
       if (this.#engine.subscription.assigned.get(state.key) === state && done.committable >= 0 && done.committable < state.position) {
         state.seek(done.committable, -1, this.#engine.nowMs)

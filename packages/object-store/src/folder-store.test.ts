@@ -45,6 +45,20 @@ test('a range of a file is put whole or not at all', async () => {
   assert.deepEqual(readdirSync(`${folder}/two`), ['x'])
 })
 
+test('a put syncs the folders that another put has created and not synced', async (t) => {
+  const store = await openObjectStore(`file:${folder}/three`, world)
+  writeFileSync(`${folder}/empty`, '')
+  const file = world.disk.open(`${folder}/empty`)
+  await assert.rejects(store.put('a/b/first', { file, position: 0, byteLength: 1 }))
+  file.close()
+  const syncs = t.mock.method(world.disk, 'syncDirectoryLater')
+  await store.put('a/b/second', new Uint8Array(1))
+  assert.deepEqual(
+    syncs.mock.calls.map((call) => call.arguments[0]),
+    [`${folder}/three/a/b`, `${folder}/three/a`, `${folder}/three`, folder],
+  )
+})
+
 test('a URL names a folder or a bucket', () => {
   assert.deepEqual(parseStoreUrl('file:cold'), { kind: 'folder', path: 'cold' })
   assert.deepEqual(parseStoreUrl('s3://lake'), { kind: 's3', bucket: 'lake', prefix: '' })

@@ -13,6 +13,8 @@ export class FolderStore implements ObjectStore {
   readonly url: string
   readonly #root: string
   readonly #world: FolderWorld
+  /** The folders above the root in which a `put` has created a name that is not durable yet. */
+  readonly #changedAbove = new Set<string>()
 
   constructor(root: string, world: FolderWorld) {
     this.#root = root.replace(/(?<=.)\/+$/, '')
@@ -23,8 +25,7 @@ export class FolderStore implements ObjectStore {
   put(key: string, content: Uint8Array | FileRange): Promise<void> {
     const { disk, random } = this.#world
     return this.#attempt('write', key, async (path) => {
-      const changed = [parentOf(path)]
-      for (let folder = parentOf(path); disk.stat(folder) === undefined; folder = parentOf(folder)) changed.push(parentOf(folder))
+      for (let folder = this.#root; disk.stat(folder) === undefined; folder = parentOf(folder)) this.#changedAbove.add(parentOf(folder))
       disk.makeDirectory(parentOf(path))
       const partial = `${path}.${random.below(2 ** 31)}${PARTIAL}`
       try {
@@ -34,7 +35,7 @@ export class FolderStore implements ObjectStore {
         if (disk.stat(partial) !== undefined) disk.remove(partial)
         throw error
       }
-      for (const folder of changed) await completed((done) => disk.syncDirectoryLater(folder, done))
+      await this.#syncFoldersOf(key)
     })
   }
 
@@ -94,6 +95,16 @@ export class FolderStore implements ObjectStore {
       await completed((done) => file.sync(done))
     } finally {
       file.close()
+    }
+  }
+
+  /** Also syncs the folders that existed: another `put`, perhaps of another process, may have created them and not synced them. */
+  async #syncFoldersOf(key: string): Promise<void> {
+    const names = key.split('/')
+    const below = names.map((_, depth) => [this.#root, ...names.slice(0, depth)].join('/'))
+    for (const folder of [...below.reverse(), ...this.#changedAbove]) {
+      await completed((done) => this.#world.disk.syncDirectoryLater(folder, done))
+      this.#changedAbove.delete(folder)
     }
   }
 

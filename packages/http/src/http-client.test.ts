@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
 import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { exchange } from './http-client.ts'
@@ -21,4 +23,19 @@ test('the body of every method arrives as a body, and not as another request', a
     for (const body of ['', '{"name":"é"}', 'DELETE /other HTTP/1.1\r\nHost: a\r\n\r\n'])
       assert.deepEqual(await exchange(network, clock, address, { method, path: '/', body }), { status: 200, body }, method)
   }
+})
+
+test('a response without a length ends with its connection, and one that is cut short is an error', async () => {
+  const { network, clock } = createNodeWorld()
+  const answeredWith = async (response: string): Promise<unknown> => {
+    await using server = createServer((socket) => socket.once('data', () => socket.end(response))).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const address = server.address()
+    assert.ok(typeof address === 'object' && address !== null)
+    return await exchange(network, clock, { host: '127.0.0.1', port: address.port }, { method: 'GET', path: '/', body: '' })
+  }
+  for (const body of ['', 'abc', 'x'.repeat(300_000)])
+    assert.deepEqual(await answeredWith(`HTTP/1.1 200 OK\r\n\r\n${body}`), { status: 200, body })
+  await assert.rejects(answeredWith('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nabc'), /closed before the end/)
+  await assert.rejects(answeredWith(''), /socket hang up/)
 })

@@ -1,6 +1,7 @@
 import { parseSettings, toJsonText } from '@samsa/connect'
 import type { ConnectRecord, Properties, SourceRecord } from '@samsa/connect'
 import { Prng } from '@samsa/stdx'
+import type { Product } from '../src/capture/database.ts'
 import { EventWriter } from '../src/events/event-writer.ts'
 import { captureSettings } from '../src/settings.ts'
 import type { Row } from '../src/table.ts'
@@ -11,9 +12,15 @@ import { MemoryDatabase, sourceWith, tableWith } from './memory-database.ts'
 const people = tableWith('people', { id: int32, name: textType() })
 
 /** The records for one change. */
-export function recordsOf(before: Row | undefined, after: Row | undefined, properties: Properties = {}, table = people): SourceRecord[] {
+export function recordsOf(
+  before: Row | undefined,
+  after: Row | undefined,
+  properties: Properties = {},
+  table = people,
+  skips: Product['skips'] = 'events',
+): SourceRecord[] {
   const config = parseSettings(captureSettings, { ...required, 'extended.headers.enabled': 'false', ...properties })
-  const writer = new EventWriter(new MemoryDatabase(new Prng(0)).product, config, testContext(properties), { at: 1 })
+  const writer = new EventWriter({ ...new MemoryDatabase(new Prng(0)).product, skips }, config, testContext(properties), { at: 1 })
   writer.change({ type: 'row', ordinal: 1, table, before, after, source: sourceWith(null, table.name) })
   return writer.take({ at: 2 }).filter((record) => !record.offsetOnly)
 }

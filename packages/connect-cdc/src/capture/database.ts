@@ -101,6 +101,11 @@ export interface Database extends TableReader {
 export interface Product {
   readonly name: string
   readonly sourceSchema: StructSchema
+  /**
+   * What `skipped.operations` is compared with, as in Debezium's connector. A change of a key is one update in the log, and a delete and a
+   * create as events.
+   */
+  readonly skips: 'changes' | 'events'
   /** All connections of the session end when `signal` aborts. */
   connect(signal: AbortSignal): Promise<Database>
   /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */

@@ -27,10 +27,16 @@ test('settings omit tombstones, operations and updates without a change', () => 
   assert.equal(recordsOf(['1', 'a'], ['1', 'b'], { 'skip.messages.without.change': 'true', 'column.exclude.list': '.*name' }).length, 0)
 })
 
-test('skipped operations also apply to the two events of a changed key', () => {
-  const without = (operation: string): string[] => recordsOf(['1', 'Ann'], ['2', 'Ann'], { 'skipped.operations': operation }).map(textOf)
-  assert.match(without('d').join('\n'), /^.*op:c.*$/)
-  assert.match(without('c').join('\n'), /^.*op:d.*\n\{id:1\} null.*$/)
+test('for skipped operations a changed key is a delete and a create in PostgreSQL, and an update in a binlog', () => {
+  const remaining = (skips: 'changes' | 'events'): string[] =>
+    ['u', 'd', 'c'].map((operation) =>
+      recordsOf(['1', 'Ann'], ['2', 'Ann'], { 'skipped.operations': operation }, undefined, skips)
+        .map((record) => /op:(.)/.exec(textOf(record))?.[1] ?? 'tombstone')
+        .join(),
+    )
+  assert.deepEqual(remaining('events'), ['d,tombstone,c', 'c', 'd,tombstone'])
+  assert.deepEqual(remaining('changes'), ['', 'd,tombstone,c', 'd,tombstone,c'])
+  assert.deepEqual(recordsOf(['1', 'Ann'], ['1', 'Bob'], { 'skipped.operations': 'u' }), [])
 })
 
 test('columns are masked, hashed and truncated as by Debezium', () => {

@@ -9,6 +9,7 @@ import type { ControllerParts } from './controller/controller-parts.ts'
 import { brokerHandlers } from './handlers/broker-handlers.ts'
 import { controllerHandlers } from './handlers/controller-handlers.ts'
 import type { NodeHooks } from './node-hooks.ts'
+import { AddressLimits } from './network/address-limits.ts'
 import { ConnectionLimits } from './network/connection-limits.ts'
 import type { ConnectionLimitSettings } from './network/connection-limits.ts'
 import { addConnectionGauges, addTrafficGauges, SOCKET_BEAN } from './network/network-gauges.ts'
@@ -61,11 +62,14 @@ export class BrokerServers {
     const logger = logging.logger('kafka.network.SocketServer')
     const meters = new RequestMeters(options.registry)
     this.#meters = meters
-    this.#brokerLimits = new ConnectionLimits(limitSettings(config.current))
-    this.#controllerLimits = new ConnectionLimits(limitSettings(config.current))
+    const overrides = new AddressLimits(world.network, logger)
+    overrides.set(config.current.maxConnectionsPerIpOverrides)
+    this.#brokerLimits = new ConnectionLimits(limitSettings(config.current, overrides))
+    this.#controllerLimits = new ConnectionLimits(limitSettings(config.current, overrides))
     config.onChange((now) => {
-      this.#brokerLimits.settings = limitSettings(now)
-      this.#controllerLimits.settings = limitSettings(now)
+      overrides.set(now.maxConnectionsPerIpOverrides)
+      this.#brokerLimits.settings = limitSettings(now, overrides)
+      this.#controllerLimits.settings = limitSettings(now, overrides)
       this.#server.startWaiting()
     })
     const budgetBytes = boundOf(config.static.get('queued.max.request.bytes'))
@@ -217,7 +221,7 @@ function unlessMost(perSecond: number): number {
   return perSecond === 2_147_483_647 ? Infinity : perSecond
 }
 
-function limitSettings(config: BrokerConfig): ConnectionLimitSettings {
+function limitSettings(config: BrokerConfig, overrides: AddressLimits): ConnectionLimitSettings {
   const ofListeners = (key: 'max.connections' | 'max.connection.creation.rate'): Map<string, number> =>
     new Map(
       config.listeners
@@ -227,9 +231,7 @@ function limitSettings(config: BrokerConfig): ConnectionLimitSettings {
   return {
     maxConnections: config.get('max.connections'),
     maxConnectionsPerIp: config.get('max.connections.per.ip'),
-    maxConnectionsPerIpOverrides: new Map(
-      Array.from(config.maxConnectionsPerIpOverrides, ([host, limit]) => [host === 'localhost' ? '127.0.0.1' : host, limit]),
-    ),
+    maxConnectionsPerIpOverrides: overrides,
     maxConnectionsPerListener: ofListeners('max.connections'),
     creationRate: unlessMost(config.get('max.connection.creation.rate')),
     creationRatePerListener: ofListeners('max.connection.creation.rate'),

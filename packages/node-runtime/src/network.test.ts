@@ -325,3 +325,7 @@ test('the kernel probes an idle outgoing connection within seconds', { skip: pro
   await closeListener(server)
   assert.ok(Number.parseInt(left, 16) <= 1000, left)
 })
+
+test('a host name is looked up', async () => {
+  assert.equal(await new Promise((found) => createNodeNetwork().lookUp?.('localhost', found)), '127.0.0.1')
+})

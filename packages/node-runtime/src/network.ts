@@ -1,3 +1,4 @@
+import { lookup } from 'node:dns'
 import { connect, createServer } from 'node:net'
 import type { Socket } from 'node:net'
 
@@ -21,6 +22,7 @@ export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
   return {
     listen: (address, handlers) => listen(address, handlers, readMode),
     connect: connectTo,
+    lookUp: (host, found) => lookup(host, { order: 'ipv4first' }, (error, address) => found(error === null ? address : undefined)),
     tlsContext: (settings) => new NodeTlsContext(settings),
   }
 }

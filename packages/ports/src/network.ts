@@ -13,6 +13,8 @@ export interface Network {
    * arrived, TCP's keep-alive closes the connection after about 20 seconds.
    */
   connect(address: RemoteAddress, handler: ConnectionHandler): Connection
+  /** Finds the first address of a host name, IPv4 before IPv6; undefined if it has none. Calls `found` later. Absent without a resolver. */
+  lookUp?(host: string, found: (address: string | undefined) => void): void
   /** Loads keys and certificates. Throws a TlsSettingsError. */
   tlsContext(settings: TlsSettings): TlsContext
 }
@@ -103,8 +105,9 @@ export interface Connection {
   readonly sendsFiles?: boolean
   /**
    * Sends the chunks in order, as one gathered write where possible. Ownership: a chunk must not be changed until
-   * `released` is called (bytes are with the kernel, or the connection is gone). Returns false when the peer is slower than we are;
-   * `drained` follows. With `isLast`, the caller has already collected its writes, so the bytes need not wait for the end of the turn.
+   * `released` is called (bytes are with the kernel, or the connection is gone), which can happen within this call. Returns false when
+   * the peer is slower than we are; `drained` follows. With `isLast`, the caller has already collected its writes, so the bytes need not
+   * wait for the end of the turn.
    */
   write(chunks: readonly OutgoingBytes[], released?: () => void, isLast?: boolean): boolean
   /** Stops delivering `data`, so that TCP pushes back on the peer. */

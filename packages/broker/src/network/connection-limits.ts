@@ -1,11 +1,11 @@
+import type { AddressLimits } from './address-limits.ts'
 import { CreationRate } from './creation-rate.ts'
 
 /** The connection limits (`max.connections*`). Infinity means unlimited. */
 export interface ConnectionLimitSettings {
   readonly maxConnections: number
   readonly maxConnectionsPerIp: number
-  /** By address text. */
-  readonly maxConnectionsPerIpOverrides: ReadonlyMap<string, number>
+  readonly maxConnectionsPerIpOverrides: Pick<AddressLimits, 'get'>
   /** `listener.name.<listener>.max.connections`, by listener name. */
   readonly maxConnectionsPerListener: ReadonlyMap<string, number>
   /** `max.connection.creation.rate` for all listeners together, and by listener name. Infinity means unlimited. */

@@ -1,4 +1,5 @@
 import type { Disk, DiskError } from '@samsa/ports'
+import { parsePlainProperties } from '@samsa/stdx'
 
 /** `meta.properties` of a log directory, version 1 (KIP-631, KIP-858). */
 export interface MetaProperties {
@@ -15,13 +16,9 @@ const FILE_NAME = 'meta.properties'
 export function readMetaProperties(disk: Disk, directory: string): MetaProperties | string | undefined {
   const path = `${directory}/${FILE_NAME}`
   if (disk.stat(path) === undefined) return undefined
-  const values = new Map<string, string>()
-  for (const line of new TextDecoder().decode(disk.readFile(path)).split(/\r?\n/)) {
-    const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:]\s*(.*?)\s*$/.exec(line)
-    if (match?.[1] !== undefined && match[2] !== undefined) values.set(match[1], match[2].replace(/\\(.)/g, '$1'))
-  }
+  const values = parsePlainProperties(new TextDecoder().decode(disk.readFile(path)))
   const version = values.get('version')
-  if (version === undefined || !/^\d+$/.test(version)) return `No valid version in ${path}`
+  if (version !== '0' && version !== '1') return `No valid version in ${path}`
   const nodeId = values.get('node.id') ?? values.get('broker.id')
   if (nodeId !== undefined && !/^\d+$/.test(nodeId)) return `No valid node.id in ${path}`
   return {

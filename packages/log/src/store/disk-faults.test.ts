@@ -172,6 +172,8 @@ test('an invalid meta.properties is reported, and each error has its advice', ()
   const world = new StoreWorld(['/a'])
   world.disk.writeFile('/a/meta.properties', Buffer.from('version=1\nnode.id=-1'))
   assert.equal(readMetaProperties(world.disk, '/a'), 'No valid node.id in /a/meta.properties')
+  world.disk.writeFile('/a/meta.properties', Buffer.from('version=2\nnode.id=1'))
+  assert.equal(readMetaProperties(world.disk, '/a'), 'No valid version in /a/meta.properties')
   for (const [code, advice] of Object.entries({ EINVAL: /Do not format/, EACCES: /chown/, EPERM: /chown/, EIO: /Check the disk/ })) {
     assert.match(adviceOn(new DiskError(code, '/a', '')), advice)
   }

@@ -1,5 +1,6 @@
 import { DiskError, syncFileNow } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
+import { parsePlainProperties } from '@samsa/stdx'
 import { isReservedDirectory } from '../image/directory-id.ts'
 import { StorageFailure } from './storage-failure.ts'
 
@@ -24,7 +25,7 @@ const writeOrder = ['node.id', 'directory.id', 'version', 'cluster.id'] as const
 export function readDirectoryProperties(disk: Disk, directory: string): DirectoryProperties | undefined {
   const path = `${directory}/${META_PROPERTIES_NAME}`
   if (disk.stat(path) === undefined) return undefined
-  const values = parse(new TextDecoder().decode(disk.readFile(path)))
+  const values = parsePlainProperties(new TextDecoder().decode(disk.readFile(path)))
   const version = Number(values.get('version') ?? '0')
   if (version !== 0 && version !== 1) throw new StorageFailure(`Unknown MetaPropertiesVersion number: ${values.get('version')}`)
   const clusterId = values.get('cluster.id')
@@ -116,15 +117,6 @@ export function verifyDirectories({ formatted }: DirectoryEnsemble, clusterId: s
       throw new StorageFailure(`Duplicate directory ID Optional[${id}] found. It was the ID of ${previous}, but also of ${directory}`)
     directoryIds.set(id, directory)
   }
-}
-
-function parse(text: string): Map<string, string> {
-  const values = new Map<string, string>()
-  for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:\s]\s*(.*)$/.exec(line)
-    if (match?.[1] !== undefined && match[2] !== undefined) values.set(match[1], match[2].replace(/\\(.)/g, '$1'))
-  }
-  return values
 }
 
 /** The time in the format of Java's `Date.toString`: `Sat Nov 21 13:10:00 UTC 2026`. */

@@ -1,4 +1,5 @@
 // Parts of the client that Samsa's frameworks build on. They may change in any release.
+export { partitionsOfTasks } from './admin/streams-groups.ts'
 export { createMissingTopic } from './admin/topics.ts'
 export { backoffMs } from './backoff.ts'
 export { boolean, custom, int, list, nonEmpty, oneOf, string } from './configuration/key.ts'

@@ -1,4 +1,5 @@
 import * as protocol from '@samsa/protocol'
+import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext } from './admin-context.ts'
 import { describedGroup } from './described-group.ts'
 import type { DescribedGroup } from './described-group.ts'
@@ -55,5 +56,18 @@ export async function describeStreamsGroups(
         }))
       }
     },
+  })
+}
+
+/** The partitions that tasks read: a task reads its partition of each source topic of its subtopology, or none if that is unknown. */
+export function partitionsOfTasks(
+  { topology }: Pick<StreamsGroupDescription, 'topology'>,
+  tasks: readonly { readonly subtopologyId: string; readonly partitions: readonly number[] }[],
+): TopicPartition[] {
+  return tasks.flatMap(({ subtopologyId, partitions }) => {
+    const subtopology = topology?.subtopologies?.find((each) => each.subtopologyId === subtopologyId)
+    if (subtopology === undefined) return []
+    const topics = [...subtopology.sourceTopics, ...subtopology.repartitionSourceTopics.map(({ name }) => name)]
+    return topics.flatMap((topic) => partitions.map((partition) => ({ topic, partition })))
   })
 }

@@ -1,5 +1,5 @@
 // Groups of all types in one shape. The user's own requests decide what is visible; the monitor only adds figures to that.
-import { KafkaClientError, parsePartitionKey } from '@samsa/client'
+import { KafkaClientError, parsePartitionKey, toolkit } from '@samsa/client'
 import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } from '@samsa/client'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
 import { comparePartitions, compareText, partitionName } from '@samsa/stdx'
@@ -72,21 +72,12 @@ export async function describeGroups({ admin }: Call, listings: readonly GroupLi
   return descriptions
 }
 
-/** A task reads its partition of every source topic of its sub-topology. */
 function withPartitions(group: StreamsGroupDescription): Description {
-  const sources = new Map(
-    group.topology?.subtopologies?.map((each) => [
-      each.subtopologyId,
-      [...each.sourceTopics, ...each.repartitionSourceTopics.map(({ name }) => name)],
-    ]),
-  )
   const members = group.members.map(({ memberId, clientId, clientHost, assignment }) => ({
     memberId,
     clientId,
     host: clientHost,
-    assignment: assignment.activeTasks.flatMap(({ subtopologyId, partitions }) =>
-      (sources.get(subtopologyId) ?? []).flatMap((topic) => partitions.map((partition) => ({ topic, partition }))),
-    ),
+    assignment: toolkit.partitionsOfTasks(group, assignment.activeTasks),
   }))
   return { ...group, members }
 }

@@ -1,3 +1,4 @@
+import { toolkit } from '@samsa/client'
 import type { Admin, StreamsGroupDescription, TopicPartition } from '@samsa/client'
 
 interface Member {
@@ -21,17 +22,10 @@ export async function describeMembers(
   )
 }
 
-/** A task reads one partition of each source topic of its subtopology. */
-function streamsMembers({ members, topology }: StreamsGroupDescription): Member[] {
-  const topicsOf = (id: string): string[] =>
-    (topology?.subtopologies ?? [])
-      .filter(({ subtopologyId }) => subtopologyId === id)
-      .flatMap(({ sourceTopics, repartitionSourceTopics }) => [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)])
-  return members.map(({ clientId, clientHost, assignment }) => ({
+function streamsMembers(group: StreamsGroupDescription): Member[] {
+  return group.members.map(({ clientId, clientHost, assignment }) => ({
     clientId,
     host: clientHost,
-    assignment: assignment.activeTasks.flatMap(({ subtopologyId, partitions }) =>
-      topicsOf(subtopologyId).flatMap((topic) => partitions.map((partition) => ({ topic, partition }))),
-    ),
+    assignment: toolkit.partitionsOfTasks(group, assignment.activeTasks),
   }))
 }

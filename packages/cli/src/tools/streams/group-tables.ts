@@ -1,3 +1,4 @@
+import { toolkit } from '@samsa/client'
 import type { StreamsGroupDescription, TopicPartition } from '@samsa/client'
 import { partitionName } from '@samsa/stdx'
 import { widest } from '../../table.ts'
@@ -109,18 +110,11 @@ export async function printStreamsOffsets(tool: GroupTool, group: StreamsGroupDe
 }
 
 /** The input partitions of the members' active tasks. */
-function activePartitions({ members, topology }: StreamsGroupDescription): TopicPartition[] {
-  const sources = new Map(
-    (topology?.subtopologies ?? []).map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
-      subtopologyId,
-      [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)],
-    ]),
-  )
-  const found = new Map<string, TopicPartition>()
-  for (const { subtopologyId, partitions } of members.flatMap(({ assignment }) => assignment.activeTasks)) {
-    const topics = sources.get(subtopologyId)
-    if (topics === undefined) throw illegalArgument(`Subtopology ${subtopologyId} not found in group description!`)
-    for (const topic of topics) for (const partition of partitions) found.set(partitionName({ topic, partition }), { topic, partition })
-  }
+function activePartitions(group: StreamsGroupDescription): TopicPartition[] {
+  const tasks = group.members.flatMap(({ assignment }) => assignment.activeTasks)
+  const known = new Set(group.topology?.subtopologies?.map(({ subtopologyId }) => subtopologyId))
+  const unknown = tasks.find(({ subtopologyId }) => !known.has(subtopologyId))
+  if (unknown !== undefined) throw illegalArgument(`Subtopology ${unknown.subtopologyId} not found in group description!`)
+  const found = new Map(toolkit.partitionsOfTasks(group, tasks).map((each) => [partitionName(each), each]))
   return [...found.values()]
 }

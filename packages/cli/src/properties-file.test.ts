@@ -12,3 +12,9 @@ test('values with line breaks and backslashes are read back', () => {
   const value = 'first\nC:\\second\rthird=3'
   assert.equal(parseProperties(editedText('', { key: value })).get('key'), value)
 })
+
+test('a written value is the same in UTF-8 and in Latin-1, as which Java reads it', () => {
+  const value = 'sésame\\€😀'
+  const bytes = Buffer.from(editedText('', { key: value }))
+  for (const encoding of ['utf8', 'latin1'] as const) assert.equal(parseProperties(bytes.toString(encoding)).get('key'), value)
+})

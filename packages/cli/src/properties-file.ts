@@ -39,8 +39,11 @@ export function editedText(text: string, changes: PropertyChanges): string {
   return edited + Array.from(pending, ([key, value]) => lineOf(key, value)).join('')
 }
 
+/** Writes only ASCII, because Java and Kafka's tools read these files as Latin-1, and `samsa` reads them as UTF-8. */
 function lineOf(key: string, value: string | undefined): string {
-  return value === undefined ? '' : `${key}=${value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}\n`
+  if (value === undefined) return ''
+  const escaped = value.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
+  return `${key}=${escaped.replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)}\n`
 }
 
 /** Writes a file so that a reader sees either the old or the new text. Without `mode` an existing file keeps its permissions. */

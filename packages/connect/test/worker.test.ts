@@ -246,3 +246,19 @@ test('sources', async (t) => {
     assert.match(await connect.failure('leak'), /has used up its heap of 48 MiB/)
   })
 })
+
+test('TestConnect shows offsets beyond 2^53 exactly', async () => {
+  await using kafka = await startKafka({ topics: ['abc'] })
+  const at = 2n ** 53n + 1n
+  const records = [{ ...numbered('abc', 1), sourceOffset: { at } }]
+  const source = sourceOf(({ sleep }) => ({
+    async poll() {
+      await sleep(1)
+      return records.splice(0)
+    },
+  }))
+  await using connect = await testConnect(kafka, { plugins: [source], properties: TEXTS })
+  await connect.worker.putConnector('large', SOURCE)
+  await connect.until(async () => (await connect.offsets('large')).length > 0)
+  assert.deepEqual(await offsetsOf(connect, 'large'), [at])
+})

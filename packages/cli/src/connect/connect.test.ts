@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -10,20 +12,25 @@ import { startKafka } from '@samsa/testing'
 import { program } from '../program.ts'
 import { defaultsOf } from './worker-defaults.ts'
 
+async function samsaConnect(url: string, args: readonly string[]): Promise<string> {
+  let output = ''
+  const err = (text: Uint8Array | string): void => void (output += String(text))
+  const streams = { stdin: Readable.from([]), out: async (text: Uint8Array | string) => err(text), err, interactive: false }
+  const terminal = { ...streams, clock: createNodeWorld().clock, interrupted: new AbortController().signal }
+  await program(terminal, (code) => err(`exit ${code}`)).parseAsync(['connect', ...args, '--url', url], { from: 'user' })
+  return output
+}
+
 test('samsa connect deploys, explains a failure, and moves offsets', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-connect-'))
   await using kafka = await startKafka({ topics: ['lines'] })
   await using connect = await testConnect(kafka)
   const write = (name: string, text: string): void => writeFileSync(join(folder.path, name), text.replace('DIR', folder.path))
-  const samsa = async (line: string): Promise<string> => {
-    let output = ''
-    const err = (text: Uint8Array | string): void => void (output += String(text))
-    const streams = { stdin: Readable.from([]), out: async (text: Uint8Array | string) => err(text), err, interactive: false }
-    const terminal = { ...streams, clock: createNodeWorld().clock, interrupted: new AbortController().signal }
-    const args = ['connect', ...line.split(' ').map((word) => word.replace('DIR', folder.path)), '--url', connect.worker.url]
-    await program(terminal, (code) => err(`exit ${code}`)).parseAsync(args, { from: 'user' })
-    return output
-  }
+  const samsa = (line: string): Promise<string> =>
+    samsaConnect(
+      connect.worker.url,
+      line.split(' ').map((word) => word.replace('DIR', folder.path)),
+    )
 
   write('input', 'a\nb\n')
   write(
@@ -94,4 +101,17 @@ test("a converter that a worker's configuration names has Kafka's defaults", () 
     keys.filter((key) => key.includes('converter')),
     ['key.converter', 'key.converter.replace.null.with.default'],
   )
+})
+
+test('samsa connect delete succeeds if the warnings cannot be fetched after the deletion', async () => {
+  let isDeleted = false
+  await using worker = createServer((request, response) => {
+    if (request.method === 'DELETE') isDeleted = true
+    const [status, body] = request.method === 'DELETE' ? [204, ''] : isDeleted ? [500, '{"message":"down"}'] : [200, '[]']
+    response.writeHead(status).end(body)
+  }).listen(0, '127.0.0.1')
+  await once(worker, 'listening')
+  const address = worker.address()
+  assert.ok(typeof address === 'object' && address !== null)
+  assert.equal(await samsaConnect(`http://127.0.0.1:${address.port}`, ['delete', 'in']), 'Deleted connector in.\n')
 })

@@ -101,10 +101,13 @@ export const apacheTestClassPath = async (): Promise<{ readonly glue: string; re
 
 const onPath = async (program: string): Promise<boolean> => (await run('sh', ['-c', `command -v ${program}`])).code === 0
 
-export const installFromDebian = async (debianPackage: string): Promise<void> => {
+export const installFromDebian = async (...packages: string[]): Promise<void> => {
   // A new machine has no package lists.
   await run('apt-get', ['update', '-qq'], { timeoutMs: 120_000 })
-  await mustRun('apt-get', ['install', '-y', '-qq', debianPackage], { timeoutMs: 600_000 })
+  await mustRun('apt-get', ['install', '-y', '-qq', '-o', 'DPkg::Lock::Timeout=300', ...packages], {
+    timeoutMs: 600_000,
+    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
+  })
 }
 
 /** A program, installed from a package of Debian if it is missing. */

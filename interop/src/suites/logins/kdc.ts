@@ -1,6 +1,7 @@
 // MIT's Kerberos KDC from Debian, on loopback, with its database in a folder.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { installFromDebian } from '../../harness/artifacts.ts'
 import { mustRun, start } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { freePort } from '../../harness/nodes.ts'
@@ -13,12 +14,7 @@ const PACKAGES = ['krb5-kdc', 'krb5-admin-server', 'krb5-user', 'libsasl2-module
  * `KRB5_CONFIG`, `KRB5_KDC_PROFILE` and `KRB5CCNAME` must name `krb5.conf` and a cache in the folder.
  */
 export async function startKdc(dir: string): Promise<Disposable> {
-  if (!existsSync('/usr/sbin/kadmin.local')) {
-    await mustRun('apt-get', ['install', '-y', '-qq', ...PACKAGES], {
-      timeoutMs: 600_000,
-      env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
-    })
-  }
+  if (!existsSync('/usr/sbin/kadmin.local')) await installFromDebian(...PACKAGES)
   const address = `127.0.0.1:${await freePort()}`
   const realm = [`kdc = ${address}`, `database_name = ${dir}/principals`, `key_stash_file = ${dir}/stash`]
   const lines = [

@@ -42,6 +42,7 @@ export const tool = async (context: SuiteContext, line: string, options: ToolOpt
 export const quietly = async (context: SuiteContext, line: string, stdin = ''): Promise<string> => {
   const [name = '', ...rest] = words(line)
   const outcome = await context.tools.run(name, [...rest, '--bootstrap-server', context.node.bootstrap], stdin)
+  context.log.check(`${line} succeeds`, outcome.code === 0, outcome.stderr)
   return outcome.stdout
 }
 

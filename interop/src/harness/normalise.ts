@@ -29,7 +29,7 @@ export const normalise = (text: string, first: BrokerNode | undefined): string =
   }
   return result
     .replaceAll(/(TopicId: |topic[_ ]?id[=:]"? ?"?)[\w-]{22}/gi, '$1<uuid>')
-    .replaceAll(/\b1[78]\d{11}\b/g, '<ms>') // milliseconds of these years
+    .replaceAll(/\b(?!17000)1[78]\d{11}\b/g, '<ms>') // milliseconds of these years, except the suites' fixed ones
     .replaceAll(/[ \t]+$/gm, '')
     .trimEnd()
 }

@@ -74,8 +74,7 @@ const plainStates = new Set<unknown>([0, -1, '', null])
 
 const canonical = (value: unknown, name: string): unknown => {
   if (typeof value === 'bigint') return `${value}n`
-  if (value instanceof Uint8Array)
-    return name === 'records' ? describeBatches(value) : `bytes ${Buffer.from(value).toString('hex').slice(0, 200)}`
+  if (value instanceof Uint8Array) return name === 'records' ? describeBatches(value) : `bytes ${Buffer.from(value).toString('hex')}`
   if (Array.isArray(value)) {
     const items = value.map((each) => canonical(each, name))
     // Answers list topics, partitions and entries in the order of the broker's own maps.

@@ -15,9 +15,25 @@ export const clusterMembers = (target: Target): Member[] =>
 
 const THIRD_DIRECTORY = Buffer.alloc(16, 3).toString('base64url')
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
-const noNumbers: TwinOptions = { clean: (text) => text.replaceAll(/(?<![\w-])(A[\w-]{21}|-?\d+)( ms ago)? */g, 'N$2') }
+const anyNumbers = (text: string): string => text.replaceAll(/(?<![\w-])(A[\w-]{21}|-?\d+)( ms ago)? */g, 'N$2')
+const noNumbers: TwinOptions = { clean: anyNumbers }
 const noEpochs: TwinOptions = { clean: (text) => text.replaceAll(/(Epoch: |epoch=)\d+/g, '$1N') }
-const reassign = (verb: string, plan: string): string => `kafka-reassign-partitions ${verb} --reassignment-json-file <dir>/${plan}.json`
+/** Which of two equally used directories gets a replica depends on the order in which a broker creates the logs. */
+const anyDirectory = (text: string): string => text.replaceAll(/(?<=\/data-)\d(?="[,\]])/g, 'N')
+/** Apache Kafka lists voters in the order of a hash set, which their random directory ids decide. */
+const sortedVoters: TwinOptions = {
+  clean: (text) =>
+    text.replaceAll(/(?<=voters \[)[^\]]*/g, (voters) =>
+      voters
+        .split(/, (?=ReplicaKey)/)
+        .sort()
+        .join(', '),
+    ),
+}
+const reassign = (verb: string, plan: string): TwinStep => [
+  `kafka-reassign-partitions ${verb} --reassignment-json-file <dir>/${plan}.json`,
+  { clean: anyDirectory },
+]
 const DESCRIBE = 'kafka-topics --describe --topic moved'
 /** Only the first report is compared. */
 const VERIFICATION: TwinStep = [
@@ -48,6 +64,12 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     })
     await cluster.inSync()
   }
+  /** The third node may have been the leader of the quorum. */
+  const leaderIsAnother = (): Promise<void> =>
+    eventually('another node leads the quorum', async () => {
+      const { leaderId } = await cluster.admin.describeMetadataQuorum()
+      return leaderId === 1 || leaderId === 2 ? undefined : `the leader is ${leaderId}`
+    })
   const removeThird = `kafka-metadata-quorum --before remove-controller -i 3 -d ${THIRD_DIRECTORY}`
   const addThird = 'kafka-metadata-quorum --before --command-config <dir>/third.properties add-controller'
   writePlans(cluster)
@@ -69,7 +91,10 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     'kafka-features --bootstrap-controller <controller> upgrade --feature group.version=1',
     'kafka-features --before upgrade --release-version 4.4 --dry-run',
     'kafka-features --before downgrade --feature kraft.version=0',
-    ['kafka-reassign-partitions --generate --topics-to-move-json-file <dir>/topics.json --broker-list 2,3', noNumbers],
+    [
+      'kafka-reassign-partitions --generate --topics-to-move-json-file <dir>/topics.json --broker-list 2,3',
+      { clean: (text) => anyNumbers(anyDirectory(text)) },
+    ],
     'kafka-reassign-partitions --generate --topics-to-move-json-file <dir>/topics.json --broker-list 3',
     reassign('--execute --disallow-replication-factor-change', 'more'),
     reassign('--execute --throttle 1000000', 'more'),
@@ -84,10 +109,11 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     moved,
     reassign('--verify', 'directory'),
     DESCRIBE,
-    addThird,
+    [addThird, sortedVoters],
     `${removeThird} --dry-run`,
     removeThird,
-    removeThird,
+    leaderIsAnother,
+    [removeThird, sortedVoters],
     `${addThird} --dry-run`,
     addThird,
     async () => void (await third.stop()),

@@ -24,6 +24,8 @@ const GROUPS = [...PLAIN, ...EXPIRING, ...DELETED, ...TRANSACTIONAL]
 
 const SETTINGS = {
   'log.cleaner.backoff.ms': '100',
+  // Apache Kafka clears all of it for each cleaning.
+  'log.cleaner.dedupe.buffer.size': '4194304',
   'log.segment.delete.delay.ms': '200',
   'offsets.retention.check.interval.ms': '300',
   'offsets.topic.num.partitions': '2',
@@ -33,8 +35,8 @@ const SETTINGS = {
 /** Small segments and eager cleaning, as an operator may set them on these topics. */
 const TOPIC_CONFIGS = { 'segment.ms': '400', 'min.cleanable.dirty.ratio': '0.01', 'delete.retention.ms': '100' }
 
-/** Temporary errors: coordinators that load, transactions that end. */
-const PASSING = /"(?:partitionE|e)rrorCode":(?:3|5|6|14|15|16|51)\b/
+/** Temporary errors: coordinators that load, transactions that end, offsets that wait for their marker. */
+const PASSING = /"(?:partitionE|e)rrorCode":(?:3|5|6|14|15|16|51|88)\b/
 
 /** Sorts arrays, since brokers answer in the order of their maps. */
 const text = (value: unknown): string =>
@@ -310,9 +312,8 @@ const play = async (context: SuiteContext, parts: readonly Part[]): Promise<void
       await node.start(180_000)
       const dialogue = new Dialogue(node)
       if (index === 0) await prepare(dialogue)
-      const loaded = await offsetsOf(dialogue)
       if (last !== undefined) {
-        log.equal(`${label}: the offsets that the previous broker reported`, text([...loaded]), last.offsets)
+        log.equal(`${label}: the offsets that the previous broker reported`, text([...(await offsetsOf(dialogue))]), last.offsets)
         log.equal(`${label}: the transactions that the previous broker reported`, await transactionsOf(dialogue), last.transactions)
       }
       await settle(dialogue)

@@ -34,7 +34,7 @@ export class MemoryDatabase implements Database {
     connect: () => this.#later(() => this),
     positionOf: ({ at = 0 }) => ({ at }),
     hasReached: (position, goal) => Number(position['at']) >= Number(goal['at']),
-    skips: 'events',
+    skipsKeyEvents: true,
   }
   readonly #random: Prng
 

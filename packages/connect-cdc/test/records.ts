@@ -1,7 +1,6 @@
 import { parseSettings, toJsonText } from '@samsa/connect'
 import type { ConnectRecord, Properties, SourceRecord } from '@samsa/connect'
 import { Prng } from '@samsa/stdx'
-import type { Product } from '../src/capture/database.ts'
 import { EventWriter } from '../src/events/event-writer.ts'
 import { captureSettings } from '../src/settings.ts'
 import type { Row } from '../src/table.ts'
@@ -17,10 +16,10 @@ export function recordsOf(
   after: Row | undefined,
   properties: Properties = {},
   table = people,
-  skips: Product['skips'] = 'events',
+  skipsKeyEvents = true,
 ): SourceRecord[] {
   const config = parseSettings(captureSettings, { ...required, 'extended.headers.enabled': 'false', ...properties })
-  const writer = new EventWriter({ ...new MemoryDatabase(new Prng(0)).product, skips }, config, testContext(properties), { at: 1 })
+  const writer = new EventWriter({ ...new MemoryDatabase(new Prng(0)).product, skipsKeyEvents }, config, testContext(properties), { at: 1 })
   writer.change({ type: 'row', ordinal: 1, table, before, after, source: sourceWith(null, table.name) })
   return writer.take({ at: 2 }).filter((record) => !record.offsetOnly)
 }

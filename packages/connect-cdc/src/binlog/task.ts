@@ -15,7 +15,7 @@ export function startTask(config: BinlogConfig, context: CaptureContext): Source
     connect: (signal) => BinlogDatabase.connect(config, context, signal),
     positionOf,
     hasReached,
-    skips: 'changes',
+    skipsKeyEvents: false,
   }
   return new CaptureTask(product, config, context)
 }

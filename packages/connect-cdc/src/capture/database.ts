@@ -102,10 +102,10 @@ export interface Product {
   readonly name: string
   readonly sourceSchema: StructSchema
   /**
-   * What `skipped.operations` is compared with, as in Debezium's connector. A change of a key is one update in the log, and a delete and a
-   * create as events.
+   * A change of a key is one update in the log, and a delete and a create as events. `skipped.operations` always applies to the update.
+   * This is whether it applies to the two events too, as in Debezium's connector.
    */
-  readonly skips: 'changes' | 'events'
+  readonly skipsKeyEvents: boolean
   /** All connections of the session end when `signal` aborts. */
   connect(signal: AbortSignal): Promise<Database>
   /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */

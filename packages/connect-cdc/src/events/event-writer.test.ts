@@ -27,15 +27,15 @@ test('settings omit tombstones, operations and updates without a change', () => 
   assert.equal(recordsOf(['1', 'a'], ['1', 'b'], { 'skip.messages.without.change': 'true', 'column.exclude.list': '.*name' }).length, 0)
 })
 
-test('for skipped operations a changed key is a delete and a create in PostgreSQL, and an update in a binlog', () => {
-  const remaining = (skips: 'changes' | 'events'): string[] =>
+test('for skipped operations a changed key is an update, and in PostgreSQL also a delete and a create', () => {
+  const remaining = (skipsKeyEvents: boolean): string[] =>
     ['u', 'd', 'c'].map((operation) =>
-      recordsOf(['1', 'Ann'], ['2', 'Ann'], { 'skipped.operations': operation }, undefined, skips)
+      recordsOf(['1', 'Ann'], ['2', 'Ann'], { 'skipped.operations': operation }, undefined, skipsKeyEvents)
         .map((record) => /op:(.)/.exec(textOf(record))?.[1] ?? 'tombstone')
         .join(),
     )
-  assert.deepEqual(remaining('events'), ['d,tombstone,c', 'c', 'd,tombstone'])
-  assert.deepEqual(remaining('changes'), ['', 'd,tombstone,c', 'd,tombstone,c'])
+  assert.deepEqual(remaining(true), ['', 'c', 'd,tombstone'])
+  assert.deepEqual(remaining(false), ['', 'd,tombstone,c', 'd,tombstone,c'])
   assert.deepEqual(recordsOf(['1', 'Ann'], ['1', 'Bob'], { 'skipped.operations': 'u' }), [])
 })
 

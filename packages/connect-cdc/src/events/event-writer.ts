@@ -31,7 +31,7 @@ export class EventWriter {
   /** While true, events only count for their transaction, because an earlier run has written them. */
   replaying = false
   readonly #config: CaptureConfig
-  readonly #skips: Product['skips']
+  readonly #skipsKeyEvents: boolean
   readonly #clock: Clock
   readonly #partition: SourcePosition
   readonly #headers: readonly Header[]
@@ -43,7 +43,7 @@ export class EventWriter {
   constructor(product: Product, config: CaptureConfig, context: CaptureContext, offset: SourcePosition | undefined) {
     this.formats = new TableFormats(config, context, product.sourceSchema)
     this.#config = config
-    this.#skips = product.skips
+    this.#skipsKeyEvents = product.skipsKeyEvents
     this.#clock = context.world.clock
     this.#partition = partitionOf(config)
     this.#headers = Object.freeze(contextHeaders(config, product.name, context))
@@ -76,22 +76,21 @@ export class EventWriter {
     const format = this.formats.of(table)
     const op = before && !after ? 'd' : before === undefined ? 'c' : 'u'
     const skipped = this.#config['skipped.operations']
-    const skipsEvents = this.#skips === 'events'
-    if (!skipsEvents && skipped.includes(op)) return
+    if (skipped.includes(op)) return
     if (before && after) {
       // An old row without a required key column only has the columns of another replica identity.
       const differs = (index: number): boolean =>
         before[index] !== after[index] && (before[index] !== null || table.columns[index]?.optional === true)
       if (format.keyIndexes.some(differs)) {
-        if (!skipsEvents || !skipped.includes('d'))
+        if (!this.#skipsKeyEvents || !skipped.includes('d'))
           this.#event(format, 'd', before, undefined, source, this.#withKey('__debezium.newkey', format.keyOf(after)))
-        if (!skipsEvents || !skipped.includes('c'))
+        if (!this.#skipsKeyEvents || !skipped.includes('c'))
           this.#event(format, 'c', undefined, after, source, this.#withKey('__debezium.oldkey', format.keyOf(before)))
         return
       }
       if (this.#config['skip.messages.without.change'] && format.valueIndexes.every((index) => before[index] === after[index])) return
     }
-    if (!skipped.includes(op)) this.#event(format, op, before ?? undefined, after, source, this.#headers)
+    this.#event(format, op, before ?? undefined, after, source, this.#headers)
   }
 
   truncate(table: Table, source: Struct): void {

@@ -15,7 +15,7 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
     connect: (signal) => PostgresDatabase.connect(config, context, signal),
     positionOf,
     hasReached: (position, goal) => lsnOf(position) >= lsnOf(goal),
-    skips: 'events',
+    skipsKeyEvents: true,
   }
   const task = new CaptureTask(product, config, context)
   void watchSlot(config, context)

@@ -6,6 +6,7 @@ CREATE TABLE only_unique (u int NOT NULL, v int, UNIQUE KEY (u)); CREATE TABLE k
 -- connector plain include.schema.comments=true
 -- connector tx table.include.list=test.people,test.marks,test.pairs include.schema.changes=false provide.transaction.metadata=true skipped.operations=none heartbeat.interval.ms=1000 include.query=true
 -- connector signalled table.include.list=test.(people|pairs|marks|signals) include.schema.changes=false signal.data.collection=test.signals incremental.snapshot.chunk.size=2 snapshot.include.collection.list=test.marks
+-- connector undeleted table.include.list=test.(people|marks) skipped.operations=d include.schema.changes=false
 -- wait
 ALTER TABLE pairs ADD flag BOOLEAN;
 UPDATE pairs SET flag = true WHERE b = 2;

@@ -20,6 +20,7 @@ CREATE TABLE outbox (id uuid PRIMARY KEY, aggregatetype text NOT NULL, aggregate
 -- connector rewritten table.include.list=public.(people|marks) transforms=t transforms.t.type=io.debezium.transforms.ExtractNewRecordState transforms.t.delete.tombstone.handling.mode=rewrite-with-tombstone transforms.t.add.fields=op,table:t,source.db,snapshot transforms.t.add.headers=op,schema
 -- connector routed table.include.list=public.(outbox|marks) predicates=p predicates.p.type=org.apache.kafka.connect.transforms.predicates.TopicNameMatches predicates.p.pattern=.*outbox transforms=t transforms.t.predicate=p transforms.t.type=io.debezium.transforms.outbox.EventRouter
 -- connector expanded table.include.list=public.(outbox|marks) predicates=p predicates.p.type=org.apache.kafka.connect.transforms.predicates.TopicNameMatches predicates.p.pattern=.*outbox transforms=t transforms.t.predicate=p transforms.t.type=io.debezium.transforms.outbox.EventRouter transforms.t.table.expand.json.payload=true transforms.t.route.topic.replacement=expanded.${routedByValue} transforms.t.table.fields.additional.placement=type:header:kind,aggregateid:envelope transforms.t.route.tombstone.on.empty.payload=true
+-- connector undeleted table.include.list=public.(people|marks) skipped.operations=d
 -- wait
 INSERT INTO signals VALUES ('1', 'execute-snapshot', '{"data-collections": ["public.pairs", "public.peo.*"], "additional-conditions": [{"data-collection": "public.people", "filter": "id > 1"}]}');
 SELECT pg_sleep(5);

@@ -19,6 +19,8 @@ export const javaAdmin: Suite = {
     /** In a cluster, any node may be the active controller. */
     const anyController = (text: string): string =>
       nodes === 1 ? text : text.replaceAll(/(?<=Local controller )\d+|^\d+(?= .* (?:Leader|Follower)\b)/gm, 'N')
+    // Apache Kafka would make the static quorum dynamic, although the upgrade fails: findings/kafka-failed-upgrade.sh.
+    const keepingQuorum = nodes === 1 ? '' : ' --dry-run'
     // The reassignments below expect both partitions on the first node.
     await quietly(context, 'TopicCommand --create --topic counted --replica-assignment 1,1')
     await quietly(
@@ -79,7 +81,7 @@ export const javaAdmin: Suite = {
       LeaderElectionCommand --election-type preferred --all-topic-partitions
       FeatureCommand describe
       FeatureCommand upgrade --feature metadata.version=29
-      FeatureCommand upgrade --release-version 4.3
+      FeatureCommand upgrade --release-version 4.3${keepingQuorum}
       FeatureCommand upgrade --feature metadata.version=99
       FeatureCommand upgrade --feature no.such=1
       FeatureCommand downgrade --feature metadata.version=7
@@ -160,11 +162,10 @@ export const javaAdmin: Suite = {
       ['a log directory', plan('r7.json', { topic: 'counted', partition: 0, replicas: [1], log_dirs: ['/no/such'] })],
     ] as const) {
       await tool(context, `ReassignPartitionsCommand --execute --reassignment-json-file ${file}`, named(`reassign: execute ${name}`))
-      // Verifying a move to a broker that is not there waits for it in vain.
-      if (!name.includes('broker'))
-        await tool(context, `ReassignPartitionsCommand --verify --reassignment-json-file ${file}`, named(`reassign: verify ${name}`))
-      if (name !== 'unknown broker')
-        await tool(context, `ReassignPartitionsCommand --cancel --reassignment-json-file ${file}`, named(`reassign: cancel ${name}`))
+      // Verifying or cancelling a move to a broker that is not there waits for it in vain.
+      if (name.includes('broker')) continue
+      await tool(context, `ReassignPartitionsCommand --verify --reassignment-json-file ${file}`, named(`reassign: verify ${name}`))
+      await tool(context, `ReassignPartitionsCommand --cancel --reassignment-json-file ${file}`, named(`reassign: cancel ${name}`))
     }
     await tool(context, 'ReassignPartitionsCommand --list', named('reassign: list'))
     await tool(context, 'TopicCommand --describe --topic counted', named('counted after reassigning'))

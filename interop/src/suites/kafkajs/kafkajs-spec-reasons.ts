@@ -57,6 +57,11 @@ const differences: readonly Difference[] = [
   { file: 'admin/__tests__/', tests: /controller has moved/, reason: MOCKED },
   { file: 'consumer/__tests__/connection.spec.js', tests: /reconnects the cluster/, reason: CLUSTER },
   { file: 'consumer/__tests__/commitOffsets.spec.js', tests: /committed offset to the given/, reason: CLUSTER },
+  {
+    file: 'consumer/__tests__/consumeMessages.spec.js',
+    tests: /heartbeats are exposed in the eachMessage/,
+    reason: 'expects no other heartbeat between the join and its message, but on a busy machine that takes more than the interval of 50 ms',
+  },
   { file: 'consumer/__tests__/errorRecovery.spec.js', tests: /crashes due to|bail out/, reason: MOCKED },
   {
     file: 'consumer/__tests__/errorRecovery.spec.js',

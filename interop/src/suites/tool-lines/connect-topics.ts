@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { sleep } from '../../harness/children.ts'
 import type { TwinStep } from '../../harness/twin-tools.ts'
 
 const TOOL = 'connect-internal-topics --no-bootstrap'
@@ -21,5 +22,7 @@ export const connectTopicsLines: readonly TwinStep[] = [
   ...create('no-number', ...TOPICS, 'offset.storage.partitions=many'),
   ...create('first', ...TOPICS, 'config.storage.partitions=2', 'status.storage.cleanup.policy=delete', 'status.storage.segment.ms=60000'),
   ...create('again', ...TOPICS),
+  // In a cluster, the broker that is asked may learn of the topics late.
+  () => sleep(1000),
   'kafka-topics --describe',
 ]

@@ -38,7 +38,13 @@ const account = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefi
 
 function postgresCommands(initdb: string, dir: string, port: number): Commands {
   const data = join(dir, 'data')
-  const settings = ['--wal_level=logical', '--timezone=UTC', '--dynamic_shared_memory_type=mmap']
+  const settings = [
+    '--wal_level=logical',
+    '--max_replication_slots=20',
+    '--max_wal_senders=20',
+    '--timezone=UTC',
+    '--dynamic_shared_memory_type=mmap',
+  ]
   return {
     initialize: [initdb, '-D', data, '-U', 'postgres', '--auth=trust', '--encoding=UTF8', '--locale=C.UTF-8', '--no-sync'],
     serve: [join(dirname(initdb), 'postgres'), '-D', data, '-h', HOST, '-p', `${port}`, '-k', dir, ...settings],

@@ -223,7 +223,8 @@ export class BrokerNode {
 
   async #addPeers(): Promise<void> {
     for (let index = 0; index < peerCount; index++) {
-      const options = { cheapJvm: true, logDirs: this.logDirs.length, settings: { 'node.id': `${this.id + index + 1}` } }
+      const settings = { 'node.id': `${this.id + index + 1}` }
+      const options = { cheapJvm: true, logDirs: this.logDirs.length, environment: { ...this.#options.environment }, settings }
       const peer = await BrokerNode.withoutPeers(this.target, options)
       peer.#isPeer = true
       this.peers.push(peer)

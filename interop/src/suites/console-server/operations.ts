@@ -45,8 +45,10 @@ export class Tour {
 
   async cluster(): Promise<void> {
     await this.#show('overview', {}, 'clusterId metadataVersion counts brokers brokersUp topics')
-    await this.#show('brokers', {}, 'id state isActiveController leaderSkew')
-    await this.#show('quorum', {}, 'leaderId members id role')
+    // Among several nodes, chance decides which ones lead.
+    const isAlone = this.#node.peers.length === 0
+    await this.#show('brokers', {}, isAlone ? 'id state isActiveController leaderSkew' : 'id state')
+    await this.#show('quorum', {}, isAlone ? 'leaderId members id role' : 'leaderId members id')
     await this.#show('directories', { broker: 1 }, 'error')
     await this.#show('moveToDirectory', { broker: 1, topic: 'orders', partition: 0, path: this.#node.logDirs[1] ?? '' })
     await this.#show('reassign', { moves: [{ topic: 'orders', partition: 0, replicas: [1] }], throttleBytesPerSecond: 5000 })

@@ -7,6 +7,7 @@ test('a peer that ends is reported, but not one that is removed', async (t) => {
   useNodes(3)
   t.after(() => useNodes(1))
   const node = await BrokerNode.start('samsa')
+  t.after(() => node.remove())
   const [second, third] = node.peers
   assert.ok(second && third)
   process.kill(second.pid, 'SIGKILL')

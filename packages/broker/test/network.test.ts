@@ -226,6 +226,25 @@ test('the connections of one address are limited, and idle ones are closed', asy
   })
 })
 
+test('an override for an address applies, and can be changed', async () => {
+  // The client is the second machine of the simulation.
+  const cluster = simCluster(13, { 'max.connections.per.ip.overrides': '10.0.0.2:1' })
+  await cluster.ready()
+  await cluster.client(async (world, connect) => {
+    const admin = connect()
+    await sleep(world.clock, 50)
+    const refused = dial(world, 9092)
+    await refused.wait(50)
+    const api = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse }
+    const resources = [{ resourceType: 4, resourceName: '1', configs: [{ name: 'max.connections.per.ip.overrides', value: '10.0.0.2:2' }] }]
+    assert.equal((await admin.request(api, 1, { resources })).responses[0]?.errorCode, 0)
+    await sleep(world.clock, 200)
+    const accepted = dial(world, 9092)
+    await accepted.wait(50)
+    assert.deepEqual([refused.isClosed(), accepted.isClosed()], [true, false])
+  })
+})
+
 test('after max.connections a new connection waits until another one is closed', async () => {
   const cluster = simCluster(14, {
     'max.connections': '1',

@@ -150,3 +150,14 @@ test('a pause keeps queued records until the partition is resumed', async () => 
     await run.stop()
   })
 })
+
+test('a seek past records that were not handled outlasts the run', async () => {
+  await withConsumer(6, {}, async (consumer, world) => {
+    const place = { topic: 't', partition: 0 }
+    const run = consumer.run({ eachRecord: (record) => void (record.partition === 0 && consumer.pause([place])) })
+    await sleep(world.clock, 30_000)
+    consumer.seek(place, 4)
+    await run.stop()
+    assert.equal(consumer.currentPosition(place), 4)
+  })
+})

@@ -1,5 +1,5 @@
 import { Kafka, partitionKey } from '@samsa/client'
-import type { Consumer, ConsumerRecord } from '@samsa/client'
+import type { Admin, Consumer, ConsumerRecord } from '@samsa/client'
 import { clientWarnings } from '../client-warnings.ts'
 import { clientProperties } from '../connection.ts'
 import { codeAfter } from '../interruption.ts'
@@ -27,13 +27,14 @@ export async function consumeInGroup(
     enableAutoCommit: false,
     isolationLevel: options.readCommitted ? 'read_committed' : 'read_uncommitted',
   })
+  await using admin = kafka.admin()
   const ends = options.untilEnd ? await endsOf(consumer, topic) : undefined
   const member = { isSettled: false }
   consumer.subscribe([topic], { assigned: () => void (member.isSettled = true), revoked: () => void (member.isSettled = false) })
   const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
   let left = options.maxMessages ?? Infinity
   let lastMs = terminal.clock.monotonicMs()
-  while (left > 0 && !terminal.interrupted.aborted && !(member.isSettled && (await finished(consumer, ends)))) {
+  while (left > 0 && !terminal.interrupted.aborted && !(member.isSettled && (await finished(consumer, admin, ends)))) {
     const printed = await printNext(terminal, consumer, { format, limit: left }, progress)
     left -= printed
     const nowMs = terminal.clock.monotonicMs()
@@ -84,11 +85,19 @@ async function endsOf(consumer: Consumer, topic: string): Promise<ReadonlyMap<st
   return await consumer.endOffsets(partitions.map(({ partition }) => ({ topic, partition })))
 }
 
-/** Whether this member has read its partitions up to the ends. A member without partitions has nothing to read. */
-async function finished(consumer: Consumer, ends: ReadonlyMap<string, number> | undefined): Promise<boolean> {
+/** Whether this member has read its partitions up to the ends. */
+async function finished(consumer: Consumer, admin: Admin, ends: ReadonlyMap<string, number> | undefined): Promise<boolean> {
   if (ends === undefined) return false
+  if (consumer.assignment().length === 0) return await staysIdle(consumer, admin)
   for (const place of consumer.assignment()) {
     if ((await consumer.position(place)) < (ends.get(partitionKey(place.topic, place.partition)) ?? 0)) return false
   }
   return true
+}
+
+/** An empty assignment is only final in a stable group. Before that, partitions may still come from other members or from the assignor. */
+async function staysIdle(consumer: Consumer, admin: Admin): Promise<boolean> {
+  const { groupId, memberId } = consumer.groupMetadata()
+  const { state, members } = (await admin.describeConsumerGroups([groupId])).one(groupId)
+  return state === 'Stable' && members.some((member) => member.memberId === memberId && member.assignment.length === 0)
 }

@@ -51,6 +51,7 @@ export type ConsumerMemberState =
   | 'leaving'
   | 'failed'
 
+const NO_PARTITIONS: TopicIdAssignment = new Map()
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 const LEAVE_EPOCH_STATIC = -2
@@ -66,7 +67,8 @@ export class ConsumerMembership {
   epoch = JOIN_EPOCH
   #subscription: ConsumerSubscription = { topics: [], pattern: undefined }
   #target: TopicIdAssignment | undefined
-  #current: TopicIdAssignment = new Map()
+  /** Undefined until the member has applied its first assignment, which reaches the listener even if it is empty. */
+  #current: TopicIdAssignment | undefined
   /** The fields of earlier heartbeats. The next heartbeat only contains fields that have changed. */
   #sent: { topics?: string; pattern?: string | undefined; owned?: string; assignor?: string; rebalanceTimeoutMs?: number } = {}
   #intervalMs: number
@@ -149,7 +151,7 @@ export class ConsumerMembership {
   lost(nowMs: number): ConsumerEffect[] {
     this.#isReconciling = false
     this.#mustLose = false
-    this.#current = new Map()
+    this.#current = undefined
     this.#target = undefined
     if (this.state === 'fenced') this.#join()
     return this.tick(nowMs)
@@ -179,7 +181,7 @@ export class ConsumerMembership {
       if (!isSame(this.#target, this.#current) || this.#isReconciling) this.state = 'reconciling'
       // The coordinator has taken back partitions that were never applied. It waits until the member confirms that it does not own them.
       else if (before !== undefined && !isSame(before, this.#target)) this.state = 'acknowledging'
-      else if (this.state === 'reconciling' || this.state === 'joining') this.state = 'stable'
+      else if (this.state === 'reconciling') this.state = 'stable'
     } else if (this.state === 'joining') this.state = 'stable'
     return []
   }
@@ -240,7 +242,7 @@ export class ConsumerMembership {
     const request = this.#leaveRequest(even)
     this.state = 'leaving'
     this.epoch = JOIN_EPOCH
-    this.#current = new Map()
+    this.#current = undefined
     this.#target = undefined
     this.#mustLose = false
     this.#isReconciling = false
@@ -283,7 +285,8 @@ export class ConsumerMembership {
     const isJoining = this.state === 'joining'
     const { topics, pattern } = this.#subscription
     const sent = this.#sent
-    const owned = assignmentKey(this.#current)
+    const current = this.#current ?? NO_PARTITIONS
+    const owned = assignmentKey(current)
     const tellsTopics = isJoining || sent.topics !== topicsKey(topics)
     const tellsPattern = (isJoining && pattern !== undefined) || (!isJoining && sent.pattern !== pattern)
     const tellsOwned = isJoining || this.state === 'acknowledging' || sent.owned !== owned
@@ -305,7 +308,7 @@ export class ConsumerMembership {
       subscribedTopicNames: tellsTopics ? [...topics] : null,
       subscribedTopicRegex: tellsPattern ? (pattern ?? '') : null,
       serverAssignor: tellsAssignor ? serverAssignor : null,
-      topicPartitions: tellsOwned ? [...this.#current].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions] })) : null,
+      topicPartitions: tellsOwned ? [...current].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions] })) : null,
     }
   }
 
@@ -372,6 +375,6 @@ function assignmentKey(assignment: TopicIdAssignment): string {
   return JSON.stringify([...assignment].filter(([, partitions]) => partitions.length > 0).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-function isSame(a: TopicIdAssignment, b: TopicIdAssignment): boolean {
-  return assignmentKey(a) === assignmentKey(b)
+function isSame(a: TopicIdAssignment, b: TopicIdAssignment | undefined): boolean {
+  return b !== undefined && assignmentKey(a) === assignmentKey(b)
 }

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Kafka } from '@samsa/client'
+import { startKafka } from '@samsa/testing'
+import { samsa } from '../../test/command-line.ts'
+
+const broker = await startKafka({
+  topics: [
+    { name: 'one', partitions: 1 },
+    { name: 'two', partitions: 2 },
+  ],
+  config: { 'group.consumer.heartbeat.interval.ms': 50, 'group.consumer.min.heartbeat.interval.ms': 50 },
+})
+const folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-consume-'))
+after(() => broker.close().finally(() => folder.remove()))
+const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })
+const clientFile = join(folder.path, 'client.properties')
+writeFileSync(clientFile, 'group.protocol=consumer\n')
+
+/** Runs `consume --until-end` in a group whose other member has all partitions, and polls again only after `busyMs`. */
+async function consumeBeside(topic: string, busyMs: number): Promise<string> {
+  await using other = kafka.consumer({ groupId: topic, groupProtocol: 'consumer', enableAutoCommit: false })
+  other.subscribe([topic])
+  while (other.assignment().length === 0) await other.poll({ timeoutMs: 20 })
+  const ending = samsa(
+    `consume ${topic} -g ${topic} --from-beginning --until-end -b ${broker.bootstrapServers} --command-config ${clientFile}`,
+  )
+  await sleep(busyMs)
+  while ((await Promise.race([ending, sleep(1)])) === undefined) await other.poll({ timeoutMs: 20 })
+  return (await ending).out
+}
+
+test('--until-end ends for a member that gets no partition', { timeout: 30_000 }, async () => {
+  assert.equal(await consumeBeside('one', 0), '')
+})
+
+test('--until-end waits for a partition that another member has yet to release', { timeout: 30_000 }, async () => {
+  await using producer = kafka.producer()
+  for (const partition of [0, 1]) await producer.send({ topic: 'two', partition, value: 'a' })
+  assert.equal(await consumeBeside('two', 1000), 'a\n')
+})

@@ -74,6 +74,25 @@ test('retriable errors are retried until the timeout or the signal', async () =>
   await assert.rejects(admin.describeCluster({ signal: AbortSignal.abort(new Error('enough')) }), /enough/)
 })
 
+test('an operation that is aborted during its lookup sends no request', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin()
+  const offsets = [{ topic: 't', partition: 0, offset: 0 }]
+  // This creates the topic of offsets, so the next lookup succeeds at once.
+  await admin.listConsumerGroupOffsets({ g: null })
+  const abort = new AbortController()
+  const operations = [
+    admin.deleteTopics(['t'], { signal: abort.signal }),
+    admin.alterConsumerGroupOffsets('g', offsets, { signal: abort.signal }),
+  ]
+  abort.abort(new Error('enough'))
+  await Promise.all(operations.map((operation) => assert.rejects(operation, /enough/)))
+  // The same steps for another group take at least as long.
+  ;(await admin.alterConsumerGroupOffsets('other', offsets)).all()
+  assert.equal((await admin.listConsumerGroupOffsets({ g: null })).one('g').size, 0)
+  assert.ok((await admin.describeTopics(['t'])).one('t'))
+})
+
 test('the active controller and an unknown controller cannot be unregistered', async () => {
   await using broker = await startKafka()
   await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin()

@@ -30,6 +30,7 @@ export class AdminContext {
   ): Promise<Message<Response>> {
     return await this.attempt(api.request.name, options, async () => {
       const connection = await this.cluster.controller()
+      options.signal?.throwIfAborted()
       const response = await connection.call(api, body, this.callTimeout(options))
       for (const code of codesOf(response)) {
         if (code === errors.NOT_CONTROLLER.code) {
@@ -50,6 +51,7 @@ export class AdminContext {
   ): Promise<Message<Response>> {
     return await this.attempt(api.request.name, options, async () => {
       const connection = await this.anyNode()
+      options.signal?.throwIfAborted()
       const response = await connection.call(api, body, this.callTimeout(options))
       throwError(errorOf(response))
       return response
@@ -67,14 +69,16 @@ export class AdminContext {
     body: Input<Request>,
     options: AdminOptions,
   ): Promise<Message<Response>> {
-    const connection = await this.node(nodeId)
+    const connection = await this.node(nodeId, options)
     return await connection.call(api, body, this.callTimeout(options))
   }
 
-  /** The connection to a node. If its address is not known, metadata is requested first. */
-  async node(nodeId: number): Promise<BrokerConnection> {
+  /** The connection to a node. If its address is not known, metadata is requested first. Throws if the operation was aborted meanwhile. */
+  async node(nodeId: number, options: AdminOptions): Promise<BrokerConnection> {
     if (!this.cluster.isControllers && !this.cluster.brokers.has(nodeId)) await this.cluster.refresh([])
-    return await this.cluster.node(nodeId)
+    const connection = await this.cluster.node(nodeId)
+    options.signal?.throwIfAborted()
+    return connection
   }
 
   async attempt<T>(what: string, options: AdminOptions, run: () => Promise<T>): Promise<T> {

@@ -74,7 +74,7 @@ export async function describeConfigs(
     what: 'describeConfigs',
     locate: async (keys) => await Promise.resolve(new Map(keys.map((key) => [key, brokerOf(byKey.get(key)) ?? ANY_NODE]))),
     ask: async (nodeId, keys, answers) => {
-      const connection = nodeId === ANY_NODE ? await context.anyNode() : await context.node(nodeId)
+      const connection = nodeId === ANY_NODE ? await context.anyNode() : await context.node(nodeId, options)
       const response = await connection.call(DESCRIBE_CONFIGS, {
         resources: keys.flatMap((key) => {
           const resource = byKey.get(key)

@@ -30,7 +30,7 @@ export async function describeFeatures(
   options: AdminOptions & { readonly nodeId?: number },
 ): Promise<FeatureMetadata> {
   return await context.attempt('describeFeatures', options, async () => {
-    const connection = options.nodeId === undefined ? await context.anyNode() : await context.node(options.nodeId)
+    const connection = options.nodeId === undefined ? await context.anyNode() : await context.node(options.nodeId, options)
     const response = await connection.call(API_VERSIONS, { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION })
     if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
     return {

@@ -33,7 +33,7 @@ export async function removeMembersFromConsumerGroup(
     what: 'removeMembersFromConsumerGroup',
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, _keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       if ((connection.versionFor(protocol.LeaveGroupRequest) ?? 0) < MEMBERS_VERSION) {
         const results = new Outcomes<undefined>()
         for (const { memberId } of leaving)

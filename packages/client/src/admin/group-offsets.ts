@@ -51,7 +51,7 @@ export async function listConsumerGroupOffsets(
     what: 'listConsumerGroupOffsets',
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       const version = connection.versionFor(protocol.OffsetFetchRequest, LAST_BY_NAME) ?? 0
       const requireStable = options.requireStable === true && version >= REQUIRE_STABLE_VERSION
       const topicsOf = (key: string) => {
@@ -133,7 +133,7 @@ export async function alterConsumerGroupOffsets(
     what: 'alterConsumerGroupOffsets',
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, _keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       const response = await connection.call(OFFSET_COMMIT, { groupId, topics }, { atMost: LAST_BY_NAME })
       const results = new Outcomes<undefined>()
       for (const { name, partitions } of response.topics) {

@@ -99,7 +99,7 @@ const TYPES_VERSION = 5
 /** Lists the groups of all types, from all brokers. */
 export async function listGroups(context: AdminContext, options: ListGroupsOptions): Promise<GroupListings> {
   const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
-    const connection = await context.node(nodeId)
+    const connection = await context.node(nodeId, options)
     const version = connection.versionFor(protocol.ListGroupsRequest) ?? 0
     // A broker that does not support the filter by type only has classic groups.
     if (version < TYPES_VERSION && options.types !== undefined && !options.types.includes('Classic') && options.types.length > 0) {
@@ -156,7 +156,7 @@ export async function describeConsumerGroups(
     what: 'describeConsumerGroups',
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       const coordinator: Node = { id: nodeId, ...nodeAddress(context, nodeId) }
       const includeAuthorizedOperations = options.includeAuthorizedOperations ?? false
       if (connection.versionFor(protocol.ConsumerGroupDescribeRequest) === undefined) for (const key of keys) classic.set(key, null)

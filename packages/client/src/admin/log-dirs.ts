@@ -70,7 +70,7 @@ export async function describeLogDirs(
     ask: async (nodeId, _keys, answers) => {
       const response = await context.atNode(nodeId, DESCRIBE_LOG_DIRS, { topics }, options)
       // Before version 3 an empty response means that the caller is not authorized.
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       const version = connection.versionFor(protocol.DescribeLogDirsRequest) ?? 0
       if (version < TOP_LEVEL_ERROR_VERSION && response.results.length === 0) {
         answers.failed(nodeId, new KafkaClientError(errors.CLUSTER_AUTHORIZATION_FAILED.code))

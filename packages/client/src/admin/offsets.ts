@@ -47,7 +47,7 @@ export async function listOffsets(
     what: 'listOffsets',
     locate: toLeaders(context.cluster),
     ask: async (nodeId, keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       const version = connection.versionFor(protocol.ListOffsetsRequest) ?? 0
       const asked = keys
         .flatMap((key) => byKey.get(key) ?? [])

@@ -144,7 +144,7 @@ export async function describeTransactions(
 /** Lists the transactions of all coordinators. Rejects if one of them does not respond. */
 export async function listTransactions(context: AdminContext, options: ListTransactionsOptions): Promise<TransactionListing[]> {
   const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
-    const connection = await context.node(nodeId)
+    const connection = await context.node(nodeId, options)
     const version = connection.versionFor(protocol.ListTransactionsRequest) ?? 0
     if (options.durationMs !== undefined && options.durationMs >= 0 && version < DURATION_VERSION) throw unsupported('a filter by duration')
     if (options.transactionalIdPattern !== undefined && version < PATTERN_VERSION) throw unsupported('a pattern of transactional ids')
@@ -212,7 +212,7 @@ export async function fenceProducers(
     what: 'fenceProducers',
     locate: toCoordinators(context.cluster, 'transaction'),
     ask: async (nodeId, keys, answers) => {
-      const connection = await context.node(nodeId)
+      const connection = await context.node(nodeId, options)
       for (const transactionalId of keys) {
         const response = await connection.call(INIT_PRODUCER_ID, {
           transactionalId,

@@ -125,6 +125,16 @@ export class LocalApplication {
     yield* this.#drain()
   }
 
+  /** Closes the processors as a running instance does, so that their last writes reach the topics. */
+  *finish(): Work {
+    try {
+      yield* this.main.task.finish()
+      this.#publish()
+    } finally {
+      this.close()
+    }
+  }
+
   close(): void {
     for (const { task, state } of [this.main, this.global]) {
       task.close()

@@ -73,6 +73,18 @@ test('with exactly-once the output of a failed record is not visible', () => {
   assert.deepEqual(driver.createOutputTopic('out').readValuesToList(), ['good'])
 })
 
+test('what a processor writes while it closes leaves the cache', () => {
+  const last = Stores.keyValue('last', { key: Serdes.string, value: Serdes.string, caching: true })
+  const builder = new StreamsBuilder()
+  builder.addStateStore(last)
+  builder
+    .stream('in')
+    .process((context) => ({ process() {}, close: () => context.getStateStore(last).put('k', 'closed') }), { stores: [last] })
+  const driver = new TopologyTestDriver(builder.build(), { processingGuarantee: 'exactly_once_v2' })
+  driver.close()
+  assert.deepEqual(driver.createOutputTopic('test-last-changelog').readValuesToList(), ['closed'])
+})
+
 test('misuse is reported', () => {
   using driver = counting()
   assert.throws(() => driver.createInputTopic('inn').pipeInput('k', 'v'), /no source of the topology reads inn/)

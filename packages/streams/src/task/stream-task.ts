@@ -136,11 +136,11 @@ export class StreamTask {
     await this.scope.settle()
   }
 
-  /** Closes the processors in turn. What one writes or forwards meanwhile passes the caches and the steps after it before these are closed. */
-  async finish(): Promise<void> {
+  /** Closes the processors in turn. What one writes or forwards meanwhile passes the caches and the steps after it before these are closed. Yields where it must wait. */
+  *finish(): Generator<Promise<void>, void> {
     for (const step of this.processors) {
       this.#withoutInput(() => step.close())
-      for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
+      for (this.flush(); this.inFlight > 0; this.flush()) yield this.settle()
     }
     this.close()
   }

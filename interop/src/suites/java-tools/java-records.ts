@@ -1,13 +1,11 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { checkDump } from '../../harness/dump-log.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { quietly, script, tool } from '../../harness/tool-script.ts'
 
 const lines = (from: number, to: number): string =>
   Array.from({ length: to - from }, (_, index) => `key${(from + index) % 7}:value ${from + index}\n`).join('')
-
-/** What DumpLogSegments says of a damaged file. It reports indexes on standard error, and still ends with 0. */
-const DAMAGE = /isvalid: false|invalid bytes|Mismatches in|timestamp mismatch|out of order timestamp|indexed offsets are not found/
 
 export const javaRecords: Suite = {
   name: 'java-records',
@@ -125,19 +123,7 @@ export const javaRecords: Suite = {
       for (const [index, base] of segments.entries()) {
         // The active segment's indexes are longer than their content, which the tool refuses on Apache Kafka too.
         const kinds = index < segments.length - 1 ? ['log', 'index', 'timeindex'] : ['log']
-        for (const kind of kinds) {
-          const outcome = await context.tools.run('DumpLogSegments', [
-            '--files',
-            join(dir, `${base}.${kind}`),
-            ...(kind === 'log' ? ['--deep-iteration'] : []),
-          ])
-          const bad = DAMAGE.exec(outcome.stdout + outcome.stderr)
-          context.log.check(
-            `DumpLogSegments accepts ${topic}/${base}.${kind}`,
-            outcome.code === 0 && !bad,
-            `${bad?.[0] ?? ''} ${outcome.stderr.slice(0, 500)}`,
-          )
-        }
+        for (const kind of kinds) await checkDump(context, `DumpLogSegments accepts ${topic}/${base}.${kind}`, join(dir, `${base}.${kind}`))
       }
     }
     context.log.check('the log file has content', statSync(file).size > 0)

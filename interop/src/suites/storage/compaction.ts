@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { BatchBuilder, readBatches } from '@samsa/protocol'
 import type { BatchOptions, RecordBatch } from '@samsa/protocol'
 import { sleep } from '../../harness/children.ts'
+import { checkDump } from '../../harness/dump-log.ts'
 import { BrokerNode } from '../../harness/nodes.ts'
 import type { Target } from '../../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
@@ -368,15 +369,7 @@ const dump = async (context: SuiteContext, node: BrokerNode, topic: string, labe
   for (const name of readdirSync(folder)
     .filter((each) => /\.(log|index|timeindex|txnindex|snapshot)$/.test(each))
     .sort()) {
-    const args = name.endsWith('.log') ? ['--deep-iteration', '--print-data-log'] : []
-    const outcome = await context.tools.run('DumpLogSegments', ['--files', join(folder, name), ...args])
-    const text = `${outcome.stdout}${outcome.stderr}`
-    const bad = /Mismatches in|isvalid: false|out of order|does not end|non-monotonic|Exception|Could not/i.exec(text)
-    context.log.check(
-      `${label}: DumpLogSegments reads ${topic} ${name}`,
-      outcome.code === 0 && !bad,
-      () => `${bad?.[0] ?? ''}\n${text.slice(-600)}`,
-    )
+    await checkDump(context, `${label}: DumpLogSegments reads ${topic} ${name}`, join(folder, name), { isCompacted: true })
   }
 }
 

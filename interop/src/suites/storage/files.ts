@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { sleep } from '../../harness/children.ts'
+import { checkDump } from '../../harness/dump-log.ts'
 import { BrokerNode } from '../../harness/nodes.ts'
 import type { Target } from '../../harness/nodes.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
@@ -100,23 +101,7 @@ const createTopic = async (speaker: Speaker): Promise<void> => {
 
 const dumpAll = async (context: SuiteContext, dir: string, label: string): Promise<void> => {
   const names = readdirSync(dir).filter((name) => /\.(log|index|timeindex|snapshot|txnindex|checkpoint)$/.test(name))
-  for (const name of names.sort()) {
-    const args = name.endsWith('.log')
-      ? ['--deep-iteration', '--print-data-log']
-      : name.endsWith('.checkpoint')
-        ? ['--cluster-metadata-decoder', '--skip-record-metadata']
-        : []
-    const outcome = await context.tools.run('DumpLogSegments', ['--files', join(dir, name), ...args])
-    // Of a segment that does not start at zero the tool says that its first batch follows -1.
-    const bad = /Mismatches in|isvalid: false|out of order|does not end|non-monotonic|(?<!-1) is followed by|Exception|Could not/i.exec(
-      `${outcome.stdout}${outcome.stderr}`,
-    )
-    context.log.check(
-      `${label}: DumpLogSegments reads ${name}`,
-      outcome.code === 0 && !bad,
-      () => `${bad?.[0] ?? ''}\n${outcome.stdout.slice(-300)}\n${outcome.stderr.slice(0, 600)}`,
-    )
-  }
+  for (const name of names.sort()) await checkDump(context, `${label}: DumpLogSegments reads ${name}`, join(dir, name))
 }
 
 const other = (target: Target): Target => (target === 'kafka' ? 'samsa' : 'kafka')

@@ -17,6 +17,7 @@ for (const name of names) {
   const [, seed, command, failure] = /seed (\d+) FAILED; again: (.*)\n(.*)/.exec(stderr) ?? []
   console.log(`${name}: ${knownBugs[name]?.what}`)
   if (seed === undefined) console.log(`  NOT CAUGHT in ${values.seeds} seeds ${stderr}`)
+  else if (/TypeError|ReferenceError/.test(failure ?? '')) console.log(`  NOT SHOWN: the planted code no longer fits: ${failure}`)
   else if (
     await scenario.run(Number(seed)).then(
       () => true,

@@ -1,6 +1,4 @@
 // A cluster of real processes. Each node is Apache Kafka or Samsa, and can change from one to the other on the same directories.
-import { cpSync } from 'node:fs'
-import { basename, join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import type { Admin, PartitionDescription } from '@samsa/client'
 import { eventually } from './eventually.ts'
@@ -135,14 +133,8 @@ export class Cluster implements AsyncDisposable {
     })
   }
 
-  /** Kills all nodes. If `KEEP_NODES` names a folder, their output and data are copied there. */
   async kill(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()))
-    const keep = process.env['KEEP_NODES']
-    if (!keep) return
-    // Indexes are large sparse files.
-    const filter = (path: string): boolean => !/\.(time)?index$/.test(path)
-    for (const { id, dir } of this.nodes) cpSync(dir, join(keep, `${id}-${basename(dir)}`), { recursive: true, filter })
   }
 
   /** Kills the nodes and removes their folders. */

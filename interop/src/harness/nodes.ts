@@ -1,10 +1,10 @@
 // Starts, stops and kills a node of Apache Kafka or of Samsa, on loopback, in a temporary folder.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, connect } from 'node:net'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { kafkaJars, repositoryDir } from './artifacts.ts'
 import { exited, mustRun, sleep, start } from './children.ts'
 
@@ -33,7 +33,7 @@ export const useNodes = (count: number): void => {
 
 const endedPeers: string[] = []
 
-/** The last output of the peers that have ended since the last call. No suite ends one, and two nodes would pass without it. */
+/** The last output of the peers that have ended by themselves since the last call. The other two nodes would pass without them. */
 export const takeEndedPeers = (): string[] => endedPeers.splice(0)
 
 /** The settings that a node does not share with its peers. */
@@ -303,7 +303,7 @@ export class BrokerNode {
     const child = start(program, args, { cwd: this.dir, env: { ...process.env, TZ: 'UTC', ...this.#options.environment } })
     this.#child = child
     child.on('close', () => {
-      if (this.#isPeer && temporary.has(this)) endedPeers.push(`node ${this.id}\n${this.output().slice(-3000)}`)
+      if (this.#isPeer && temporary.has(this) && !child.killed) endedPeers.push(`node ${this.id}\n${this.output().slice(-3000)}`)
     })
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => appendFileSync(this.outputFile, chunk))
     while (!(await answers(this.host, this.hasRole('broker') ? this.port : this.controllerPort))) {
@@ -347,12 +347,16 @@ export class BrokerNode {
     await exited(child)
   }
 
-  /** Ends the node and its peers, and deletes their folders. */
+  /** Ends the node and its peers, and deletes their folders. If `KEEP_NODES` names a folder, their output and data are copied there first. */
   remove(): void {
     for (const peer of this.peers) peer.remove()
     this.#child?.kill('SIGKILL')
     for (const stream of [this.#child?.stdout, this.#child?.stderr]) stream?.removeAllListeners('data')
     temporary.delete(this)
+    const keep = process.env['KEEP_NODES']
+    // Indexes are large sparse files.
+    const filter = (path: string): boolean => !/\.(time)?index$/.test(path)
+    if (keep && existsSync(this.dir)) cpSync(this.dir, join(keep, `${this.id}-${basename(this.dir)}`), { recursive: true, filter })
     rmSync(this.dir, { recursive: true, force: true, maxRetries: 3 })
   }
 

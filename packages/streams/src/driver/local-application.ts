@@ -56,6 +56,8 @@ export class LocalApplication {
   readonly #uncommitted: SentRecord[] = []
   /** Records on their way to a source. They arrive after the current record has been committed. */
   readonly #inTransit: SentRecord[] = []
+  /** False while work is in progress, and after it has failed. */
+  #isCommitted = false
 
   constructor(plan: TopologyPlan, config: StreamsValues, clock: Clock) {
     const thread = new ThreadState({
@@ -110,36 +112,35 @@ export class LocalApplication {
       if (state.stores.values().some((store) => store.needsSchemas)) yield state.prepare()
       task.initialize()
     }
+    this.#isCommitted = true
   }
 
   *pipe(topic: string, record: BytesRecord): Work {
     if (this.#topic(topic).reader === undefined) throw new RangeError(`Unknown topic: no source of the topology reads ${topic}`)
+    this.#isCommitted = false
     this.#inTransit.push({ ...record, topic })
     yield* this.#drain()
+    this.#isCommitted = true
   }
 
   *punctuate(): Work {
     const { task } = this.main
+    this.#isCommitted = false
     while (!task.punctuateWallClock()) yield task.settle()
     yield* commit(task)
     yield* this.#drain()
+    this.#isCommitted = true
   }
 
-  /** Closes the processors as a running instance does, so that their last writes reach the topics. */
-  *finish(): Work {
-    try {
-      yield* this.main.task.finish()
-      this.#publish()
-    } finally {
-      this.close()
-    }
-  }
-
+  /** Commits what the processors write while they close, unless the last work has failed or is unfinished. */
   close(): void {
+    const isClean = this.#isCommitted
+    this.#isCommitted = false
     for (const { task, state } of [this.main, this.global]) {
-      task.close()
+      task.close({ flushes: isClean })
       state.close()
     }
+    if (isClean) this.#publish()
   }
 
   #topic(name: string): LocalTopic {

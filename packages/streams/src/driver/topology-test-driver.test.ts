@@ -70,6 +70,7 @@ test('with exactly-once the output of a failed record is not visible', () => {
   builder.stream('in').foreach((_key, value) => assert.equal(value, 'good'))
   using driver = new TopologyTestDriver(builder.build(), { processingGuarantee: 'exactly_once_v2' })
   assert.throws(() => driver.createInputTopic('in').pipeValueList(['good', 'bad']))
+  driver.close()
   assert.deepEqual(driver.createOutputTopic('out').readValuesToList(), ['good'])
 })
 

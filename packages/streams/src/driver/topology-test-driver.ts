@@ -122,15 +122,10 @@ export class TopologyTestDriver implements Disposable {
     return this.#timestamped(name, 'versioned') as VersionedKeyValueStore<K, V>
   }
 
-  /** Closes the processors and the stores. Output topics can still be read. Input that has not settled is dropped. */
+  /** Closes the processors and the stores. Output topics can still be read. */
   close(): void {
-    if (this.#isClosed) return
-    try {
-      if (this.#pending === undefined) this.#run(this.#application.finish())
-      else this.#application.close()
-    } finally {
-      this.#isClosed = true
-    }
+    this.#isClosed = true
+    this.#application.close()
   }
 
   [Symbol.dispose](): void {

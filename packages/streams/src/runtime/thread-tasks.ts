@@ -54,7 +54,7 @@ export class ThreadTasks {
     const { running } = this
     await this.#drain(running)
     await this.#acknowledged(running)
-    for (const task of leaving) for (const wait of task.running?.task.finish() ?? []) await wait
+    for (const task of leaving) await task.running?.task.finish()
     if (leaving.length > 0) await this.#acknowledged(running)
     const batches = running.map((task) => ({ task, offsets: task.offsets(leaving.length === 0) }))
     // A transaction always carries offsets: with them the coordinator checks that this member still owns the tasks.

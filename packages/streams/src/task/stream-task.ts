@@ -136,21 +136,22 @@ export class StreamTask {
     await this.scope.settle()
   }
 
-  /** Closes the processors in turn. What one writes or forwards meanwhile passes the caches and the steps after it before these are closed. Yields where it must wait. */
-  *finish(): Generator<Promise<void>, void> {
+  /** Closes the processors in turn. What one writes or forwards meanwhile passes the caches and the steps after it before these are closed. */
+  async finish(): Promise<void> {
     for (const step of this.processors) {
       this.#withoutInput(() => step.close())
-      for (this.flush(); this.inFlight > 0; this.flush()) yield this.settle()
+      for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
     }
     this.close()
   }
 
-  /** Closes all processors, then throws the first error. The results of calls that are still in flight are discarded. */
-  close(): void {
+  /** Closes all processors, then throws the first error. The results of calls that are still in flight are discarded. `flushes` empties the caches after each. */
+  close({ flushes = false } = {}): void {
     const errors: unknown[] = []
     for (const step of this.processors) {
       try {
         this.#withoutInput(() => step.close())
+        if (flushes) this.flush()
       } catch (error) {
         errors.push(error)
       }

@@ -36,8 +36,10 @@ export async function removeMembersFromConsumerGroup(
       const connection = await context.node(nodeId, options)
       if ((connection.versionFor(protocol.LeaveGroupRequest) ?? 0) < MEMBERS_VERSION) {
         const results = new Outcomes<undefined>()
-        for (const { memberId } of leaving)
+        for (const { memberId } of leaving) {
+          options.signal?.throwIfAborted()
           results.set(memberId, outcome(await connection.call(LEAVE_GROUP, { groupId, memberId }), undefined))
+        }
         answers.done(groupId, results)
         return
       }

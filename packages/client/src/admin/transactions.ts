@@ -214,6 +214,7 @@ export async function fenceProducers(
     ask: async (nodeId, keys, answers) => {
       const connection = await context.node(nodeId, options)
       for (const transactionalId of keys) {
+        options.signal?.throwIfAborted()
         const response = await connection.call(INIT_PRODUCER_ID, {
           transactionalId,
           transactionTimeoutMs: options.timeoutMs ?? context.cluster.requestTimeoutMs,

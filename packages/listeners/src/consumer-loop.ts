@@ -12,6 +12,7 @@ export type AnyConsumer = Consumer<unknown, unknown>
 const RESTART_BACKOFF = { firstMs: 200, largestMs: 30_000 }
 /** A consumer that has replaced a failed one counts as healthy after this time. */
 const STABLE_MS = 10_000
+const IDLE_CHECK_MS = 250
 
 /** One consumer of a listener: that of its topics, or that of one retry delay. If it fails, a new one continues from the committed offsets. */
 export class ConsumerLoop {
@@ -27,6 +28,7 @@ export class ConsumerLoop {
   #consumer: AnyConsumer | undefined
   #shareConsumer: ShareConsumer<unknown, unknown> | undefined
   #run: ConsumerRun | undefined
+  #idleCheck: AbortController | undefined
   #hasStarted = false
   #betweenRuns: ((consumer: AnyConsumer) => Promise<void>)[] = []
   #failure: { readonly error: unknown; readonly count: number; untilMs: number } | undefined
@@ -72,6 +74,7 @@ export class ConsumerLoop {
   async #closeConsumer(): Promise<void> {
     const { shutdownTimeoutMs, logger } = this.#parts.environment
     this.isReady = false
+    this.#idleCheck?.abort()
     await (this.#consumer ?? this.#shareConsumer)
       ?.close({ timeoutMs: shutdownTimeoutMs })
       .catch((error: unknown) => logger.warn(`Listener ${this.#parts.settings.id} cannot close its consumer: ${messageOf(error)}`))
@@ -167,6 +170,7 @@ export class ConsumerLoop {
   }
 
   async #assigned(consumer: AnyConsumer, partitions: readonly TopicPartition[]): Promise<void> {
+    this.#idleCheck?.abort()
     const reset = this.#parts.settings.consumer?.autoOffsetReset
     // Without this commit, the next owner would skip the records that arrive before the first regular one.
     if (this.#suffix === '' && reset !== undefined && reset !== 'earliest' && partitions.length > 0) {
@@ -175,8 +179,22 @@ export class ConsumerLoop {
       const offsets = await Promise.all(fresh.map(async (each) => ({ ...each, offset: await consumer.position(each) })))
       if (offsets.length > 0) consumer.commitAsync(offsets)
     }
-    this.isReady = true
+    if (consumer.assignment().length > 0) this.isReady = true
+    else if (!this.#closing.signal.aborted) void this.#readyOnceIdle(consumer)
     this.#emit({ type: 'assigned', partitions })
+  }
+
+  /** A member without partitions is ready when it is certain that none are on their way, or when the group cannot be described. */
+  async #readyOnceIdle(consumer: AnyConsumer): Promise<void> {
+    const { kafka, clock } = this.#parts.environment
+    const { signal } = (this.#idleCheck = new AbortController())
+    try {
+      await using admin = kafka.admin()
+      while (!(await unlessAborted(toolkit.staysIdle(admin, consumer.groupMetadata()), signal))) await sleep(clock, IDLE_CHECK_MS, signal)
+    } catch {
+      // The empty assignment is then all that is known.
+    }
+    if (!signal.aborted) this.isReady = true
   }
 
   #runOptions(deliveries: Deliveries): RunOptions<unknown, unknown> {

@@ -23,6 +23,28 @@ test('records of different keys are handled at the same time, those of one key i
   assert.deepEqual(seen, [1, 3, 5, 0, 2, 4])
 })
 
+test('with KIP-848, a listener is ready when it has its partitions, or will get none', async (t) => {
+  const config = { 'group.consumer.heartbeat.interval.ms': 300, 'group.consumer.min.heartbeat.interval.ms': 300 }
+  const { kafka, application } = await fixture(t, {
+    topics: [
+      { name: 'a', partitions: 1 },
+      { name: 'b', partitions: 1 },
+    ],
+    config,
+  })
+  const [first, second] = [application(), application()]
+  const seen: string[] = []
+  const consumer = { groupProtocol: 'consumer', autoOffsetReset: 'latest' } as const
+  for (const app of [first, second]) {
+    for (const topics of app === first ? ['a'] : ['a', 'b'])
+      app.listen({ topics, groupId: 'shop', consumer }, ({ topic }) => void seen.push(topic))
+    await app.start()
+    await app.ready()
+  }
+  for (const topic of ['a', 'b']) await kafka.produce(topic, ['1'])
+  await until(() => seen.length === 2)
+})
+
 for (const [ackMode, expected] of [
   ['record', [0, 1, 2, 3, 4]],
   ['count', [0, 0, 2, 2, 4]],

@@ -1,4 +1,4 @@
-import { Kafka, partitionKey } from '@samsa/client'
+import { Kafka, partitionKey, toolkit } from '@samsa/client'
 import type { Admin, Consumer, ConsumerRecord } from '@samsa/client'
 import { clientWarnings } from '../client-warnings.ts'
 import { clientProperties } from '../connection.ts'
@@ -88,16 +88,9 @@ async function endsOf(consumer: Consumer, topic: string): Promise<ReadonlyMap<st
 /** Whether this member has read its partitions up to the ends. */
 async function finished(consumer: Consumer, admin: Admin, ends: ReadonlyMap<string, number> | undefined): Promise<boolean> {
   if (ends === undefined) return false
-  if (consumer.assignment().length === 0) return await staysIdle(consumer, admin)
+  if (consumer.assignment().length === 0) return await toolkit.staysIdle(admin, consumer.groupMetadata())
   for (const place of consumer.assignment()) {
     if ((await consumer.position(place)) < (ends.get(partitionKey(place.topic, place.partition)) ?? 0)) return false
   }
   return true
-}
-
-/** An empty assignment is only final in a stable group. Before that, partitions may still come from other members or from the assignor. */
-async function staysIdle(consumer: Consumer, admin: Admin): Promise<boolean> {
-  const { groupId, memberId } = consumer.groupMetadata()
-  const { state, members } = (await admin.describeConsumerGroups([groupId])).one(groupId)
-  return state === 'Stable' && members.some((member) => member.memberId === memberId && member.assignment.length === 0)
 }

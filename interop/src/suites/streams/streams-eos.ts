@@ -158,6 +158,8 @@ export const streamsEos: Suite = {
   async run(context) {
     const dir = mkdtempSync(join(tmpdir(), 'samsa-interop-streams-'))
     try {
+      // The records of the smoke test are two days old. With the default, Apache Kafka can write one twice: findings/kafka-old-records-twice.sh.
+      context.node.configure({ 'producer.id.expiration.ms': `${7 * 86_400_000}` })
       await context.node.format()
       await context.node.start()
       await wordCount(context, dir)

@@ -300,14 +300,14 @@ export class StoredLog implements PartitionLog {
   /** Builds the producer state again, without the snapshots above `offset`. */
   replayProducers(offset: number): void {
     this.#truncating(undefined, () => {
-      this.#producers.truncateAndReload(this.logStartOffset, offset, this.#options.clock.nowMs())
+      this.#producers.truncateAndReload(this.logStartOffset, offset)
       this.#replayTo(this.logEndOffset, this.log.doubtfulOffset)
       this.updateHighWatermark(this.highWatermark)
     })
   }
 
   #replayTo(offset: number, reindexed?: number): void {
-    Array.from(rebuildProducerState(this.log, this.#producers, this.logStartOffset, offset, this.#options.clock.nowMs(), reindexed))
+    Array.from(rebuildProducerState(this.log, this.#producers, this.logStartOffset, offset, reindexed))
     this.#updateFirstUnstable()
   }
 

@@ -177,7 +177,7 @@ export class StoredTier implements LogTier {
         this.#parts.epochs.settleNow()
         log.truncateFullyAndStartAt(offset, clock.nowMs())
         disk.syncDirectory(folder.path)
-        producerState.truncateAndReload(logStartOffset, offset, clock.nowMs())
+        producerState.truncateAndReload(logStartOffset, offset)
         this.#owner.transactionsChanged()
         this.#stored.updateHighWatermark(offset)
       })
@@ -196,8 +196,8 @@ export class StoredTier implements LogTier {
   }
 
   #snapshotAt(offset: number): Loading<Uint8Array> {
-    const { log, producerState, clock } = this.#parts
-    return snapshotAt(log, producerState, offset, clock.nowMs())
+    const { log, producerState } = this.#parts
+    return snapshotAt(log, producerState, offset)
   }
 
   /** Runs the steps once the log is durable up to `offset`, for as long as the log keeps the segment and is not truncated. */

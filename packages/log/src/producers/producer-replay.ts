@@ -47,10 +47,9 @@ export function* rebuildProducerState(
   state: ProducerState,
   logStartOffset: number,
   lastOffset: number,
-  nowMs: number,
   reindexedOffset = Infinity,
 ): Generator<undefined, void, unknown> {
-  state.truncateAndReload(logStartOffset, lastOffset, nowMs)
+  state.truncateAndReload(logStartOffset, lastOffset)
   const segments = log.segments.all()
   for (let index = Math.max(0, log.segments.floorIndex(state.mapEndOffset)); index < segments.length; index++) {
     const segment = segments[index] as Segment
@@ -88,12 +87,7 @@ export class DamagedSegment extends Error {}
  * Returns the snapshot at the start of a segment. Nothing waits for the sync of a snapshot, so after a loss of power it may be missing or damaged; then it is
  * made again from an earlier one and the log. Throws `DamagedSegment` if that meets damage, and starts the repair.
  */
-export function* snapshotAt(
-  log: SegmentedLog,
-  state: ProducerState,
-  offset: number,
-  nowMs: number,
-): Generator<undefined, Uint8Array, unknown> {
+export function* snapshotAt(log: SegmentedLog, state: ProducerState, offset: number): Generator<undefined, Uint8Array, unknown> {
   const { disk } = log.home
   let entries: readonly ProducerEntry[] = []
   let index = log.segments.floorIndex(offset)
@@ -107,7 +101,7 @@ export function* snapshotAt(
     entries = decoded
     break
   }
-  const replayed = state.fork(entries, nowMs)
+  const replayed = state.fork(entries)
   for (const segment of earlier.slice(Math.max(0, index), -1)) {
     const endOffset = log.endOf(log.segments.floorIndex(segment.baseOffset))
     // The log may have been compacted earlier. Leader epochs do not matter to producers.

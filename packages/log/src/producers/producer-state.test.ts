@@ -131,7 +131,7 @@ test('a damaged snapshot is reported and removed, and the one before it is used'
   again.state.reloadSnapshots()
   assert.deepEqual(again.state.snapshotOffsets, [1, 2])
   assert.equal(again.state.isEmpty, true)
-  again.state.truncateAndReload(0, 5, NOW_MS)
+  again.state.truncateAndReload(0, 5)
   assert.deepEqual(again.corrupt, ['/log/00000000000000000002.snapshot'])
   assert.deepEqual([...again.state.producers.keys()], [1])
   assert.equal(again.state.mapEndOffset, 1)

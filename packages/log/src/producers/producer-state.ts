@@ -226,9 +226,9 @@ export class ProducerState {
   }
 
   /** A separate state that begins with the entries of a snapshot, to replay a part of the log into. It must take no snapshots. */
-  fork(entries: readonly ProducerEntry[], nowMs: number): ProducerState {
+  fork(entries: readonly ProducerEntry[]): ProducerState {
     const state = new ProducerState(this.#options)
-    state.#adopt(entries, nowMs)
+    state.#adopt(entries)
     return state
   }
 
@@ -255,23 +255,23 @@ export class ProducerState {
   }
 
   /** Drops snapshots outside of the log and, if the end moved, starts again from the newest usable one. The caller replays the rest. */
-  truncateAndReload(logStartOffset: number, logEndOffset: number, nowMs: number): void {
+  truncateAndReload(logStartOffset: number, logEndOffset: number): void {
     for (const offset of this.#snapshots.slice()) {
       if (offset > logEndOffset || offset <= logStartOffset) this.removeSnapshot(offset)
     }
     if (logEndOffset === this.mapEndOffset) return this.onLogStartOffset(logStartOffset)
     this.#clear()
-    this.#loadNewestSnapshot(logStartOffset, nowMs)
+    this.#loadNewestSnapshot(logStartOffset)
   }
 
-  #loadNewestSnapshot(logStartOffset: number, nowMs: number): void {
+  #loadNewestSnapshot(logStartOffset: number): void {
     for (;;) {
       const offset = this.latestSnapshotOffset
       if (offset === undefined) break
       const path = this.snapshotPath(offset)
       const entries = decodeProducerSnapshot(this.#options.disk.readFile(path))
       if (typeof entries !== 'string') {
-        this.#adopt(entries, nowMs)
+        this.#adopt(entries)
         this.#lastSnapshotOffset = offset
         this.mapEndOffset = offset
         return
@@ -283,10 +283,12 @@ export class ProducerState {
     this.mapEndOffset = logStartOffset
   }
 
-  #adopt(entries: readonly ProducerEntry[], nowMs: number): void {
-    const live = entries.filter((entry) => !this.#isExpired(entry, nowMs))
-    for (const entry of live) this.#producers.set(entry.producerId, entry)
-    const open = live.filter((entry) => entry.transactionStart >= 0).sort((left, right) => left.transactionStart - right.transactionStart)
+  /** Unlike Kafka, this keeps expired producers until the periodic check. Their age is that of their records, so they may be active and repeat a batch. */
+  #adopt(entries: readonly ProducerEntry[]): void {
+    for (const entry of entries) this.#producers.set(entry.producerId, entry)
+    const open = entries
+      .filter((entry) => entry.transactionStart >= 0)
+      .sort((left, right) => left.transactionStart - right.transactionStart)
     for (const { producerId, transactionStart } of open) {
       this.#ongoing.set(transactionStart, { producerId, firstOffset: transactionStart, lastOffset: -1 })
     }

@@ -112,7 +112,7 @@ function* finishProducerState(options: LoaderOptions, logStartOffset: number): L
     producerState.takeSnapshot()
     return
   }
-  yield* rebuildProducerState(log, producerState, logStartOffset, log.logEndOffset, options.nowMs())
+  yield* rebuildProducerState(log, producerState, logStartOffset, log.logEndOffset)
 }
 
 /** Removes what a crash left half done, finishes what was complete (`.swap`). Returns the names that stay. */
@@ -230,7 +230,7 @@ function* repairTransactionIndexes(options: LoaderOptions): Loading<void> {
     if (!options.wasCleanShutdown && segment.baseOffset >= options.recoveryPoint) break
     if (!segment.transactionIndex.isDamaged(segment.baseOffset)) continue
     logger.warn('Recovering a segment: its transaction index is damaged', { partition: topicPartition, segment: segment.baseOffset })
-    yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset, options.nowMs())
+    yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset)
     yield* recoverSegment(options, segment)
     producerState.reloadSnapshots()
     producerState.mapEndOffset = 0
@@ -250,7 +250,7 @@ function* recoverUnflushed(options: LoaderOptions): Loading<void> {
     })
     if (index === 0) {
       log.logEndOffset = segment.baseOffset
-      yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset, options.nowMs())
+      yield* rebuildProducerState(log, producerState, options.logStartOffset, segment.baseOffset)
     } else producerState.takeSnapshot()
     const truncatedBytes = yield* recoverSegment(options, segment)
     const next = unflushed[index + 1]

@@ -128,7 +128,11 @@ class Scene {
     const ends = await this.#source.stop()
     // Sarama at times never reads a partition it has got, on either broker: what it leaves is for the others.
     for (const member of this.#members) if (member.name.endsWith('sarama')) await this.leave(member)
-    for (let waited = 0; waited < 300 && !this.ledger.hasAll(ends); waited++) await sleep(100)
+    // kafkajs commits each record, which is slow with replicas. So the wait goes on while there is progress.
+    for (let before = '', rounds = 0; rounds < 6 && before !== this.ledger.missing(ends); rounds++) {
+      before = this.ledger.missing(ends)
+      for (let waited = 0; waited < 300 && !this.ledger.hasAll(ends); waited++) await sleep(100)
+    }
     clearInterval(this.#timer)
     const { log } = this.#context
     log.equal(`${this.#name}: partitions with records`, ends.filter((end) => end > 0).length, PARTITIONS)

@@ -11,7 +11,7 @@ export interface Program {
   /** What holds on Apache Kafka. With `clean stop` it can lose records when it is killed, so it gets SIGTERM. */
   readonly delivery: 'exactly once' | 'at least once' | 'clean stop' | 'lossy rebalances'
   /** It adds to each record the number of records with that key so far, as `count`, which must be exact. */
-  readonly counts?: true
+  readonly counts?: boolean
   /** Installs the program. Its command gets the brokers, the name, and the name of the instance. */
   command(): Promise<string[]>
   /** The command of an external script with further calls, which gets the broker and a name for its topic and group. */

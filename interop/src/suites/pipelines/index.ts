@@ -52,12 +52,7 @@ export const pipelineSuites: readonly Suite[] = [
     name: 'pipelines-cluster',
     title: 'All these programs at once, on three nodes that are killed in turn',
     ownNode: true,
-    run(context) {
-      const { target } = context
-      // After a failover of Apache Kafka, Streams 2.1 often restores its store without the last commits, although the changelog has them.
-      const chosen = programs.map((each) => (target === 'kafka' && each.name === 'java-2.1' ? { ...each, counts: false } : each))
-      return runPipelines(context, chosen, [target, target, target])
-    },
+    run: (context) => runPipelines(context, programs, [context.target, context.target, context.target]),
   },
 ]
 

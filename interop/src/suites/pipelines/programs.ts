@@ -11,7 +11,7 @@ export interface Program {
   /** What holds on Apache Kafka. With `clean stop` it can lose records when it is killed, so it gets SIGTERM. */
   readonly delivery: 'exactly once' | 'at least once' | 'clean stop' | 'lossy rebalances'
   /** It adds to each record the number of records with that key so far, as `count`, which must be exact. */
-  readonly counts?: boolean
+  readonly counts?: true
   /** Installs the program. Its command gets the brokers, the name, and the name of the instance. */
   command(): Promise<string[]>
   /** The command of an external script with further calls, which gets the broker and a name for its topic and group. */
@@ -73,7 +73,7 @@ export const programs: readonly Program[] = [
     name: 'java-2.1',
     title: 'Kafka Streams and the clients of release 2.1',
     delivery: 'exactly once',
-    counts: true,
+    // Its counts can be too low: a task that returns to an instance is not restored again. Release 2.2 clears the set of completed restorers.
     command: java('Counter'),
     calls: java('Calls'),
   },

@@ -1,7 +1,7 @@
 import { GroupCoordinator, KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { Conditions } from '@samsa/ports'
-import type { Logger } from '@samsa/ports'
+import type { Clock, Logger } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
 import { errors } from '../errors.ts'
@@ -18,6 +18,7 @@ const STATIC_VERSION = 5
 const HEARTBEATS_PER_SESSION = 10
 const RETRY_MS = 200
 const LEAVE_MS = 1000
+const MAX_FENCINGS = 3
 
 type ElectionOptions = RegistrySettings & { readonly address: NodeAddress; readonly logger: Logger }
 
@@ -25,15 +26,18 @@ type ElectionOptions = RegistrySettings & { readonly address: NodeAddress; reado
 export class Election {
   readonly #options: ElectionOptions
   readonly #coordinator: GroupCoordinator
+  readonly #clock: Clock
   readonly #conditions: Conditions
   readonly #member: { groupId: string; memberId: string; groupInstanceId: string | null }
   #leader: NodeAddress | undefined
   #term = 0
+  #fencings = { count: 0, lastMs: -Infinity }
 
   constructor(cluster: Cluster, options: ElectionOptions) {
     this.#options = options
     this.#coordinator = new GroupCoordinator(cluster, options.groupId)
-    this.#conditions = new Conditions(cluster.world.clock)
+    this.#clock = cluster.world.clock
+    this.#conditions = new Conditions(this.#clock)
     this.#member = { groupId: options.groupId, memberId: '', groupInstanceId: null }
   }
 
@@ -106,15 +110,25 @@ export class Election {
   }
 
   async #recover(error: unknown): Promise<void> {
-    const { address, groupId, logger } = this.#options
+    const { groupId, logger } = this.#options
     const name = error instanceof KafkaClientError ? error.errorName : ''
     if (name === 'UNKNOWN_MEMBER_ID') this.#member.memberId = ''
     if (['UNKNOWN_MEMBER_ID', 'MEMBER_ID_REQUIRED', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'].includes(name)) return
-    if (name === 'FENCED_INSTANCE_ID') throw new Error(`Another registry node has the address ${urlOf(address)}: each needs its own`)
+    if (name === 'FENCED_INSTANCE_ID') return this.#fenced()
     if (error instanceof KafkaClientError && !error.retriable) throw new Error(`Cannot join the group ${groupId}: ${error.message}`)
     logger.debug('The registry joins its group again', { reason: messageOf(error) })
     this.#coordinator.forget()
     await this.#conditions.sleep(RETRY_MS)
+  }
+
+  /** A delayed join of this node, or a new coordinator that knows only its earlier id, fences it once. Only a node with the same address does so repeatedly. */
+  #fenced(): void {
+    const { address, sessionTimeoutMs } = this.#options
+    const nowMs = this.#clock.monotonicMs()
+    const count = nowMs - this.#fencings.lastMs < sessionTimeoutMs ? this.#fencings.count + 1 : 1
+    if (count >= MAX_FENCINGS) throw new Error(`Another registry node has the address ${urlOf(address)}: each needs its own`)
+    this.#fencings = { count, lastMs: nowMs }
+    this.#member.memberId = ''
   }
 }
 

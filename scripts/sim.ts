@@ -1,5 +1,5 @@
 // npm run sim -- [filter …] [--seed N] [--seeds COUNT] [--seconds LIMIT] [--jobs N] [--trace]: runs the scenarios of packages/*/{src,test,scenarios}/**/*.sim.ts and scripts/scenarios
-// from seeds, N at a time. A failing seed is printed with the command that runs it again, and kept as a test (sim/kept-seeds.txt).
+// from seeds, N at a time. A failing seed is printed with the command that runs it again, and kept as a test (sim/kept-seeds.txt) if it is short.
 // `--bail` stops at the first failure. `--bug NAME` plants one of sim/known-bugs.ts first.
 import { globSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -8,7 +8,7 @@ import type { Scenario } from '@samsa/sim'
 
 import { root, run } from './command.ts'
 import { numberOption } from './number-option.ts'
-import { keepSeed } from './sim/kept-seeds.ts'
+import { keepSeed, MAX_KEPT_SEED_MS } from './sim/kept-seeds.ts'
 import { plantBug } from './sim/known-bugs.ts'
 
 const { values, positionals } = parseArgs({
@@ -105,12 +105,15 @@ function wanted(scenario: { readonly name: string }, file: string): boolean {
 }
 
 async function runSeed(scenario: Scenario, file: string, seed: number): Promise<void> {
+  const startMs = performance.now()
   const failed = (cause: unknown): void => {
     failures += 1
     const again = [scenario.name, '--seed', seed, ...bugArguments].join(' ')
     console.error(`${scenario.name}: seed ${seed} FAILED; again: npm run sim -- ${again}`)
     console.error(cause)
-    if (values.bug === undefined) keepSeed({ file, seed, failure: String(cause).split('\n')[0] ?? '' })
+    if (values.bug !== undefined) return
+    if (performance.now() - startMs > MAX_KEPT_SEED_MS) console.error('The seed is too slow for npm test, so it is not kept.')
+    else keepSeed({ file, seed, failure: String(cause).split('\n')[0] ?? '' })
   }
   // A promise of a simulated node may be rejected without a handler, which would end a real process.
   process.on('unhandledRejection', failed)

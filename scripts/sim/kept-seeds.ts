@@ -2,6 +2,9 @@ import { appendFileSync, readFileSync } from 'node:fs'
 
 const FILE = new URL('./kept-seeds.txt', import.meta.url)
 
+/** Well below the timeout of a test, since a seed runs longer once it passes. */
+export const MAX_KEPT_SEED_MS = 20_000
+
 /** A seed that has failed once. */
 export interface KeptSeed {
   /** The scenario's file, relative to the repository. */

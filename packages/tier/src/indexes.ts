@@ -10,6 +10,7 @@ export interface AbortedEntry {
   readonly firstOffset: number
   /** The offset of the marker. Unlike those of the other indexes, these offsets are absolute. */
   readonly lastOffset: number
+  /** All transactions below it were decided at the marker. */
   readonly lastStableOffset: number
 }
 
@@ -30,7 +31,9 @@ export function* abortedEntries(index: Uint8Array, fromOffset: number): Generato
   const before = floorEntry(index, ABORTED_ENTRY_BYTES, (entry) => readInt64(index, entry + 18) < fromOffset)
   for (let at = before + ABORTED_ENTRY_BYTES; at + ABORTED_ENTRY_BYTES <= index.length; at += ABORTED_ENTRY_BYTES) {
     const field = (position: number): number => readInt64(index, at + 2 + 8 * position)
-    yield { producerId: field(0), firstOffset: field(1), lastOffset: field(2), lastStableOffset: field(3) }
+    // A follower of Apache Kafka may store an offset beyond the marker, although a transaction is open in between.
+    const lastStableOffset = Math.min(field(3), field(2) + 1)
+    yield { producerId: field(0), firstOffset: field(1), lastOffset: field(2), lastStableOffset }
   }
 }
 

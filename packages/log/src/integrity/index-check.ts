@@ -16,7 +16,7 @@ export interface IndexCheckState {
   largestTimestampMs: number
   isLargestIndexed: boolean
   readonly open: OpenTransactions | undefined
-  /** Last stable offsets in the index at which a transaction must begin. A follower notes these when it appends several batches at once. */
+  /** Last stable offsets in the index at which a transaction must begin. A follower of Apache Kafka notes these when it appends several batches at once. */
   readonly awaitedStarts: Set<number>
   hasWrongTransaction: boolean
 }

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { errorCodes, RecordBatch } from '@samsa/protocol'
+import { buildEndTxnMarker, errorCodes, RecordBatch } from '@samsa/protocol'
 import { readCommitted } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
 import type { TestBatch } from '../../test/log-world.ts'
+import { encodeAborted } from '../segments/transaction-index.ts'
 import { StoredLog } from './stored-log.ts'
 
 const { CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE } = errorCodes
@@ -15,6 +16,15 @@ function batch(offset: number, epoch = 1, more: Partial<TestBatch> = {}): Buffer
   const bytes = Buffer.from(buildTestBatch({ values: ['value'], ...more }, 1000))
   new RecordBatch(bytes).setLastOffset(offset)
   new RecordBatch(bytes).setPartitionLeaderEpoch(epoch)
+  return bytes
+}
+
+const writtenBy = (producerId: number, offset: number): Buffer => batch(offset, 1, { ...TRANSACTION, producerId })
+
+function abortOf(producerId: number, offset: number): Buffer {
+  const bytes = Buffer.from(buildEndTxnMarker({ type: 'ABORT', producerId, producerEpoch: 0, coordinatorEpoch: 0, timestampMs: 1000 }))
+  new RecordBatch(bytes).setLastOffset(offset)
+  new RecordBatch(bytes).setPartitionLeaderEpoch(1)
   return bytes
 }
 
@@ -220,6 +230,27 @@ test('a transaction whose abort marker was truncated is not reported as aborted'
   assert.deepEqual(world.log.abortedTransactions(0, 2), [])
   world.log.truncateFullyAndStartAt(5)
   assert.equal(world.log.firstUnstableOffset, undefined)
+})
+
+test('the last stable offset is at the oldest open transaction, whichever producer came first in the append', () => {
+  const { log } = new LogWorld()
+  log.appendAsFollower([writtenBy(1, 0), abortOf(1, 1), writtenBy(2, 2), writtenBy(1, 3)], 1, 1000)
+  log.updateHighWatermark(4)
+  assert.equal(log.lastStableOffset, 2)
+})
+
+test('an entry whose last stable offset is beyond its marker does not hide the next abort', () => {
+  const world = new LogWorld()
+  world.log.appendAsFollower([writtenBy(1, 0), abortOf(1, 1), writtenBy(1, 2), writtenBy(2, 3), abortOf(1, 4)], 1, 1000)
+  assert.ok(world.log.close())
+  // As a follower of Apache Kafka writes it.
+  const entries = [
+    { producerId: 1, firstOffset: 0, lastOffset: 1, lastStableOffset: 3 },
+    { producerId: 1, firstOffset: 2, lastOffset: 4, lastStableOffset: 3 },
+  ]
+  world.disk.writeFile(`${world.path}/00000000000000000000.txnindex`, encodeAborted(entries))
+  world.open(true, 5)
+  assert.deepEqual(world.log.abortedTransactions(2, 3), [{ producerId: 1, firstOffset: 2 }])
 })
 
 test('an abort that a passing fault kept out of the index file is written by the next flush, roll or truncation', () => {

@@ -148,10 +148,8 @@ export class LogAppender {
 
   #applyProducers({ appends, completed }: ProducerUpdates, endOffset: number): void {
     const { log, producers, transactionsChanged } = this.#options
-    for (const append of appends) {
-      producers.apply(append)
-      if (append.usesUpVerification) producers.clearVerification(append.producerId)
-    }
+    producers.apply(appends)
+    for (const append of appends) if (append.usesUpVerification) producers.clearVerification(append.producerId)
     for (const transaction of completed) {
       if (transaction.aborted) {
         log.active.transactionIndex.append({ ...transaction, lastStableOffset: producers.stableOffsetAfter(transaction) })

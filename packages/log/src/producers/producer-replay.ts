@@ -18,12 +18,12 @@ export function replayBatch(state: ProducerState, bytes: Uint8Array, at: number,
     const baseOffset = batchHeader.baseOffset(bytes, at)
     if (!batchHeader.isControl(bytes, at)) {
       append.appendData(bytes, at, baseOffset)
-      state.apply(append)
+      state.apply([append])
     } else {
       const marker = endMarkerOf(bytes.subarray(at, at + sizeBytes))
       if (marker !== undefined) {
         const completed = append.appendMarker(marker, batchHeader.producerEpoch(bytes, at), baseOffset, 0)
-        state.apply(append)
+        state.apply([append])
         if (completed !== undefined && !(completed instanceof Refusal)) {
           if (completed.aborted && segment !== undefined) {
             segment.transactionIndex.append({ ...completed, lastStableOffset: state.stableOffsetAfter(completed) })

@@ -106,20 +106,23 @@ export class ProducerState {
     return new ProducerAppend(current, origin, this.#verifications.get(producerId), this.#options.topicPartition)
   }
 
-  /** Applies an append that has been written. */
-  apply(append: ProducerAppend): void {
-    const current = this.#producers.get(append.producerId)
-    if (current === undefined) this.#producers.set(append.producerId, append.updated)
-    else current.merge(append.updated)
-    for (const firstOffset of append.startedTransactions) {
-      this.#ongoing.set(firstOffset, { producerId: append.producerId, firstOffset, lastOffset: -1 })
+  /** Applies what the producers have written in one append. On a follower their transactions may alternate in it. */
+  apply(appends: readonly ProducerAppend[]): void {
+    const started: Transaction[] = []
+    for (const { producerId, updated, startedTransactions } of appends) {
+      const current = this.#producers.get(producerId)
+      if (current === undefined) this.#producers.set(producerId, updated)
+      else current.merge(updated)
+      for (const firstOffset of startedTransactions) started.push({ producerId, firstOffset, lastOffset: -1 })
     }
+    if (started.length > 1) started.sort((left, right) => left.firstOffset - right.firstOffset)
+    for (const transaction of started) this.#ongoing.set(transaction.firstOffset, transaction)
   }
 
-  /** The last stable offset once this transaction is complete, leaving other open ones. */
+  /** The last stable offset just after the marker of this transaction. Those that begin later in the same append do not count. */
   stableOffsetAfter(completed: CompletedTransaction): number {
-    for (const transaction of this.#ongoing.values()) {
-      if (transaction.producerId !== completed.producerId) return transaction.firstOffset
+    for (const { producerId, firstOffset } of this.#ongoing.values()) {
+      if (producerId !== completed.producerId) return Math.min(firstOffset, completed.lastOffset + 1)
     }
     return completed.lastOffset + 1
   }

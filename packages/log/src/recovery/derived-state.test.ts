@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { Refusal } from '@samsa/protocol'
+import { BatchReader, Refusal } from '@samsa/protocol'
 import { LogWorld } from '../../test/log-world.ts'
 
 type Step =
@@ -166,5 +166,33 @@ test('the derived state is the same after a clean stop, and after a kill of a pa
       }
     }),
     { numRuns: Number(process.env['RUNS'] ?? 60) },
+  )
+})
+
+test('a follower knows the transactions as its leader does, however many batches it appends at once', () => {
+  const transactionsOf = ({ log, disk, path }: LogWorld): object => {
+    log.updateHighWatermark(log.logEndOffset)
+    const indexes = disk.list(path).filter((name) => name.endsWith('.txnindex'))
+    const entries = Buffer.concat(indexes.toSorted().map((name) => disk.readFile(`${path}/${name}`)))
+    return { lastStableOffset: log.lastStableOffset, entries: entries.toString('hex') }
+  }
+  fc.assert(
+    fc.property(steps, fc.integer({ min: 1, max: 40 }), (script, batchesAtOnce) => {
+      const history = new History()
+      for (const step of script) history.run(step)
+      const { log, clock } = history.world
+      const batches: Uint8Array[] = []
+      for (let offset = 0; offset < log.logEndOffset;) {
+        const read = log.read(offset, 1, { isolation: 'logEnd', minOneMessage: true })
+        assert.ok('records' in read)
+        batches.push(read.records.bytes())
+        offset = new BatchReader(read.records.bytes()).next()?.nextOffset ?? Infinity
+      }
+      const follower = new LogWorld()
+      while (batches.length > 0)
+        assert.equal(follower.log.appendAsFollower(batches.splice(0, batchesAtOnce), 99, clock.timeMs).errorCode, 0)
+      assert.deepEqual(transactionsOf(follower), transactionsOf(history.world))
+    }),
+    { numRuns: Number(process.env['RUNS'] ?? 200) },
   )
 })

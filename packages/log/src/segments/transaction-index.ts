@@ -111,7 +111,8 @@ export class TransactionIndex {
   collect(from: number, to: number, into: AbortedEntry[]): boolean {
     for (const entry of this.#loaded()) {
       if (entry.lastOffset >= from && entry.firstOffset < to) into.push(entry)
-      if (entry.lastStableOffset >= to) return true
+      // A follower of Apache Kafka may store an offset beyond the marker, although a transaction is open in between.
+      if (Math.min(entry.lastStableOffset, entry.lastOffset + 1) >= to) return true
     }
     return false
   }

@@ -6,12 +6,12 @@ export interface PlantedFault {
   readonly code: string
   readonly broken: string
   /** A file of `packages/broker/scenarios`; `cluster` if absent. */
-  readonly scenario?: 'groups' | 'transactions' | 'tiered'
+  readonly scenario?: 'groups' | 'transactions' | 'interleaved' | 'tiered'
   /** A seed that has caught it. The search begins there. */
   readonly seed: number
 }
 
-/** Faults that break the rules of the coordinators. */
+/** Faults that break the rules of groups and transactions. */
 export const coordinatorFaults: Readonly<Record<string, PlantedFault>> = {
   'early-response': {
     what: 'a coordinator responds before its records are durable',
@@ -44,5 +44,13 @@ export const coordinatorFaults: Readonly<Record<string, PlantedFault>> = {
     broken: '',
     scenario: 'transactions',
     seed: 1,
+  },
+  'unordered-transactions': {
+    what: 'a follower lists the open transactions by producer, not by offset',
+    file: 'log/src/producers/producer-state.ts',
+    code: 'if (started.length > 1) started.sort(',
+    broken: 'if (false) started.sort(',
+    scenario: 'interleaved',
+    seed: 7,
   },
 }

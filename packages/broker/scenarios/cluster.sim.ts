@@ -13,7 +13,7 @@ import type { Plan } from './cluster/plan.ts'
 import { idempotentProducer, plainProducer } from './cluster/producers.ts'
 import { isWorkloadTopic, newTopic } from './cluster/topics.ts'
 import type { Topic } from './cluster/topics.ts'
-import { copier, transactionalProducer } from './cluster/transactions.ts'
+import { copier, transactionalProducers } from './cluster/transactions.ts'
 import { WatchedCluster } from './cluster/watched-cluster.ts'
 
 const FAULTS = 12
@@ -28,7 +28,7 @@ export const WORKLOADS: readonly Workload[] = [
   offsetLister,
   group('classic'),
   group('consumer'),
-  transactionalProducer,
+  transactionalProducers(1),
   copier,
   plainProducer('expiring'),
   plainProducer('compacted'),

@@ -8,9 +8,9 @@ import type { Fault } from './cluster/fault-schedule.ts'
 import { plainProducer } from './cluster/producers.ts'
 import { shareGroup } from './cluster/share-members.ts'
 import { coldReader, TierWatch } from './cluster/tier-watch.ts'
-import { copier, transactionalProducer } from './cluster/transactions.ts'
+import { copier, transactionalProducers } from './cluster/transactions.ts'
 
-const WORKLOADS = [transactionalProducer, copier, shareGroup, plainProducer('expiring'), plainProducer('unclean')]
+const WORKLOADS = [transactionalProducers(1), copier, shareGroup, plainProducer('expiring'), plainProducer('unclean')]
 
 /** Segments of a few batches, of which one or two stay on the disks. `scale` multiplies their size. */
 export function tiered(prng: Prng, scale = 1): Variant {

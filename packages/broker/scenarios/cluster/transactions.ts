@@ -6,16 +6,15 @@ import type { ClientProcess, Clients, Workload } from './clients.ts'
 import { tailingConsumer } from './consumers.ts'
 import { PARTITIONS, partitionsOf } from './topics.ts'
 
-/** Commits and aborts transactions over several partitions, while a `read_committed` consumer reads them. */
-export const transactionalProducer: Workload = {
-  topics: ['transfers'],
-  start(clients) {
-    const watch = new TransactionWatch(() => clients.cluster.simulation.nowMs, clients.cluster.print)
-    let count = 0
-    clients.start('transfers-producer', (process) =>
-      withProducer(clients, process, 'transfers', async (producer) => {
-        const { prng, pause } = process
-        const session = watch.initialised('transfers', watch.nowMs, 'initialised')
+/** Commits and aborts transactions over several partitions, while a `read_committed` consumer reads them. All producers write the same partitions. */
+export function transactionalProducers(producerCount: number): Workload {
+  return {
+    topics: ['transfers'],
+    start(clients) {
+      const watch = new TransactionWatch(() => clients.cluster.simulation.nowMs, clients.cluster.print)
+      let count = 0
+      const transfer = async ({ prng, pause }: ClientProcess, transactionalId: string, producer: Producer): Promise<void> => {
+        const session = watch.initialised(transactionalId, watch.nowMs, 'initialised')
         for (let isLast = false; !isLast;) {
           isLast = clients.isCalm
           const written = watch.begin(session)
@@ -32,14 +31,21 @@ export const transactionalProducer: Workload = {
           watch.ended(written, commits ? 'committed' : 'aborted')
           if (prng.chance(0.7)) await pause()
         }
-      }),
-    )
-    const checkReads = tailingConsumer('transfers').start(clients)
-    return (contentsOf) => {
-      watch.check(contentsOf('transfers').flatMap((values, partition) => Array.from(values.values(), (value) => `${partition}:${value}`)))
-      checkReads(contentsOf)
-    }
-  },
+      }
+      for (let at = 0; at < producerCount; at++) {
+        const suffix = at === 0 ? '' : `-${at + 1}`
+        const id = `transfers${suffix}`
+        clients.start(`transfers-producer${suffix}`, (process) =>
+          withProducer(clients, process, id, (producer) => transfer(process, id, producer)),
+        )
+      }
+      const checkReads = tailingConsumer('transfers').start(clients)
+      return (contentsOf) => {
+        watch.check(contentsOf('transfers').flatMap((values, partition) => Array.from(values.values(), (value) => `${partition}:${value}`)))
+        checkReads(contentsOf)
+      }
+    },
+  }
 }
 
 /** Copies `ledger`, with its offsets in the transactions. The copy must have every record once and in order. */

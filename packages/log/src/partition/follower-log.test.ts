@@ -239,6 +239,16 @@ test('the last stable offset is at the oldest open transaction, whichever produc
   assert.equal(log.lastStableOffset, 2)
 })
 
+test('a truncation at or above the high watermark keeps the last stable offset', () => {
+  for (const target of [2, 3]) {
+    const { log } = new LogWorld()
+    log.appendAsFollower([writtenBy(1, 0), abortOf(1, 1), batch(2), batch(3)], 1, 1000)
+    log.updateHighWatermark(2)
+    log.truncateTo(target)
+    assert.equal(log.lastStableOffset, 2)
+  }
+})
+
 test('an entry whose last stable offset is beyond its marker does not hide the next abort', () => {
   const world = new LogWorld()
   world.log.appendAsFollower([writtenBy(1, 0), abortOf(1, 1), writtenBy(1, 2), writtenBy(2, 3), abortOf(1, 4)], 1, 1000)

@@ -276,7 +276,6 @@ export class StoredLog implements PartitionLog {
       this.#epochs.truncateFromEnd(offset)
       this.logStartOffset = Math.min(this.logStartOffset, offset)
       this.#replayTo(offset)
-      if (this.highWatermark > log.logEndOffset) this.updateHighWatermark(log.logEndOffset)
       this.#options.onCut(this)
       return true
     })
@@ -302,13 +301,14 @@ export class StoredLog implements PartitionLog {
     this.#truncating(undefined, () => {
       this.#producers.truncateAndReload(this.logStartOffset, offset)
       this.#replayTo(this.logEndOffset, this.log.doubtfulOffset)
-      this.updateHighWatermark(this.highWatermark)
     })
   }
 
   #replayTo(offset: number, reindexed?: number): void {
     Array.from(rebuildProducerState(this.log, this.#producers, this.logStartOffset, offset, reindexed))
     this.#updateFirstUnstable()
+    // The replay takes each transaction that it ends for one whose marker is not replicated yet.
+    this.updateHighWatermark(this.highWatermark)
   }
 
   deleteOldSegments(nowMs: number): number {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { errorCodes, readBatches } from '@samsa/protocol'
+import { batchHeader, buildEndTxnMarker, errorCodes, readBatches } from '@samsa/protocol'
+import { readCommitted } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
 import { StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
@@ -210,6 +211,54 @@ for (const cleaned of ['damaged', 'other'] as const) {
       assert.deepEqual(offsetsOf(damaged.bytes(0)), cleaned === 'other' ? [0, 4, 6, 8, 10] : [0, 2, 4, 6, 8, 10])
       assert.deepEqual(offsetsOf(damaged.bytes(9)), [8, 10])
     }
+  })
+}
+
+for (const [what, laterProducerId] of [
+  ['removed', 1],
+  ['emptied', 2],
+] as const) {
+  test(`a repair restores an abort marker that compaction has ${what} on the other replica`, () => {
+    const [damaged, other] = [0, 1].map(() => new Replica(0, { ...COMPACT, deleteRetentionMs: 1000, segmentMs: Infinity })) as [
+      Replica,
+      Replica,
+    ]
+    const write = ({ log, clock }: Replica, key: string, producerId: number, type: 'ABORT' | 'COMMIT'): void => {
+      const producer = { producerId, producerEpoch: log.logEndOffset }
+      const data = buildTestBatch({ keys: [key], values: [key], ...producer, baseSequence: 0, isTransactional: true }, clock.timeMs)
+      const end = { type, producerId, producerEpoch: producer.producerEpoch + 1, coordinatorEpoch: 0, timestampMs: clock.timeMs }
+      for (const batch of [data, buildEndTxnMarker(end)].map((each) => Buffer.from(each))) {
+        batchHeader.setBaseOffset(batch, 0, log.logEndOffset)
+        batchHeader.setLeaderEpoch(batch, 0, 0)
+        assert.equal(log.appendAsFollower(batch, 0, clock.timeMs).errorCode, 0)
+      }
+      log.updateHighWatermark(log.logEndOffset)
+    }
+    for (const replica of [damaged, other]) {
+      write(replica, 'aborted', 1, 'ABORT')
+      write(replica, 'committed', laterProducerId, 'COMMIT')
+    }
+    for (const key of ['first', 'second', 'third']) {
+      for (const replica of [damaged, other]) {
+        replica.log.roll(replica.clock.timeMs)
+        replica.pass(2000)
+        write(replica, key, 3, 'COMMIT')
+      }
+      other.clean()
+    }
+    const markersAt3 = (replica: Replica): number =>
+      Array.from(readBatches(replica.bytes(3))).find(({ baseOffset }) => baseOffset === 3)?.recordCount ?? -1
+    assert.equal(markersAt3(other), what === 'removed' ? -1 : 0)
+    const markerPosition = damaged.bytes(0).length - damaged.bytes(3).length
+    damaged.restart().volume.corrupt(`${FIRST}.log`, markerPosition + 70)
+    assert.equal(damaged.examine()?.damage[0]?.firstOffset, 3)
+    assert.ok(damaged.heal(other))
+    assert.deepEqual([damaged.examine()?.damage, markersAt3(damaged)], [[], 1])
+    write(damaged, 'last', 1, 'COMMIT')
+    const keys = () => readCommitted(damaged.log, 10_000).map(({ key }) => key)
+    assert.deepEqual(keys(), ['a0', 'b0', 'committed', 'first', 'second', 'third', 'last'])
+    assert.equal(damaged.clean().state, 'cleaned')
+    assert.deepEqual(keys(), ['a0', 'b0', 'committed', 'first', 'second', 'third', 'last'])
   })
 }
 

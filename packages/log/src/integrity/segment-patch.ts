@@ -22,6 +22,8 @@ export interface PatchedSegment {
   /** Overwrites bytes in place. With `isLast` the file ends behind them. Returns false if the segment is gone or the disk failed. */
   write(bytes: Uint8Array, position: number, isLast: boolean): boolean
   abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedTransaction[]
+  /** New markers for the aborts that the transaction index has in `[fromOffset, toOffset)`, in order; undefined if it cannot be read. */
+  abortMarkers(fromOffset: number, toOffset: number): Uint8Array[] | undefined
   repaired(): void
 }
 
@@ -60,6 +62,8 @@ export class SegmentPatch implements Patch {
     const { bounds } = this.#segment
     const { wantedOffset } = this
     if (wantedOffset === undefined) return false
+    const abortMarkers = bounds.hasGaps ? this.#segment.abortMarkers(wantedOffset, this.#damage.nextOffset) : []
+    if (abortMarkers === undefined) return false
     const before = this.#nextOffset
     const isForgotten = this.#forgottenAborts(abortedTransactions ?? [])
     const sequence = new BatchSequence(0, { ...bounds, endOffset: Infinity, hasGaps: true })
@@ -73,10 +77,10 @@ export class SegmentPatch implements Patch {
       at = end
       if (sequence.nextOffset <= this.#nextOffset) continue
       if (baseOffset < this.#nextOffset || (!bounds.hasGaps && baseOffset > Math.max(this.#nextOffset, wantedOffset))) break
-      if (baseOffset < this.#damage.nextOffset) {
-        if (sequence.nextOffset > this.#damage.nextOffset) break
-        if (!isDropped) this.#hold(batch)
-      }
+      const isInRange = baseOffset < this.#damage.nextOffset
+      if (isInRange && sequence.nextOffset > this.#damage.nextOffset) break
+      const isReplaced = this.#restoreMarkers(abortMarkers, batch)
+      if (isInRange && !isDropped && !isReplaced) this.#hold(batch)
       this.#nextOffset = Math.min(sequence.nextOffset, this.#damage.nextOffset)
       this.#isComplete = this.#nextOffset === this.#damage.nextOffset
     }
@@ -91,6 +95,23 @@ export class SegmentPatch implements Patch {
   #hold(batch: Uint8Array): void {
     this.#held.push(batch)
     this.#heldBytes += batch.length
+  }
+
+  /**
+   * A replica that was compacted more may have removed or emptied an abort marker. Here that transaction would never end, and would hide the
+   * later ones of its producer. Takes the markers up to the batch from the list, and holds those that the copy lacks. Returns whether one
+   * stands for the batch.
+   */
+  #restoreMarkers(markers: Uint8Array[], batch: Uint8Array): boolean {
+    const offset = batchHeader.baseOffset(batch, 0)
+    for (let marker = markers[0]; marker !== undefined && batchHeader.baseOffset(marker, 0) <= offset; marker = markers[0]) {
+      markers.shift()
+      const isAtBatch = batchHeader.baseOffset(marker, 0) === offset
+      if (isAtBatch && batchHeader.recordCount(batch, 0) > 0) return false
+      this.#hold(marker)
+      if (isAtBatch) return true
+    }
+    return false
   }
 
   /**

@@ -1,8 +1,10 @@
 import { DiskError } from '@samsa/ports'
 import type { Clock, Compute, Logger } from '@samsa/ports'
+import { buildEndTxnMarker } from '@samsa/protocol'
 import { LOG_SUFFIX, offsetName, SEGMENT_SUFFIXES, TRANSACTION_INDEX_SUFFIX } from '../files/file-name.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { Segment } from '../segments/segment.ts'
+import type { AbortedEntry } from '../segments/transaction-index.ts'
 import type { ClosedSegment, Damage, Patch, ScanResult } from './integrity-api.ts'
 import type { ReadChecks } from './read-checks.ts'
 import { REPAIR_SUFFIX, REWRITE_JOB } from './rewrite-job.ts'
@@ -128,6 +130,7 @@ export class SegmentRepair implements ClosedSegment {
         read: (position, length) => this.#read(position, length),
         write: (bytes, position, isLast) => !this.isGone && health.damage.includes(damage) && this.#write(bytes, position, isLast),
         abortedTransactions: (from, to) => log.abortedTransactions(from, to),
+        abortMarkers: (from, to) => this.#abortMarkers(from, to),
         repaired: () => (health.damage = health.damage.filter((each) => each !== damage)),
       },
       damage,
@@ -189,6 +192,22 @@ export class SegmentRepair implements ClosedSegment {
     segment.indexesReplaced()
     if (suffixes.includes(TRANSACTION_INDEX_SUFFIX)) segment.transactionIndex.reload()
     disk.syncDirectory(folder.path)
+  }
+
+  /** The index has neither the epochs nor the time of a marker. The current epochs are right if the producer has written nothing since. */
+  #abortMarkers(fromOffset: number, toOffset: number): Uint8Array[] | undefined {
+    let entries: readonly AbortedEntry[] = []
+    if (this.isGone || !this.#guard(() => (entries = this.#segment.transactionIndex.entries()))) return undefined
+    const producers = new Map(this.log.activeProducers().map((producer) => [producer.producerId, producer]))
+    const { epochs } = this.log.tier
+    return entries
+      .filter(({ lastOffset }) => lastOffset >= fromOffset && lastOffset < toOffset)
+      .map(({ producerId, lastOffset }) => {
+        const { producerEpoch = 0, coordinatorEpoch = 0 } = producers.get(producerId) ?? {}
+        const partitionLeaderEpoch = epochs.findLast(({ startOffset }) => startOffset <= lastOffset)?.epoch ?? -1
+        const place = { baseOffset: lastOffset, partitionLeaderEpoch }
+        return buildEndTxnMarker({ type: 'ABORT', producerId, producerEpoch, coordinatorEpoch, timestampMs: -1, ...place })
+      })
   }
 
   #read(position: number, length: number): Uint8Array | undefined {

@@ -120,13 +120,19 @@ export interface LongSearch {
 /** INVALID_RECORD: the records cannot be decompressed, or are larger than `max.decompressed.message.bytes`. */
 export type SearchOutcome = OffsetAtTime | Refusal | LongSearch | undefined
 
-/** The first record at or after a time, in the first segment that can have one, at or above `startOffset`. */
+/**
+ * The first record at or after a time, at or above `startOffset`. Kafka looks only into the first segment with such a time, and finds nothing
+ * if those records were deleted or compacted.
+ */
 export function findByTimestamp(log: SegmentedLog, timestampMs: number, startOffset: number): SearchOutcome {
-  const segment = log.segments.all().find((candidate) => candidate.largestTimestampMs >= timestampMs)
-  if (segment === undefined) return undefined
-  const entry = segment.timeIndex.lookup(timestampMs)
-  const position = segment.indexedPosition(Math.max(entry.offset, startOffset))
-  return search(segment, position, { timestampMs, startOffset, maxRecordBytes: log.config.maxDecompressedMessageBytes })
+  const query = { timestampMs, startOffset, maxRecordBytes: log.config.maxDecompressedMessageBytes }
+  for (const segment of log.segments.all().slice(Math.max(0, log.segments.floorIndex(startOffset)))) {
+    if (segment.largest.timestampMs < timestampMs) continue
+    const entry = segment.timeIndex.lookup(timestampMs)
+    const found = search(segment, segment.indexedPosition(Math.max(entry.offset, startOffset)), query)
+    if (found !== undefined) return found
+  }
+  return undefined
 }
 
 /** The first record with the largest timestamp of the log. */

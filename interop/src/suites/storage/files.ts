@@ -174,8 +174,9 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
           .join('\n'),
       )
     }
-    // Samsa leaves such a file if it is killed between the roll of a compacted segment and its flush.
-    if (first === 'samsa') writeFileSync(join(partition, '00000000000000000000.unflushed'), '')
+    // Samsa leaves such files if it is killed before the flush of a compacted segment, or stops before a repair.
+    for (const suffix of first === 'samsa' ? ['.unflushed', '.1.unreplayed'] : [])
+      writeFileSync(join(partition, `00000000000000000000${suffix}`), '')
     for (const [round, target] of [second, first].entries()) {
       node = await BrokerNode.prepare(target, { dir })
       await node.start()

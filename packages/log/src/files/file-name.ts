@@ -9,6 +9,7 @@ export const DELETED_SUFFIX = '.deleted'
 export const CLEANED_SUFFIX = '.cleaned'
 export const SWAP_SUFFIX = '.swap'
 export const UNFLUSHED_SUFFIX = '.unflushed'
+export const UNREPLAYED_SUFFIX = '.unreplayed'
 
 export const DELETE_FOLDER_SUFFIX = '-delete'
 export const FUTURE_FOLDER_SUFFIX = '-future'

@@ -98,6 +98,15 @@ class Replica extends StoreWorld {
 const SOUND = { damage: [], damagedIndexes: [] }
 const offsetsOf = (bytes: Uint8Array): number[] => Array.from(readBatches(bytes), (batch) => batch.baseOffset)
 
+/** Appends a batch as a follower does, and commits it. */
+function copyTo(log: PartitionLog, bytes: Uint8Array, nowMs = 1000): void {
+  const batch = Buffer.from(bytes)
+  batchHeader.setBaseOffset(batch, 0, log.logEndOffset)
+  batchHeader.setLeaderEpoch(batch, 0, 0)
+  assert.equal(log.appendAsFollower(batch, 0, nowMs).errorCode, 0)
+  log.updateHighWatermark(log.logEndOffset)
+}
+
 test('no flipped bit of a segment reaches a reader, and each is found and repaired', () => {
   const [replica, other] = [new Replica(), new Replica()]
   const original = replica.file()
@@ -227,12 +236,7 @@ for (const [what, laterProducerId] of [
       const producer = { producerId, producerEpoch: log.logEndOffset }
       const data = buildTestBatch({ keys: [key], values: [key], ...producer, baseSequence: 0, isTransactional: true }, clock.timeMs)
       const end = { type, producerId, producerEpoch: producer.producerEpoch + 1, coordinatorEpoch: 0, timestampMs: clock.timeMs }
-      for (const batch of [data, buildEndTxnMarker(end)].map((each) => Buffer.from(each))) {
-        batchHeader.setBaseOffset(batch, 0, log.logEndOffset)
-        batchHeader.setLeaderEpoch(batch, 0, 0)
-        assert.equal(log.appendAsFollower(batch, 0, clock.timeMs).errorCode, 0)
-      }
-      log.updateHighWatermark(log.logEndOffset)
+      for (const batch of [data, buildEndTxnMarker(end)]) copyTo(log, batch, clock.timeMs)
     }
     for (const replica of [damaged, other]) {
       write(replica, 'aborted', 1, 'ABORT')
@@ -259,6 +263,39 @@ for (const [what, laterProducerId] of [
     assert.deepEqual(keys(), ['a0', 'b0', 'committed', 'first', 'second', 'third', 'last'])
     assert.equal(damaged.clean().state, 'cleaned')
     assert.deepEqual(keys(), ['a0', 'b0', 'committed', 'first', 'second', 'third', 'last'])
+  })
+}
+
+for (const ending of ['a clean stop', 'a roll and a kill'] as const) {
+  test(`a batch that a replay has missed counts after its repair, also after ${ending}`, () => {
+    const [damaged, other] = [new Replica(0, { retentionMs: -1 }), new Replica(0)]
+    const producer = { producerId: 1, producerEpoch: 0 }
+    for (const { log } of [damaged, other]) {
+      const aborted = buildTestBatch({ keys: ['aborted'], values: ['v'], ...producer, baseSequence: 0, isTransactional: true }, 1000)
+      copyTo(log, aborted)
+      log.roll(1000)
+      copyTo(log, buildEndTxnMarker({ type: 'ABORT', ...producer, coordinatorEpoch: 0, timestampMs: 1000 }))
+      log.flushNow()
+    }
+    const filesOf = (suffix: string): string[] => damaged.disk.list(FOLDER).filter((name) => name.endsWith(suffix))
+    damaged.restart().kill()
+    damaged.volume.corrupt(`${FIRST}.log`, damaged.file().length - 2)
+    for (const name of filesOf('.snapshot')) damaged.disk.remove(`${FOLDER}/${name}`)
+    damaged.reopen()
+    if (ending === 'a clean stop') damaged.restart()
+    else {
+      damaged.log.roll(1000)
+      damaged.log.flushNow()
+      // The recovery point is stored.
+      damaged.pass(120_000)
+      damaged.kill()
+      damaged.reopen()
+    }
+    assert.equal(damaged.log.read(3, 1000, { isolation: 'lastStable', minOneMessage: true }), BEING_REPAIRED)
+    assert.ok(damaged.heal(other))
+    assert.deepEqual([damaged.examine(), filesOf('.unreplayed')], [SOUND, []])
+    const keys = readCommitted(damaged.log, 10_000).map(({ key }) => key)
+    assert.deepEqual([keys, damaged.log.activeProducers()], [['a0', 'b0'], other.log.activeProducers()])
   })
 }
 

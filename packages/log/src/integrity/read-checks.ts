@@ -50,10 +50,10 @@ export class ReadChecks {
 
   /** Whether it is unknown which transactions were aborted, until damaged batches that a replay has missed are repaired or given up. */
   get awaitsTransactions(): boolean {
-    const { damagedInReplay, segments } = this.#log
-    if (damagedInReplay.size === 0) return false
+    const { replayDamage, segments } = this.#log
+    if (replayDamage.isEmpty) return false
     const isGivenUp = ({ health: { damage } }: Segment): boolean => damage.length > 0 && damage.every(({ isLost }) => isLost)
-    return damagedInReplay.values().some((segment) => segments.all().includes(segment) && !isGivenUp(segment))
+    return replayDamage.segments.values().some((segment) => segments.all().includes(segment) && !isGivenUp(segment))
   }
 
   truncatedTo(offset: number): void {

@@ -75,20 +75,10 @@ export class SegmentRepair implements ClosedSegment {
         health.suspectOffsets.clear()
         if (health.damage.length > 0) health.closedModifiedMs = undefined
         this.#patches = []
-        if (this.damage.length === 0) this.#replayIfMissed()
+        if (this.damage.length === 0 && this.log.log.replayDamage.segments.has(this.#segment)) this.log.replayRepaired()
         done({ damage: this.damage, damagedIndexes: result.damagedIndexes })
       },
     )
-  }
-
-  /** The replay meets the segments that are still damaged again, and notes them. */
-  #replayIfMissed(): void {
-    const { damagedInReplay } = this.log.log
-    if (!damagedInReplay.has(this.#segment)) return
-    const offset = Math.min(...Array.from(damagedInReplay, ({ baseOffset }) => baseOffset))
-    damagedInReplay.clear()
-    this.log.replayProducers(offset)
-    if (damagedInReplay.size === 0) this.log.log.doubtfulOffset = Infinity
   }
 
   #scan(pace: (bytes: number) => number, done: (result: ScanResult | undefined) => void): void {
@@ -264,7 +254,7 @@ export class SegmentRepair implements ClosedSegment {
       base,
       baseOffset,
       sizeBytes,
-      hasSoundSnapshot: this.log.log.damagedInReplay.size === 0,
+      hasSoundSnapshot: this.log.log.replayDamage.isEmpty,
     }
   }
 }

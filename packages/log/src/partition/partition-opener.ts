@@ -139,7 +139,7 @@ function checkReads(stored: StoredLog, epochs: LeaderEpochs, integrity: StoreInt
   const { log } = stored
   const checks: ReadChecks = new ReadChecks(log, epochs, (segment) => integrity.suspect(stored, segment, checks))
   log.home.checks = checks
-  for (const segment of log.damagedInReplay) checks.suspect(segment)
+  for (const segment of log.replayDamage.segments) checks.suspect(segment)
 }
 
 /** The id in the folder. Where the file was lost (power), the caller's is written again. */

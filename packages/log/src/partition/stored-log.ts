@@ -29,7 +29,7 @@ import type {
   VerifiedProducer,
 } from '../partition-log-api.ts'
 import { writePartitionTopicId } from '../files/partition-metadata.ts'
-import { rebuildProducerState } from '../producers/producer-replay.ts'
+import { rebuildProducerState, replayDamaged } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { CheckedRecords } from './records-check.ts'
 import type { Segment } from '../segments/segment.ts'
@@ -275,7 +275,7 @@ export class StoredLog implements PartitionLog {
       this.flushQueue.truncated(offset)
       this.#epochs.truncateFromEnd(offset)
       this.logStartOffset = Math.min(this.logStartOffset, offset)
-      this.#replayTo(offset)
+      this.#replay(rebuildProducerState(log, this.#producers, this.logStartOffset, offset))
       this.#options.onCut(this)
       return true
     })
@@ -296,16 +296,13 @@ export class StoredLog implements PartitionLog {
     })
   }
 
-  /** Builds the producer state again, without the snapshots above `offset`. */
-  replayProducers(offset: number): void {
-    this.#truncating(undefined, () => {
-      this.#producers.truncateAndReload(this.logStartOffset, offset)
-      this.#replayTo(this.logEndOffset, this.log.doubtfulOffset)
-    })
+  /** Builds the producer state again after the repair of batches that a replay has left out. */
+  replayRepaired(): void {
+    this.#truncating(undefined, () => this.#replay(replayDamaged(this.log, this.#producers, this.logStartOffset)))
   }
 
-  #replayTo(offset: number, reindexed?: number): void {
-    Array.from(rebuildProducerState(this.log, this.#producers, this.logStartOffset, offset, reindexed))
+  #replay(steps: Iterable<undefined>): void {
+    Array.from(steps)
     this.#updateFirstUnstable()
     // The replay takes each transaction that it ends for one whose marker is not replicated yet.
     this.updateHighWatermark(this.highWatermark)

@@ -39,7 +39,7 @@ export function replayBatch(state: ProducerState, bytes: Uint8Array, at: number,
 /**
  * Brings the state to `lastOffset`: from the newest usable snapshot, then through the log. Snapshots are taken at the last two segments' starts,
  * so that the next recovery of a torn tail is short, and at the end. Damaged batches are left out, and their segments are noted in
- * `log.damagedInReplay`. No snapshot is taken after them, since the state may be wrong until they are repaired.
+ * `log.replayDamage`. The replay takes no snapshot after them, since the state may be wrong until they are repaired.
  * From `reindexedOffset` on, the transaction indexes are written again.
  */
 export function* rebuildProducerState(
@@ -56,7 +56,7 @@ export function* rebuildProducerState(
     if (state.mapEndOffset >= lastOffset || segment.baseOffset >= lastOffset) break
     const start = Math.max(segment.baseOffset, state.mapEndOffset, logStartOffset)
     state.mapEndOffset = start
-    if (index >= segments.length - 2 && log.damagedInReplay.size === 0) state.takeSnapshot()
+    if (index >= segments.length - 2 && log.replayDamage.isEmpty) state.takeSnapshot()
     const end = log.boundPosition(segment, index, lastOffset)
     const endOffset = segments[index + 1]?.baseOffset ?? lastOffset
     let nextOffset = segment.baseOffset
@@ -73,12 +73,20 @@ export function* rebuildProducerState(
     })
     if (endOffset > reindexedOffset) segment.transactionIndex.file.syncNow()
     if (isSound && reached >= end) continue
-    log.doubtfulOffset = Math.min(log.doubtfulOffset, lastOffset)
-    log.damagedInReplay.add(segment)
+    log.replayDamage.add(segment, lastOffset)
     log.home.checks?.suspect(segment)
   }
   state.mapEndOffset = lastOffset
-  if (log.damagedInReplay.size === 0) state.takeSnapshot()
+  log.replayDamage.save()
+  if (log.replayDamage.isEmpty) state.takeSnapshot()
+}
+
+/** Builds the state again from the first segment of `log.replayDamage`. Those that are still damaged are noted again. */
+export function* replayDamaged(log: SegmentedLog, state: ProducerState, logStartOffset: number): Generator<undefined, void, unknown> {
+  const { segments, doubtfulOffset } = log.replayDamage
+  state.truncateAndReload(logStartOffset, Math.min(...Array.from(segments, ({ baseOffset }) => baseOffset)))
+  segments.clear()
+  yield* rebuildProducerState(log, state, logStartOffset, log.logEndOffset, doubtfulOffset)
 }
 
 export class DamagedSegment extends Error {}

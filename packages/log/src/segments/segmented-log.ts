@@ -4,6 +4,7 @@ import type { LogConfig } from '../log-config.ts'
 import { Segment } from './segment.ts'
 import type { SegmentHome } from './segment.ts'
 import { SegmentList } from './segment-list.ts'
+import { ReplayDamage } from './replay-damage.ts'
 import { UnflushedEnds } from './unflushed-ends.ts'
 
 export interface SegmentedLogOptions {
@@ -22,6 +23,7 @@ export class SegmentedLog {
   readonly home: SegmentHome
   readonly segments = new SegmentList()
   readonly unflushedEnds: UnflushedEnds
+  readonly replayDamage: ReplayDamage
   config: LogConfig
   logEndOffset = 0
   /** All offsets below it are durable. */
@@ -30,10 +32,6 @@ export class SegmentedLog {
   folderDirty = false
   /** Counts truncations, so that a flush under way does not raise the recovery point past one. */
   truncations = 0
-  /** The producer state lacks batches of these segments. It is built again when they are repaired. */
-  readonly damagedInReplay = new Set<Segment>()
-  /** The transaction indexes from here on were written with that state. */
-  doubtfulOffset = Infinity
   readonly #options: SegmentedLogOptions
 
   constructor(options: SegmentedLogOptions) {
@@ -41,6 +39,7 @@ export class SegmentedLog {
     this.home = options.home
     this.config = options.config
     this.unflushedEnds = new UnflushedEnds(options.home)
+    this.replayDamage = new ReplayDamage(options.home)
   }
 
   get active(): Segment {

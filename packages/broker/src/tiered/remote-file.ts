@@ -77,15 +77,15 @@ export class RemoteFile {
   /** The bytes of a range, in parts that belong to the cache. They become empty when they are evicted. */
   *range(position: number, length: number): Loading<Uint8Array[]> {
     const { chunks, settings } = this.#tier
-    // Its chunks would push each other out of the cache.
-    if (length > settings.cacheBytes / 4) return [yield* chunks.get(...this.#entry(position, length))]
-    const parts: Uint8Array[] = []
-    for (let start = this.#chunkStart(position); start < position + length; start += this.#chunkBytes) {
-      const chunk = yield* chunks.get(...this.#entry(start))
-      parts.push(chunk.subarray(Math.max(0, position - start), position + length - start))
+    const whole = this.#entry(position, length)
+    if (length <= settings.cacheBytes / 4 && chunks.peek(whole[0]) === undefined) {
+      for (let start = this.#chunkStart(position); start < position + length; start += this.#chunkBytes)
+        yield* chunks.get(...this.#entry(start))
+      const parts = this.cached(position, length)
+      if (lengthOf(parts) === length) return parts
     }
-    if (lengthOf(parts) === length) return parts
-    throw new ObjectStoreError('A read has lost its chunks while it waited for others: rsm.config.cache.bytes is too small')
+    // Its chunks do not stay in the cache together, because the range is large or there are many readers.
+    return [yield* chunks.get(...whole)]
   }
 
   *copyOf(position: number, length: number): Loading<Uint8Array> {

@@ -10,6 +10,12 @@ import { OperatedCluster } from '../operated-cluster.ts'
 import { batchOf, produce, valuesOf } from '../sim-cluster.ts'
 
 type Settings = Readonly<Record<string, string>>
+type FetchOptions = Partial<Readonly<Record<'brokerId' | 'maxWaitMs' | 'maxBytes' | 'isolationLevel', number>>>
+
+interface Fetched {
+  readonly errorCode: number
+  readonly values: string[]
+}
 
 const CONFIG = {
   'remote.log.storage.system.enable': 'true',
@@ -74,20 +80,22 @@ export class TieredCluster extends OperatedCluster {
   }
 
   /** One Fetch. `values` are in the form `offset:mark`. */
-  fetch(
-    fetchOffset: number,
-    { brokerId = 1, maxWaitMs = 0, maxBytes = 10_000, isolationLevel = 0 } = {},
-  ): Promise<{ errorCode: number; values: string[] }> {
-    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }] }]
-    return this.nodes.client(async (connect) => {
-      const { responses } = await connect(brokerId).request({ request: FetchRequest, response: FetchResponse }, 12, {
-        maxWaitMs,
-        minBytes: 1,
-        isolationLevel,
-        topics,
-      })
-      const { errorCode, records } = present(responses[0]?.partitions[0], 'the partition')
-      return { errorCode, values: valuesOf(records).map((value) => value.trim()) }
+  async fetch(fetchOffset: number, options: FetchOptions = {}): Promise<Fetched> {
+    return present((await this.fetchAll([fetchOffset], options))[0], 'the response')
+  }
+
+  /** One Fetch for each offset, all at once. */
+  fetchAll(offsets: readonly number[], options: FetchOptions): Promise<Fetched[]> {
+    const { brokerId = 1, maxWaitMs = 0, maxBytes = 10_000, isolationLevel = 0 } = options
+    return this.nodes.client((connect) => {
+      const fetch = async (fetchOffset: number): Promise<Fetched> => {
+        const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }] }]
+        const request = { maxWaitMs, minBytes: 1, isolationLevel, topics }
+        const { responses } = await connect(brokerId).request({ request: FetchRequest, response: FetchResponse }, 12, request)
+        const { errorCode, records } = present(responses[0]?.partitions[0], 'the partition')
+        return { errorCode, values: valuesOf(records).map((value) => value.trim()) }
+      }
+      return Promise.all(offsets.map(fetch))
     })
   }
 

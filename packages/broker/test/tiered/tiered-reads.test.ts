@@ -86,6 +86,18 @@ test('a record is found although the search for it reads more chunks than the ca
   assert.deepEqual((await cluster.fetch(25, { maxBytes: 1, maxWaitMs: 5000 })).values, ['25:a'])
 })
 
+test('readers that need more chunks than the cache holds all get a batch that lies in two of them', async () => {
+  const cluster = await TieredCluster.with([1], {}, { 'rsm.config.cache.bytes': '2048' })
+  await cluster.append(101)
+  await cluster.timeUntil(() => cluster.log().localLogStartOffset === 100)
+  const offsets = Array.from({ length: 20 }, (_, segment) => 5 * segment + 1)
+  const fetched = await cluster.fetchAll(offsets, { maxBytes: 1 })
+  assert.deepEqual(
+    fetched.map(({ values }) => values.join()),
+    offsets.map((offset) => `${offset}:a`),
+  )
+})
+
 test('while the store is down, old records get an error that clients retry, and new ones are served', async () => {
   const cluster = await TieredCluster.with([1])
   await cluster.append(11)

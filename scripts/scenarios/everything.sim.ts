@@ -39,6 +39,9 @@ const CONFIG = {
   'group.streams.heartbeat.interval.ms': '1000',
 }
 
+/** The index is as dense as the chunks of the store are small. Otherwise each fetch would wait for dozens of them. */
+const TIERED = { 'remote.storage.enable': 'true', 'local.retention.bytes': '1', 'index.interval.bytes': '100' }
+
 function sizeOf(seed: number): { readonly faults: number; readonly services: readonly (readonly [string, Service])[] } {
   const all = Object.entries(SERVICES)
   if (seed < 100) return { faults: 8, services: [] }
@@ -61,7 +64,7 @@ const tuner: Workload = {
           const settings = {
             'segment.ms': `${prng.between(5000, 30_000)}`,
             'min.cleanable.dirty.ratio': '0.1',
-            ...(!policy.includes('compact') && !name.startsWith('_') && { 'remote.storage.enable': 'true', 'local.retention.bytes': '1' }),
+            ...(!policy.includes('compact') && !name.startsWith('_') && TIERED),
           }
           const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value, operation: 'SET' as const }))
           await admin

@@ -95,6 +95,8 @@ async function recordsOf(cluster: Cluster, topic: string, partition: number): Pr
 
 /** It reads with read_uncommitted, which would show the duplicates of aborted transactions. */
 async function check(cluster: Cluster, sent: ReadonlyMap<string, Sent>, clocks: Clocks): Promise<void> {
+  // First, because a scheduler may still catch up. In the other order a record that it delivers meanwhile would be in neither list.
+  const waiting = new Set((await listWaiting(cluster, 'jobs', sent.size)).flatMap(({ first }) => first.map(({ key }) => key ?? '')))
   const seen = new Set<string>()
   const see = (record: Record, isRefused: boolean): Sent => {
     const key = String(record.key)
@@ -123,8 +125,7 @@ async function check(cluster: Cluster, sent: ReadonlyMap<string, Sent>, clocks: 
   }
   if ((await new Admin(cluster).listTopics()).some(({ name }) => name === 'jobs.delayed.refused'))
     for (const record of await recordsOf(cluster, 'jobs.delayed.refused', 0)) see(record, true)
-  const waiting = new Set((await listWaiting(cluster, 'jobs', sent.size)).flatMap(({ first }) => first.map(({ key }) => key)))
-  for (const key of waiting) assert.equal(sent.get(key ?? '')?.delayMs, FAR_MS, `record ${key} still waits`)
+  for (const key of waiting) assert.ok(seen.has(key) || sent.get(key)?.delayMs === FAR_MS, `record ${key} still waits`)
   for (const [key, { outcome }] of sent) assert.ok(outcome !== 'acknowledged' || seen.has(key) || waiting.has(key), `record ${key} is lost`)
   assert.ok(seen.size > 10, `only ${seen.size} records were delivered`)
 }

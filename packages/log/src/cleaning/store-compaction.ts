@@ -37,7 +37,7 @@ export class StoreCompaction implements Compaction {
 
   examine(log: PartitionLog, nowMs: number): CleanableLog | undefined {
     if (!(log instanceof StoredLog) || log.isOffline || log.isFuture || !log.config.cleanupPolicy.includes('compact')) return undefined
-    if (this.#running.has(log.place.path) || this.#isMoving(log)) return undefined
+    if (this.#running.has(log.place.path) || this.#isMoving(log) || log.tier.awaitsTransactions) return undefined
     const range = this.#rangeOf(log, nowMs)
     if (range === undefined) return undefined
     const { firstDirtyOffset, firstUncleanableOffset, cleanableBytes, delayMs } = range

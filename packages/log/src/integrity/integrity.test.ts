@@ -266,22 +266,39 @@ for (const [what, laterProducerId] of [
   })
 }
 
+const ABORTED = buildTestBatch(
+  { keys: ['aborted'], values: ['v'], producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true },
+  1000,
+)
+const ABORT = buildEndTxnMarker({ type: 'ABORT', producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, timestampMs: 1000 })
+const PLAIN = buildTestBatch({ keys: ['plain'], values: ['v'] }, 1000)
+
+function committedKeys({ log }: Replica): unknown {
+  const read = log.read(0, 1000, { isolation: 'lastStable', minOneMessage: true })
+  return 'records' in read ? readCommitted(log, 10_000).map(({ key }) => key) : read
+}
+
+function filesOf({ disk }: Replica, suffix: string): string[] {
+  return disk.list(FOLDER).filter((name) => name.endsWith(suffix))
+}
+
+/** Two replicas with an aborted batch at offset 2, and its marker in the next segment. The first has missed the batch in a replay. */
+function afterDamagedReplay(config: Partial<LogConfig> = {}): [damaged: Replica, other: Replica] {
+  const [damaged, other] = [new Replica(0, { retentionMs: -1, ...config }), new Replica(0)]
+  for (const { log } of [damaged, other]) {
+    copyTo(log, ABORTED)
+    log.roll(1000)
+    copyTo(log, ABORT)
+  }
+  damaged.restart().kill()
+  damaged.volume.corrupt(`${FIRST}.log`, damaged.file().length - 2)
+  for (const name of filesOf(damaged, '.snapshot')) damaged.disk.remove(`${FOLDER}/${name}`)
+  return [damaged.reopen(), other]
+}
+
 for (const ending of ['a clean stop', 'a roll and a kill'] as const) {
   test(`a batch that a replay has missed counts after its repair, also after ${ending}`, () => {
-    const [damaged, other] = [new Replica(0, { retentionMs: -1 }), new Replica(0)]
-    const producer = { producerId: 1, producerEpoch: 0 }
-    for (const { log } of [damaged, other]) {
-      const aborted = buildTestBatch({ keys: ['aborted'], values: ['v'], ...producer, baseSequence: 0, isTransactional: true }, 1000)
-      copyTo(log, aborted)
-      log.roll(1000)
-      copyTo(log, buildEndTxnMarker({ type: 'ABORT', ...producer, coordinatorEpoch: 0, timestampMs: 1000 }))
-      log.flushNow()
-    }
-    const filesOf = (suffix: string): string[] => damaged.disk.list(FOLDER).filter((name) => name.endsWith(suffix))
-    damaged.restart().kill()
-    damaged.volume.corrupt(`${FIRST}.log`, damaged.file().length - 2)
-    for (const name of filesOf('.snapshot')) damaged.disk.remove(`${FOLDER}/${name}`)
-    damaged.reopen()
+    const [damaged, other] = afterDamagedReplay()
     if (ending === 'a clean stop') damaged.restart()
     else {
       damaged.log.roll(1000)
@@ -291,13 +308,59 @@ for (const ending of ['a clean stop', 'a roll and a kill'] as const) {
       damaged.kill()
       damaged.reopen()
     }
-    assert.equal(damaged.log.read(3, 1000, { isolation: 'lastStable', minOneMessage: true }), BEING_REPAIRED)
+    assert.equal(committedKeys(damaged), BEING_REPAIRED)
     assert.ok(damaged.heal(other))
-    assert.deepEqual([damaged.examine(), filesOf('.unreplayed')], [SOUND, []])
-    const keys = readCommitted(damaged.log, 10_000).map(({ key }) => key)
-    assert.deepEqual([keys, damaged.log.activeProducers()], [['a0', 'b0'], other.log.activeProducers()])
+    assert.deepEqual([damaged.examine(), filesOf(damaged, '.unreplayed')], [SOUND, []])
+    assert.deepEqual([committedKeys(damaged), damaged.log.activeProducers()], [['a0', 'b0'], other.log.activeProducers()])
   })
 }
+
+test('a log is not compacted between the repair of a missed batch and its replay', () => {
+  const [damaged, other] = afterDamagedReplay(COMPACT)
+  damaged.log.roll(1000)
+  assert.ok(damaged.heal(other))
+  assert.equal(damaged.store.compaction.examine(damaged.log, 1000), undefined)
+  damaged.examine()
+  assert.equal(damaged.clean().state, 'cleaned')
+  assert.deepEqual(committedKeys(damaged), ['a0', 'b0'])
+})
+
+test('a truncation that removes a missed batch ends the wait for its repair', () => {
+  const [damaged] = afterDamagedReplay()
+  damaged.log.truncateTo(2)
+  assert.deepEqual([committedKeys(damaged), filesOf(damaged, '.unreplayed')], [['a0', 'b0'], []])
+})
+
+test('a recovery that removes a missed batch ends the wait for its repair', () => {
+  const replica = new Replica(0)
+  copyTo(replica.log, PLAIN)
+  replica.volume.corrupt(`${FIRST}.log`, 70)
+  replica.log.truncateTo(2)
+  assert.equal(filesOf(replica, '.unreplayed').length, 1)
+  replica.kill()
+  copyTo(replica.reopen().log, PLAIN)
+  assert.deepEqual([committedKeys(replica), filesOf(replica, '.unreplayed')], [['plain'], []])
+})
+
+test('the replay after a repair keeps the transaction index of a segment that it cannot read', () => {
+  const [damaged, other] = afterDamagedReplay()
+  damaged.log.roll(1000)
+  for (const batch of [PLAIN, ABORTED, ABORT]) copyTo(damaged.log, batch)
+  damaged.volume.corrupt(`${FOLDER}/00000000000000000004.log`, 8)
+  assert.ok(damaged.heal(other))
+  damaged.examine()
+  const firstOffsets = damaged.log.abortedTransactions(0, 7).map(({ firstOffset }) => firstOffset)
+  assert.deepEqual([firstOffsets, committedKeys(damaged)], [[2, 5], BEING_REPAIRED])
+})
+
+test('a search by time does not skip the records behind a damaged header', () => {
+  const replica = new Replica(4, { indexIntervalBytes: 4096 })
+  replica.restart().volume.corrupt(`${FIRST}.log`, 8)
+  assert.equal(replica.log.search(1002), BEING_REPAIRED)
+  replica.pass(0)
+  assert.ok(replica.suspects.has(replica.segment) && replica.heal(undefined))
+  assert.deepEqual(replica.log.search(1002), { offset: 4, timestampMs: 1002, leaderEpoch: 1 })
+})
 
 test('the cleaner reports damage instead of giving it a new CRC', () => {
   const replica = new Replica(6, COMPACT)

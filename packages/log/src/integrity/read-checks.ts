@@ -1,4 +1,5 @@
 import type { LeaderEpochs } from '../partition/leader-epochs.ts'
+import { isGivenUp } from './segment-health.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 import type { SequenceBounds } from './batch-sequence.ts'
@@ -50,10 +51,7 @@ export class ReadChecks {
 
   /** Whether it is unknown which transactions were aborted, until damaged batches that a replay has missed are repaired or given up. */
   get awaitsTransactions(): boolean {
-    const { replayDamage, segments } = this.#log
-    if (replayDamage.isEmpty) return false
-    const isGivenUp = ({ health: { damage } }: Segment): boolean => damage.length > 0 && damage.every(({ isLost }) => isLost)
-    return replayDamage.segments.values().some((segment) => segments.all().includes(segment) && !isGivenUp(segment))
+    return !this.#log.replayDamage.segments.every(({ health }) => isGivenUp(health))
   }
 
   truncatedTo(offset: number): void {

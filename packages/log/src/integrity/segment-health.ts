@@ -15,3 +15,8 @@ export class SegmentHealth {
   /** A scan has found gaps that are no damage, although the log is not compacted. It was so earlier. */
   hasGaps = false
 }
+
+/** Whether it has damage, and no replica has a copy of any of it. */
+export function isGivenUp({ damage }: SegmentHealth): boolean {
+  return damage.length > 0 && damage.every(({ isLost }) => isLost)
+}

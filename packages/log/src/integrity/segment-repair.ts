@@ -75,7 +75,7 @@ export class SegmentRepair implements ClosedSegment {
         health.suspectOffsets.clear()
         if (health.damage.length > 0) health.closedModifiedMs = undefined
         this.#patches = []
-        if (this.damage.length === 0 && this.log.log.replayDamage.segments.has(this.#segment)) this.log.replayRepaired()
+        if (this.damage.length === 0 && this.log.log.replayDamage.segments.includes(this.#segment)) this.log.replayRepaired()
         done({ damage: this.damage, damagedIndexes: result.damagedIndexes })
       },
     )

@@ -3,6 +3,7 @@ import { batchHeader, Refusal } from '@samsa/protocol'
 import { checkedStart, confirmedUpperBound } from '../integrity/checked-lookup.ts'
 import { CheckedSlice } from '../integrity/checked-slice.ts'
 import { BEING_REPAIRED } from '../integrity/integrity-api.ts'
+import { isGivenUp } from '../integrity/segment-health.ts'
 import type { AbortedTransaction, OffsetAtTime, ReadOptions, RecordsSlice } from '../partition-log-api.ts'
 import { findBriefly } from './batch-records.ts'
 import type { RecordQuery } from './batch-records.ts'
@@ -117,7 +118,7 @@ export interface LongSearch {
   readonly nextOffset: number
 }
 
-/** INVALID_RECORD: the records cannot be decompressed, or are larger than `max.decompressed.message.bytes`. */
+/** INVALID_RECORD: the records cannot be decompressed, or are larger than `max.decompressed.message.bytes`. Damage is refused as in a read. */
 export type SearchOutcome = OffsetAtTime | Refusal | LongSearch | undefined
 
 /**
@@ -129,7 +130,7 @@ export function findByTimestamp(log: SegmentedLog, timestampMs: number, startOff
   for (const segment of log.segments.all().slice(Math.max(0, log.segments.floorIndex(startOffset)))) {
     if (segment.largest.timestampMs < timestampMs) continue
     const entry = segment.timeIndex.lookup(timestampMs)
-    const found = search(segment, segment.indexedPosition(Math.max(entry.offset, startOffset)), query)
+    const found = search(log, segment, segment.indexedPosition(Math.max(entry.offset, startOffset)), query)
     if (found !== undefined) return found
   }
   return undefined
@@ -143,17 +144,17 @@ export function findMaxTimestamp(log: SegmentedLog): SearchOutcome {
   }
   if (latest === undefined) return undefined
   const { timestampMs, offset } = latest.largest
-  return search(latest, latest.indexedPosition(offset), {
+  return search(log, latest, latest.indexedPosition(offset), {
     timestampMs,
     startOffset: 0,
     maxRecordBytes: log.config.maxDecompressedMessageBytes,
   })
 }
 
-function search(segment: Segment, position: number, query: RecordQuery): SearchOutcome {
+function search(log: SegmentedLog, segment: Segment, position: number, query: RecordQuery): SearchOutcome {
   const { timestampMs, startOffset } = query
   let outcome: SearchOutcome
-  segment.file.scanHeaders(position, segment.sizeBytes, (bytes, at, start, sizeBytes) => {
+  const reached = segment.file.scanHeaders(position, segment.sizeBytes, (bytes, at, start, sizeBytes) => {
     if (batchHeader.maxTimestamp(bytes, at) < timestampMs || batchHeader.lastOffset(bytes, at) < startOffset) return true
     const leaderEpoch = batchHeader.leaderEpoch(bytes, at)
     const nextOffset = batchHeader.lastOffset(bytes, at) + 1
@@ -164,7 +165,12 @@ function search(segment: Segment, position: number, query: RecordQuery): SearchO
     else outcome = 'fault' in found ? new Refusal('INVALID_RECORD', found.fault) : { ...found, leaderEpoch }
     return false
   })
-  return outcome
+  if (outcome !== undefined || reached >= segment.sizeBytes) return outcome
+  // A damaged header hides the rest of the segment.
+  const { checks } = log.home
+  if (checks === undefined || isGivenUp(segment.health)) return new Refusal('CORRUPT_MESSAGE')
+  if (segment.health.damage.length === 0) checks.suspect(segment)
+  return BEING_REPAIRED
 }
 
 function readBatch(segment: Segment, position: number, sizeBytes: number): Uint8Array {

@@ -29,7 +29,7 @@ import type {
   VerifiedProducer,
 } from '../partition-log-api.ts'
 import { writePartitionTopicId } from '../files/partition-metadata.ts'
-import { rebuildProducerState, replayDamaged } from '../producers/producer-replay.ts'
+import { replayCut, replayDamaged } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { CheckedRecords } from './records-check.ts'
 import type { Segment } from '../segments/segment.ts'
@@ -275,7 +275,7 @@ export class StoredLog implements PartitionLog {
       this.flushQueue.truncated(offset)
       this.#epochs.truncateFromEnd(offset)
       this.logStartOffset = Math.min(this.logStartOffset, offset)
-      this.#replay(rebuildProducerState(log, this.#producers, this.logStartOffset, offset))
+      this.#replay(replayCut(log, this.#producers, this.logStartOffset))
       this.#options.onCut(this)
       return true
     })

@@ -61,7 +61,9 @@ export function* rebuildProducerState(
     const endOffset = segments[index + 1]?.baseOffset ?? lastOffset
     let nextOffset = segment.baseOffset
     let isSound = true
-    if (endOffset > reindexedOffset) segment.transactionIndex.truncateTo(reindexedOffset)
+    const { transactionIndex } = segment
+    const oldEntries = endOffset > reindexedOffset ? [...transactionIndex.entries()] : undefined
+    if (oldEntries !== undefined) transactionIndex.truncateTo(reindexedOffset)
     const reached = yield* scanBatches(segment, segment.indexedPosition(start), end, (bytes, at, _position, sizeBytes) => {
       const isInOrder = batchHeader.baseOffset(bytes, at) >= nextOffset && batchHeader.lastOffset(bytes, at) < endOffset
       if (!isInOrder || !isIntact(bytes, at, sizeBytes)) isSound = false
@@ -71,9 +73,15 @@ export function* rebuildProducerState(
       }
       return true
     })
-    if (endOffset > reindexedOffset) segment.transactionIndex.file.syncNow()
-    if (isSound && reached >= end) continue
-    log.replayDamage.add(segment, lastOffset)
+    isSound &&= reached >= end
+    if (oldEntries !== undefined && !isSound) {
+      // The scan may have missed markers, which the old entries have.
+      transactionIndex.reset()
+      for (const entry of oldEntries) transactionIndex.append(entry)
+    }
+    if (oldEntries !== undefined) transactionIndex.file.syncNow()
+    if (isSound) continue
+    log.replayDamage.add(segment, Math.min(lastOffset, reindexedOffset))
     log.home.checks?.suspect(segment)
   }
   state.mapEndOffset = lastOffset
@@ -84,9 +92,15 @@ export function* rebuildProducerState(
 /** Builds the state again from the first segment of `log.replayDamage`. Those that are still damaged are noted again. */
 export function* replayDamaged(log: SegmentedLog, state: ProducerState, logStartOffset: number): Generator<undefined, void, unknown> {
   const { segments, doubtfulOffset } = log.replayDamage
-  state.truncateAndReload(logStartOffset, Math.min(...Array.from(segments, ({ baseOffset }) => baseOffset)))
-  segments.clear()
+  state.truncateAndReload(logStartOffset, segments[0]?.baseOffset ?? log.logEndOffset)
+  log.replayDamage.clear()
   yield* rebuildProducerState(log, state, logStartOffset, log.logEndOffset, doubtfulOffset)
+}
+
+/** Brings the state to the end of a log that was cut. If damage may have been cut off, no repair will follow, so it is replayed now. */
+export function replayCut(log: SegmentedLog, state: ProducerState, logStartOffset: number): Generator<undefined, void, unknown> {
+  if (log.replayDamage.segments.includes(log.active)) return replayDamaged(log, state, logStartOffset)
+  return rebuildProducerState(log, state, logStartOffset, log.logEndOffset)
 }
 
 export class DamagedSegment extends Error {}

@@ -14,7 +14,7 @@ import {
 } from '../files/file-name.ts'
 import type { EpochStart, LeaderEpochs } from '../partition/leader-epochs.ts'
 import type { Loading } from './loading.ts'
-import { rebuildProducerState, replayBatch, replayDamaged } from '../producers/producer-replay.ts'
+import { rebuildProducerState, replayBatch, replayCut } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import { afterHeader } from './recovery-scan.ts'
 import { Segment } from '../segments/segment.ts'
@@ -57,7 +57,7 @@ export function* loadLog(options: LoaderOptions): Loading<number> {
     })
   const lacksEpochs = !options.wasCleanShutdown && beginsBeforeEpochs(options, names)
   yield* openSegments(options, names)
-  log.replayDamage.load(names, log.segments)
+  log.replayDamage.load(names)
   // Without epochs nothing of a tiered log can be copied, or found in remote storage.
   if (unusable !== undefined || lacksEpochs || (options.isTiered && epochs.latest === undefined)) yield* rereadEpochs(options)
   producerState.reloadSnapshots(names.filter((name) => !name.endsWith(DELETED_SUFFIX)))
@@ -104,8 +104,8 @@ function beginsBeforeEpochs({ epochs, logStartOffset }: LoaderOptions, names: re
 /** A clean log without any snapshot comes from a time before snapshots, or never had producers: nothing is replayed. */
 function* finishProducerState(options: LoaderOptions, logStartOffset: number): Loading<void> {
   const { log, producerState } = options
-  if (!log.replayDamage.isEmpty) return yield* replayDamaged(log, producerState, logStartOffset)
-  if (producerState.latestSnapshotOffset === undefined && options.wasCleanShutdown) {
+  if (!options.wasCleanShutdown) return yield* replayCut(log, producerState, logStartOffset)
+  if (producerState.latestSnapshotOffset === undefined) {
     for (const { baseOffset } of log.segments.all().slice(-2)) {
       producerState.mapEndOffset = baseOffset
       producerState.takeSnapshot()

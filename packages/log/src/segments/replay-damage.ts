@@ -4,43 +4,56 @@ import type { Segment, SegmentHome } from './segment.ts'
 
 /**
  * The segments whose damaged batches a replay has left out of the producer state. Later snapshots and transaction indexes are written with that
- * state, so a start must know it too. Each segment has an empty file `<base offset>.<doubtful offset>.unreplayed` until the state is built again.
+ * state, so a restart must not forget them. Each segment has an empty file `<base offset>.<doubtful offset>.unreplayed` until the state is built again.
  */
 export class ReplayDamage {
-  readonly segments = new Set<Segment>()
   /** The transaction indexes from here on were written with the incomplete state. */
   doubtfulOffset = Infinity
   readonly #home: SegmentHome
+  readonly #list: SegmentList
+  readonly #noted = new Set<Segment>()
   #names: readonly string[] = []
 
-  constructor(home: SegmentHome) {
+  constructor(home: SegmentHome, list: SegmentList) {
     this.#home = home
+    this.#list = list
+  }
+
+  /** Those that are still in the log, in its order. */
+  get segments(): readonly Segment[] {
+    return this.#noted.size === 0 ? [] : this.#list.all().filter((segment) => this.#noted.has(segment))
   }
 
   get isEmpty(): boolean {
-    return this.segments.size === 0
+    return this.segments.length === 0
   }
 
   /** `names`: the files of the folder. */
-  load(names: readonly string[], segments: SegmentList): void {
+  load(names: readonly string[]): void {
     this.#names = names.filter((name) => name.endsWith(UNREPLAYED_SUFFIX))
     for (const name of this.#names) {
       const [baseOffset, doubtfulOffset] = name.split('.').map(offsetOfName)
-      const segment = segments.all().find((each) => each.baseOffset === baseOffset)
+      const segment = this.#list.all().find((each) => each.baseOffset === baseOffset)
       if (segment !== undefined && doubtfulOffset !== undefined) this.add(segment, doubtfulOffset)
     }
   }
 
   add(segment: Segment, doubtfulOffset: number): void {
-    this.segments.add(segment)
+    this.#noted.add(segment)
     this.doubtfulOffset = Math.min(this.doubtfulOffset, doubtfulOffset)
+  }
+
+  /** Before a replay of all of them. The files stay until `save`. */
+  clear(): void {
+    this.#noted.clear()
+    this.doubtfulOffset = Infinity
   }
 
   /** Ends a replay: makes the files match `segments`. */
   save(): void {
-    if (this.isEmpty) this.doubtfulOffset = Infinity
+    if (this.isEmpty) this.clear()
     const { disk, folder } = this.#home
-    const names = Array.from(this.segments, ({ baseOffset }) => `${offsetName(baseOffset)}.${this.doubtfulOffset}${UNREPLAYED_SUFFIX}`)
+    const names = this.segments.map(({ baseOffset }) => `${offsetName(baseOffset)}.${this.doubtfulOffset}${UNREPLAYED_SUFFIX}`)
     const added = names.filter((name) => !this.#names.includes(name))
     const removed = this.#names.filter((name) => !names.includes(name))
     if (added.length + removed.length === 0) return

@@ -39,7 +39,7 @@ export class SegmentedLog {
     this.home = options.home
     this.config = options.config
     this.unflushedEnds = new UnflushedEnds(options.home)
-    this.replayDamage = new ReplayDamage(options.home)
+    this.replayDamage = new ReplayDamage(options.home, this.segments)
   }
 
   get active(): Segment {

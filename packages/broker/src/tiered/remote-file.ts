@@ -4,18 +4,12 @@ import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { objectKey, positionBefore } from '@samsa/tier'
 import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/tier'
 import type { Load, Loading } from './object-cache.ts'
-import type { Tier } from './tier.ts'
+import type { BatchPlace, Tier } from './tier.ts'
 
 type IndexKind = 'index' | 'timeindex' | 'txnindex'
 
-export interface BatchPlace {
-  readonly position: number
-  readonly sizeBytes: number
-  readonly header: Uint8Array
-}
-
-/** A read that had to wait is repeated. A second search could push the chunks of the first out of a small cache, again and again. */
-const lastSeeks = new WeakMap<RemoteSegment, { readonly offset: number; readonly batch: BatchPlace | undefined }>()
+/** More than the reads that can wait at a time. */
+const MAX_SEEKS = 1000
 
 /** A remote segment as the caches show it. Its records are loaded in chunks of `rsm.config.chunk.bytes`. Methods throw an ObjectStoreError. */
 export class RemoteFile {
@@ -51,14 +45,16 @@ export class RemoteFile {
 
   /** The first batch with offsets from `offset` on; undefined if there is none. */
   *seek(offset: number): Loading<BatchPlace | undefined> {
-    const last = lastSeeks.get(this.segment)
-    if (last?.offset === offset) return last.batch
+    const { seeks } = this.#tier
+    const key = `${this.segment.id}@${offset}`
+    if (seeks.has(key)) return seeks.get(key)
     const relativeOffset = offset - this.segment.startOffset
     let batch = yield* this.batchAt(relativeOffset <= 0 ? 0 : positionBefore(yield* this.index('index'), relativeOffset))
     while (batch !== undefined && batchHeader.lastOffset(batch.header, 0) < offset)
       batch = yield* this.batchAt(batch.position + batch.sizeBytes)
     // The copy does not keep a whole slab of Node's buffer pool.
-    lastSeeks.set(this.segment, { offset, batch: batch && { ...batch, header: Uint8Array.from(batch.header) } })
+    seeks.set(key, batch && { ...batch, header: Uint8Array.from(batch.header) })
+    if (seeks.size > MAX_SEEKS) seeks.delete(seeks.keys().next().value ?? key)
     return batch
   }
 

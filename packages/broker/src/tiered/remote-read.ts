@@ -5,8 +5,7 @@ import type { History, PartitionId } from '@samsa/tier'
 import { END_OF } from '../fetch/partition-read.ts'
 import type { Loading } from './object-cache.ts'
 import { lengthOf, RemoteFile } from './remote-file.ts'
-import type { BatchPlace } from './remote-file.ts'
-import type { Tier } from './tier.ts'
+import type { BatchPlace, Tier } from './tier.ts'
 
 /** A replica with its remote part. */
 export interface TieredLog {

@@ -8,6 +8,12 @@ import type { TierQuota } from './quota.ts'
 import type { Pool } from './tasks.ts'
 import type { TierMetrics } from './metrics.ts'
 
+export interface BatchPlace {
+  readonly position: number
+  readonly sizeBytes: number
+  readonly header: Uint8Array
+}
+
 /** What the tiered partitions of a broker share. */
 export interface Tier extends ReaderParts {
   readonly store: ObjectStore
@@ -16,6 +22,8 @@ export interface Tier extends ReaderParts {
   readonly leaders: BrokerCalls
   readonly chunks: ObjectCache
   readonly indexes: ObjectCache
+  /** The latest results of `RemoteFile.seek`. A read that had to wait is repeated, and a second search could find its chunks evicted each time. */
+  readonly seeks: Map<string, BatchPlace | undefined>
   readonly pools: Readonly<Record<'copy' | 'expiry' | 'retention' | 'search', Pool>>
   readonly quotas: Readonly<Record<'copy' | 'fetch', TierQuota>>
   readonly metrics: TierMetrics

@@ -148,6 +148,7 @@ function makeTier(
     topic: new MetadataTopic(shared, changed),
     leaders: new BrokerCalls(parts, fixed.interBrokerListenerName, `broker-${fixed.nodeId}-tiered`),
     chunks: new ObjectCache({ ...caching, maxBytes: () => settings.cacheBytes, ttlMs: CHUNK_TTL_MS, recycledBytes: settings.chunkBytes }),
+    seeks: new Map(),
     indexes: new ObjectCache({ ...caching, maxBytes: indexBytes, ttlMs: fixed.get('remote.log.index.file.cache.ttl.ms') }),
     pools: {
       copy: new Pool(() => config.current.get('remote.log.manager.copier.thread.pool.size')),

@@ -90,7 +90,7 @@ test('readers that need more chunks than the cache holds all get a batch that li
   const cluster = await TieredCluster.with([1], {}, { 'rsm.config.cache.bytes': '2048' })
   await cluster.append(101)
   await cluster.timeUntil(() => cluster.log().localLogStartOffset === 100)
-  const offsets = Array.from({ length: 20 }, (_, segment) => 5 * segment + 1)
+  const offsets = Array.from({ length: 20 }, (_, segment) => [5 * segment + 1, 5 * segment + 4]).flat()
   const fetched = await cluster.fetchAll(offsets, { maxBytes: 1 })
   assert.deepEqual(
     fetched.map(({ values }) => values.join()),

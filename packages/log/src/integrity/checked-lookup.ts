@@ -35,6 +35,29 @@ export function checkedStart(checks: ReadChecks, segment: Segment, offset: numbe
   return BEING_REPAIRED
 }
 
+/**
+ * Where a truncation to `offset` must cut if a damaged header hides that offset: behind the last sound batch before the damage. The follower
+ * copies the rest again. Undefined if the headers are sound.
+ */
+export function cutBeforeDamage(checks: ReadChecks, segment: Segment, offset: number): CheckedStart | undefined {
+  const from = segment.indexedPosition(offset)
+  let nextOffset = from === 0 ? segment.baseOffset : undefined
+  if (walk(segment, offset, checks.boundsOf(segment), from, nextOffset) !== undefined) return undefined
+  let last: Record<'position' | 'sizeBytes' | 'baseOffset', number> | undefined
+  const position = segment.file.scanHeaders(from, segment.sizeBytes, (bytes, at, start, sizeBytes) => {
+    const [baseOffset, lastOffset] = [batchHeader.baseOffset(bytes, at), batchHeader.lastOffset(bytes, at)]
+    nextOffset ??= baseOffset
+    if (baseOffset !== nextOffset || lastOffset >= offset) return false
+    nextOffset = lastOffset + 1
+    last = { position: start, sizeBytes, baseOffset }
+    return true
+  })
+  // Its length may be what is damaged.
+  if (last !== undefined && !isIntactAt(segment, last.position, last.sizeBytes))
+    return { position: last.position, nextOffset: last.baseOffset }
+  return { position, nextOffset: nextOffset ?? segment.baseOffset }
+}
+
 /** `firstOffset` is undefined where the index has confirmed the first header. Returns undefined if a header is damaged. */
 function walk(
   segment: Segment,

@@ -353,6 +353,27 @@ test('the replay after a repair keeps the transaction index of a segment that it
   assert.deepEqual([firstOffsets, committedKeys(damaged)], [[2, 5], BEING_REPAIRED])
 })
 
+test('a truncation ends before a header that is damaged at any bit of its base offset or length', () => {
+  const config = { indexIntervalBytes: 4096 }
+  const sound = new Replica(4, config)
+  const batchBytes = sound.file().length / 4
+  for (let bit = 0; bit < 96; bit++) {
+    for (const target of [2, 6]) {
+      const replica = new Replica(4, config).restart()
+      replica.volume.corrupt(`${FIRST}.log`, batchBytes + (bit >> 3), 1 << (bit & 7))
+      replica.log.truncateTo(target)
+      assert.deepEqual([replica.log.logEndOffset, replica.file()], [2, sound.file().subarray(0, batchBytes)], `bit ${bit}, to ${target}`)
+    }
+  }
+})
+
+test('recovery notices a base offset that has grown in the last batch of a segment', () => {
+  const replica = new Replica()
+  replica.kill()
+  replica.volume.corrupt(`${FIRST}.log`, (replica.file().length / 4) * 3 + 5, 1)
+  assert.equal(replica.reopen().log.logEndOffset, 6)
+})
+
 test('a search by time does not skip the records behind a damaged header', () => {
   const replica = new Replica(4, { indexIntervalBytes: 4096 })
   replica.restart().volume.corrupt(`${FIRST}.log`, 8)

@@ -4,6 +4,7 @@ import type { LastOfProducer } from '../cleaning/batch-filter.ts'
 import type { CleanedSegmentState } from '../cleaning/cleaned-segment.ts'
 import { SegmentSwap } from '../cleaning/segment-swap.ts'
 import { DELETED_SUFFIX, offsetName, SNAPSHOT_SUFFIX } from '../files/file-name.ts'
+import { cutBeforeDamage } from '../integrity/checked-lookup.ts'
 import { FlushQueue } from './flush-queue.ts'
 import { LogAppender } from './log-appender.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
@@ -263,7 +264,9 @@ export class StoredLog implements PartitionLog {
         this.#epochs.truncateFromEnd(logEndOffset)
         return false
       }
-      const offset = log.segments.floor(target)?.batchStartOffset(target) ?? target
+      const holder = log.segments.floor(target)
+      const early = holder && log.home.checks && cutBeforeDamage(log.home.checks, holder, target)
+      const offset = early?.nextOffset ?? holder?.batchStartOffset(target) ?? target
       this.#options.logger.info('Truncating', { partition: this.#name, offset, logEndOffset, highWatermark: this.highWatermark })
       if (offset < log.segments.first.baseOffset) {
         // A tiered log must not begin later than it did. Its follower starts again from remote storage.
@@ -271,7 +274,8 @@ export class StoredLog implements PartitionLog {
         return true
       }
       this.#swap?.finishNow()
-      for (const segment of log.truncateTo(offset, this.#options.clock.nowMs())) this.#producers.removeSnapshot(segment.baseOffset)
+      for (const segment of log.truncateTo(offset, this.#options.clock.nowMs(), early?.position))
+        this.#producers.removeSnapshot(segment.baseOffset)
       this.flushQueue.truncated(offset)
       this.#epochs.truncateFromEnd(offset)
       this.logStartOffset = Math.min(this.logStartOffset, offset)

@@ -281,13 +281,15 @@ function lostRecordsBetween({ log, cleanedTo }: LoaderOptions, endOffset: number
 function* recoverSegment(options: LoaderOptions, segment: Segment): Loading<number> {
   const { log, producerState, epochs } = options
   const sizeOnDisk = segment.sizeBytes
-  let nextOffset = segment.baseOffset
+  const { baseOffset } = segment
+  const followingOffset = log.segments.at(log.segments.floorIndex(baseOffset) + 1)?.baseOffset
+  let nextOffset = baseOffset
   segment.resetForRecovery()
-  producerState.mapEndOffset = segment.baseOffset
+  producerState.mapEndOffset = baseOffset
   for (let isDamaged = false; !isDamaged && segment.sizeBytes < sizeOnDisk;) {
     const { path } = segment.file
     const position = segment.sizeBytes
-    const scan = yield { path, position, end: sizeOnDisk, baseOffset: segment.baseOffset, nextOffset, budgetBytes: SCAN_BYTES }
+    const scan = yield { path, position, end: sizeOnDisk, baseOffset, nextOffset, followingOffset, budgetBytes: SCAN_BYTES }
     assert(scan !== undefined, 'a scan has an answer')
     ;({ isDamaged, nextOffset } = scan)
     const { headers } = scan

@@ -15,6 +15,8 @@ export interface ScanInput {
   readonly baseOffset: number
   /** No batch may begin below. */
   readonly nextOffset: number
+  /** The base offset of the next segment. */
+  readonly followingOffset?: number | undefined
   /** The approximate number of bytes to read in a slice. */
   readonly budgetBytes: number
 }
@@ -53,7 +55,8 @@ export default function scanForRecovery(input: ScanInput, { disk }: JobContext):
             !isIntact(buffer, used, sizeBytes) ||
             batchHeader.baseOffset(buffer, used) < nextOffset ||
             lastOffset - baseOffset > MAX_RELATIVE_OFFSET ||
-            (batchHeader.baseOffset(buffer, used) > nextOffset && overlapsNext(buffer.subarray(used, read), sizeBytes, nextOffset))
+            (batchHeader.baseOffset(buffer, used) > nextOffset &&
+              overlapsNext(buffer.subarray(used, read), sizeBytes, nextOffset, input.followingOffset))
           if (isDamaged) break
           kept.push(buffer.slice(used, used + (batchHeader.isControl(buffer, used) ? sizeBytes : RECORD_BATCH_OVERHEAD)))
           nextOffset = lastOffset + 1
@@ -75,9 +78,9 @@ export default function scanForRecovery(input: ScanInput, { disk }: JobContext):
 }
 
 /** The CRC does not cover the base offset. One that has grown leaves a gap before its batch, and reaches into the next one. */
-function overlapsNext(bytes: Uint8Array, sizeBytes: number, nextOffset: number): boolean {
-  if (sizeBytes + 8 > bytes.length) return false
-  return batchHeader.baseOffset(bytes, sizeBytes) === nextOffset + batchHeader.lastOffsetDelta(bytes, 0) + 1
+function overlapsNext(bytes: Uint8Array, sizeBytes: number, nextOffset: number, nextSegmentOffset: number | undefined): boolean {
+  const followingOffset = sizeBytes + 8 > bytes.length ? nextSegmentOffset : batchHeader.baseOffset(bytes, sizeBytes)
+  return followingOffset === nextOffset + batchHeader.lastOffsetDelta(bytes, 0) + 1
 }
 
 export const SCAN_JOB: Job<ScanInput, ScanOutput | JobFailure> = {

@@ -359,10 +359,10 @@ export class Segment {
     return next
   }
 
-  /** Keeps the batches below `offset`. Returns the number of bytes removed. */
-  truncateTo(offset: number, nowMs: number): number {
+  /** Keeps the batches below `offset`, which end at `knownPosition` if that is given. Returns the number of bytes removed. */
+  truncateTo(offset: number, nowMs: number, knownPosition?: number): number {
     if (this.#isNew) return 0
-    const position = this.positionOf(offset)
+    const position = knownPosition ?? this.positionOf(offset)
     const cut = this.sizeBytes - position
     this.offsetIndex.truncateTo(offset)
     this.timeIndex.truncateTo(offset)

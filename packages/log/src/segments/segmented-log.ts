@@ -119,14 +119,14 @@ export class SegmentedLog {
   }
 
   /** Truncates to `offset`, which must be within the log. Returns the removed segments. */
-  truncateTo(offset: number, nowMs: number): Segment[] {
+  truncateTo(offset: number, nowMs: number, knownPosition?: number): Segment[] {
     assert(offset >= this.segments.first.baseOffset, 'a truncation keeps the first segment')
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
     for (const segment of removed.toReversed()) this.removeNow(segment)
     this.unflushedEnds.keepOnly(this.recoveryPoint, offset)
     // Otherwise a loss of power could bring them back behind the shortened segment.
     if (removed.length > 0) this.home.disk.syncDirectory(this.home.folder.path)
-    this.active.truncateTo(offset, nowMs)
+    this.active.truncateTo(offset, nowMs, knownPosition)
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
     this.#truncated(offset)

@@ -36,26 +36,31 @@ export function checkedStart(checks: ReadChecks, segment: Segment, offset: numbe
 }
 
 /**
- * Where a truncation to `offset` must cut if a damaged header hides that offset: behind the last sound batch before the damage. The follower
- * copies the rest again. Undefined if the headers are sound.
+ * Where a truncation to `offset` must cut if a damaged header hides that offset: behind the last sound batch. Undefined if it can cut as usual.
+ * A gap alone is no damage, since the log may have been compacted once; a base offset that has grown also overlaps the next batch.
  */
 export function cutBeforeDamage(checks: ReadChecks, segment: Segment, offset: number): CheckedStart | undefined {
+  const { endOffset } = checks.boundsOf(segment)
   const from = segment.indexedPosition(offset)
   let nextOffset = from === 0 ? segment.baseOffset : undefined
-  if (walk(segment, offset, checks.boundsOf(segment), from, nextOffset) !== undefined) return undefined
-  let last: Record<'position' | 'sizeBytes' | 'baseOffset', number> | undefined
+  let last: (CheckedStart & { readonly sizeBytes: number; readonly followsGap: boolean }) | undefined
+  let isConfirmed = false
+  const isLastDamaged = (): boolean => last !== undefined && !isIntactAt(segment, last.position, last.sizeBytes)
   const position = segment.file.scanHeaders(from, segment.sizeBytes, (bytes, at, start, sizeBytes) => {
-    const [baseOffset, lastOffset] = [batchHeader.baseOffset(bytes, at), batchHeader.lastOffset(bytes, at)]
+    const baseOffset = batchHeader.baseOffset(bytes, at)
+    const lastOffset = batchHeader.lastOffset(bytes, at)
     nextOffset ??= baseOffset
-    if (baseOffset !== nextOffset || lastOffset >= offset) return false
+    const followsGap = baseOffset > nextOffset
+    if (baseOffset < nextOffset || lastOffset < baseOffset || lastOffset >= endOffset || (followsGap && isLastDamaged())) return false
+    isConfirmed = nextOffset > offset
+    last = { position: start, nextOffset, sizeBytes, followsGap }
     nextOffset = lastOffset + 1
-    last = { position: start, sizeBytes, baseOffset }
-    return true
+    return !isConfirmed
   })
-  // Its length may be what is damaged.
-  if (last !== undefined && !isIntactAt(segment, last.position, last.sizeBytes))
-    return { position: last.position, nextOffset: last.baseOffset }
-  return { position, nextOffset: nextOffset ?? segment.baseOffset }
+  if (isConfirmed) return undefined
+  const isWhole = position >= segment.sizeBytes
+  if (isLastDamaged() || (last?.followsGap === true && !isWhole)) return last
+  return isWhole || nextOffset === undefined || nextOffset > offset ? undefined : { position, nextOffset }
 }
 
 /** `firstOffset` is undefined where the index has confirmed the first header. Returns undefined if a header is damaged. */

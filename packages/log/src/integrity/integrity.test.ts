@@ -478,6 +478,16 @@ test('the producer snapshot at the start of a segment survives a loss of power',
   }
 })
 
+test('a truncation does not take the gaps of a log that is no longer compacted for damage', () => {
+  for (let target = 0; target < 24; target += 2) {
+    const replica = new Replica(12, { ...COMPACT, indexIntervalBytes: 4096 })
+    replica.clean()
+    replica.log.updateConfig({ ...replica.config, cleanupPolicy: ['delete'] })
+    replica.log.truncateTo(target)
+    assert.equal(replica.log.logEndOffset, target)
+  }
+})
+
 test('the gaps of a log that is no longer compacted are no damage', () => {
   const replica = new Replica(12, COMPACT)
   replica.clean()

@@ -267,6 +267,7 @@ export class StoredLog implements PartitionLog {
       const holder = log.segments.floor(target)
       const early = holder && log.home.checks && cutBeforeDamage(log.home.checks, holder, target)
       const offset = early?.nextOffset ?? holder?.batchStartOffset(target) ?? target
+      if (early !== undefined) this.#options.logger.warn('Truncating before a damaged batch', { partition: this.#name, target, offset })
       this.#options.logger.info('Truncating', { partition: this.#name, offset, logEndOffset, highWatermark: this.highWatermark })
       if (offset < log.segments.first.baseOffset) {
         // A tiered log must not begin later than it did. Its follower starts again from remote storage.

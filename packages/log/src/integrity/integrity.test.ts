@@ -432,11 +432,13 @@ test('neighbours whose base offsets have grown alike are found', () => {
   assert.deepEqual(replica.file(), other.file())
 })
 
-test('neighbours whose leader epochs have grown alike are found', () => {
-  const [replica, other] = [new Replica(10), new Replica(10)]
-  for (const batch of [3, 4]) replica.volume.corrupt(`${FIRST}.log`, (batch * other.file().length) / 10 + 13, 32)
-  assert.ok(replica.heal(other))
-  assert.deepEqual(replica.file(), other.file())
+test('neighbours whose leader epochs have grown alike are found, also at the end of a segment', () => {
+  for (const first of [3, 8]) {
+    const [replica, other] = [new Replica(10), new Replica(10)]
+    for (const batch of [first, first + 1]) replica.volume.corrupt(`${FIRST}.log`, (batch * other.file().length) / 10 + 13, 32)
+    assert.ok(replica.heal(other))
+    assert.deepEqual(replica.file(), other.file())
+  }
 })
 
 test('a batch is not taken for the successor of a damaged one only because its wrong base offset fits', () => {

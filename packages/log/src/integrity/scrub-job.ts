@@ -98,14 +98,14 @@ class Batches {
     return sequence.accept(bytes, 0, followingOffset) ?? bytes.subarray(0, sizeBytes)
   }
 
-  /** The next batch must have the same wrong epoch. Since both may be damaged alike, the epochs behind them must not go down either. */
+  /** The next batch must have the same wrong epoch. Since both may be damaged alike, the epochs behind them must not go down, up to the next segment. */
   disproveCheckpoint(position: number, sequence: BatchSequence): boolean {
     const own = this.#header(position)
     const next = own && this.#header(position + own.sizeBytes)
     if (next === undefined || next.epoch !== own?.epoch || next.epoch === sequence.epochAt(next.baseOffset)) return false
     for (let at = position, count = 0; count < WITNESSES; count++) {
       const header = this.#header(at)
-      if (header === undefined) break
+      if (header === undefined) return (this.#facts.followingEpoch ?? Infinity) >= own.epoch
       if (header.epoch < own.epoch) return false
       at += Math.max(header.sizeBytes, RECORD_BATCH_OVERHEAD)
     }

@@ -8,6 +8,8 @@ export interface SegmentFacts extends SequenceBounds {
   readonly base: string
   readonly baseOffset: number
   readonly sizeBytes: number
+  /** The leader epoch of the next segment's first batch, if it has one. */
+  readonly followingEpoch: number | undefined
   /** False while the producer state of the log lacks damaged batches. */
   readonly hasSoundSnapshot: boolean
 }

@@ -1,6 +1,6 @@
 import { DiskError } from '@samsa/ports'
 import type { Clock, Compute, Logger } from '@samsa/ports'
-import { buildEndTxnMarker } from '@samsa/protocol'
+import { batchHeader, buildEndTxnMarker } from '@samsa/protocol'
 import { LOG_SUFFIX, offsetName, SEGMENT_SUFFIXES, TRANSACTION_INDEX_SUFFIX } from '../files/file-name.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { Segment } from '../segments/segment.ts'
@@ -246,6 +246,22 @@ export class SegmentRepair implements ClosedSegment {
     return damage.filter(({ nextOffset }) => nextOffset > this.log.logStartOffset)
   }
 
+  #followingEpoch(): number | undefined {
+    const { segments } = this.log.log
+    const next = segments.at(segments.floorIndex(this.baseOffset) + 1)
+    let epoch: number | undefined
+    try {
+      next?.file.scanHeaders(0, next.sizeBytes, (bytes, at) => {
+        epoch = batchHeader.leaderEpoch(bytes, at)
+        return false
+      })
+    } catch (error) {
+      // The scan of that segment will find it.
+      if (!(error instanceof DiskError)) throw error
+    }
+    return epoch
+  }
+
   #facts(): SegmentFacts {
     const { baseOffset, sizeBytes } = this.#segment
     const base = `${this.log.place.path}/${offsetName(baseOffset)}`
@@ -254,6 +270,7 @@ export class SegmentRepair implements ClosedSegment {
       base,
       baseOffset,
       sizeBytes,
+      followingEpoch: this.#followingEpoch(),
       hasSoundSnapshot: this.log.log.replayDamage.isEmpty,
     }
   }

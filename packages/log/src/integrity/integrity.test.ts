@@ -1,99 +1,14 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { batchHeader, buildEndTxnMarker, errorCodes, readBatches } from '@samsa/protocol'
+import { batchHeader, buildEndTxnMarker, errorCodes, readBatches, Refusal } from '@samsa/protocol'
 import { readCommitted } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
-import { StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
+import { FIRST, FOLDER, Replica } from '../../test/replica.ts'
 import { BEING_REPAIRED } from '../index.ts'
-import type { CleaningOutcome, ClosedSegment, LogConfig, PartitionLog, ReadOutcome, ScanResult } from '../index.ts'
+import type { LogConfig, PartitionLog } from '../index.ts'
 
-const FOLDER = '/data/words-0'
-const FIRST = `${FOLDER}/00000000000000000000`
 const COMPACT: Partial<LogConfig> = { cleanupPolicy: ['compact'] }
-
-/** A replica with a closed segment of `count` batches of two records, in two leader epochs. Every second batch has the same keys. */
-class Replica extends StoreWorld {
-  readonly suspects = new Set<ClosedSegment>()
-
-  constructor(count = 4, config: Partial<LogConfig> = {}, value = 'v') {
-    super(['/data'], { indexIntervalBytes: 100, ...config }, { checksReads: true })
-    const log = this.create('words', 0, TOPIC_ID)
-    for (let at = 0; at <= count; at++) {
-      if (at === count) log.roll(0)
-      const keys = at % 2 === 0 ? [`a${at}`, `b${at}`] : ['xx', 'yy']
-      const batch = buildTestBatch({ keys, values: [value, value] }, 1000 + at)
-      assert.equal(log.append(batch, { origin: 'client', leaderEpoch: at < 2 ? 0 : 1, nowMs: 1000 + at }).errorCode, 0)
-    }
-    this.#watch()
-    this.disk.settle()
-  }
-
-  get log(): PartitionLog {
-    return this.store.log('words', 0) as PartitionLog
-  }
-
-  get segment(): ClosedSegment {
-    return this.store.integrity.closedSegments(this.log)[0] as ClosedSegment
-  }
-
-  restart(): this {
-    this.close(1)
-    return this.reopen()
-  }
-
-  reopen(): this {
-    this.open()
-    this.#watch()
-    return this
-  }
-
-  file(suffix = '.log'): Buffer {
-    return Buffer.from(this.disk.readFile(FIRST + suffix))
-  }
-
-  read(offset: number, maxBytes = 1_000_000): ReadOutcome {
-    return this.log.read(offset, maxBytes, { isolation: 'logEnd', minOneMessage: true })
-  }
-
-  bytes(offset: number, maxBytes?: number): Buffer {
-    const read = this.read(offset, maxBytes)
-    return Buffer.from('records' in read ? read.records.bytes() : [])
-  }
-
-  wait<Result>(start: (done: (result: Result) => void) => void): Result {
-    const results: Result[] = []
-    start((result) => void results.push(result))
-    for (let turn = 0; results.length === 0; turn++) {
-      assert.ok(turn < 1000, 'never done')
-      this.pass(0)
-    }
-    return results[0] as Result
-  }
-
-  examine(): ScanResult | undefined {
-    return this.wait((done) => this.segment.examine(done))
-  }
-
-  /** Repairs from another replica, in copies of `maxBytes`. */
-  heal(from: Replica | undefined, maxBytes?: number): boolean {
-    for (const damage of this.examine()?.damage ?? []) {
-      const patch = this.segment.patch(damage)
-      while (from !== undefined && patch.wantedOffset !== undefined && patch.take({ records: from.bytes(patch.wantedOffset, maxBytes) }));
-    }
-    return this.wait((done) => this.segment.commit(done))
-  }
-
-  clean(): CleaningOutcome {
-    const limits = { dedupeBufferBytes: 10_000, loadFactor: 0.9, ioBufferBytes: 1000, sliceBytes: 10_000, pace: () => 0 }
-    return this.wait((done) => this.store.compaction.clean(this.log, limits, this.clock.timeMs, done))
-  }
-
-  #watch(): void {
-    this.log.updateHighWatermark(this.log.logEndOffset)
-    this.store.integrity.watch((segment) => this.suspects.add(segment))
-  }
-}
 
 const SOUND = { damage: [], damagedIndexes: [] }
 const offsetsOf = (bytes: Uint8Array): number[] => Array.from(readBatches(bytes), (batch) => batch.baseOffset)
@@ -331,6 +246,14 @@ test('a truncation that removes a missed batch ends the wait for its repair', ()
   assert.deepEqual([committedKeys(damaged), filesOf(damaged, '.unreplayed')], [['a0', 'b0'], []])
 })
 
+test('the deletion of a segment with a missed batch ends the wait for its repair', () => {
+  const [{ log }] = afterDamagedReplay()
+  log.deleteRecordsBefore(3)
+  assert.ok(log.tier.awaitsTransactions)
+  assert.equal(log.deleteOldSegments(1000), 1)
+  assert.ok(!log.tier.awaitsTransactions)
+})
+
 test('a recovery that removes a missed batch ends the wait for its repair', () => {
   const replica = new Replica(0)
   copyTo(replica.log, PLAIN)
@@ -351,6 +274,8 @@ test('the replay after a repair keeps the transaction index of a segment that it
   damaged.examine()
   const firstOffsets = damaged.log.abortedTransactions(0, 7).map(({ firstOffset }) => firstOffset)
   assert.deepEqual([firstOffsets, committedKeys(damaged)], [[2, 5], BEING_REPAIRED])
+  // The indexes stay doubtful from where they were.
+  assert.deepEqual(filesOf(damaged, '.unreplayed'), ['00000000000000000004.3.unreplayed'])
 })
 
 test('a truncation ends before a header that is damaged at any bit of its base offset or length', () => {
@@ -367,6 +292,14 @@ test('a truncation ends before a header that is damaged at any bit of its base o
   }
 })
 
+test('a truncation does not take a length that skips a whole batch for a gap', () => {
+  const replica = new Replica(4, { indexIntervalBytes: 4096 }).restart()
+  const batchBytes = replica.file().length / 4
+  replica.volume.corrupt(`${FIRST}.log`, 11, (batchBytes - 12) ^ (2 * batchBytes - 12))
+  replica.log.truncateTo(6)
+  assert.equal(replica.log.logEndOffset, 0)
+})
+
 test('recovery notices a base offset that has grown in the last batch of a segment', () => {
   const replica = new Replica()
   replica.kill()
@@ -379,7 +312,10 @@ test('a search by time does not skip the records behind a damaged header', () =>
   replica.restart().volume.corrupt(`${FIRST}.log`, 8)
   assert.equal(replica.log.search(1002), BEING_REPAIRED)
   replica.pass(0)
-  assert.ok(replica.suspects.has(replica.segment) && replica.heal(undefined))
+  assert.ok(replica.suspects.has(replica.segment))
+  for (const damage of replica.examine()?.damage ?? []) damage.isLost = true
+  assert.deepEqual(replica.log.search(1002), new Refusal('CORRUPT_MESSAGE'))
+  assert.ok(replica.heal(undefined))
   assert.deepEqual(replica.log.search(1002), { offset: 4, timestampMs: 1002, leaderEpoch: 1 })
 })
 

@@ -1,3 +1,5 @@
+export { ASSERTION_MS, Assertions, InvalidAssertion } from './assertions.ts'
+export type { Asserted, Identity, Signer } from './assertions.ts'
 export { ConnectionStream } from './connection-stream.ts'
 export { exchange } from './http-client.ts'
 export { HttpServer, readBody, readBytes } from './http-server.ts'

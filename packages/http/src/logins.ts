@@ -34,6 +34,11 @@ export class Logins<Permissions> {
 
   /** Resolves to undefined if the client is refused. Rejects if the login cannot be checked. */
   async permissionsOf(connection: Connection, authorization: string | undefined): Promise<Permissions | undefined> {
+    return (await this.callerOf(connection, authorization))?.access()
+  }
+
+  /** The same for a service that also needs the client's name. */
+  async callerOf(connection: Connection, authorization: string | undefined): Promise<Caller<Permissions> | undefined> {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#forgetAtMs) {
       this.#callers.clear()
@@ -46,7 +51,7 @@ export class Logins<Permissions> {
       this.#callers.delete(key)
       throw error
     })
-    if (caller !== undefined && this.#clock.nowMs() < (caller.expiresAtMs ?? Infinity)) return caller.access()
+    if (caller !== undefined && this.#clock.nowMs() < (caller.expiresAtMs ?? Infinity)) return caller
     this.#callers.delete(key)
     return undefined
   }

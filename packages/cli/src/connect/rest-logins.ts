@@ -51,7 +51,9 @@ function passwordFile(extensions: readonly string[]): Logins {
       const given = httpCredentialOf(authorization)
       if (given === undefined || 'token' in given) return undefined
       const expected = passwords.get(given.user) ?? ''
-      return timingSafeEqual(digest(given.password), digest(expected)) && expected !== '' ? { access: () => unrestricted } : undefined
+      return timingSafeEqual(digest(given.password), digest(expected)) && expected !== ''
+        ? { user: given.user, access: () => unrestricted }
+        : undefined
     },
   }
 }

@@ -7,7 +7,6 @@ import { samplesOf } from '../task/calls.ts'
 import type { Sample } from '../task/calls.ts'
 import type { Supervised } from '../worker/supervised.ts'
 import type { ConnectorLogLine } from '../worker/worker-logs.ts'
-import { credentialsIn } from './peers.ts'
 import { flag, json } from './route.ts'
 import type { Call } from './route.ts'
 
@@ -42,14 +41,14 @@ export async function diagnostics(call: Call): Promise<Reply> {
   return json([own, ...remote.flat()])
 }
 
-async function askWorker({ peers, url, name, headers }: Call, workerId: string): Promise<Diagnostics[]> {
+async function askWorker({ peers, url, name, caller }: Call, workerId: string): Promise<Diagnostics[]> {
   const path = `/connectors/${encodeURIComponent(name)}/diagnostics?forward=false&encoded=true`
   try {
     const reply = await peers.send(`${new URL(url).protocol}//${workerId}`, {
       method: 'GET',
       path,
       body: '',
-      headers: credentialsIn(headers),
+      caller,
       timeoutMs: PEER_MS,
     })
     if (reply.status !== 200) throw new Error(`status ${reply.status}`)

@@ -35,10 +35,10 @@ function urlOf({ scheme, host, port }: Endpoint): string {
   return `${scheme}://${addressText({ host: WILDCARDS.includes(host) ? hostname() : host, port })}`
 }
 
-/** The URL at which other workers reach this one. */
-export function advertisedUrl({ values }: WorkerConfig, bound: readonly Endpoint[]): string {
+/** The URL at which other workers reach this one. Of several listeners it takes one with the `preferred` scheme. */
+export function advertisedUrl({ values }: WorkerConfig, bound: readonly Endpoint[], preferred: string): string {
   const wanted = values['rest.advertised.listener']
-  const endpoint = bound.find(({ scheme }) => scheme === (wanted ?? 'http')) ?? (wanted === null ? bound[0] : undefined)
+  const endpoint = bound.find(({ scheme }) => scheme === (wanted ?? preferred)) ?? (wanted === null ? bound[0] : undefined)
   if (endpoint === undefined) throw invalidValue('rest.advertised.listener', wanted, 'No listener has this protocol')
   return urlOf({
     ...endpoint,

@@ -1,13 +1,13 @@
-import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { exchange } from '@samsa/http'
-import type { Reply } from '@samsa/http'
+import { Assertions, exchange } from '@samsa/http'
+import type { Identity, Reply } from '@samsa/http'
 import type { Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import type { Properties } from '../api/settings.ts'
 import type { Services } from '../worker/services.ts'
 import { tlsNetwork } from './listeners.ts'
 import { RestError } from './rest-error.ts'
+import { isSignature, sessionSigner, sign } from './session-signer.ts'
 
 const SIGNATURE = 'x-connect-authorization'
 const ALGORITHM = 'x-connect-request-signature-algorithm'
@@ -18,31 +18,53 @@ interface PeerRequest {
   readonly method: string
   readonly path: string
   readonly body: string
-  readonly headers: Properties
+  readonly headers?: Properties
+  /** The client that this worker has authenticated and authorized for the request. */
+  readonly caller?: Identity | undefined
   readonly timeoutMs?: number
 }
 
-/** Requests between the workers of a group, and their signatures (KIP-507). */
+export interface PeerOptions {
+  readonly pathPrefix: string
+  /** Whether peers must prove their address with a certificate. */
+  readonly needsTls: boolean
+  /** Replaces the TLS of `listeners.https.*`. */
+  readonly tls: Network | undefined
+}
+
+/** Requests between the workers of a group, and their signatures (KIP-507). They never carry the credentials of a client. */
 export class Peers {
+  readonly assertions: Assertions
   readonly #services: Services
-  readonly #pathPrefix: string
+  readonly #options: PeerOptions
   #tls: Network | undefined
 
-  constructor(services: Services, pathPrefix = '') {
-    this.#pathPrefix = pathPrefix
+  constructor(services: Services, options: PeerOptions) {
+    this.assertions = new Assertions(services.world, sessionSigner(services))
     this.#services = services
+    this.#options = options
+    this.#tls = options.tls
   }
 
-  async send(url: string, request: PeerRequest): Promise<Reply> {
+  /** Rejects with a RestError if the peer cannot be reached, or not safely. */
+  async send(url: string, { caller, ...given }: PeerRequest): Promise<Reply> {
     const { world } = this.#services
     const { protocol, hostname, port } = new URL(url)
     const isHttps = protocol === 'https:'
+    if (!isHttps && this.#options.needsTls)
+      throw new RestError(
+        500,
+        `The worker at ${url} has no TLS, and a worker with authentication forwards only over TLS. Give all workers an https listener`,
+      )
     const network = isHttps ? (this.#tls ??= tlsNetwork(this.#services, 'listeners.https.')) : world.network
     const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || (isHttps ? 443 : 80)) }
-    const path = this.#pathPrefix + request.path
-    return await exchange(network, world.clock, address, { timeoutMs: REQUEST_TIMEOUT_MS, ...request, path }).catch((error: unknown) => {
+    const request = { timeoutMs: REQUEST_TIMEOUT_MS, ...given, path: this.#options.pathPrefix + given.path }
+    const headers = { ...given.headers, ...(isHttps && caller && (await this.assertions.issue(caller, url, request))) }
+    const reply = await exchange(network, world.clock, address, { ...request, headers }).catch((error: unknown) => {
       throw new RestError(500, `IO Error trying to forward REST request to ${url}: ${messageOf(error)}`)
     })
+    if (reply.status !== 401) return reply
+    throw new RestError(500, `The worker at ${url} asks for the client's credentials, which are never forwarded. Send the request there`)
   }
 
   signatureHeaders(body: string): Properties {
@@ -64,19 +86,11 @@ export class Peers {
     if (!accepted.includes(algorithm))
       throw new RestError(400, `${algorithm} is not among inter.worker.verification.algorithms of this worker`)
     if (key === undefined) throw new RestError(503, 'This worker has not read a session key from the config topic yet')
-    const [given, expected] = [Buffer.from(signature, 'base64'), sign(algorithm, key, body)]
-    if (given.length !== expected.length || !timingSafeEqual(given, expected))
-      throw new RestError(403, 'Internal request contained invalid signature.')
+    if (!isSignature(signature, sign(algorithm, key, body))) throw new RestError(403, 'Internal request contained invalid signature.')
   }
 }
 
 /** The headers that a forwarded request keeps. The next worker checks them again. */
-export function credentialsIn(headers: IncomingHttpHeaders): Properties {
-  return Object.fromEntries(
-    ['authorization', SIGNATURE, ALGORITHM].flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])),
-  )
-}
-
-function sign(algorithm: string, key: Buffer, body: string): Buffer {
-  return createHmac(algorithm.replace('Hmac', ''), key).update(body).digest()
+export function signatureIn(headers: IncomingHttpHeaders): Properties {
+  return Object.fromEntries([SIGNATURE, ALGORITHM].flatMap((name) => (name in headers ? [[name, String(headers[name])]] : [])))
 }

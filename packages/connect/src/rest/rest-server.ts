@@ -1,9 +1,9 @@
 import type { IncomingMessage } from 'node:http'
 import type { Access } from '@samsa/auth'
 import { ConfigException } from '@samsa/config-value'
-import { HttpServer, Logins, readBody, Router } from '@samsa/http'
-import type { Authenticate, Reply } from '@samsa/http'
-import type { Connection, ConnectionHandler, Listener } from '@samsa/ports'
+import { Assertions, HttpServer, InvalidAssertion, Logins, readBody, Router } from '@samsa/http'
+import type { Asserted, Authenticate, Reply } from '@samsa/http'
+import type { Connection, ConnectionHandler, Listener, Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { within } from '../task/waiting.ts'
 import type { Services } from '../worker/services.ts'
@@ -12,7 +12,8 @@ import { connectorRoutes, internalRoutes } from './connector-routes.ts'
 import { checkMediaType, headerWriter, refuseAmbiguous, withOwnHosts } from './http-rules.ts'
 import { parseListener, tlsNetwork } from './listeners.ts'
 import type { Endpoint } from './listeners.ts'
-import { credentialsIn, REQUEST_TIMEOUT_MS } from './peers.ts'
+import { REQUEST_TIMEOUT_MS, signatureIn } from './peers.ts'
+import type { PeerOptions } from './peers.ts'
 import { RestError, WrongWorker } from './rest-error.ts'
 import { flag, json, matchPath } from './route.ts'
 import type { Call, Need, Route, Routes } from './route.ts'
@@ -30,6 +31,10 @@ export interface RestOptions {
   readonly hosted?: {
     readonly endpoint: Endpoint
     readonly allowedHosts: readonly string[]
+    /** Whether the listener refuses anonymous clients. */
+    readonly hasAuthentication: boolean
+    /** Connects to other workers with the TLS of the listener. */
+    readonly connect: Network['connect']
     open(accept: (connection: Connection) => ConnectionHandler): void
   }
   /** Serves only the signed calls between workers, below `path`, as a dedicated MirrorMaker does. */
@@ -58,6 +63,21 @@ export class RestServer {
     this.#options = options
     this.#logins = options.authenticate && new Logins(services.world.clock, options.authenticate)
     this.#withHeaders = headerWriter(services.config)
+  }
+
+  /** Whether clients need credentials. */
+  get hasAuthentication(): boolean {
+    return this.#options.hosted?.hasAuthentication ?? this.#logins !== undefined
+  }
+
+  /** How the worker that is advertised at `url` reaches the others. */
+  peerOptions(url: string): PeerOptions {
+    const { hosted, internalOnly } = this.#options
+    return {
+      pathPrefix: internalOnly?.path ?? '',
+      needsTls: internalOnly === undefined ? this.hasAuthentication : url.startsWith('https:'),
+      tls: hosted?.endpoint.scheme === 'https' ? { ...this.#services.world.network, connect: hosted.connect } : undefined,
+    }
   }
 
   /** Returns the addresses of `listeners`, with the ports that they have got. */
@@ -135,13 +155,18 @@ export class RestServer {
     const route = methods.get(method === 'HEAD' ? 'GET' : method)
     if (route === undefined) throw new RestError(405, 'HTTP 405 Method Not Allowed')
     const [need, handle] = route
-    await this.#authorize(need === 'Describe' && query.has('expand', 'info') ? 'DescribeConfigs' : need, request, connection)
+    const { caller, checkBody } = await this.#authorize(
+      need === 'Describe' && query.has('expand', 'info') ? 'DescribeConfigs' : need,
+      request,
+      connection,
+    )
     const body = await readBody(request, MAX_BODY_BYTES).catch((error: unknown) => Promise.reject(new RestError(413, messageOf(error))))
+    checkBody?.(body)
     checkMediaType(request, body)
 
     if (need !== 'nothing') await this.#services.changes.until(() => this.worker !== undefined, REQUEST_TIMEOUT_MS)
     if (this.worker === undefined) return json({ status: 'starting', message: 'Worker is still starting up.' }, 503)
-    const call: Call = { ...this.worker, name, task, query, headers, body }
+    const call: Call = { ...this.worker, name, task, query, headers, body, caller }
     if (need === 'signature' && (call.membership.isSessioned || this.#isGuarded)) call.peers.verify(headers, body)
     try {
       return await handle(call)
@@ -151,15 +176,22 @@ export class RestServer {
     }
   }
 
-  async #authorize(need: Need, { headers }: IncomingMessage, connection: Connection): Promise<void> {
-    if (this.#logins === undefined || need === 'nothing' || need === 'signature') return
-    const access = await this.#logins.permissionsOf(connection, headers.authorization)
-    if (access === undefined) throw new RestError(401, 'The request has no valid login')
-    if (!access.allows(need, 'Cluster', 'kafka-cluster'))
+  async #authorize(need: Need, request: IncomingMessage, connection: Connection): Promise<Partial<Asserted>> {
+    if (this.#logins === undefined || need === 'nothing' || need === 'signature') return {}
+    if (Assertions.isIn(request)) {
+      await this.#services.changes.until(() => this.worker !== undefined, REQUEST_TIMEOUT_MS)
+      if (this.worker === undefined) throw new RestError(503, 'Worker is still starting up.')
+      return await this.worker.peers.assertions.accept(this.worker.url, request, connection)
+    }
+    const client = await this.#logins.callerOf(connection, request.headers.authorization)
+    if (client === undefined) throw new RestError(401, 'The request has no valid login')
+    if (!client.access().allows(need, 'Cluster', 'kafka-cluster'))
       throw new RestError(403, `The request needs the permission ${need} on the cluster`)
+    return { caller: { user: client.user ?? 'ANONYMOUS', host: connection.remoteHost } }
   }
 
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
+    if (error instanceof InvalidAssertion) return json({ error_code: 403, message: error.message }, 403)
     const isInvalid = error instanceof ConfigException || error instanceof URIError
     const status = error instanceof RestError ? error.status : error instanceof WrongWorker ? 409 : isInvalid ? 400 : 500
     if (status === 500 && !(error instanceof RestError))
@@ -169,11 +201,11 @@ export class RestServer {
 }
 
 /** A request takes at most two hops: to the leader, and from there to the worker that runs a task. */
-async function forward({ services, peers, query, headers, body }: Call, url: string, method: string, path: string): Promise<Reply> {
+async function forward({ services, peers, query, headers, body, caller }: Call, url: string, method: string, path: string): Promise<Reply> {
   if (!flag(query, 'forward', true))
     throw new RestError(409, 'Cannot complete request because of a conflicting operation (e.g. worker rebalance)')
   query.set('forward', String(!query.has('forward')))
-  const reply = await peers.send(url, { method, path: `${path}?${query.toString()}`, body, headers: credentialsIn(headers) })
+  const reply = await peers.send(url, { method, path: `${path}?${query.toString()}`, body, caller, headers: signatureIn(headers) })
   // The client's next request to this worker sees the change.
   if (reply.status < 300) await services.stores.log('config').catchUp()
   return reply

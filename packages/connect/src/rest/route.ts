@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { segmentsOf } from '@samsa/http'
-import type { Reply, Router } from '@samsa/http'
+import type { Identity, Reply, Router } from '@samsa/http'
 import { isPlainObject, printJson } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import { isTextMap, parseJsonAsTexts } from '../storage/json.ts'
@@ -15,6 +15,8 @@ export interface Call extends WorkerParts {
   readonly query: URLSearchParams
   readonly headers: IncomingHttpHeaders
   readonly body: string
+  /** Who has made the request, also if another worker has forwarded it. Undefined without `authenticate`, and in calls between workers. */
+  readonly caller: Identity | undefined
 }
 
 /** The ACL operation on the cluster that a call needs. Calls between workers need a signature instead. */

@@ -70,6 +70,7 @@ export class ConfigState {
   readonly #targets = new Map<string, TargetState>()
   readonly #uncommitted = new Map<string, Map<number, RawConfig>>()
   sessionKey: SessionKey | undefined
+  previousSessionKey: SessionKey | undefined
   /** The offset after the last applied record; -1 before the first. */
   offset = -1
   /** Changes when the workers have to rebalance. */
@@ -137,6 +138,7 @@ export class ConfigState {
       case 'session': {
         const { key, algorithm } = value
         if (typeof key !== 'string' || typeof algorithm !== 'string') throw new TypeError('the session key is incomplete')
+        this.previousSessionKey = this.sessionKey
         this.sessionKey = { key: Buffer.from(key, 'base64'), algorithm, createdAtMs: countAt(value, 'creation-timestamp') }
       }
     }

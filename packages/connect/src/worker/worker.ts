@@ -35,11 +35,11 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   })
   const locations = await loadPlugins(services, options)
   const rest = starting.adopt(new RestServer(services, options), (server) => server.close())
-  const url = advertisedUrl(config, await rest.listen())
+  const url = advertisedUrl(config, await rest.listen(), rest.hasAuthentication ? 'https' : 'http')
   const clusterId = await clusterIdOf(services)
   await stores.open()
 
-  const worker = assemble(services, new Peers(services, options.internalOnly?.path), url, clusterId)
+  const worker = assemble(services, new Peers(services, rest.peerOptions(url)), url, clusterId)
   const { membership, supervisor, leader } = worker
   starting.defer(() => membership.close())
   starting.defer(() => supervisor.close())

@@ -33,7 +33,13 @@ export async function start({ broker, facts, properties: given }: ServiceContext
     },
     authenticate: broker.authenticate,
     logging: broker.logging,
-    hosted: { endpoint: address, allowedHosts, open: opened.resolve },
+    hosted: {
+      endpoint: address,
+      allowedHosts,
+      hasAuthentication: facts.hasLogins,
+      connect: broker.sockets.connector('http'),
+      open: opened.resolve,
+    },
   })
   return { accept: await opened.promise, failed: worker.failed, close: () => worker.stop() }
 }

@@ -1,4 +1,4 @@
-import { Admin } from '@samsa/client'
+import { Admin, KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from './backup-error.ts'
@@ -17,6 +17,7 @@ import type { TopicFacts } from './topic-facts.ts'
 const OF_THE_CLUSTER = /^(__|_samsa_balance$|_samsa-delays$)/
 /** Delayed delivery and Streams delete the records of these when they have passed them on. */
 const PASSING = /(\.delayed|-repartition)$/
+const OF_SERVICES = ['_schemas', '_samsa-connect-configs', '_samsa-connect-offsets']
 
 export interface BackupOptions {
   /** By default all but those that describe the cluster itself. */
@@ -38,6 +39,8 @@ export interface BackupReport {
   readonly topics: readonly { name: string; partitions: number; records: number; bytes: number; groups: number }[]
   /** Records that the backup lacks. */
   readonly warnings: readonly string[]
+  /** In a backup of all topics: those of the registry and of Connect that the user may not describe. They may not exist. */
+  readonly denied: readonly string[]
 }
 
 /**
@@ -54,7 +57,8 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
   const names = options.topics ?? (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))
   const topics = await describeTopics(admin, [...new Set(names)].sort())
   const { clusterId } = await admin.describeCluster()
-  const owner = (await lastRun?.read())?.clusterId ?? clusterId
+  const previous = await lastRun?.read()
+  const owner = previous?.clusterId ?? clusterId
   if (owner !== clusterId)
     throw new BackupError(`${store.url} has the backup of the cluster ${owner}, not of ${clusterId}. Use another place.`)
   const stored = await sideBySide(topics, async (topic) => {
@@ -67,7 +71,7 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
   const groups = options.groups === false ? undefined : await readGroupOffsets(admin)
   const timeMs = Math.max(clock.nowMs(), (lastRun?.timeMs ?? 0) + 1)
   const rangeOf = await offsetRanges(admin, topics.flatMap(partitionsOf))
-  const warnings: string[] = []
+  const { warnings, denied } = options.topics === undefined ? await leftOut(admin, names, previous?.topics) : { warnings: [], denied: [] }
   const added = topics.map(() => ({ records: 0, bytes: 0 }))
   const backups = topics.flatMap((topic, index) =>
     partitionsOf(topic).map((place) => {
@@ -101,7 +105,23 @@ export async function backUp(cluster: Cluster, target: ObjectStore, options: Bac
     }
     return { name: topic.name, ...counts, ...added[index] }
   })
-  return { timeMs, topics: summaries, warnings }
+  return { timeMs, topics: summaries, warnings, denied }
+}
+
+/** A listing silently leaves out what the user may not describe, and a wildcard grant does not cover the topics of services. */
+async function leftOut(
+  admin: Admin,
+  listed: readonly string[],
+  savedBefore: readonly RunTopic[] = [],
+): Promise<{ warnings: string[]; denied: string[] }> {
+  const before = savedBefore.map(({ name }) => name)
+  const missing = new Set([...OF_SERVICES, ...before]).difference(new Set(listed))
+  const outcomes = missing.size === 0 ? undefined : await admin.describeTopics([...missing])
+  const isDenied = (name: string): boolean => KafkaClientError.is(outcomes?.get(name), 'TOPIC_AUTHORIZATION_FAILED')
+  return {
+    warnings: before.filter(isDenied).map((name) => `${name} was in the last run, but this user may not describe it`),
+    denied: OF_SERVICES.filter(isDenied),
+  }
 }
 
 function lossesToReport(topic: TopicFacts, last: TopicOfRun | undefined, nowMs: number): PartitionBackupOptions['reports'] {

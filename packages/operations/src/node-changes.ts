@@ -32,6 +32,13 @@ export function obstacleToRestart(earlier: ClusterState, now: ClusterState): str
   return failures(now)[0]?.problem ?? (silent && `Controller ${silent.id} has not caught up.`)
 }
 
+/** The topics that are on the brokers' disks, but not among those that the user sees. A wildcard grant leaves out the reserved ones. */
+function hiddenTopics({ brokers, partitions }: ClusterState): string[] {
+  const replicas = brokers.flatMap(({ directories }) => directories.flatMap((directory) => directory.replicas))
+  const stored = new Set(replicas.map(({ topic }) => topic))
+  return [...stored.difference(new Set(partitions.map(({ topic }) => topic)))]
+}
+
 /** The reason why the cluster cannot do without the node; undefined if it can. */
 export function refuseRemoval(state: ClusterState, id: number): string | undefined {
   const { brokers, controllers, partitions } = state
@@ -46,6 +53,9 @@ export function refuseRemoval(state: ClusterState, id: number): string | undefin
     return 'the quorum has no majority without it. Start or add another controller first'
   const others = brokers.filter((each) => each.id !== id && each.state === 'up')
   if (others.length === 0) return 'no other broker is running'
+  const hidden = hiddenTopics(state)
+  if (hidden.length > 0)
+    return `this user may not describe ${listed(hidden)}, so their replicas would not be moved. Use a super user, or grant them by name`
   const offline = partitions.filter(({ replicas, leaderId }) => replicas.includes(id) && leaderId < 0)
   if (offline.length > 0)
     return `partitions without a leader cannot be copied: ${listed(offline.map(partitionName))}. samsa cluster status shows what to do`

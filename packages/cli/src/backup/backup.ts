@@ -44,6 +44,8 @@ export async function backup(terminal: Terminal, topics: string[], flags: Flags 
   progress.finish()
   const rows = report.topics.map((each) => [each.name, each.partitions, each.records, formatBytes(each.bytes), each.groups])
   const text = `${table(['topic', 'partitions', 'new records', 'new bytes', 'groups'], rows)}The run ${timeText(report.timeMs)} is complete.\n`
+  if (report.denied.length > 0)
+    terminal.err(`Not saved, if they exist: ${report.denied.join(', ')}. This user needs grants that name them.\n`)
   await print(terminal, flags, report, text, report.warnings)
   return report.warnings.length > 0 ? 3 : 0
 }

@@ -48,3 +48,11 @@ test('a node is not removed if that loses replicas or the quorum', () => {
   assert.match(refuseRemoval(cluster([3], { replicas: [3], leaderId: -1 }), 3) ?? '', /without a leader/)
   assert.match(refuseRemoval(cluster([]), 7) ?? '', /no such node/)
 })
+
+test('a node is not removed by a user who cannot see all topics', () => {
+  const state = cluster([], { replicas: [1, 2], isr: [1, 2] })
+  const replicas = ['orders', '_schemas'].map((topic) => ({ topic, partition: 0, sizeBytes: 0, offsetLag: 0, isFuture: false }))
+  const directories = [{ path: '/data', error: undefined, replicas, totalBytes: 1, usableBytes: 1, isCordoned: false }]
+  const brokers = state.brokers.map((broker) => ({ ...broker, directories }))
+  assert.match(refuseRemoval({ ...state, brokers }, 2) ?? '', /may not describe _schemas, so/)
+})

@@ -11,8 +11,12 @@ export { matchesFilter } from './acl/acl-filter.ts'
 export type { AclFilter } from './acl/acl-filter.ts'
 export { addressText, longHost, parseAddress, parseRange } from './acl/address.ts'
 export { Authorizer, ruleText } from './acl/authorizer.ts'
-export type { AuthorizerSettings, Decision } from './acl/authorizer.ts'
+export type { AuthorizerSettings, AuthorizerState, Decision } from './acl/authorizer.ts'
+export { parseImpersonation } from './acl/impersonation.ts'
+export type { Impersonation } from './acl/impersonation.ts'
 export { GROUP_PREFIX, Requester } from './acl/requester.ts'
+export { ALWAYS_RESERVED, reservedFor, servicePrincipal } from './acl/services.ts'
+export type { Grant, ReservedResource } from './acl/services.ts'
 
 // SASL
 export { delegationTokenHmac } from './sasl/delegation-token.ts'

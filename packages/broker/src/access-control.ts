@@ -42,9 +42,10 @@ export function connectAccessControl(
   audit?.connect({ config, link: sasl.link(config.interBrokerListenerName), controller, image: () => quorum.loader.image })
   if (authorization === undefined) return
   quorum.publishTo(authorization)
-  const [listener = ''] = config.controllerListenerNames
-  const login = config.listenerSecurityProtocolMap.get(listener) === 'SSL' ? tls : sasl
-  authorization.ownUser = () => login.ownUser(listener)
+  const userOn = (listener = ''): string | undefined =>
+    (config.listenerSecurityProtocolMap.get(listener) === 'SSL' ? tls : sasl).ownUser(listener)
+  authorization.ownUser = () => userOn(config.controllerListenerNames[0])
+  authorization.ownBrokerUser = () => userOn(config.interBrokerListenerName)
 }
 
 function openAuditLog(options: AuthorizationOptions): AuditLog | undefined {

@@ -1,3 +1,4 @@
+import type { ReservedResource } from '@samsa/auth'
 import { DynamicBrokerConfig, schemaValidationConfig, scrubConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
@@ -39,6 +40,8 @@ export interface NodeOptions {
   readonly providers?: ProviderAccess
   /** The URL of the schema registry that runs beside this node, which is the default for schema validation. */
   readonly ownRegistryUrl?: (() => string | undefined) | undefined
+  /** The state of the services beside this node. The authorizers of all nodes reserve it. */
+  readonly reserved?: readonly ReservedResource[]
   /** Receives a span for each produced record with a sampled `traceparent`. Without it no header is read. */
   readonly onSpan?: ((span: AppendSpan) => void) | undefined
   /** The custom assignors of `group.streams.assignors`, by name. */
@@ -65,6 +68,7 @@ export interface Node {
   stop(): Promise<void>
 }
 
+export const HTTP_PATHS = ['/metrics', '/health', '/health/live', '/health/ready'] as const
 const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
 const METRICS_TICK_MS = 5000
 /** How long `stop` waits for a start to complete. */
@@ -149,6 +153,7 @@ class SingleNode implements Node {
       hostName: this.#options.hostName ?? 'localhost',
       newClusterId: this.#options.newClusterId,
       ownRegistryUrl: this.#options.ownRegistryUrl,
+      reserved: this.#options.reserved ?? [],
       tracing: this.#options.onSpan && new AppendTracing(world.clock, this.#registry, this.#options.onSpan),
       taskAssignors: this.#options.taskAssignors,
       ...access,
@@ -175,6 +180,12 @@ class SingleNode implements Node {
     const listener = httpSecurityListener(config)
     const route = listener === undefined ? metrics : guarded({ ...guard, listener }, metrics)
     const checksSites = http.isLoopback === true && (listener === undefined || !hasLogins(config, listener))
+    const routes: Record<(typeof HTTP_PATHS)[number], HttpRoute> = {
+      '/metrics': checksSites ? sameSiteOnly(config, route) : route,
+      '/health': () => ({ status: 200, contentType: 'application/json', body: health() }),
+      '/health/live': () => ({ status: 200, contentType: 'application/json', body: health() }),
+      '/health/ready': () => ({ status: this.#isReady ? 200 : 503, contentType: 'application/json', body: health() }),
+    }
     this.#http = new HttpEndpoint({
       network: listener === undefined ? world.network : guard.tls.networkOf(listener.listenerName),
       clock: world.clock,
@@ -183,12 +194,7 @@ class SingleNode implements Node {
       host: http.host,
       port: http.port,
       logger: logging.logger('samsa.http'),
-      routes: new Map<string, HttpRoute>([
-        ['/metrics', checksSites ? sameSiteOnly(config, route) : route],
-        ['/health', () => ({ status: 200, contentType: 'application/json', body: health() })],
-        ['/health/live', () => ({ status: 200, contentType: 'application/json', body: health() })],
-        ['/health/ready', () => ({ status: this.#isReady ? 200 : 503, contentType: 'application/json', body: health() })],
-      ]),
+      routes: new Map(HTTP_PATHS.map((path) => [path, routes[path]])),
     })
     try {
       await this.#http.start()

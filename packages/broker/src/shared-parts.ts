@@ -1,3 +1,4 @@
+import type { ReservedResource } from '@samsa/auth'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
@@ -24,6 +25,7 @@ export interface BrokerOptions extends AccessControl {
   /** The cluster id for a new cluster, if the directories are empty. */
   readonly newClusterId?: string | undefined
   readonly ownRegistryUrl?: (() => string | undefined) | undefined
+  readonly reserved: readonly ReservedResource[]
   readonly tracing: BrokerParts['tracing']
   readonly taskAssignors: GroupCoordinatorOptions['taskAssignors']
   readonly hooks: NodeHooks

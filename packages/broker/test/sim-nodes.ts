@@ -1,3 +1,4 @@
+import type { ReservedResource } from '@samsa/auth'
 import { BrokerConfig } from '@samsa/config'
 import { formatDurably } from '@samsa/metadata'
 import { MetricRegistry } from '@samsa/metrics'
@@ -16,6 +17,8 @@ export interface SimNodesOptions {
   readonly config?: Readonly<Record<string, string>>
   /** … and of single ones, by node id. */
   readonly configOf?: (nodeId: number) => Readonly<Record<string, string>>
+  /** The resources of the services that a node hosts. */
+  readonly reservedOf?: (nodeId: number) => readonly ReservedResource[]
   /** The name of a node's machine, in place of `node1` and so on. */
   readonly hostOf?: (nodeId: number) => string
   /** The port of `/metrics` and `/health`; absent: they are not served. */
@@ -79,6 +82,7 @@ export function simNodes(seed: number, roles: Readonly<Record<number, Roles>>, o
       const node = startNode({
         world,
         registry,
+        reserved: options.reservedOf?.(id) ?? [],
         config,
         logging: simLogging(print, options.logged),
         newClusterId: CLUSTER_ID,

@@ -1,4 +1,12 @@
-import { ApiVersionsRequest, ApiVersionsResponse, errors, MetadataRequest, parseVersions } from '@samsa/protocol'
+import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
+  errors,
+  MetadataRequest,
+  parseVersions,
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+} from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { VERSION } from '@samsa/stdx'
 import { LoginError, RpcClient, RpcError, saslLogin } from '@samsa/wire'
@@ -17,6 +25,7 @@ export interface ConnectionOptions {
   /** The node that the client expects at this address. Brokers from 4.4 on reject the connection if it is a different one (KIP-1242). */
   readonly meant?: { readonly clusterId: string; readonly nodeId: number } | undefined
   readonly sasl?: SaslClient | undefined
+  readonly impersonation?: string | undefined
 }
 
 /** The features of the cluster, from the ApiVersions response (KIP-584). */
@@ -29,6 +38,7 @@ export interface BrokerFeatures {
 
 const API_VERSIONS = { request: ApiVersionsRequest, response: ApiVersionsResponse }
 const FIRST_API_VERSIONS = { ...API_VERSIONS, answeredIn }
+const IMPERSONATE = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse }
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
 const OURS = parseVersions(ApiVersionsRequest.validVersions)
 
@@ -71,7 +81,18 @@ export class BrokerConnection {
       })
       connection.#hasAnswered = true
     }
+    if (options.impersonation !== undefined) await connection.#impersonate(options.impersonation)
     return connection
+  }
+
+  /** The failure is retriable, because the broker may be the next of a rolling upgrade. */
+  async #impersonate(json: string): Promise<void> {
+    const { errorCode, errorMessage } = await this.call(IMPERSONATE, { authBytes: Buffer.from(json) })
+    if (errorCode === 0) return
+    this.close()
+    const isUnknown = errorCode === errors.ILLEGAL_SASL_STATE.code
+    const reason = isUnknown ? 'it is Apache Kafka, an older Samsa, or has no authorizer (see services.impersonation.enable)' : errorMessage
+    throw new RpcError('connect', `it rejects the impersonation: ${reason}`)
   }
 
   get isClosed(): boolean {

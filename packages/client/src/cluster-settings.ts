@@ -53,6 +53,7 @@ export function clusterOptions(
     rebootstrapTriggerMs: values.metadataRecoveryRebootstrapTriggerMs,
     ...(values.clientDnsLookup === 'resolve_canonical_bootstrap_servers_only' ? { resolveBootstrap: canonicalServers } : {}),
     ...(usesSasl ? { sasl: configuredSasl(world, values) } : {}),
+    impersonation: values.impersonation,
     ...(warn === undefined ? {} : { warn }),
     ...(closed === undefined ? {} : { closed }),
   }

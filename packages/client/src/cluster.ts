@@ -55,6 +55,8 @@ export interface ClusterOptions {
   readonly resolveBootstrap?: (servers: readonly BrokerAddress[]) => Promise<readonly BrokerAddress[]>
   /** Logs every connection in. */
   readonly sasl?: SaslClient
+  /** The key `impersonation`. A broker that does not accept it counts as unreachable. */
+  readonly impersonation?: string | undefined
   /** Called once when the cluster or one of its nodes cannot be reached for a while. */
   readonly warn?: (message: string) => void
   /** Called when the cluster has been closed. */
@@ -115,6 +117,7 @@ export class Cluster {
       reconnectBackoff: options.reconnectBackoff ?? { firstMs: 50, largestMs: 1000 },
       maxIdleMs: options.connectionsMaxIdleMs ?? 540_000,
       sasl: options.sasl,
+      impersonation: options.impersonation,
       clusterId: () => (checksCluster ? (this.#metadata.clusterId ?? undefined) : undefined),
     })
     this.#reachability = new Reachability(options.world.clock, options.warn)

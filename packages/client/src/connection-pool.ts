@@ -18,6 +18,7 @@ export interface ConnectionPoolOptions {
   /** -1 keeps idle connections. */
   readonly maxIdleMs: number
   readonly sasl: SaslClient | undefined
+  readonly impersonation: string | undefined
   /** The id of the expected cluster; undefined if it is not known or must not be checked. */
   readonly clusterId: () => string | undefined
 }
@@ -128,6 +129,7 @@ export class ConnectionPool {
       requestTimeoutMs: this.#options.requestTimeoutMs,
       connectTimeoutMs: exponentialDelayMs(failed?.count ?? 0, timeouts),
       sasl: this.#options.sasl,
+      impersonation: this.#options.impersonation,
       meant: this.#expectedNode(key),
     }
     try {

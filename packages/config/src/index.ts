@@ -1,7 +1,6 @@
 export { auditConfig } from './extensions/audit-config.ts'
 export type { AuditCategory, AuditConfig } from './extensions/audit-config.ts'
 export { AUTHORIZER_STATE_KEY, authorizerConfig, STANDARD_AUTHORIZER } from './broker/authorizer-config.ts'
-export type { AuthorizerState } from './broker/authorizer-config.ts'
 export { malformedOperations, validateBrokerOperations } from './alter.ts'
 export { BrokerConfig } from './broker/broker-config.ts'
 export type { ProcessRole } from './broker/broker-config.ts'

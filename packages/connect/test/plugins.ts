@@ -27,6 +27,8 @@ export const counter = sourceConnector({
   },
 })
 
+export const discard = sinkConnector({ className: 'test.DiscardConnector', settings: {}, task: () => ({ put() {} }) })
+
 /** Misbehaves as its name says. It needs a thread of its own. */
 export const rogue = sourceConnector({
   className: 'test.RogueConnector',

@@ -7,7 +7,7 @@ import type { GatewayConfig } from './settings.ts'
 export type Permissions = Pick<Access, 'allows'>
 
 export interface GatewayOptions {
-  /** The gateway's own connections. It reads the quotas with them, and uses them for clients without a password or a token. */
+  /** The gateway's own connections. It reads the quotas with them, and uses them for clients without a password or a token. With `impersonation`, each such client gets connections with its own principal. */
   readonly cluster: ClusterOptions
   readonly logger: Logger
   /** Checks logins and ACLs. Without it every client has the permissions of `cluster`. */

@@ -1,4 +1,4 @@
-import type { Login } from '@samsa/auth'
+import type { Impersonation, Login } from '@samsa/auth'
 
 /** The principal of a connection. `ANONYMOUS` before authentication. */
 export interface Principal {
@@ -22,6 +22,8 @@ export interface Session {
   principal: Principal
   /** The last successful SASL authentication. */
   login?: Login
+  /** Set once a node has replaced `principal` on this connection. It cannot be undone. */
+  impersonation?: Impersonation
   /** From ApiVersions (KIP-511); `unknown` before. */
   clientSoftwareName: string
   clientSoftwareVersion: string

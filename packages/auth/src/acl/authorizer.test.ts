@@ -4,6 +4,7 @@ import { AclCode, operationCodes, resourceCodes } from './acl.ts'
 import type { Acl, Operation } from './acl.ts'
 import { Authorizer, ruleText } from './authorizer.ts'
 import { Requester } from './requester.ts'
+import { ALWAYS_RESERVED, servicePrincipal } from './services.ts'
 
 const ann = new Requester('User:ann', 'fd00::1', ['sales'])
 const settings = { superUsers: new Set(['User:admin']), allowsIfNoAcl: false }
@@ -75,4 +76,46 @@ test('an operation is allowed on some topic unless DENY entries cover each ALLOW
     new Authorizer(settings, [acl('ALLOW', 'Write', allowed), acl('DENY', 'Write', denied)]).allowsAny(ann, 'Write', 'Topic')
   assert.deepEqual([any('pay', 'pay'), any('pay…', 'p…'), any('pay', '*')], [false, false, false])
   assert.deepEqual([any('pay…', 'pay'), any('p…', 'pay…'), any('*', 'h…')], [true, true, true])
+})
+
+function withReserved(acls: Acl[] = [], allowsIfNoAcl = false): Authorizer {
+  return Object.assign(new Authorizer({ ...settings, allowsIfNoAcl }, acls), { reserved: ALWAYS_RESERVED })
+}
+
+test('only an ALLOW entry with its name opens a reserved resource, and any DENY entry closes it', () => {
+  const reads = (name: string, ...acls: Acl[]): boolean => withReserved(acls).decide(ann, 'Read', 'Topic', name).isAllowed
+  const patterns = ['*', '_…', '_samsa-…', '_samsa-monitor…', '_samsa-monitor']
+  const opening = (name: string): string[] => patterns.filter((pattern) => reads(name, acl('ALLOW', 'Read', pattern)))
+  assert.deepEqual(opening('_samsa-monitor'), ['_samsa-monitor…', '_samsa-monitor'])
+  assert.deepEqual(opening('_samsa-monitor2'), ['*', '_…', '_samsa-…', '_samsa-monitor…'])
+  assert.ok(!reads('_samsa-monitor', acl('ALLOW', 'Read', '_samsa-monitor'), acl('DENY', 'Read', '*')))
+  assert.ok(!withReserved([], true).decide(ann, 'Read', 'Topic', '_samsa-monitor').isAllowed)
+  assert.ok(withReserved([], true).decide(ann, 'Read', 'Group', '_samsa-monitor').isAllowed)
+})
+
+test('a service has its own state and its built-in permissions, whatever all users may do', () => {
+  const everyone = { principal: 'User:*' }
+  const authorizer = withReserved([acl('ALLOW', 'Write', '*', everyone), acl('DENY', 'Read', 'pay', everyone)])
+  authorizer.topicsByQueue = new Map([
+    ['later.delayed', 'later'],
+    ['_console-audit.delayed', '_console-audit'],
+  ])
+  const services = ['connect', 'registry', 'console', 'monitor', 'delays', 'gateway', 'balance']
+  const who = (operation: Operation, topic: string): string[] =>
+    services.filter((name) => authorizer.decide(new Requester(servicePrincipal(name), '::1'), operation, 'Topic', topic).isAllowed)
+  assert.deepEqual(who('Read', 'pay'), ['monitor'])
+  assert.deepEqual(who('Write', 'pay'), [])
+  assert.deepEqual(who('Write', 'later'), ['delays'])
+  assert.deepEqual(who('Delete', 'later'), [])
+  assert.deepEqual(who('Delete', 'later.delayed'), ['delays'])
+  assert.deepEqual(who('Read', '_samsa-connect-configs'), ['connect'])
+  assert.deepEqual(who('Describe', '_samsa-connect-configs'), ['connect', 'monitor', 'balance'])
+  assert.deepEqual(who('Write', '_console-audit'), ['console'])
+})
+
+test('an impersonated super user does not reach reserved resources', () => {
+  const impersonated = new Requester('User:admin', '::1', [], { principal: 'User:admin' })
+  const writes = (requester: Requester, topic: string): boolean => withReserved().decide(requester, 'Write', 'Topic', topic).isAllowed
+  assert.deepEqual([writes(impersonated, 'pay'), writes(impersonated, '_console-audit')], [true, false])
+  assert.ok(writes(new Requester('User:admin', '::1'), '_console-audit'))
 })

@@ -3,12 +3,24 @@ import type { EntriesByPrincipal } from './acl-index.ts'
 import { AclCode, aclText, operationCodes, resourceCodes, WILDCARD } from './acl.ts'
 import type { Acl, Operation, ResourceType } from './acl.ts'
 import type { Requester } from './requester.ts'
+import { isGranted, serviceGrants } from './services.ts'
+import type { ReservedResource } from './services.ts'
 
 export interface AuthorizerSettings {
   /** `super.users`, as `User:admin`. */
   readonly superUsers: ReadonlySet<string>
   /** `allow.everyone.if.no.acl.found`. */
   readonly allowsIfNoAcl: boolean
+}
+
+/** What a client needs besides the ACLs to decide as a broker does. */
+export interface AuthorizerState {
+  readonly superUsers: readonly string[]
+  readonly allowsIfNoAcl: boolean
+  /** Whether the groups of OIDC tokens count at present. */
+  readonly usesGroups: boolean
+  /** Absent in the response of a node that reserves nothing yet. */
+  readonly reserved?: readonly ReservedResource[]
 }
 
 /** The result of an authorization, with the ACL or the name of the rule that decided it. */
@@ -19,6 +31,8 @@ export interface Decision {
 
 const superUser: Decision = { isAllowed: true, rule: 'super.users' }
 const openResource: Decision = { isAllowed: true, rule: 'allow.everyone.if.no.acl.found' }
+const builtIn: Decision = { isAllowed: true, rule: 'a built-in permission of the service' }
+const reserved: Decision = { isAllowed: false, rule: 'it is reserved for a service, so it needs an ACL with its exact name' }
 const notAllowed: Decision = { isAllowed: false, rule: 'no ACL allows it' }
 
 /** The operations whose ALLOW entries also allow another one. A DENY entry implies nothing. */
@@ -30,11 +44,13 @@ const impliedBy: Readonly<Partial<Record<Operation, readonly number[]>>> = {
 /** Kafka tries a resource with this name before it searches the ACLs of a type, so ACLs that match the name change its result. */
 const PROBED_NAME = 'hardcode'
 
-/** Decides by ACLs, with the results of Kafka's StandardAuthorizer (KIP-801). */
+/** Decides by ACLs, with the results of Kafka's StandardAuthorizer (KIP-801) for all users and all resources that are not reserved. */
 export class Authorizer {
   readonly settings: AuthorizerSettings
   /** The topic of each queue of delayed records. Read and Write on a queue need the same permission on its topic (ADR 0047). */
   topicsByQueue: ReadonlyMap<string, string> = new Map()
+  /** The state of the services. Wildcards, prefixes and `allow.everyone.if.no.acl.found` do not open it. */
+  reserved: readonly ReservedResource[] = []
   readonly #byId = new Map<string, Acl>()
   readonly #byType: AclIndex[] = []
 
@@ -57,7 +73,7 @@ export class Authorizer {
     this.#index(acl.resourceType).add(acl)
   }
 
-  /** The first rule that applies decides: super users, a DENY entry, an ALLOW entry, the setting for resources without any ACL. */
+  /** The first rule that applies decides: super users, a DENY entry, an ALLOW entry, a built-in permission, the setting for resources without any ACL. */
   decide(requester: Requester, operation: Operation, type: ResourceType, name: string): Decision {
     const decision = this.#decideByAcls(requester, operation, type, name)
     const topic = type === 'Topic' && (operation === 'Read' || operation === 'Write') ? this.topicsByQueue.get(name) : undefined
@@ -66,19 +82,39 @@ export class Authorizer {
   }
 
   #decideByAcls(requester: Requester, operation: Operation, type: ResourceType, name: string): Decision {
-    if (this.settings.superUsers.has(requester.principal)) return superUser
+    const isReserved = this.isReserved(type, name)
+    // Records can decide where a connector writes, so not even that of a super user reaches a service's state.
+    const mayBeSuperUser = !isReserved || requester.impersonation === undefined
+    if (mayBeSuperUser && this.settings.superUsers.has(requester.principal)) return superUser
     const patterns = this.#index(resourceCodes[type]).matching(name)
-    if (patterns.length === 0) return this.settings.allowsIfNoAcl ? openResource : notAllowed
     const acls = aclsOf(requester, patterns)
     const denying = acls.find((acl) => !isAllow(acl) && covers(acl, operation))
     if (denying !== undefined) return { isAllowed: false, rule: denying }
-    const allowing = acls.find((acl) => isAllow(acl) && (covers(acl, operation) || impliedBy[operation]?.includes(acl.operation)))
-    return allowing === undefined ? notAllowed : { isAllowed: true, rule: allowing }
+    const allowing = acls.find((acl) => allows(acl, operation) && (!isReserved || acl.resourceName === name))
+    if (allowing !== undefined) return { isAllowed: true, rule: allowing }
+    if (this.#isBuiltIn(requester, operation, type, name)) return builtIn
+    if (isReserved) return reserved
+    return patterns.length === 0 && this.settings.allowsIfNoAcl ? openResource : notAllowed
+  }
+
+  #isBuiltIn({ principal, isService, impersonation }: Requester, operation: Operation, type: ResourceType, name: string): boolean {
+    if (isGranted(impersonation?.grants ?? [], operation, type, name)) return true
+    if (!isService) return false
+    const owners = this.reserved.filter((resource) => resource.name === name && resource.type === type)
+    if (owners.some(({ owner }) => owner === principal)) return true
+    // A service may see and move the topics of the others, but never touches their records.
+    if (owners.length > 0 && (operation === 'Read' || operation === 'Write')) return false
+    return isGranted(serviceGrants(principal, this.topicsByQueue), operation, type, name)
+  }
+
+  isReserved(type: ResourceType, name: string): boolean {
+    return this.reserved.some((resource) => resource.name === name && resource.type === type)
   }
 
   /** Whether the operation is allowed on at least one resource of the type (KIP-679). */
   allowsAny(requester: Requester, operation: Operation, type: ResourceType): boolean {
     if (this.decide(requester, operation, type, PROBED_NAME).isAllowed) return true
+    if (this.reserved.some((resource) => resource.owner === requester.principal && resource.type === type)) return true
     const index = this.#index(resourceCodes[type])
     const covering = (patterns: readonly EntriesByPrincipal[]): Acl[] => aclsOf(requester, patterns).filter((acl) => covers(acl, operation))
     return covering([index.byPrincipal]).some(
@@ -112,6 +148,10 @@ function aclsOf(requester: Requester, patterns: readonly EntriesByPrincipal[]): 
 
 function isAllow(acl: Acl): boolean {
   return acl.permissionType === AclCode.ALLOW
+}
+
+function allows(acl: Acl, operation: Operation): boolean {
+  return isAllow(acl) && (covers(acl, operation) || impliedBy[operation]?.includes(acl.operation) === true)
 }
 
 function covers(acl: Acl, operation: Operation): boolean {

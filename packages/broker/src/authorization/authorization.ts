@@ -1,7 +1,7 @@
-import { aclText, Authorizer, longHost, parseRange, principalText } from '@samsa/auth'
-import type { Access, Acl, Principal } from '@samsa/auth'
+import { aclText, Authorizer, CLUSTER_NAME, longHost, parsePrincipal, parseRange, principalText } from '@samsa/auth'
+import type { Access, Acl, AuthorizerState, Impersonation, Principal } from '@samsa/auth'
 import { authorizerConfig, delayedTopicsIn, topicsByQueue } from '@samsa/config'
-import type { AuthorizerState, BrokerConfig } from '@samsa/config'
+import type { BrokerConfig } from '@samsa/config'
 import { configKey, metadataVersionSupports, ResourceType } from '@samsa/metadata'
 import type { Manifest, MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
@@ -12,6 +12,7 @@ import type { Client, Rules } from './client-decisions.ts'
 import { DecisionLog } from './decision-log.ts'
 import { RequestAccess } from './request-access.ts'
 import type { DecisionListener, RequestName } from './request-access.ts'
+import { reservedResources } from './reserved-resources.ts'
 import { groupsOf, nodesWithoutGroups } from './token-groups.ts'
 
 const ALL_BROKERS = configKey({ type: ResourceType.BROKER, name: '' })
@@ -28,6 +29,8 @@ export class Authorization implements MetadataPublisher {
   readonly name = 'authorizer'
   /** Returns the user as which this node logs in on the controller listener, if that is known. */
   ownUser: () => string | undefined = () => undefined
+  /** The same for the inter-broker listener. */
+  ownBrokerUser: () => string | undefined = () => undefined
   readonly #groupsClaim: string | undefined
   readonly #config: BrokerConfig
   readonly #logger: Logger
@@ -55,8 +58,9 @@ export class Authorization implements MetadataPublisher {
   }
 
   get state(): AuthorizerState {
-    const { superUsers, allowsIfNoAcl } = this.#rules.authorizer.settings
-    return { superUsers: [...superUsers], allowsIfNoAcl, usesGroups: this.#rules.usesGroups }
+    const { authorizer, usesGroups } = this.#rules
+    const { superUsers, allowsIfNoAcl } = authorizer.settings
+    return { superUsers: [...superUsers], allowsIfNoAcl, usesGroups, reserved: authorizer.reserved }
   }
 
   /** Until the ACLs are loaded, only super users get their true permissions. */
@@ -67,16 +71,35 @@ export class Authorization implements MetadataPublisher {
 
   /** The access of a request on a connection of this node. */
   accessOf(session: Session, request: RequestName): Access {
-    const { principal, clientHost, listenerName } = session
+    const { principal, listenerName, impersonation } = session
     let known = this.#sessions.get(session)
     // Each authentication replaces the principal of the session.
     if (known?.principal !== principal) {
       const isOnControllerListener = this.#config.controllerListenerNames.includes(listenerName)
-      const groups = groupsOf(session.login, this.#groupsClaim)
-      const identity = { principal: principalText(principal), groups, clientHost, listenerName, isOnControllerListener }
+      const groups = impersonation === undefined ? groupsOf(session.login, this.#groupsClaim) : undefined
+      const clientHost = impersonation?.host ?? session.clientHost
+      const identity = { principal: principalText(principal), groups, clientHost, listenerName, isOnControllerListener, impersonation }
       this.#sessions.set(session, (known = { principal, client: new ClientDecisions(this, identity) }))
     }
     return new RequestAccess(known.client, request, this.#decisions)
+  }
+
+  /** Replaces the principal of a node's connection. Returns false for any other connection, and for a second time. */
+  impersonate(session: Session, impersonation: Impersonation): boolean {
+    const principal = parsePrincipal(impersonation.principal)
+    if (principal === undefined || !this.#mayImpersonate(session)) return false
+    session.impersonation = impersonation
+    session.principal = principal
+    return true
+  }
+
+  /** Nobody gains by it: a node can already send the controller a request in any name (KIP-590). */
+  #mayImpersonate(session: Session): boolean {
+    if (session.impersonation !== undefined || session.listenerName !== this.#config.interBrokerListenerName) return false
+    const principal = principalText(session.principal)
+    if (this.#rules.authorizer.settings.superUsers.has(principal)) return true
+    const isNode = this.#rules.isNode(principal) || session.principal.name === this.ownBrokerUser()
+    return isNode && this.accessOf(session, { apiKey: -1, clientId: null }).has('ClusterAction', 'Cluster', CLUSTER_NAME)
   }
 
   /** The access of a request without a connection of its own, such as one that a broker has forwarded. */
@@ -96,8 +119,10 @@ export class Authorization implements MetadataPublisher {
       rules.authorizer.topicsByQueue = topicsByQueue(delayedTopicsIn(image.configs.get(ALL_BROKERS)?.values ?? new Map()))
     // The snapshot that a node starts with may be old. The log is read only when the quorum has a leader.
     const isLoaded = rules.isLoaded || manifest.from === 'log'
-    const usesGroups = image.cluster === delta.base.cluster ? rules.usesGroups : this.#allUseGroups(image)
-    if (delta.changedAcls.size > 0 || mayHaveSwitched || isLoaded !== rules.isLoaded || usesGroups !== rules.usesGroups)
+    const haveNodesChanged = image.cluster !== delta.base.cluster
+    if (haveNodesChanged) rules.authorizer.reserved = reservedResources(image)
+    const usesGroups = haveNodesChanged ? this.#allUseGroups(image) : rules.usesGroups
+    if (delta.changedAcls.size > 0 || mayHaveSwitched || haveNodesChanged || isLoaded !== rules.isLoaded)
       this.#rules = { ...rules, isLoaded, usesGroups }
   }
 

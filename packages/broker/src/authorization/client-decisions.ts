@@ -1,5 +1,5 @@
-import { Requester } from '@samsa/auth'
-import type { Authorizer, Decision, Operation, ResourceType } from '@samsa/auth'
+import { CLUSTER_NAME, Requester } from '@samsa/auth'
+import type { Authorizer, Decision, Impersonation, Operation, ResourceType } from '@samsa/auth'
 
 /** The rules of a node. Each change creates a new object, which ends the validity of cached decisions. */
 export interface Rules {
@@ -21,6 +21,7 @@ export interface Client {
   /** The listener of its connection; undefined if a broker forwarded the request. */
   readonly listenerName?: string
   readonly isOnControllerListener?: boolean
+  readonly impersonation?: Impersonation | undefined
 }
 
 const notLoaded: Decision = { isAllowed: false, rule: 'the ACLs are not loaded yet' }
@@ -56,6 +57,13 @@ export class ClientDecisions {
     return decision
   }
 
+  /** A permission on the cluster stands for one on every resource. Only for nodes does that include the reserved ones. */
+  decideOnCluster(operation: Operation, type: ResourceType, name: string): Decision | undefined {
+    const onCluster = (wanted: Operation): Decision => this.decide(wanted, 'Cluster', CLUSTER_NAME)
+    if (this.#rules.authorizer.isReserved(type, name) && !onCluster('ClusterAction').isAllowed) return undefined
+    return onCluster(operation)
+  }
+
   allowsAny(operation: Operation, type: ResourceType): boolean {
     this.#refresh()
     return this.#rules.isLoaded && this.#rules.authorizer.allowsAny(this.#requester, operation, type)
@@ -80,7 +88,7 @@ export class ClientDecisions {
   }
 
   #newRequester(): Requester {
-    const { principal, clientHost, groups } = this.identity
-    return new Requester(principal, clientHost, this.#rules.usesGroups ? groups : [])
+    const { principal, clientHost, groups, impersonation } = this.identity
+    return new Requester(principal, clientHost, this.#rules.usesGroups ? groups : [], impersonation)
   }
 }

@@ -1,4 +1,3 @@
-import { CLUSTER_NAME } from '@samsa/auth'
 import type { Access, Decision, Operation, ResourceType } from '@samsa/auth'
 import type { ClientDecisions } from './client-decisions.ts'
 
@@ -41,7 +40,7 @@ export class RequestAccess implements Access {
   }
 
   allows(operation: Operation, type: ResourceType, name: string, orOnCluster?: Operation): boolean {
-    const onCluster = orOnCluster && this.client.decide(orOnCluster, 'Cluster', CLUSTER_NAME)
+    const onCluster = orOnCluster && this.client.decideOnCluster(orOnCluster, type, name)
     const decision = onCluster?.isAllowed === true ? onCluster : this.client.decide(operation, type, name)
     // Handlers ask for each partition, and the partitions of a topic are logged once.
     if (decision !== this.#lastDecision || name !== this.#lastName || operation !== this.#lastOperation || type !== this.#lastType) {

@@ -17,7 +17,7 @@ export interface ControllerCaller {
   readonly clientId?: string
   /** The client has neither logged in nor shown a certificate. An Envelope request does not state this. */
   readonly isAnonymous?: boolean
-  /** The client has logged in with a delegation token. */
+  /** The client has logged in with a delegation token, or is impersonated. It cannot create tokens. */
   readonly isDelegated?: boolean
   /** The request came to a controller listener, not through a broker. */
   readonly direct?: true
@@ -33,8 +33,9 @@ export interface ControllerCaller {
 /** The caller of a request that is passed on for a client. */
 export function callerOf({ apiVersion, principal, session, clientId, access, throttle }: Call): ControllerCaller {
   const isAnonymous = session.login === undefined && session.principal.name === ANONYMOUS.name
-  const isDelegated = session.login?.isDelegated === true
-  return { apiVersion, principal, clientHost: session.clientHost, isAnonymous, isDelegated, clientId, access, throttle }
+  const isDelegated = session.login?.isDelegated === true || session.impersonation !== undefined
+  const clientHost = session.impersonation?.host ?? session.clientHost
+  return { apiVersion, principal, clientHost, isAnonymous, isDelegated, clientId, access, throttle }
 }
 
 /** The caller of a request that this node makes for itself. */

@@ -1,7 +1,10 @@
+import { parseImpersonation } from '@samsa/auth'
 import { SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse } from '@samsa/protocol'
 import { apiHandler } from '../api-handler.ts'
 import type { CommonParts, ApiHandler } from '../api-handler.ts'
 import { code } from '../error-codes.ts'
+
+const MAX_IMPERSONATION_BYTES = 16 * 1024
 
 /** The handlers for SASL requests after authentication, or on a listener without SASL. The connection handles all others itself. */
 export function saslHandlers<Parts extends CommonParts>(): readonly ApiHandler<Parts>[] {
@@ -16,10 +19,17 @@ export function saslHandlers<Parts extends CommonParts>(): readonly ApiHandler<P
       request: SaslAuthenticateRequest,
       response: SaslAuthenticateResponse,
       needs: [],
-      handle: () => ({
-        errorCode: code.ILLEGAL_SASL_STATE,
-        errorMessage: 'SaslAuthenticate request received after successful authentication',
-      }),
+      handle: ({ authorization }, { authBytes }, { session }) => {
+        const wanted = authBytes.length > MAX_IMPERSONATION_BYTES ? undefined : parseImpersonation(Buffer.from(authBytes).toString())
+        if (authorization === undefined || wanted === undefined)
+          return { errorCode: code.ILLEGAL_SASL_STATE, errorMessage: 'SaslAuthenticate request received after successful authentication' }
+        if (authorization.impersonate(session, wanted)) return {}
+        return {
+          errorCode: code.CLUSTER_AUTHORIZATION_FAILED,
+          errorMessage:
+            'It needs the inter-broker listener, and a super user or a principal in authorizer.node.principals with ClusterAction',
+        }
+      },
     }),
   ]
 }

@@ -1,3 +1,4 @@
+import type { Impersonation, Operation, ResourceType } from '@samsa/auth'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import type { Network } from '@samsa/ports'
 import { present } from '@samsa/stdx'
@@ -11,6 +12,8 @@ export interface ServiceHost {
   readonly network: Network
   /** Resolves to undefined if the listener would refuse the client. */
   readonly authenticate: (connection: HttpRequest['connection'], authorization: string | undefined) => Promise<HttpCaller | undefined>
+  /** Decides for a user who is not connected, such as the owner of a connector. */
+  readonly allows: (user: Impersonation, operation: Operation, type: ResourceType, name: string) => boolean
   /** Connects to the inter-broker listener with the identity of the node. */
   readonly toBrokers: { readonly network: Network; readonly sasl: SaslClient | undefined }
 }
@@ -28,6 +31,11 @@ export function serviceHost(config: BrokerConfig, parts: Omit<HttpGuardParts, 'l
     authenticate: async (connection, authorization) => {
       const caller = await authenticate({ ...parts, listener }, { connection, authorization })
       return 'status' in caller ? undefined : caller
+    },
+    allows: (impersonation, operation, type, name) => {
+      const client = { principal: impersonation.principal, clientHost: impersonation.host ?? '', impersonation }
+      const access = parts.authorization?.accessFor(client, { apiKey: -1, clientId: 'http' })
+      return access?.allows(operation, type, name, operation === 'Create' ? operation : undefined) ?? true
     },
     toBrokers: { network: parts.tls.networkOf(interBrokerListenerName), sasl: parts.sasl()?.ownLogin(interBrokerListenerName) },
   }

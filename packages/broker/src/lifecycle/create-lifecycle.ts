@@ -1,6 +1,7 @@
 import { securityProtocolId } from '@samsa/config'
 import type { LogStore } from '@samsa/log'
 import { randomUuid } from '@samsa/metadata'
+import { reservationFeatures } from '../authorization/reserved-resources.ts'
 import { registeredFeatures } from '../authorization/token-groups.ts'
 import type { ControllerChannels } from '../controller/controller-channels.ts'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
@@ -18,7 +19,8 @@ export function createLifecycle(
 ): BrokerLifecycle {
   const { world, logging, config } = options
   const { static: fixed } = config
-  const features = registeredFeatures(fixed)
+  const reserved = options.authorization === undefined ? [] : options.reserved
+  const features = new Map([...registeredFeatures(fixed), ...reservationFeatures(reserved)])
   return new BrokerLifecycle({
     clock: world.clock,
     logger: logging.logger('kafka.server.BrokerLifecycleManager'),

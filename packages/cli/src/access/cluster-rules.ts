@@ -1,9 +1,8 @@
 import { AclCode, operationCodes, parseAclName, resourceCodes } from '@samsa/auth'
-import type { Acl } from '@samsa/auth'
+import type { Acl, AuthorizerState } from '@samsa/auth'
 import { configResourceKey, KafkaClientError } from '@samsa/client'
 import type { AclBinding, Admin, Cluster } from '@samsa/client'
 import { AUTHORIZER_STATE_KEY, topicsByQueue } from '@samsa/config'
-import type { AuthorizerState } from '@samsa/config'
 
 /** The settings of a broker's authorizer. Undefined if it is one of Apache Kafka, or if the client may not describe its configuration. */
 export async function authorizerState(admin: Admin): Promise<AuthorizerState | undefined> {

@@ -47,6 +47,7 @@ export async function explain(
   const requester = new Requester(principalOf(user), host ?? '', state?.usesGroups === true ? memberOf : [])
   const authorizer = new Authorizer({ superUsers: new Set(state?.superUsers), allowsIfNoAcl: state?.allowsIfNoAcl ?? false }, acls)
   authorizer.topicsByQueue = queues
+  authorizer.reserved = state?.reserved ?? []
   const decision = authorizer.decide(requester, operation, type, name)
   const others = acls.filter(
     (acl) => aclText(acl) !== ruleText(decision) && [...requester.principals, ...requester.groupPrincipals].includes(acl.principal),
@@ -57,7 +58,10 @@ export async function explain(
       others.some((acl) => acl.host !== '*') &&
       'Some ACLs apply only to certain addresses. Add --host to include them.',
     memberOf.length > 0 && state?.usesGroups !== true && 'The cluster does not use the groups of tokens.',
-    state?.allowsIfNoAcl === true && !decision.isAllowed && 'allow.everyone.if.no.acl.found does not apply, because the resource has ACLs.',
+    state?.allowsIfNoAcl === true &&
+      !decision.isAllowed &&
+      !authorizer.isReserved(type, name) &&
+      'allow.everyone.if.no.acl.found does not apply, because the resource has ACLs.',
   ].filter((note) => note !== false)
   const { principal } = requester
   const result = {

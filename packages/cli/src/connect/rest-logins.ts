@@ -13,7 +13,7 @@ import { ServiceFile } from '../services/service-file.ts'
 import { authenticationMethod } from '../services/login-method.ts'
 import { CommandError } from '../terminal.ts'
 
-type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates'>
+type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates' | 'ownership'>
 
 /** How the clients of a worker's REST API log in: as at the registry, or with Kafka's file of passwords. */
 export async function restLogins({ mode, properties: given }: WorkerOptions, logger: Logger): Promise<Logins> {
@@ -30,7 +30,7 @@ export async function restLogins({ mode, properties: given }: WorkerOptions, log
   if (!isHttps) logger.warn('Passwords reach the REST API unencrypted: use https in listeners')
   const guard = new ClusterGuard({ cluster: clusterOptionsOf(createNodeWorld(), client), logger, usesCertificates: method === 'SSL' }, file)
   await guard.authorizer()
-  return { authenticate: guard.authenticate, needsCertificates: method === 'SSL' }
+  return { authenticate: guard.authenticate, needsCertificates: method === 'SSL', ownership: { allows: guard.allows } }
 }
 
 /** Kafka's BasicAuthSecurityRestExtension with PropertyFileLoginModule (KIP-285). Every user of the file may do everything. */

@@ -6,6 +6,7 @@ import type { Finding } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { hintFor } from '../hints.ts'
+import { exposedServices } from './exposed-services.ts'
 
 /** Takes the steps of a client, and stops at the first that fails: bootstrap and login, each broker, the state of the cluster. */
 export async function clusterFindings(connection: ConnectionOptions): Promise<Finding[]> {
@@ -24,7 +25,11 @@ async function examine(cluster: Cluster): Promise<Finding[]> {
   if (unreachable.length > 0) return unreachable
   try {
     const admin = new Admin(cluster)
-    return [...diagnose(await readClusterState(admin)), ...(await missingReplicas(admin, cluster, topics))]
+    return [
+      ...diagnose(await readClusterState(admin)),
+      ...(await missingReplicas(admin, cluster, topics)),
+      ...(await exposedServices(admin)),
+    ]
   } catch (error) {
     if (!isRefusal(error)) throw error
     return [note('All brokers answer, but this user may not examine the cluster.', 'Use the client file of an administrator.')]

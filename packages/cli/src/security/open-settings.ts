@@ -3,7 +3,8 @@ import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import { addressText, critical, isLoopback, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
-import { stepsDone } from './secure-settings.ts'
+import { hasServicePrincipals } from '../services/service-plan.ts'
+import { lacksMigration, stepsDone } from './secure-settings.ts'
 
 /** What a configuration leaves open. Something that only this machine can reach is a warning, not critical. */
 export function* openSettings(config: BrokerConfig): Generator<Finding> {
@@ -69,6 +70,16 @@ function* ofAuthorizer(config: BrokerConfig): Generator<Finding> {
     yield finding(
       'User:ANONYMOUS is a super user: a client without a login may do everything.',
       remedy(config, 'Remove it from super.users.'),
+    )
+  if (lacksMigration(config))
+    yield warning(
+      'An earlier version has secured this node, and it lacks the migration to least privilege: its connectors have no owner.',
+      'Run samsa secure again, with the same -c or --dir, and restart the node.',
+    )
+  if (!hasServicePrincipals(config))
+    yield warning(
+      'The services of this node have all its permissions.',
+      'Remove services.impersonation.enable=false when the cluster has no nodes of Apache Kafka.',
     )
   if (allowsIfNoAcl)
     yield warning(

@@ -1,4 +1,4 @@
-// The changes of a server.properties that secure a node. They use only Kafka's keys, so Apache Kafka runs with the result too.
+// The changes of a server.properties that secure a node. Apache Kafka runs with the result too.
 import { authorizerConfig, STANDARD_AUTHORIZER } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import { addressText } from '@samsa/stdx'
@@ -19,6 +19,9 @@ const ANONYMOUS = 'User:ANONYMOUS'
 /** New ports have fixed distances from the old ones, so each node can compute those of the others. */
 const PORT_OFFSET = { twin: 100, nodes: 1000 }
 
+/** The admin adopts the connectors that exist. */
+export const MIGRATION: PropertyChanges = { 'connect.connector.default.owner': `User:${ADMIN}` }
+
 /** The number of steps that the configuration has had; undefined if it has security settings from elsewhere. */
 export function stepsDone(config: BrokerConfig): number | undefined {
   const { isEnabled, superUsers } = authorizerConfig(config)
@@ -28,6 +31,11 @@ export function stepsDone(config: BrokerConfig): number | undefined {
   if (!superUsers.has(NODE_PRINCIPAL)) return undefined
   if (open.length === 0) return LAST_STEP
   return config.controllerListenerNames[0] === QUORUM ? 2 : 1
+}
+
+/** Whether an earlier version has secured the node, in which connectors had the node's permissions and no owners. */
+export function lacksMigration(config: BrokerConfig): boolean {
+  return (stepsDone(config) ?? 0) > 0 && Object.keys(MIGRATION).some((key) => !config.properties.has(key))
 }
 
 /** Secures the listeners on their ports. Secured and open nodes cannot connect to each other, so all nodes must restart together. */
@@ -115,6 +123,7 @@ function securitySettings({ keystore, truststore }: Stores, otherSuperUsers: rea
     'authorizer.class.name': STANDARD_AUTHORIZER,
     'allow.everyone.if.no.acl.found': undefined,
     'super.users': [`User:${ADMIN}`, NODE_PRINCIPAL, ...otherSuperUsers].join(';'),
+    ...MIGRATION,
   }
 }
 

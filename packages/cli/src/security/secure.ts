@@ -19,6 +19,7 @@ import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { Authority, makePrivateFolder, storesIn } from './authority.ts'
 import { explanation, nodeExplanation } from './explanation.ts'
+import { migrate } from './migration.ts'
 import { needsStep, secureFiles } from './node-files.ts'
 import { ADMIN } from './secure-settings.ts'
 import { localClusterOf, secretsFolder } from './target.ts'
@@ -37,6 +38,7 @@ export async function secure(terminal: Terminal, options: SecureOptions): Promis
   const { config: file, step } = options
   const local = localClusterOf(options)
   if (options.port.length > 0 && (local ?? file) !== undefined) throw new CommandError('--port applies only to the node of samsa start')
+  migrate(terminal, (local?.nodes().map((node) => node.file) ?? [file ?? SECURED_NODE_FILE]).filter(existsSync))
   if (local !== undefined) return await secureLocalCluster(terminal, local, options)
   if (file === undefined) {
     if (step !== undefined) throw new CommandError('--step is for a running cluster: add -c server.properties or --dir')

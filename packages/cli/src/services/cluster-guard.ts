@@ -1,7 +1,8 @@
-import { Authorizer, decodeJwt, parsePrincipalMapping, Requester, unrestricted } from '@samsa/auth'
+import { Authorizer, CLUSTER_NAME, decodeJwt, parsePrincipalMapping, Requester, unrestricted } from '@samsa/auth'
 import type { Access, Login, PrincipalMapping } from '@samsa/auth'
 import { Admin, Cluster, Kafka, KafkaClientError } from '@samsa/client'
 import type { ClusterOptions, SaslOptions } from '@samsa/client'
+import type { Ownership } from '@samsa/connect'
 import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
 import { httpCredentialOf } from '@samsa/wire'
@@ -59,6 +60,14 @@ export class ClusterGuard {
     }
   }
 
+  /** Decides for a principal that is not connected. */
+  readonly allows: Ownership['allows'] = async ({ principal, host = '' }, operation, type, name) => {
+    const authorizer = await this.authorizer()
+    if (authorizer === undefined) return true
+    const { has } = this.#accessOf(authorizer, new Requester(principal, host, [], { principal }))
+    return has(operation, type, name) || (operation === 'Create' && has(operation, 'Cluster', CLUSTER_NAME))
+  }
+
   /** Undefined if the cluster has no authorizer. Rejects if the service may not read the ACLs. */
   authorizer(): Promise<Authorizer | undefined> {
     const nowMs = this.#parts.cluster.world.clock.monotonicMs()
@@ -76,6 +85,7 @@ export class ClusterGuard {
       const superUsers = new Set(this.#superUsers ?? state?.superUsers)
       const authorizer = new Authorizer({ superUsers, allowsIfNoAcl: this.#allowsIfNoAcl ?? state?.allowsIfNoAcl ?? false }, acls)
       authorizer.topicsByQueue = await queuesOf(cluster)
+      authorizer.reserved = state?.reserved ?? []
       return authorizer
     } catch (error) {
       if (KafkaClientError.is(error, 'SECURITY_DISABLED')) return undefined

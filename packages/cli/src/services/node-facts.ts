@@ -7,6 +7,7 @@ import { present } from '@samsa/stdx'
 import { isWildcard } from '../start/listen-address.ts'
 import type { HostAndPort } from '../start/listen-address.ts'
 import type { ServiceName } from './catalog.ts'
+import { hasServicePrincipals } from './service-plan.ts'
 
 /** A listener of the broker, at its advertised address. */
 interface KafkaListener extends HostAndPort {
@@ -27,10 +28,11 @@ export interface NodeFacts {
   readonly properties: ReadonlyMap<string, string>
   /** The listener whose TLS and logins the services have. */
   readonly forClients: KafkaListener
-  /** The listener that the services use, with the identity of the node. */
+  /** The listener that the services use. The node authenticates there, and then impersonates them. */
   readonly forBrokers: KafkaListener
   readonly hasLogins: boolean
   readonly hasAuthorizer: boolean
+  readonly hasServicePrincipals: boolean
   readonly metricsUrl: string | undefined
   /** The services that listen. */
   readonly addresses: Partial<Record<ServiceName, ServiceAddress>>
@@ -55,6 +57,7 @@ export function nodeFacts(config: BrokerConfig, node: Node, metricsUrl: string |
     forBrokers: listenerNamed(config.interBrokerListenerName),
     hasLogins: hasLogins(config, listener),
     hasAuthorizer: authorizerConfig(config).isEnabled,
+    hasServicePrincipals: hasServicePrincipals(config),
     metricsUrl,
     addresses: {},
   }

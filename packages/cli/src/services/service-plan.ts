@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { hasLogins, isOnlyController, serviceListener } from '@samsa/broker'
+import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { isLoopback } from '@samsa/stdx'
 import { listenAddress } from '../start/listen-address.ts'
@@ -46,10 +47,19 @@ export function planServices(config: BrokerConfig, options: PlanOptions): Planne
 }
 
 /** The balancer is a service without a port. Throws a CommandError for an invalid value. */
-export function hasBalancer({ properties, isBroker }: BrokerConfig): boolean {
-  const value = properties.get('balance.enable')?.trim().toLowerCase() ?? 'false'
-  if (value !== 'true' && value !== 'false') throw new CommandError(`balance.enable must be true or false, not ${value}`)
-  return value === 'true' && isBroker
+export function hasBalancer(config: BrokerConfig): boolean {
+  return flag(config, 'balance.enable', false) && config.isBroker
+}
+
+/** Whether each service has its own principal. Throws a CommandError for an invalid value. */
+export function hasServicePrincipals(config: BrokerConfig): boolean {
+  return flag(config, 'services.impersonation.enable', true) && authorizerConfig(config).isEnabled
+}
+
+function flag({ properties }: BrokerConfig, key: string, initial: boolean): boolean {
+  const value = properties.get(key)?.trim().toLowerCase() ?? String(initial)
+  if (value !== 'true' && value !== 'false') throw new CommandError(`${key} must be true or false, not ${value}`)
+  return value === 'true'
 }
 
 function isOpened({ properties }: BrokerConfig, name: ServiceName): boolean {

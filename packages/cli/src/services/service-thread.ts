@@ -28,6 +28,7 @@ export type BrokerMethods = SocketMethods & {
     ...args: Parameters<ServiceHost['authenticate']>
   ): Promise<{ callerId?: number; user: string; expiresAtMs: number | undefined } | undefined>
   decide(callerId: number, check: 'allows' | 'has', ...question: Parameters<Access['has']>): void
+  allows: ServiceHost['allows']
   changed(callerId: number, change: string): void
   logIn(exchangeId: number, host: string, port: number): Promise<void> | undefined
   log(logger: string, level: 'info' | 'warn' | 'error', message: string, fields: LogFields): void
@@ -69,6 +70,7 @@ export class ServiceThread {
     this.#link.serve({
       ...this.#sockets.methods,
       ...accessMethods(host, decision),
+      allows: host.allows,
       facts: () => facts,
       report: (samples) => void (this.samples = samples),
       logIn: (id, broker, port) => sasl?.authenticate({ host: broker, port, send: (message) => this.#link.call('sendSasl', id, message) }),

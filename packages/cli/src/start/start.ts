@@ -10,6 +10,7 @@ import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfig
 import { NodeServices } from '../services/node-services.ts'
 import { planServices } from '../services/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../services/service-plan.ts'
+import { hostedResources } from '../services/service-resources.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from './container-variables.ts'
 import { isWildcard, listenAddress } from './listen-address.ts'
 import { portHolder } from './port-holder.ts'
@@ -67,6 +68,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   const registry = processRegistry(world.clock.monotonicMs())
   const node = startNode({
     ownRegistryUrl: () => services?.facts.addresses.registry?.url,
+    reserved: hostedResources(config.properties, plan),
     world,
     config,
     logging,

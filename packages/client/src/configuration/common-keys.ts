@@ -90,7 +90,15 @@ export const connectionKeys = {
 }
 
 /** The keys of TLS and SASL. */
-export const securityKeys = { ...sslKeys, ...saslKeys }
+export const securityKeys = {
+  ...sslKeys,
+  ...saslKeys,
+  impersonation: string(
+    undefined,
+    'Only for a node of Samsa: the principal, as JSON, whose permissions replace its own after authentication. Hosted services and connectors use it.',
+    { isOwn: true },
+  ),
+}
 
 /** Retries do not include the first attempt. */
 export const retriesKey = int(

@@ -41,11 +41,3 @@ export function authorizerConfig(config: BrokerConfig): AuthorizerConfig {
 
 /** DescribeConfigs returns an `AuthorizerState` as JSON if it is asked for this key of a broker. The key is in no list. */
 export const AUTHORIZER_STATE_KEY = 'samsa.authorizer.state'
-
-/** What `samsa access explain` needs besides the ACLs. */
-export interface AuthorizerState {
-  readonly superUsers: readonly string[]
-  readonly allowsIfNoAcl: boolean
-  /** Whether the groups of OIDC tokens count at present. */
-  readonly usesGroups: boolean
-}

@@ -25,6 +25,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'authorizer.node.principals',
     'Principals of other nodes, separated by semicolons, if they differ from the one that this node logs in with. They have ClusterAction on the controller listener unless an ACL denies it.',
   ],
+  [
+    'services.impersonation.enable',
+    "false lets the services of a node with an authorizer use the node's principal in place of their own, for a cluster that still has nodes of Apache Kafka (docs/authorization.md). The default is true.",
+  ],
   ['telemetry.export.enable', 'true lets clients push their metrics (KIP-714), and shows them at /metrics (docs/monitoring.md).'],
   [
     'http.listener',

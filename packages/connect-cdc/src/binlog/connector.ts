@@ -2,7 +2,7 @@ import { sourceConnector } from '@samsa/connect'
 import type { SourceConnector } from '@samsa/connect'
 import { validateCapture } from '../validation.ts'
 import { gtidsOf, positionOf } from './position.ts'
-import { binlogSettings } from './settings.ts'
+import { binlogSettings, historyTopic } from './settings.ts'
 import type { Flavor } from './settings.ts'
 
 function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof binlogSettings> {
@@ -12,6 +12,7 @@ function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof b
     task: async (config, context) => (await import('./task.ts')).startTask({ ...config, flavor }, context),
     validate: (config, context) =>
       validateCapture(context.properties, async () => (await import('./task.ts')).checkServer({ ...config, flavor }, context)),
+    stateTopics: (config) => (config['schema.history.internal.kafka.bootstrap.servers'] === '' ? [historyTopic(config)] : []),
     exactlyOnce: (config) => flavor === 'mariadb' || config['snapshot.locking.mode'] !== 'none',
     alterOffsets(_config, offsets) {
       for (const { offset } of offsets) if (offset) gtidsOf(positionOf(offset))

@@ -4,6 +4,7 @@ import type { PluginContext } from '@samsa/connect'
 import type { Position } from '../capture/database.ts'
 import { Definitions } from './ddl/definitions.ts'
 import { hasReached, placeOf, positionOf } from './position.ts'
+import { historyTopic } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
 export interface Statement {
@@ -31,7 +32,7 @@ export class SchemaHistory {
   #entries: Entry[] = []
 
   constructor(config: Config, context: Context) {
-    this.topic = config['schema.history.internal.kafka.topic'] || `schema-history.${config['topic.prefix']}`
+    this.topic = historyTopic(config)
     this.#config = config
     this.#context = context
   }

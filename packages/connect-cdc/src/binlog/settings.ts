@@ -54,3 +54,9 @@ export function databaseFilter(config: BinlogConfig): NameFilter {
   const isListed = filterOf(config['database.include.list'], config['database.exclude.list'])
   return (name) => isUserDatabase(name) && isListed(name)
 }
+
+export function historyTopic(
+  config: Pick<ConfigOf<typeof binlogSettings>, 'schema.history.internal.kafka.topic' | 'topic.prefix'>,
+): string {
+  return config['schema.history.internal.kafka.topic'] || `schema-history.${config['topic.prefix']}`
+}

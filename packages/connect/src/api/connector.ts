@@ -27,7 +27,7 @@ export interface PluginContext {
   readonly signal: AbortSignal
   /** Waits for `ms`, or until `signal` aborts. Never rejects. */
   readonly sleep: (ms: number) => Promise<void>
-  /** The address and security settings of the worker's cluster, for `new Kafka(…)`. */
+  /** The address and security settings of the worker's cluster, for `new Kafka(…)`. Name the topics that you use with them in `stateTopics`. */
   readonly kafkaProperties: Properties
 }
 
@@ -60,6 +60,8 @@ export interface RunningConnector {
 export interface ConnectorDescription<S extends Settings> extends PluginDescription<S> {
   /** Checks what single keys cannot show, and returns messages by key. It only runs if all keys are valid. */
   validate?(config: ConfigOf<S>, context: PluginContext): Awaitable<Readonly<Record<string, string | undefined>>>
+  /** The topics that the connector's code reads and writes through `kafkaProperties`. Its owner needs those permissions. */
+  stateTopics?(config: ConfigOf<S>): readonly string[]
   /** Runs once after the connector was deleted and its tasks have stopped. Removes what it has created in the other system. */
   deleted?(config: ConfigOf<S>, context: PluginContext): Awaitable<void>
 }

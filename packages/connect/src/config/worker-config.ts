@@ -1,4 +1,5 @@
 import { readFileSync, realpathSync } from 'node:fs'
+import type { Grant } from '@samsa/auth'
 import { resolveVariables } from '@samsa/config'
 import type { ProviderAccess } from '@samsa/config'
 import { ConfigException, ConfigProblems } from '@samsa/config-value'
@@ -6,6 +7,8 @@ import { unlessThrown } from '@samsa/stdx'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { ConfigOf, Properties } from '../api/settings.ts'
 import { supervisionSettings } from './connector-settings.ts'
+import { storedOwner } from './owner.ts'
+import type { Owner, Ownership } from './owner.ts'
 import { distributedSettings, overridePolicyOf, workerSettings } from './worker-settings.ts'
 
 /** A configuration as a user gave it: variables are not replaced, and a value may be null. */
@@ -15,7 +18,11 @@ export type Supervision = ConfigOf<typeof supervisionSettings>
 export type ClientKind = 'producer' | 'consumer' | 'admin'
 
 const CONNECTION_KEY =
-  /^(bootstrap\.servers|security\.protocol|client\.dns\.lookup|request\.timeout\.ms|connections\.max\.idle\.ms|metadata\.max\.age\.ms)$|^(sasl|ssl(?!\.client\.auth|\.principal)|reconnect|retry|metadata\.recovery)\./
+  /^(bootstrap\.servers|impersonation|security\.protocol|client\.dns\.lookup|request\.timeout\.ms|connections\.max\.idle\.ms|metadata\.max\.age\.ms)$|^(sasl|ssl(?!\.client\.auth|\.principal)|reconnect|retry|metadata\.recovery)\./
+/** Clients also accept their keys in camel case. */
+const SECURITY_KEY = /^(bootstrap|security|sasl|ssl|impersonation)/
+const NO_OWNER =
+  'The connector has no owner whose permissions it could use. Put its configuration again, or set connector.default.owner, as samsa secure does'
 const PROVIDER_KEY = /^config\.providers(\.|$)/
 const PRINCIPAL_KEYS = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config']
 
@@ -27,9 +34,11 @@ export class WorkerConfig {
   readonly distributed: DistributedConfig | undefined
   /** The address and security settings of the cluster. */
   readonly connection: Properties
+  readonly ownership: Ownership | undefined
 
   /** Throws a ConfigException. */
-  constructor(mode: 'standalone' | 'distributed', given: Properties) {
+  constructor(mode: 'standalone' | 'distributed', given: Properties, ownership?: Ownership) {
+    this.ownership = ownership
     this.properties = withVariablesReplaced(given)
     this.values = parseSettings(workerSettings, this.properties)
     this.distributed = mode === 'distributed' ? parseSettings(distributedSettings, this.properties) : undefined
@@ -51,18 +60,54 @@ export class WorkerConfig {
     return parseSettings(supervisionSettings, { ...this.properties, ...connector })
   }
 
-  /** The settings of a connector's client: `defaults`, then the worker's, then the connector's. Throws if the policy forbids one of those. */
-  clientProperties(kind: ClientKind, connector: Properties, defaults: Properties = {}): Properties {
+  /**
+   * The settings of a connector's client: `defaults`, then the worker's, then the connector's. If it impersonates the owner, it also has
+   * `grants`. Throws a ConfigException if the policy forbids an override, or if the connector needs an owner and has none.
+   */
+  clientProperties(kind: ClientKind, connector: Properties, defaults: Properties = {}, grants: readonly Grant[] = []): Properties {
     const overrides = withPrefix(connector, `${kind}.override.`)
     for (const key of Object.keys(overrides)) this.checkOverride(key)
-    const own = { ...withPrefix(this.properties, `${kind}.`), ...overrides }
+    const ofWorker = withPrefix(this.properties, `${kind}.`)
     // The worker's login is not sent to another cluster.
-    const isSameCluster = [undefined, this.connection['bootstrap.servers']].includes(own['bootstrap.servers'])
-    return {
-      ...(isSameCluster ? this.connection : {}),
-      ...defaults,
-      ...matching(own, (key) => !/^(key|value)\.(de)?serializer$/.test(key)),
-    }
+    const isSameCluster = this.isOwnCluster({ ...ofWorker, ...overrides }['bootstrap.servers'])
+    const authority = this.authorityOf(kind, connector)
+    const connection =
+      authority === 'owner' ? this.pluginConnection(connector, grants) : (this.ownership?.clientConnection ?? this.connection)
+    const inherited = { ...(isSameCluster && connection), ...defaults, ...ofWorker }
+    const all = { ...(authority === 'connector' ? withoutCredentials(inherited, isSameCluster) : inherited), ...overrides }
+    return matching(all, (key) => !/^(key|value)\.(de)?serializer$/.test(key))
+  }
+
+  /** Whose permissions the brokers apply to a client. With `ownership`, a connector that changes how it connects must bring its credentials. */
+  authorityOf(kind: ClientKind, connector: Properties): 'connector' | 'owner' | 'worker' {
+    const changesSecurity = (settings: Properties): boolean =>
+      Object.keys(settings).some((key) => (key === 'bootstrap.servers' ? settings[key] !== this.connection[key] : SECURITY_KEY.test(key)))
+    if (this.ownership === undefined) return 'worker'
+    if (changesSecurity(withPrefix(connector, `${kind}.override.`))) return 'connector'
+    return 'impersonation' in this.connection && !changesSecurity(withPrefix(this.properties, `${kind}.`)) ? 'owner' : 'worker'
+  }
+
+  /** The worker's connection, for a connector's code. Throws a ConfigException if the connector needs an owner and has none. */
+  pluginConnection(connector: Properties, grants: readonly Grant[] = []): Properties {
+    if (!('impersonation' in this.connection)) return this.connection
+    const owner = this.ownerOf(connector)
+    if (owner === undefined) throw new ConfigException(NO_OWNER)
+    return { ...this.connection, impersonation: JSON.stringify({ ...owner, grants }) }
+  }
+
+  ownerOf(connector: RawConfig): Owner | undefined {
+    const principal = this.values['connector.default.owner']
+    return storedOwner(connector) ?? (principal ? { principal } : undefined)
+  }
+
+  /** Whether a client with these `bootstrap.servers` reaches the worker's cluster. */
+  isOwnCluster(servers: string | undefined): boolean {
+    return [undefined, this.connection['bootstrap.servers'], this.ownership?.clientConnection?.['bootstrap.servers']].includes(servers)
+  }
+
+  /** Whether the topic holds the configurations, offsets or statuses of this worker's group. */
+  isInternalTopic(topic: string): boolean {
+    return (['config', 'offset', 'status'] as const).some((subject) => this.distributed?.[`${subject}.storage.topic`] === topic)
   }
 
   checkOverride(key: string): void {
@@ -73,7 +118,7 @@ export class WorkerConfig {
       throw new ConfigException(`The '${policy}' policy does not allow '${key}' to be overridden in the connector configuration.`)
   }
 
-  transactionalId(connector: string, task: number): string {
+  transactionalId(connector: string, task: number | ''): string {
     return `${this.distributed?.['group.id']}-${connector}-${task}`
   }
 }
@@ -81,6 +126,15 @@ export class WorkerConfig {
 /** The entries with a value whose keys pass the test. */
 export function matching(config: RawConfig, passes: (key: string) => boolean): Properties {
   return Object.fromEntries(Object.entries(config).flatMap(([key, value]) => (value !== null && passes(key) ? [[key, value]] : [])))
+}
+
+/** On a listener with SASL, a certificate is part of the transport and names no principal. */
+function withoutCredentials(settings: Properties, isSameListener: boolean): Properties {
+  const keepsCertificate = isSameListener && settings['security.protocol']?.trim().toUpperCase() === 'SASL_SSL'
+  return matching(settings, (key) => {
+    if (/^ssl\.?key/i.test(key)) return keepsCertificate
+    return !/^(sasl|impersonation)/.test(key) || /^sasl\.(mechanism|kerberos\.service\.name|oauthbearer\.token\.endpoint\.url)$/.test(key)
+  })
 }
 
 function withVariablesReplaced(given: Properties): Properties {

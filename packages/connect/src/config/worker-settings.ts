@@ -34,6 +34,11 @@ export const workerSettings = {
     doc: 'Which client settings a connector may change with producer.override.*, consumer.override.* and admin.override.*.',
   }),
   'connector.client.config.override.allowlist': setting.list({ default: [], doc: 'The keys that the policy Allowlist allows.' }),
+  'connector.default.owner': setting.string({
+    default: null,
+    valid: valid.that('a principal such as User:admin', (text) => (/^(User:.+)?$/.test(text ?? '') ? undefined : 'Expected User:NAME')),
+    doc: 'The owner of the connectors that were created before the worker had authentication and ACLs.',
+  }),
   'topic.tracking.enable': setting.boolean({ default: true, doc: 'Whether the topics of each connector are recorded (KIP-558).' }),
   'topic.tracking.allow.reset': setting.boolean({ default: true, doc: 'Whether that record can be cleared.' }),
   'topic.creation.enable': setting.boolean({ default: true, doc: 'Whether topic.creation.* of source connectors has an effect.' }),

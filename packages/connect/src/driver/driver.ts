@@ -1,6 +1,7 @@
 import type { Logger } from '@samsa/ports'
 import type { Properties } from '../api/settings.ts'
 import type { LinkToTask, Sample } from '../task/calls.ts'
+import type { ConnectorAccess } from '../worker/connector-access.ts'
 import type { Services } from '../worker/services.ts'
 
 /** A producer of a connector waits for the cluster for as long as it takes. */
@@ -23,6 +24,7 @@ export interface DriverParts {
   readonly connector: string
   readonly task: number
   readonly properties: Properties
+  readonly access: ConnectorAccess
   readonly link: LinkToTask
   readonly log: Logger
   /** Records of these topics have reached their destination. */

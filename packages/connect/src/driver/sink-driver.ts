@@ -2,7 +2,6 @@ import type { Consumer, ConsumerRecords, Producer, ProducerRecord, TopicPartitio
 import { messageOf, partitionKey, partitionName, present, wholeMatch } from '@samsa/stdx'
 import type { SinkOffset } from '../api/sink.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
-import { createIfMissing } from '../storage/topics.ts'
 import { samplesOf } from '../task/calls.ts'
 import type { Sample, SinkDriverCalls } from '../task/calls.ts'
 import { RecordPacker } from '../task/packed-records.ts'
@@ -54,11 +53,17 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       ...(aliasesAt(properties, 'topics').length === 0 && { 'metadata.max.age.ms': String(NEW_TOPICS_MS) }),
       ...(readsCommitted && { 'isolation.level': 'read_committed' }),
     }
-    const given = services.config.clientProperties('consumer', properties, defaults)
+    const given = services.config.clientProperties('consumer', properties, defaults, parts.access.grants)
     this.#parts = parts
     this.#commits = new Stopwatch(services.world.clock)
     this.#batchSize = 'max.poll.records' in given ? undefined : SMALLEST_BATCH
     this.#consumer = services.kafka.consumer({ ...given, 'enable.auto.commit': false })
+  }
+
+  async prepare(): Promise<void> {
+    const { access, properties } = this.#parts
+    await access.checkGroup('consumer', 'Read')
+    for (const topic of aliasesAt(properties, 'topics')) await access.check('consumer', 'Read', 'Topic', topic)
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -115,11 +120,12 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     const { services, connector, task, properties } = this.#parts
     const defaults = { ...PATIENT_PRODUCER, 'client.id': `connector-dlq-producer-${connector}-${task}` }
     this.#deadLetters = services.kafka.producer(services.config.clientProperties('producer', properties, defaults))
-    await using admin = services.adminOf(properties)
-    await createIfMissing(admin, { name, partitions: 1, replicationFactor })
+    await this.#parts.access.check('producer', 'Write', 'Topic', name)
+    await services.createTopic(properties, { name, partitions: 1, replicationFactor })
   }
 
   async deadLetter(record: ProducerRecord): Promise<void> {
+    await this.#parts.access.check('producer', 'Write', 'Topic', record.topic)
     await present(this.#deadLetters, 'the queue is open').send(record)
   }
 
@@ -144,6 +150,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   }
 
   async #deliver(records: ConsumerRecords): Promise<void> {
+    for (const { topic } of records.partitions) await this.#parts.access.check('consumer', 'Read', 'Topic', topic)
     for (const batch of records.partitions) {
       batch.forEach((record) => this.#packer.add(record, record.timestamp, record.offset))
       present(this.#assigned.get(partitionName(batch)), 'the partition is open').offered = batch.nextOffset

@@ -6,7 +6,6 @@ import type { SourcePosition } from '../data/record.ts'
 import type { ConnectorOffsets } from '../storage/offset-state.ts'
 import type { Entry } from '../storage/state-log.ts'
 import { recordsOf } from '../storage/topic-log.ts'
-import { createIfMissing } from '../storage/topics.ts'
 import { samplesOf } from '../task/calls.ts'
 import type { Produced, Sample, SourceDriverCalls } from '../task/calls.ts'
 import { failureOf } from '../task/failure.ts'
@@ -44,10 +43,10 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   constructor(parts: DriverParts) {
     const { services, connector, task, properties } = parts
     const { config, kafka } = services
-    const given = config.clientProperties('producer', properties, {
-      ...PATIENT_PRODUCER,
-      'client.id': `connector-producer-${connector}-${task}`,
-    })
+    const defaults = { ...PATIENT_PRODUCER, 'client.id': `connector-producer-${connector}-${task}` }
+    // The offsets are part of the task's transaction. `access` keeps its records out of that topic.
+    const offsets = { type: 'Topic', name: config.distributed?.['offset.storage.topic'] ?? '', operations: ['Write', 'Describe'] } as const
+    const given = config.clientProperties('producer', properties, defaults, config.isExactlyOnce ? [...parts.access.grants, offsets] : [])
     const transactional = { 'transactional.id': config.transactionalId(connector, task), 'enable.idempotence': 'true' }
     this.#parts = parts
     this.#commits = new Stopwatch(services.world.clock)
@@ -63,7 +62,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   async prepare(): Promise<void> {
     const { services, connector, properties } = this.#parts
     if (services.config.isExactlyOnce) await this.#producer.initTransactions()
-    await (this.#stored = services.stores.offsetsOf(connector, properties))
+    await (this.#stored = services.offsetsOf(connector, properties))
   }
 
   async offset(partition: SourcePosition | null): Promise<SourcePosition | undefined> {
@@ -179,19 +178,18 @@ export class SourceDriver implements Driver, SourceDriverCalls {
   }
 
   async #prepareTopics({ topics }: PackedRecords): Promise<void> {
-    for (const topic of new Set(topics)) if (!this.#partitionCounts.has(topic)) await this.#prepareTopic(topic)
+    for (const topic of new Set(topics)) await this.#prepareTopic(topic)
     this.#begin()
   }
 
   /** An invalid name is the fault of its records, which then fail one by one. Other errors fail the task. */
   async #prepareTopic(topic: string): Promise<void> {
-    const { services, properties } = this.#parts
+    const { services, properties, access } = this.#parts
     if (invalidTopicName(topic) !== undefined || this.#failure !== undefined) return
     try {
-      if (this.#newTopic !== undefined) {
-        await using admin = services.adminOf(properties)
-        await createIfMissing(admin, this.#newTopic(topic))
-      }
+      await access.check('producer', 'Write', 'Topic', topic)
+      if (this.#partitionCounts.has(topic)) return
+      if (this.#newTopic !== undefined) await services.createTopic(properties, this.#newTopic(topic))
       await this.#producer.prepare(topic, { timeoutMs: TOPIC_WAIT_MS })
       this.#partitionCounts.set(topic, (await this.#producer.partitionsFor(topic)).length)
     } catch (error) {

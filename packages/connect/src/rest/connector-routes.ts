@@ -1,5 +1,6 @@
 import type { Reply } from '@samsa/http'
 import { inJavaOrder, isPlainObject, javaBucketCount, javaHashCode, ownValue, parseJson } from '@samsa/stdx'
+import { withoutOwner } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { workId } from '../group/work.ts'
 import type { WorkId } from '../group/work.ts'
@@ -25,7 +26,7 @@ export const connectorRoutes: Routes = {
   'POST /connectors': ['Alter', create],
   'GET /connectors/:name': ['DescribeConfigs', ({ services, leader, name }) => json(connectorInfo(services, name, leader.stored(name)))],
   'DELETE /connectors/:name': ['Alter', (call) => deleteConnector(call, call.name).then(() => NO_CONTENT)],
-  'GET /connectors/:name/config': ['DescribeConfigs', ({ leader, name }) => json(leader.stored(name).config)],
+  'GET /connectors/:name/config': ['DescribeConfigs', ({ leader, name }) => json(withoutOwner(leader.stored(name).config))],
   'PUT /connectors/:name/config': ['Alter', (call) => put(call, call.name, () => named(call.name, asConfig(parseBody(call.body))))],
   'PATCH /connectors/:name/config': ['Alter', patch],
   'GET /connectors/:name/status': ['Describe', status],
@@ -57,6 +58,7 @@ function list({ services, query }: Call): Reply {
   const expanded = [...connectors].flatMap(([name, stored]) => {
     const parts = {
       ...(query.has('expand', 'status') && { status: connectorStatus(services, name) }),
+      ...(query.has('expand', 'owner') && { owner: services.config.ownerOf(stored.config)?.principal ?? null }),
       ...(query.has('expand', 'info') && { info: connectorInfo(services, name, stored) }),
     }
     return Object.values(parts).includes(undefined) ? [] : [[name, parts]]
@@ -82,7 +84,7 @@ function patch(call: Call): Promise<Reply> {
 }
 
 async function put(call: Call, name: string, configOf: () => RawConfig, options?: PutOptions): Promise<Reply> {
-  const { config, before } = await putConnector(call, name, configOf, options)
+  const { config, before } = await putConnector(call, name, configOf, { ...options, caller: call.caller })
   return json(connectorInfo(call.services, name, { config, tasks: before?.tasks ?? [] }), before === undefined ? 201 : 200)
 }
 
@@ -96,7 +98,7 @@ function status({ services, name }: Call): Reply {
 }
 
 function tasks({ leader, name }: Call): Reply {
-  return json(leader.stored(name).tasks.map((config, task) => ({ id: { connector: name, task }, config })))
+  return json(leader.stored(name).tasks.map((config, task) => ({ id: { connector: name, task }, config: withoutOwner(config) })))
 }
 
 async function putTasks({ leader, name, body }: Call): Promise<Reply> {

@@ -1,4 +1,5 @@
 // The JSON of the REST API.
+import { withoutOwner } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { CONNECTOR, workId } from '../group/work.ts'
 import type { RestartRequest, StoredConnector } from '../storage/config-state.ts'
@@ -23,7 +24,7 @@ export interface ConnectorStatus {
 }
 
 export function connectorInfo(services: Services, name: string, { config, tasks }: Pick<StoredConnector, 'config' | 'tasks'>) {
-  return { name, config, tasks: tasks.map((_, task) => ({ connector: name, task })), type: typeOf(services, config) }
+  return { name, config: withoutOwner(config), tasks: tasks.map((_, task) => ({ connector: name, task })), type: typeOf(services, config) }
 }
 
 export function stateInfo({ state, workerId, trace, version }: Status): StateInfo {

@@ -1,6 +1,7 @@
 import type { Reply } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 import { describeKey } from '../config/validation-report.ts'
+import { withOwner } from '../config/owner.ts'
 import { commonSettingsOf, validateConnector } from '../config/validation.ts'
 import { isKind } from '../plugins/plugin.ts'
 import { KAFKA_VERSION } from '../plugins/versions.ts'
@@ -49,8 +50,8 @@ function describePlugin({ services: { plugins }, name, query }: Call): Reply {
   return json([...Object.entries(own), ...common].map(([key, described]) => describeKey(key, described)))
 }
 
-async function validate({ services, name, body }: Call): Promise<Reply> {
-  const config = asConfig(parseBody(body))
+async function validate({ services, name, body, caller }: Call): Promise<Reply> {
+  const config = withOwner(asConfig(parseBody(body)), services.config.ownership && caller)
   const given = config['connector.class'] ?? name
   const short = (className: string): string => className.replace(/(?<=.)Connector$/, '')
   if (!short(given).endsWith(short(name))) throw new RestError(400, `Included connector type ${given} does not match request type ${name}`)

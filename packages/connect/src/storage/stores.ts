@@ -91,7 +91,7 @@ export class Stores {
       )
     // A transaction can only include offsets on the cluster that receives the records.
     const name = properties['offsets.storage.topic']?.trim() ?? (config.isExactlyOnce ? shared.topic : undefined)
-    const isSameCluster = clientProperties('producer')['bootstrap.servers'] === config.connection['bootstrap.servers']
+    const isSameCluster = config.isOwnCluster(clientProperties('producer')['bootstrap.servers'])
     if (distributed === undefined || name === undefined || (name === shared.topic && isSameCluster))
       return new ConnectorOffsets(connector, shared)
     const state = new OffsetState()

@@ -23,8 +23,9 @@ export async function partitionCount(admin: Admin, name: string): Promise<number
 }
 
 /** Looks for the topic first, so that an existing one needs no permission to create it. */
-export async function createIfMissing(admin: Admin, topic: TopicSpec): Promise<void> {
+export async function createIfMissing(admin: Admin, topic: TopicSpec, authorize?: () => Promise<void>): Promise<void> {
   if ((await partitionCount(admin, topic.name)) !== undefined) return
+  await authorize?.()
   await toolkit.createMissingTopic(admin, topic, ({ message }) => new ConnectError(`Cannot create the topic ${topic.name}: ${message}`))
 }
 

@@ -1,7 +1,9 @@
 // Creates, changes and deletes connectors. Requests for one connector run one after another.
 import { isDeepStrictEqual } from 'node:util'
+import type { Identity } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
+import { withOwner } from '../config/owner.ts'
 import { validateConnector } from '../config/validation.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { workId } from '../group/work.ts'
@@ -12,6 +14,8 @@ import type { Services } from './services.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
 export interface PutOptions {
+  /** Becomes the owner. */
+  readonly caller?: Identity | undefined
   readonly mustBeNew?: boolean
   readonly initialState?: TargetState | undefined
 }
@@ -21,11 +25,11 @@ export async function putConnector(
   { services, leader, reporter }: WorkerParts,
   name: string,
   configOf: () => RawConfig,
-  { mustBeNew = false, initialState }: PutOptions = {},
+  { mustBeNew = false, initialState, caller }: PutOptions = {},
 ): Promise<{ config: RawConfig; before: StoredConnector | undefined }> {
   await leader.mustLead()
   return await services.exclusively(`change ${name}`, async () => {
-    const config = configOf()
+    const config = withOwner(configOf(), services.config.ownership && caller)
     const { errors } = await validateConnector(services, config)
     if (errors.length > 0) {
       const lines = [

@@ -6,6 +6,7 @@ import { checkFileAccess } from '../config/file-access.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceConnectorContext } from '../api/source.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
+import { withoutOwner } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { ConnectError } from '../data/errors.ts'
 import { topicCreationOf } from '../driver/topic-creation.ts'
@@ -38,7 +39,7 @@ export class ConnectorRun implements Run {
     this.#raw = services.stores.configs.connectors.get(name)?.config ?? {}
     const properties = services.config.resolve({ ...this.#raw, name })
     checkFileAccess(services.config, properties)
-    const offsets = (): Promise<ConnectorOffsets> => (this.#offsets ??= services.stores.offsetsOf(name, properties))
+    const offsets = (): Promise<ConnectorOffsets> => (this.#offsets ??= services.offsetsOf(name, properties))
     this.#plugin = services.plugins.connectorOf(properties).plugin
     // Invalid rules fail the connector, before it has tasks.
     if (this.#plugin.kind === 'source' && services.config.values['topic.creation.enable']) topicCreationOf(properties)
@@ -56,6 +57,10 @@ export class ConnectorRun implements Run {
     const [plugin, context] = [this.#plugin, this.#context]
     if (this.#services.stores.configs.targetOf(context.connectorName) !== 'STARTED') return
     const config = parseSettings(plugin.settings, context.properties)
+    const access = this.#services.accessOf(context.properties)
+    for (const topic of plugin.stateTopics?.(config) ?? [])
+      for (const operation of ['Read', 'Write'] as const) await access.check('plugin', operation, 'Topic', topic)
+    if (context.signal.aborted) return
     const taskConfigs = (maxTasks: number): Properties[] => Array.from({ length: plugin.kind === 'sink' ? maxTasks : 1 }, () => ({}))
     this.#running = inPluginScope(context.raiseError, async () => (await plugin.start?.(config, context)) ?? { taskConfigs })
     await this.#running
@@ -88,7 +93,7 @@ export class ConnectorRun implements Run {
     // The values of variables must not reach the config topic.
     const variables = Object.fromEntries(Object.entries(this.#raw).filter(([key, value]) => value !== null && value !== properties[key]))
     const taskClass = this.#plugin.className.replace(/(Connector)?$/, 'Task')
-    const tasks = entries.map((entry) => ({ ...this.#raw, 'task.class': taskClass, ...entry, ...variables }))
+    const tasks = entries.map((entry) => ({ ...this.#raw, 'task.class': taskClass, ...withoutOwner(entry), ...variables }))
     const stored = this.#services.stores.configs.connectors.get(connectorName)
     // After compaction, tasks that are older than their connector's record look like those of a deleted connector.
     const areOlder = stored !== undefined && stored.tasks.length > 0 && stored.tasksRevision < stored.revision

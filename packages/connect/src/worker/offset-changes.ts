@@ -27,9 +27,10 @@ interface Target {
 export async function readOffsets({ services, leader }: WorkerParts, name: string): Promise<SourceOffset[]> {
   const properties = services.config.resolve(leader.stored(name).config)
   if (services.plugins.connectorOf(properties).plugin.kind === 'source') {
-    await using store = await services.stores.offsetsOf(name, properties)
+    await using store = await services.offsetsOf(name, properties)
     return await store.all()
   }
+  await services.accessOf(properties).checkGroup('admin', 'Describe')
   await using admin = services.adminOf(properties)
   return (await groupOffsets(admin, groupOf({ services, name, properties }))).map(({ topic, partition, offset }) => ({
     partition: { kafka_partition: partition, kafka_topic: topic },
@@ -68,7 +69,7 @@ async function changeSource(
   plugin: SourceConnector,
   given?: readonly GivenOffset[],
 ): Promise<void> {
-  await using store = await services.stores.offsetsOf(name, properties)
+  await using store = await services.offsetsOf(name, properties)
   const offsets = given?.map(sourceOffsetOf) ?? (await store.all()).map(({ partition }) => ({ partition, offset: null }))
   await services.callPlugin(
     properties,
@@ -80,6 +81,7 @@ async function changeSource(
 async function changeSink(target: Target, plugin: SinkConnector, given?: readonly GivenOffset[]): Promise<void> {
   const { services, properties } = target
   const group = groupOf(target)
+  await services.accessOf(properties).checkGroup('admin', 'Read')
   await using admin = services.adminOf(properties)
   const offsets = given?.map(sinkOffsetOf) ?? (await groupOffsets(admin, group)).map((each) => ({ ...each, offset: null }))
   await services.callPlugin(

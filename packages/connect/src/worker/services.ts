@@ -10,8 +10,12 @@ import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
 import { PluginCatalog } from '../plugins/catalog.ts'
 import type { Installed } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
+import type { ConnectorOffsets } from '../storage/offset-state.ts'
 import { Stores } from '../storage/stores.ts'
+import { createIfMissing } from '../storage/topics.ts'
+import type { TopicSpec } from '../storage/topics.ts'
 import { sleepUntilAbort, within } from '../task/waiting.ts'
+import { ConnectorAccess } from './connector-access.ts'
 import { inPluginScope } from './plugin-scope.ts'
 import { WorkerLogs } from './worker-logs.ts'
 
@@ -60,9 +64,28 @@ export class Services {
 
   /** An admin with the settings of a connector. The caller closes it. */
   adminOf(properties: Properties): Admin {
-    return this.kafka.admin(
-      this.config.clientProperties('admin', properties, { 'client.id': `connector-adminclient-${properties['name']}` }),
-    )
+    const defaults = { 'client.id': `connector-adminclient-${properties['name']}` }
+    return this.kafka.admin(this.config.clientProperties('admin', properties, defaults, this.accessOf(properties).grants))
+  }
+
+  accessOf(properties: Properties): ConnectorAccess {
+    return new ConnectorAccess(this.config, this.world.clock, properties)
+  }
+
+  /** Creates a topic for a connector, unless it exists. */
+  async createTopic(properties: Properties, topic: TopicSpec): Promise<void> {
+    await using admin = this.adminOf(properties)
+    await createIfMissing(admin, topic, () => this.accessOf(properties).check('admin', 'Create', 'Topic', topic.name))
+  }
+
+  /** The offsets of a source connector. The caller disposes them. */
+  async offsetsOf(name: string, properties: Properties): Promise<ConnectorOffsets> {
+    const topic = properties['offsets.storage.topic']?.trim()
+    if (topic !== undefined && topic !== this.config.distributed?.['offset.storage.topic']) {
+      await this.accessOf(properties).check('consumer', 'Read', 'Topic', topic)
+      await this.accessOf(properties).check('producer', 'Write', 'Topic', topic)
+    }
+    return await this.stores.offsetsOf(name, properties)
   }
 
   contextOf(properties: Properties, signal: AbortSignal): PluginContext {
@@ -75,7 +98,7 @@ export class Services {
       world,
       signal,
       log,
-      kafkaProperties: config.connection,
+      kafkaProperties: config.pluginConnection(properties),
       sleep: (ms) => sleepUntilAbort(world.clock, ms, signal),
     }
   }

@@ -62,7 +62,8 @@ export class TaskRun implements Run {
       for (const topic of topics) this.#events.usedTopic(topic)
       this.#events.progressed()
     }
-    const parts = { services: this.#services, log: this.#log, connector, task, properties, link, moved }
+    const access = this.#services.accessOf(properties)
+    const parts = { services: this.#services, log: this.#log, connector, task, properties, access, link, moved }
     const driver: Driver = (this.#driver = plugins[0]?.kind === 'sink' ? new SinkDriver(parts, readsCommitted) : new SourceDriver(parts))
     link.serve(driver)
     this.refresh()

@@ -28,7 +28,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
     properties,
     workerProperties,
     plugins,
-    kafkaProperties: config.connection,
+    kafkaProperties: config.pluginConnection(properties),
     commitIntervalMs: source?.['transaction.boundary.interval.ms'] ?? config.values['offset.flush.interval.ms'],
     boundary: source?.['transaction.boundary'].toLowerCase(),
     readsCommitted: plugin.kind === 'sink' && plugin.readsCommitted === true,

@@ -1,5 +1,6 @@
 import type { LoggerLevels, World } from '@samsa/ports'
 import type { Properties } from '../api/settings.ts'
+import type { Ownership } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import type { Plugin } from '../plugins/plugin.ts'
 import type { RestOptions } from '../rest/rest-server.ts'
@@ -15,6 +16,8 @@ export interface WorkerOptions extends RestOptions {
    * module, or an object. A task that uses an object runs in this thread.
    */
   readonly plugins?: readonly (Plugin | string | URL)[]
+  /** Without it, connectors have all permissions of the worker. */
+  readonly ownership?: Ownership | undefined
   /** Standard error by default. */
   readonly logging?: LoggerLevels
   /** For a simulation, together with `task.isolation=none`. */

@@ -3,6 +3,7 @@ import { Cluster, clusterOptionsOf } from '@samsa/client'
 import { invalidValue } from '@samsa/config-value'
 import { createLogging } from '@samsa/node-runtime'
 import { messageOf } from '@samsa/stdx'
+import { withoutOwner } from '../config/owner.ts'
 import { CONVERTERS } from '../config/plugin-validation.ts'
 import { WorkerConfig } from '../config/worker-config.ts'
 import { GroupMembership } from '../group/group-membership.ts'
@@ -25,7 +26,11 @@ import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
 export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> {
-  const services = new Services(new WorkerConfig(options.mode, options.properties), options.logging ?? createLogging(), options.world)
+  const services = new Services(
+    new WorkerConfig(options.mode, options.properties, options.ownership),
+    options.logging ?? createLogging(),
+    options.world,
+  )
   const { config, stores, changes, kafka, world, log } = services
   await using starting = new AsyncDisposableStack()
   starting.defer(async () => {
@@ -63,7 +68,10 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
     get isLeader() {
       return membership.isLeader
     },
-    config: (name) => stores.configs.connectors.get(name)?.config,
+    config(name) {
+      const stored = stores.configs.connectors.get(name)
+      return stored && withoutOwner(stored.config)
+    },
     status: (name) => connectorStatus(services, name),
     putConnector: async (name, given, initialState) =>
       void (await putConnector(worker, name, () => ({ ...given, name }), { initialState })),

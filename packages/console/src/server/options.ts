@@ -30,6 +30,8 @@ export interface ConsoleCluster {
   readonly name: string
   /** The console's own identity. It writes the audit log, and without `login` it does everything. */
   readonly own: ClusterOptions
+  /** Writes the audit log in place of `own`, so that users who share that identity cannot. */
+  readonly auditor?: ClusterOptions | undefined
   readonly login?: ClusterLogin | undefined
   /** The identities as which the people of a role act, by its name. The others act as the console. */
   readonly roles?: ReadonlyMap<string, { readonly own: ClusterOptions; readonly web: Web }> | undefined

@@ -26,7 +26,7 @@ export class Site {
     this.clock = world.clock
     this.web = present(cluster.web ?? world.web, 'the world has the Web port')
     this.cookie = `session ${cluster.name}`
-    this.#own = new Clients(cluster.own, { ...cluster, web: this.web })
+    this.#own = new Clients(cluster.auditor ?? cluster.own, { ...cluster, web: this.web })
     this.#limits = new LoginLimits(world.clock)
     this.sessions = new Sessions({ ...cluster, web: this.web }, settings, world)
     this.audit = new AuditLog(this.#own, settings.auditTopic, logger)

@@ -68,7 +68,10 @@ export class Sessions {
       check === undefined ? { access: () => unrestricted } : await check(connection, authorization)
     const refused = (): never => refuse(401, 'The request has no valid login or ticket')
     const caller = (await authenticate()) ?? refused()
-    const clients = login === undefined ? this.own : await logIn(this.#options, httpCredentialOf(authorization) ?? refused(), authorization)
+    const clients =
+      login === undefined
+        ? this.#withoutCredential(caller, connection)
+        : await logIn(this.#options, httpCredentialOf(authorization) ?? refused(), authorization)
     const session = new Session(this.#clock, caller, clients, connection.remoteHost)
     this.#known.set(key, { session, authenticate, checkAtMs: this.#clock.monotonicMs() + this.#checkMs, failedChecks: 0 })
     session.lease.whenEnded(() => {
@@ -77,6 +80,13 @@ export class Sessions {
     })
     if (this.#isClosed) session.lease.end(new Refusal(503, 'The gateway is stopping'))
     return session
+  }
+
+  /** A certificate cannot be passed on, but the gateway of a node can impersonate its user. */
+  #withoutCredential({ user = 'ANONYMOUS' }: Caller<Permissions>, { remoteHost: host }: Connection): Clients {
+    const { cluster } = this.#options
+    if (cluster.impersonation === undefined) return this.own
+    return new Clients(this.#options, { ...cluster, impersonation: JSON.stringify({ principal: `User:${user}`, host }) })
   }
 
   async #checkAgain(known: Known): Promise<void> {

@@ -207,7 +207,7 @@ export class ServerAuthenticator implements Authenticator {
     }
     const attempt = this.#attempt()
     session.login = login
-    session.principal = { type: 'User', name: login.user }
+    if (session.impersonation === undefined) session.principal = { type: 'User', name: login.user }
     const credentialMs = Math.max(0, Math.floor((login.expiresAtMs ?? Infinity) - clock.nowMs()))
     const lifetimeMs = Math.min(credentialMs, maxSessionMs > 0 ? maxSessionMs : Infinity)
     this.#sessionEndMs = clock.monotonicMs() + lifetimeMs

@@ -4,10 +4,10 @@ import { Cluster } from '@samsa/client'
 import { addressText } from '@samsa/stdx'
 import type { Service, ServiceContext } from './service.ts'
 
-/** It has the identity of the node, so it never reads or logs the keys of records. */
+/** Its principal may not read records, so it does not look for hot keys. */
 export function start({ broker, facts, logger, properties }: ServiceContext): Service {
   const settings = balanceSettings(Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'enable')))
-  const cluster = new Cluster({ ...broker.clusterOf(facts, 'samsa-balance'), warn() {} })
+  const cluster = new Cluster({ ...broker.clusterOf(facts, 'balance'), warn() {} })
   const stopping = new AbortController()
   const balancer = new Balancer(cluster, {
     settings,

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import { unrestricted } from '@samsa/auth'
+import { servicePrincipal, unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
 import type { ClusterOptions } from '@samsa/client'
 import type { Authenticate } from '@samsa/http'
@@ -24,8 +24,8 @@ export class BrokerLink {
   readonly #exchanges = new Map<number, SaslExchange>()
   #lastExchangeId = 0
 
-  /** Connections with the identity of the node. Only those with TLS pass through the broker's thread. */
-  clusterOf({ forBrokers }: NodeFacts, clientId: string): ClusterOptions {
+  /** Connections with the principal of a service. Only those with TLS pass through the broker's thread. */
+  clusterOf({ forBrokers, hasServicePrincipals }: NodeFacts, service: string): ClusterOptions {
     const { world } = this
     const { saslMechanism: mechanism } = present(this.settings, 'the thread is configured')
     return {
@@ -33,7 +33,8 @@ export class BrokerLink {
         ? { ...world, network: { ...world.network, connect: this.sockets.connector('brokers') } }
         : world,
       bootstrapServers: addressText(forBrokers),
-      clientId,
+      clientId: `samsa-${service}`,
+      ...(hasServicePrincipals && { impersonation: JSON.stringify({ principal: servicePrincipal(service) }) }),
       ...(mechanism !== undefined && { sasl: { mechanism, authenticate: (exchange) => this.#logIn(exchange) } }),
     }
   }

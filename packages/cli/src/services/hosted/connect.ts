@@ -1,5 +1,6 @@
+import { servicePrincipal } from '@samsa/auth'
 import { loadWorkerTools, startWorker } from '@samsa/connect'
-import type { Properties } from '@samsa/connect'
+import type { Ownership, Properties } from '@samsa/connect'
 import { addressText } from '@samsa/stdx'
 import { defaultsOf } from '../../connect/worker-defaults.ts'
 import { CONNECT_GROUP } from '../catalog.ts'
@@ -22,16 +23,22 @@ export async function start({ broker, facts, properties: given }: ServiceContext
   })
   const { address, allowedHosts } = endpointOf(facts, 'connect')
   const opened = Promise.withResolvers<NonNullable<Service['accept']>>()
+  const connection = connectionOf(facts, given)
+  const ownership: Ownership = {
+    allows: (...question) => broker.link.call('allows', ...question),
+    clientConnection: 'impersonation' in connection ? clientConnectionOf(facts) : undefined,
+  }
   const worker = await startWorker({
     mode: 'distributed',
     properties: {
       ...defaultsOf(given['group.id'] ?? CONNECT_GROUP, given),
       ...SMALL_WORKER,
-      ...(!('bootstrap.servers' in given) && connectionOf(facts, given)),
+      ...connection,
       'connector.file.access': String(facts.hasLogins),
       ...given,
     },
     authenticate: broker.authenticate,
+    ownership: facts.hasAuthorizer ? ownership : undefined,
     logging: broker.logging,
     hosted: {
       endpoint: address,
@@ -44,13 +51,34 @@ export async function start({ broker, facts, properties: given }: ServiceContext
   return { accept: await opened.promise, failed: worker.failed, close: () => worker.stop() }
 }
 
-/** Tasks create their own clients, so they need the identity of the node as Kafka's keys. */
-function connectionOf({ forBrokers }: NodeFacts, given: Properties): Properties {
-  const { protocol, ssl } = forBrokers
-  if (protocol.startsWith('SASL') && !('sasl.mechanism' in given))
+/** The worker and its tasks create their own clients, so they need the node's connection as Kafka's keys. */
+function connectionOf({ forBrokers, hasAuthorizer, hasServicePrincipals }: NodeFacts, given: Properties): Properties {
+  if ('bootstrap.servers' in given) return {}
+  const connection = listenerProperties(forBrokers, /^ssl(Key|Trust|Endpoint)/)
+  if (forBrokers.protocol.startsWith('SASL')) {
+    if ('sasl.mechanism' in given) return connection
     throw new Error('The brokers need a login: set connect.sasl.mechanism, connect.sasl.username and connect.sasl.password')
+  }
+  const hasOwnCertificate = 'ssl.keystore.location' in given || 'ssl.keystore.key' in given
+  if (!hasAuthorizer || hasOwnCertificate) return connection
+  if (!hasServicePrincipals)
+    throw new Error(
+      'With services.impersonation.enable=false, Connect needs its own user: set connect.bootstrap.servers and its credentials',
+    )
+  return { ...connection, impersonation: JSON.stringify({ principal: servicePrincipal('connect') }) }
+}
+
+/** The address of a listener, with those of its TLS settings whose names match. */
+function listenerProperties(listener: NodeFacts['forClients'], sslNames: RegExp): Properties {
+  const { protocol, ssl } = listener
   const stores = Object.entries(protocol.endsWith('SSL') ? ssl : {})
-    .filter(([name, value]) => /^ssl(Key|Trust|Endpoint)/.test(name) && value !== undefined)
+    .filter(([name, value]) => sslNames.test(name) && value !== undefined)
     .map(([name, value]) => [name.replaceAll(/[A-Z]/g, '.$&').toLowerCase(), String(value)])
-  return { 'bootstrap.servers': addressText(forBrokers), 'security.protocol': protocol, ...Object.fromEntries(stores) }
+  return { 'bootstrap.servers': addressText(listener), 'security.protocol': protocol, ...Object.fromEntries(stores) }
+}
+
+/** Connectors with their own credentials use the listener for clients, and never get the key of the node. */
+function clientConnectionOf({ forClients }: NodeFacts): Properties {
+  const [mechanism = 'GSSAPI'] = forClients.mechanisms
+  return { ...listenerProperties(forClients, /^ssl(Trust|Endpoint)/), 'sasl.mechanism': mechanism }
 }

@@ -18,7 +18,8 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
   } = properties
   const cluster: ConsoleCluster = {
     name: facts.properties.get('monitor.cluster.name') ?? 'local',
-    own: broker.clusterOf(facts, 'samsa-console'),
+    own: broker.clusterOf(facts, 'console-users'),
+    auditor: broker.clusterOf(facts, 'console'),
     lendsIdentity: facts.hasLogins || facts.hasAuthorizer,
     registryUrl,
     ksqlUrl: ksqlUrl || undefined,

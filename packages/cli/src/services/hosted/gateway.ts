@@ -10,7 +10,7 @@ export function start({ broker, facts, logger, properties }: ServiceContext): Se
   const mustEncrypt = facts.forClients.protocol === 'SASL_SSL'
   const url = givenUrl === undefined ? facts.addresses.registry?.url : checkedUrl('gateway.schema.registry.url', givenUrl, mustEncrypt)
   const gateway = new Gateway({
-    cluster: broker.clusterOf(facts, 'samsa-gateway'),
+    cluster: broker.clusterOf(facts, 'gateway'),
     authenticate: broker.authenticate,
     allowedHosts: endpointOf(facts, 'gateway').allowedHosts,
     registry: url === undefined ? undefined : { url, web },

@@ -5,7 +5,7 @@ import type { Service, ServiceContext } from './service.ts'
 export function start({ broker, facts, logger, properties }: ServiceContext): Service {
   const { authenticate, logging } = broker
   const config = Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'authentication.method'))
-  const monitor = new Monitor({ cluster: broker.clusterOf(facts, 'samsa-monitor'), config, logger })
+  const monitor = new Monitor({ cluster: broker.clusterOf(facts, 'monitor'), config, logger })
   const api = new MonitorApi(monitor, { authenticate, logging, allowedHosts: endpointOf(facts, 'monitor').allowedHosts })
   return {
     reports: monitor,

@@ -9,7 +9,7 @@ export function start({ broker, facts, logger }: ServiceContext): Service {
     allowedHosts,
   } = endpointOf(facts, 'registry')
   const registry = new Registry({
-    cluster: broker.clusterOf(facts, 'samsa-registry'),
+    cluster: broker.clusterOf(facts, 'registry'),
     network: { ...broker.world.network, connect: broker.sockets.connector('http') },
     address: { scheme, host, port },
     authenticate: broker.authenticate,

@@ -297,4 +297,6 @@ export interface SecuritySettings {
   readonly saslOauthbearerTokenEndpointUrl?: Keys['saslOauthbearerTokenEndpointUrl']
   /** The URL from which the client requests tokens. Default: none. */
   readonly 'sasl.oauthbearer.token.endpoint.url'?: Keys['sasl.oauthbearer.token.endpoint.url']
+  /** Only for a node of Samsa: the principal, as JSON, whose permissions replace its own after authentication. Hosted services and connectors use it. Default: none. */
+  readonly impersonation?: Keys['impersonation']
 }

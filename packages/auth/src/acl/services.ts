@@ -1,0 +1,94 @@
+// The principals of the services that a node hosts, their built-in permissions, and the resources
+// that hold their state (SECURITY.md).
+import { CLUSTER_NAME } from './acl.ts'
+import type { Operation, ResourceType } from './acl.ts'
+
+/** No credential authenticates a principal of this type. Only a node can impersonate one. */
+export const SERVICE_PREFIX = 'Service:'
+
+/** A topic, group or transactional id to which only an ACL with its name gives access. */
+export interface ReservedResource {
+  /** The principal that may do everything with it. */
+  readonly owner: string
+  readonly type: ResourceType
+  readonly name: string
+}
+
+/** Permissions that need no ACL. No operation implies another, and a DENY entry overrides them. */
+export interface Grant {
+  readonly type: ResourceType
+  readonly name: string
+  readonly isPrefix?: boolean
+  readonly operations: readonly Operation[]
+}
+
+/** `Service:samsa-registry` for `registry`. Quotas know it by the name after the colon. */
+export function servicePrincipal(service: string): string {
+  return `${SERVICE_PREFIX}samsa-${service}`
+}
+
+/** The resources of a service, from their names by type. */
+export function reservedFor(service: string, names: Partial<Record<ResourceType, readonly string[]>>): ReservedResource[] {
+  const owner = servicePrincipal(service)
+  const types = ['Topic', 'Group', 'TransactionalId'] as const
+  return types.flatMap((type) => (names[type] ?? []).map((name) => ({ owner, type, name })))
+}
+
+/**
+ * Names that only Samsa uses. They are reserved even while no node hosts their service, so that
+ * nobody can prepare its state before it starts, or read its secrets after it has stopped.
+ */
+export const ALWAYS_RESERVED: readonly ReservedResource[] = [
+  ...reservedFor('connect', {
+    Topic: ['_samsa-connect-configs', '_samsa-connect-offsets', '_samsa-connect-status'],
+    Group: ['_samsa-connect'],
+    TransactionalId: ['connect-cluster-_samsa-connect'],
+  }),
+  ...reservedFor('console', { Topic: ['_console-audit'] }),
+  ...reservedFor('monitor', { Topic: ['_samsa-monitor'] }),
+  ...reservedFor('delays', { Topic: ['_samsa-delays'], Group: ['_samsa-delays'] }),
+  ...reservedFor('balance', { Topic: ['_samsa_balance'] }),
+]
+
+const onCluster = (...operations: Operation[]): Grant => ({ type: 'Cluster', name: CLUSTER_NAME, operations })
+const onEvery = (type: ResourceType, ...operations: Operation[]): Grant => ({ type, name: '', isPrefix: true, operations })
+
+/** What a service needs besides its own resources. The registry, Connect and the console need nothing. */
+const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
+  // It reads the quotas.
+  [servicePrincipal('gateway'), [onCluster('DescribeConfigs')]],
+  // It reads the timestamps of records, and the commits in __consumer_offsets.
+  [servicePrincipal('monitor'), [onEvery('Topic', 'Describe', 'Read'), onEvery('Group', 'Describe')]],
+  // It reads which topics have delays.
+  [servicePrincipal('delays'), [onCluster('DescribeConfigs')]],
+  // It moves replicas, and sets their throttles.
+  [
+    servicePrincipal('balance'),
+    [
+      onCluster('Describe', 'Alter', 'DescribeConfigs', 'AlterConfigs'),
+      onEvery('Topic', 'Describe', 'DescribeConfigs', 'AlterConfigs'),
+      onEvery('Group', 'Describe'),
+    ],
+  ],
+])
+
+const ON_DELAYED_TOPIC: readonly Operation[] = ['Read', 'Write', 'Describe', 'DescribeConfigs']
+const ON_QUEUE: readonly Operation[] = [...ON_DELAYED_TOPIC, 'Create', 'Alter', 'Delete']
+
+/** The built-in permissions of a principal. Those of the scheduler follow the topics that have delays. */
+export function serviceGrants(principal: string, topicsByQueue: ReadonlyMap<string, string>): Grant[] {
+  const grants = [...(SERVICE_GRANTS.get(principal) ?? [])]
+  if (principal !== servicePrincipal('delays')) return grants
+  for (const [queue, topic] of topicsByQueue) {
+    grants.push({ type: 'Topic', name: queue, operations: ON_QUEUE })
+    grants.push({ type: 'Topic', name: topic, operations: ON_DELAYED_TOPIC })
+  }
+  return grants
+}
+
+export function isGranted(grants: readonly Grant[], operation: Operation, type: ResourceType, name: string): boolean {
+  return grants.some((grant) => {
+    const matches = grant.isPrefix === true ? name.startsWith(grant.name) : name === grant.name
+    return matches && grant.type === type && grant.operations.includes(operation)
+  })
+}

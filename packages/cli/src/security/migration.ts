@@ -1,0 +1,16 @@
+import { validConfiguration } from '../configuration.ts'
+import { editProperties } from '../properties-file.ts'
+import type { Terminal } from '../terminal.ts'
+import { ADMIN, lacksMigration, MIGRATION } from './secure-settings.ts'
+
+/** Updates the files that an earlier version has secured, and says what is left to do. The nodes may be running. */
+export function migrate(terminal: Terminal, files: readonly string[]): void {
+  const outdated = files.filter((file) => lacksMigration(validConfiguration(file)))
+  if (outdated.length === 0) return
+  for (const file of outdated) editProperties(file, MIGRATION)
+  terminal.err(
+    `Migrated ${outdated.join(', ')}. After the next start, connectors without an owner run with the permissions of ${ADMIN}.\n` +
+      'Until this version, users with a wildcard grant could add connectors and read their secrets. If there were such users, review the\n' +
+      'connectors before that start, and replace secrets and keys: see "Nodes that an earlier version has secured" in docs/security.md.\n',
+  )
+}

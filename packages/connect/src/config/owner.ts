@@ -1,0 +1,36 @@
+// The owner of a connector is the user who wrote its configuration last. It is stored as one of its
+// keys, so that every task's configuration stays bound to the user who wrote it.
+import { parseImpersonation } from '@samsa/auth'
+import type { Impersonation, Operation, ResourceType } from '@samsa/auth'
+import type { Identity } from '@samsa/http'
+
+const OWNER_KEY = 'samsa.owner'
+
+export type Owner = Pick<Impersonation, 'principal' | 'host'>
+
+/** Keeps connectors without credentials of their own within the permissions of their owners. */
+export interface Ownership {
+  /** Decides by the cluster's ACLs. The worker asks where it cannot impersonate the owner. */
+  allows(owner: Owner, operation: Operation, type: ResourceType, name: string): Promise<boolean>
+  /** The listener for connectors with their own credentials, as Kafka's keys. By default it is the worker's. */
+  readonly clientConnection?: Readonly<Record<string, string>> | undefined
+}
+
+type Config<Value> = Readonly<Record<string, Value>>
+
+/** Replaces the owner that the configuration claims. */
+export function withOwner<Value>(config: Config<Value>, caller: Identity | undefined): Config<Value | string> {
+  if (caller === undefined) return withoutOwner(config)
+  const owner: Owner = { principal: `User:${caller.user}`, host: caller.host }
+  // A name must not be read as the variable of a config provider.
+  return { ...config, [OWNER_KEY]: JSON.stringify(owner).replaceAll('$', '\\u0024') }
+}
+
+export function withoutOwner<Value>({ [OWNER_KEY]: _owner, ...config }: Config<Value>): Config<Value> {
+  return config
+}
+
+export function storedOwner(config: Config<string | null>): Owner | undefined {
+  const owner = parseImpersonation(config[OWNER_KEY] ?? '')
+  return owner && { principal: owner.principal, host: owner.host }
+}

@@ -22,7 +22,9 @@ export interface RouteParts extends Context {
   readonly metrics: () => string
 }
 
-const ROUTES = [
+/** Nothing else is served. */
+export const ROUTES = [
+  'GET /',
   'GET /topics/TOPIC/events',
   'GET /topics/TOPIC/partitions/N/events',
   'POST /topics/TOPIC/records',
@@ -30,6 +32,7 @@ const ROUTES = [
   'POST /tickets',
   'GET /metrics',
 ]
+const KNOWN_ROUTE = new RegExp(`^(${ROUTES.join('|').replaceAll(/\/(TOPIC|N)\b/g, '/[^/]+')})$`)
 const MAX_RECORDS = 10_000
 
 /** Does not reject. */
@@ -64,6 +67,7 @@ export function refusalReply(refusal: Refusal, fields: object = {}): Reply {
 async function serve(parts: RouteParts, request: IncomingMessage, connection: Connection): Promise<ServerReply> {
   const { path, query } = targetOf(request)
   const line = `${request.method} ${path}`
+  if (!KNOWN_ROUTE.test(line)) refuse(404, `There is no such route. The routes are ${ROUTES.join(', ')}`)
   if (line === 'GET /') return json({ message: 'Samsa gateway', routes: ROUTES })
   if (line === 'GET /ws') refuse(426, 'This path needs a WebSocket')
   const grant = await grantOf(parts, request, connection)
@@ -74,7 +78,6 @@ async function serve(parts: RouteParts, request: IncomingMessage, connection: Co
     if (topic !== undefined) return await stream(parts, grant, request, { ...parametersIn(query, STREAM_NAMES), topic, partition })
     const [, target] = /^POST \/topics\/([^/]+)\/records$/.exec(line) ?? []
     if (target !== undefined) return await post(parts, grant, request, { ...parametersIn(query, FORMAT_NAMES), topic: target })
-    if (line !== 'POST /tickets' && line !== 'GET /metrics') refuse(404, `There is no such route. The routes are ${ROUTES.join(', ')}`)
     if (grant !== grant.session) refuse(403, 'A ticket is only for records')
     if (line === 'POST /tickets') return json(parts.tickets.issue(grant.session, await bodyOf(parts, request)))
     if (!grant.session.caller.access().allows('Describe', 'Cluster', CLUSTER_NAME)) refuse(403, 'The metrics need Describe on the cluster')

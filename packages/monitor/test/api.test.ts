@@ -42,7 +42,8 @@ test('the API checks sites, logins, permissions and bodies', () =>
   Shop.run(async (shop) => {
     const send = await shop.serve(await shop.monitor(), {
       allowedHosts: ['client0'],
-      authenticate: async (_, allowed) => (allowed === undefined ? undefined : { access: () => ({ allows: (need) => need === allowed }) }),
+      authenticate: async (_, allowed) =>
+        allowed === undefined ? undefined : { access: () => ({ allows: (need) => need === allowed, has: () => false }) },
     })
     const silence = { group: 'a', durationMs: 1000 }
     const cases: [number, ...Parameters<typeof send>][] = [

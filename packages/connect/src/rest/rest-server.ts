@@ -20,6 +20,8 @@ import type { Call, Need, Route, Routes } from './route.ts'
 import type { Serve, SharedListeners } from './shared-listeners.ts'
 import { adminRoutes, workerRoutes } from './worker-routes.ts'
 
+const MAIN_ROUTES = { ...workerRoutes, ...connectorRoutes, ...internalRoutes }
+export const ALL_ROUTES = { ...MAIN_ROUTES, ...adminRoutes }
 const MAX_BODY_BYTES = 16 * 1024 * 1024
 
 export interface RestOptions {
@@ -91,7 +93,7 @@ export class RestServer {
         endpoints: listen(serve),
         close: () => this.#closeListeners(),
       }))
-    const routes = { ...workerRoutes, ...connectorRoutes, ...internalRoutes, ...(adminListeners === null && adminRoutes) }
+    const routes = adminListeners === null ? ALL_ROUTES : MAIN_ROUTES
     for (const text of adminListeners ?? []) await this.#listen('admin.listeners', text, serving(adminRoutes))
     if (hosted === undefined) return await listen(serving(routes))
     const server = this.#serverOf(hosted.endpoint.scheme, serving(routes), hosted.allowedHosts)

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { readBody } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
-import { messageOf, ownValue } from '@samsa/stdx'
+import { messageOf, ownValue, present } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { SessionInfo, SetupApi } from '../api/api.ts'
 import { Cookies } from '../login/cookies.ts'
@@ -23,6 +23,9 @@ const MAX_LOGIN_BYTES = 4096
 const MAX_STREAMS = 32
 const MAX_STREAMS_OF_USER = 8
 const SETUP_OPERATIONS: readonly (keyof SetupApi)[] = ['configuredClusters', 'tryCluster', 'saveCluster', 'deleteCluster']
+const SESSION_OPERATIONS = ['session', 'logIn', 'logOut', 'oidc/start', 'oidc/callback']
+/** Nothing else is served under /api. */
+export const API_NAMES: readonly string[] = [...SESSION_OPERATIONS, ...SETUP_OPERATIONS, ...Object.keys(operations)]
 const LOGIN = v.strictObject({ user: nonEmpty, password: nonEmpty })
 
 /** The path of every request under /api: cluster, session, input, read-only mode, operation, audit log. */
@@ -51,6 +54,7 @@ export class ApiRouter {
 
   async serve(request: IncomingMessage, url: URL, host: string): Promise<ServerReply> {
     const name = url.pathname.slice('/api/'.length)
+    if (!API_NAMES.includes(name)) refuse(404, `There is no operation ${name}`)
     const cookies = new Cookies(request.headers, this.#isHttps)
     if (name === 'oidc/start' || name === 'oidc/callback')
       return await this.#oidcStep(url, cookies, host).catch((error: unknown) =>
@@ -77,7 +81,7 @@ export class ApiRouter {
   }
 
   async #call(name: string, request: IncomingMessage, site: Site, session: Session, host: string): Promise<ServerReply> {
-    const operation = ownValue<Operation<unknown, unknown>>(operations, name) ?? refuse(404, `There is no operation ${name}`)
+    const operation = present(ownValue<Operation<unknown, unknown>>(operations, name), 'the name is that of an operation')
     const input = parseInput(operation.input, await readBody(request, MAX_BODY_BYTES))
     const { user, role, clients } = session
     const run = async (): Promise<unknown> => {

@@ -14,7 +14,7 @@ import { reportRoutes } from './report-routes.ts'
 import { refusal } from './route.ts'
 import type { Answer, Call } from './route.ts'
 
-type Permissions = Pick<Access, 'allows' | 'changed'>
+type Permissions = Pick<Access, 'allows' | 'has' | 'changed'>
 
 export interface MonitorApiOptions {
   /** Without it every client may do everything. With it, reading needs Describe on the cluster, and a change needs Alter. */
@@ -27,7 +27,16 @@ export interface MonitorApiOptions {
 
 const ROUTES = { ...burrowRoutes, ...configRoutes, ...reportRoutes }
 const ROUTER = new Router(ROUTES)
-const INDEX = { message: 'Samsa lag monitor', routes: [...Object.keys(ROUTES), 'GET /metrics'] }
+/** For health checks, which need no credentials. */
+const PROBES = new Map<string, (monitor: Monitor) => Reply>([
+  ['/burrow/admin', () => text(200, 'GOOD')],
+  ['/burrow/admin/ready', ({ watched }) => (watched.updatedAtMs === undefined ? text(503, 'STARTING') : text(200, 'READY'))],
+])
+const PAGES = new Map<string, (monitor: Monitor) => Reply | Answer>([
+  ['/', () => ({ message: 'Samsa lag monitor', routes: ROUTE_NAMES })],
+  ['/metrics', (monitor) => text(200, lagMetrics(monitor), 'text/plain; version=0.0.4')],
+])
+export const ROUTE_NAMES: readonly string[] = [...Object.keys(ROUTES), ...[...PAGES.keys(), ...PROBES.keys()].map((path) => `GET ${path}`)]
 const MAX_BODY_BYTES = 16 * 1024
 
 /** Burrow's HTTP API, `/metrics` and the monitor's own reports, on the connections that it is given. */
@@ -67,8 +76,8 @@ export class MonitorApi {
   async #serve(path: string, request: IncomingMessage, connection: Connection): Promise<Reply | Answer> {
     const monitor = this.#monitor
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '')
-    if (path === '/burrow/admin') return text(200, 'GOOD')
-    if (path === '/burrow/admin/ready') return monitor.watched.updatedAtMs === undefined ? text(503, 'STARTING') : text(200, 'READY')
+    const probe = PROBES.get(path)
+    if (probe !== undefined) return probe(monitor)
 
     const access = this.#logins === undefined ? unrestricted : await this.#logins.permissionsOf(connection, request.headers.authorization)
     const need = method === 'GET' ? 'Describe' : 'Alter'
@@ -76,13 +85,17 @@ export class MonitorApi {
     if (!access.allows(need, 'Cluster', CLUSTER_NAME)) return refusal(403, `The request needs the permission ${need} on the cluster`)
 
     await monitor.ready
-    if (path === '/') return INDEX
-    if (path === '/metrics') return text(200, lagMetrics(monitor), 'text/plain; version=0.0.4')
+    const page = PAGES.get(path)
+    if (page !== undefined) return page(monitor)
     const resource = ROUTER.find(segmentsOf(path))
     const route = resource?.methods.get(method)
     if (resource === undefined || route === undefined) return json(404, { error: true, message: 'invalid request type', result: {} })
     const body = method === 'POST' ? await objectIn(request) : {}
-    const answer = await route({ ...monitor.watched, monitor, logging: this.#logging, body }, ...Object.values(resource.parameters))
+    const mayRead = (topic: string): boolean => access.has('Read', 'Topic', topic)
+    const answer = await route(
+      { ...monitor.watched, monitor, logging: this.#logging, body, mayRead },
+      ...Object.values(resource.parameters),
+    )
     if (need === 'Alter' && answer['error'] !== true) access.changed?.(`lag monitor: ${method} ${path} ${JSON.stringify(body)}`)
     return answer
   }

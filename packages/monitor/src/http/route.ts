@@ -4,6 +4,8 @@ import type { Monitor, Watched } from '../monitor.ts'
 export interface Call extends Watched {
   readonly monitor: Monitor
   readonly logging: LoggerLevels | undefined
+  /** Whether the caller has Read on the topic. */
+  readonly mayRead: (topic: string) => boolean
   /** The JSON object in the request; empty without a body. */
   readonly body: Readonly<Record<string, unknown>>
 }

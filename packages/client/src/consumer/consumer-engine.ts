@@ -5,7 +5,7 @@ import { GroupMembership } from '../group/group-membership.ts'
 import type { GroupMember, GroupMembershipOperation } from '../group/group-member.ts'
 import { GroupOffsets } from '../group/group-offsets.ts'
 import { Commits } from './positions/commits.ts'
-import { ConsumerStateError } from './consumer-errors.ts'
+import { CommitFailedError, ConsumerStateError, RebalanceInProgressError } from './consumer-errors.ts'
 import type { ConsumerValues } from './consumer-config.ts'
 import { statusOf } from './consumer-status.ts'
 import type { Warn } from './consumer-warnings.ts'
@@ -47,6 +47,9 @@ export interface Reader {
 const LONGEST_WAIT_MS = 60_000
 /** While there are buffered records, a loop never waits, and timers and sockets do not run. After this time the engine yields to them, so that heartbeats continue. */
 const TURN_MS = 4
+/** Reading the clock costs more than a fast record does. While records take less than `FAST_RECORD_MS`, it is read once for up to this many. */
+const MAX_STRIDE = 32
+const FAST_RECORD_MS = 0.01
 
 /**
  * Kafka's ClassicKafkaConsumer: creates the parts of a consumer and drives them with each poll: process rebalances, find positions, commit, fetch, return
@@ -77,6 +80,8 @@ export class ConsumerEngine {
   #lastPollAtMs = -1
   /** When timers and sockets could run last. */
   #turnAtMs: number
+  /** The records between two readings of the clock: how many, how many of them are left, and when the first began. */
+  readonly #stride = { length: 1, left: 1, startMs: 0 }
   /** When records were returned last, on the monotonic clock. */
   #idleSinceMs: number
 
@@ -183,6 +188,34 @@ export class ConsumerEngine {
     return this.nowMs - this.#turnAtMs > TURN_MS
   }
 
+  /** Counts a record and returns `isTurnDue`. It is cheap enough for every record. */
+  isTurnDueAfterRecord(): boolean {
+    const stride = this.#stride
+    if (--stride.left > 0) return false
+    const { nowMs } = this
+    const isFast = nowMs - stride.startMs < stride.length * FAST_RECORD_MS
+    stride.left = stride.length = isFast ? Math.min(2 * stride.length, MAX_STRIDE) : 1
+    stride.startMs = nowMs
+    return nowMs - this.#turnAtMs > TURN_MS
+  }
+
+  /** See `Consumer.keepAlive`. */
+  keepAlive(): Promise<void> | undefined {
+    this.ownership.activity++
+    const { member } = this
+    if (member === undefined) return undefined
+    return this.isTurnDueAfterRecord() || needsPoll(member) ? this.#checkMembership(member) : undefined
+  }
+
+  async #checkMembership(member: GroupMember): Promise<void> {
+    await this.turn()
+    await member.heartbeatIfDue()
+    if (!needsPoll(member)) return
+    throw member.isMember
+      ? new RebalanceInProgressError('The group is rebalancing. Commit the records that are processed, and poll.')
+      : new CommitFailedError('The consumer is no longer a member of its group. Poll to join again.')
+  }
+
   /** Lets timers and sockets run. */
   async turn(): Promise<void> {
     await sleep(this.cluster.world.clock, 0)
@@ -272,6 +305,10 @@ export class ConsumerEngine {
     const longestMs = Math.min(LONGEST_WAIT_MS, this.settings.maxPollIntervalMs / 2)
     return Math.max(1, Math.min(longestMs, (this.member?.wakeAtMs() ?? Infinity) - this.nowMs))
   }
+}
+
+function needsPoll(member: GroupMember): boolean {
+  return member.wantsAttention || member.isRebalancing
 }
 
 function isReadCommitted(settings: ConsumerValues): boolean {

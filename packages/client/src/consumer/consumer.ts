@@ -323,6 +323,15 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     this.#engine.fetcher.recycle(held)
   }
 
+  /**
+   * For frameworks that work through a large batch: reports progress, so that `max.poll.interval.ms` starts again, and lets a due heartbeat through.
+   * Returns undefined if there is nothing to wait for. Rejects with RebalanceInProgressError, or with CommitFailedError if the consumer is no longer a
+   * member: the caller must then seek to its first unprocessed record, and poll.
+   */
+  keepAlive(): Promise<void> | undefined {
+    return this.#engine.keepAlive()
+  }
+
   async partitionsFor(topic: string, options: OperationOptions = {}): Promise<readonly PartitionMetadata[]> {
     const autoCreate = this.#engine.settings.allowAutoCreateTopics
     return (await this.#engine.cluster.topic(topic, { ...options, autoCreate })).partitions

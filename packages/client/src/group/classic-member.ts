@@ -1,3 +1,4 @@
+import { endsWithin } from '@samsa/ports'
 import {
   HeartbeatRequest,
   HeartbeatResponse,
@@ -53,6 +54,8 @@ export class ClassicMember implements GroupMember {
   readonly #inbox: (ClassicEffect & { do: 'prepare' | 'install' })[] = []
   #failure: unknown
   readonly #timer: MemberTimer
+  /** The last heartbeat, until `heartbeatIfDue` waits for it. */
+  #lastHeartbeat: Promise<void> | undefined
   #isClosed = false
   /** When the state changed last, on the monotonic clock. */
   #stateSinceMs: number
@@ -80,7 +83,9 @@ export class ClassicMember implements GroupMember {
   }
 
   get wantsAttention(): boolean {
-    return this.#failure !== undefined || this.#inbox.length > 0 || this.#core.wantsPoll(this.#nowMs)
+    if (this.#failure !== undefined || this.#inbox.length > 0) return true
+    // `keepAlive` asks for every record, so the clock is only read when it matters.
+    return this.#core.rejoinReason !== undefined && this.#core.wantsPoll(this.#nowMs)
   }
 
   get #nowMs(): number {
@@ -111,6 +116,13 @@ export class ClassicMember implements GroupMember {
     }
     const thrown = this.#host.takeListenerError()
     if (thrown !== undefined) throw thrown
+  }
+
+  async heartbeatIfDue(): Promise<void> {
+    this.#tick()
+    const heartbeat = this.#lastHeartbeat
+    this.#lastHeartbeat = undefined
+    if (heartbeat !== undefined) await endsWithin(this.#cluster.world.clock, this.#settings.heartbeatIntervalMs, heartbeat)
   }
 
   subscriptionChanged(): void {
@@ -237,7 +249,7 @@ export class ClassicMember implements GroupMember {
         void this.#sync(effect)
         break
       case 'heartbeat':
-        void this.#heartbeat()
+        this.#lastHeartbeat = this.#heartbeat()
         break
       case 'leave':
         void this.#leave(effect.memberId, effect.reason, this.#cluster.requestTimeoutMs)

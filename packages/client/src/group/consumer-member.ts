@@ -1,3 +1,4 @@
+import { endsWithin } from '@samsa/ports'
 import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, errors } from '@samsa/protocol'
 import { comparePartitions } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
@@ -32,6 +33,8 @@ export class ConsumerMember implements GroupMember {
   readonly meters = { heartbeats: 0, lastHeartbeatAtMs: -1, heartbeatLatencyMaxMs: 0, joins: 0 }
   #failure: unknown
   readonly #timer: MemberTimer
+  /** The last heartbeat, until `heartbeatIfDue` waits for it. */
+  #lastHeartbeat: Promise<void> | undefined
   #isClosed = false
   #stateSinceMs: number
   #lastState = ''
@@ -88,6 +91,13 @@ export class ConsumerMember implements GroupMember {
     if (failure !== undefined) throw failure
     const thrown = this.#host.takeListenerError()
     if (thrown !== undefined) throw thrown
+  }
+
+  async heartbeatIfDue(): Promise<void> {
+    this.#tick()
+    const heartbeat = this.#lastHeartbeat
+    this.#lastHeartbeat = undefined
+    if (heartbeat !== undefined) await endsWithin(this.#cluster.world.clock, this.#settings.heartbeatIntervalMs, heartbeat)
   }
 
   subscriptionChanged(): void {
@@ -187,7 +197,7 @@ export class ConsumerMember implements GroupMember {
         this.#inbox.push(effect)
         break
       case 'heartbeat':
-        void this.#heartbeat(effect.request)
+        this.#lastHeartbeat = this.#heartbeat(effect.request)
         break
       case 'forget-coordinator':
         this.#coordinator.forget()

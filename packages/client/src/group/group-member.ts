@@ -22,6 +22,8 @@ export interface GroupMember extends Identities {
   readonly wantsAttention: boolean
   /** When `attend` must be called again, on the monotonic clock. */
   wakeAtMs(): number | undefined
+  /** Sends a heartbeat if one is due. Waits for its response, for at most the heartbeat interval. Never rejects. */
+  heartbeatIfDue(): Promise<void>
   subscriptionChanged(): void
   /** The metadata was refreshed. The leader of a classic group checks whether the group must rebalance. */
   topicsChanged(): void

@@ -8,6 +8,7 @@ import type { RunSettings } from './settings.ts'
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded, KafkaJSProtocolError } from '../errors/errors.ts'
 import type { Instrumentation } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
+import { needsRejoin, translateMembership } from './rejoin-errors.ts'
 import { ResolvedOffsets, offsetsFrom, offsetsOf } from './resolved-offsets.ts'
 import { RetryTimes } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
@@ -124,7 +125,9 @@ export class ConsumerLoop {
   ): Promise<void> {
     if (list.length === 0) return
     const { native, instrumentation, groupId } = this.#options
-    await native.commitSync(list)
+    await native.commitSync(list).catch((error: unknown) => {
+      throw translateMembership(error)
+    })
     this.offsets.committed(list)
     instrumentation.emit(consumerEvents.COMMIT_OFFSETS, { ...this.#member(), groupId, ...offsetsOf(list) })
   }
@@ -179,7 +182,7 @@ export class ConsumerLoop {
         if (from === undefined && position >= 0) this.#starts.set(key, position)
         else if (from !== undefined && position > from) await this.#handleFiltered(place, from, position)
       }
-      this.#heartbeat()
+      this.#emitHeartbeat()
     } catch (error) {
       logger.debug('Could not resolve the offsets of an empty batch', { error: String(error) })
     } finally {
@@ -196,7 +199,7 @@ export class ConsumerLoop {
       if (native.assignment().every(({ topic, partition }) => isPaused(topic, partition))) {
         instrumentation.emit(consumerEvents.FETCH_START, { nodeId: NO_NODE })
         instrumentation.emit(consumerEvents.FETCH, { numberOfBatches: 0, duration: maxWaitMs, nodeId: NO_NODE })
-        this.#heartbeat()
+        this.#emitHeartbeat()
       }
       this.#idle()
     })
@@ -309,16 +312,33 @@ export class ConsumerLoop {
     if (this.#busy.size >= concurrency) await Promise.race(this.#busy.values())
   }
 
+  /** A rebalance ends the batch early. The next poll joins the group. */
   async #handle(records: PartitionRecords): Promise<void> {
+    const seeks = this.#seeksOf(partitionName(records))
+    const seeksBefore = seeks.count
+    const isStale = (): boolean => seeks.count !== seeksBefore
+    let isOver = false
+    try {
+      await this.#handleBatch(records, isStale, async () => {
+        // A program may keep this function and call it from a timer.
+        if (!isOver) await this.#heartbeat()
+      })
+    } catch (error) {
+      if (!needsRejoin(error)) throw error
+      // The native consumer does not know of an error that a transaction has received.
+      if (!isStale()) this.#options.native.enforceRebalance('the group is rebalancing')
+    } finally {
+      isOver = true
+    }
+  }
+
+  async #handleBatch(records: PartitionRecords, isStale: () => boolean, heartbeat: () => Promise<void>): Promise<void> {
     const { config, instrumentation } = this.#options
     const batch = config.eachMessage === undefined ? new KafkaJsBatch(records) : new BatchOffsets(records)
     const { topic, partition } = batch
     const key = partitionName(batch)
-    const seeks = this.#seeksOf(key)
-    const seeksBefore = seeks.count
     const first = batch.firstOffset()
     if (first !== null && !this.#first.has(key)) this.#first.set(key, Number(first))
-    const isStale = (): boolean => seeks.count !== seeksBefore
     const facts = {
       topic,
       partition,
@@ -333,14 +353,15 @@ export class ConsumerLoop {
     instrumentation.emit(consumerEvents.START_BATCH_PROCESS, facts)
     try {
       if (batch.isEmpty()) this.offsets.resolve(topic, partition, batch.nextOffset - 1)
-      else if (config.eachMessage !== undefined) await this.#eachMessage(records, isStale)
-      else if (config.eachBatch !== undefined && batch instanceof KafkaJsBatch) await this.#eachBatch(batch, isStale)
+      else if (config.eachMessage !== undefined) await this.#eachMessage(records, isStale, heartbeat)
+      else if (config.eachBatch !== undefined && batch instanceof KafkaJsBatch) await this.#eachBatch(batch, isStale, heartbeat)
     } catch (error) {
       // This is also needed if no message was handled yet: a group without an offset would start at the end and miss the message that failed.
       if (!isStale() && first !== null && this.offsets.next(topic, partition) === undefined)
         this.offsets.resolve(topic, partition, Number(first) - 1)
-      await this.#commitIfAuto()
+      // The seek comes first: if the commit fails, the rest of the batch must not be skipped.
       if (!isStale()) this.#seekNow(batch, this.offsets.next(topic, partition) ?? Number(batch.firstOffset()))
+      await this.#commitIfAuto()
       throw error
     }
     instrumentation.emit(consumerEvents.END_BATCH_PROCESS, { ...facts, duration: clock.nowMs() - startedMs })
@@ -348,11 +369,11 @@ export class ConsumerLoop {
     const next = this.offsets.next(topic, partition) ?? Number(batch.firstOffset() ?? batch.nextOffset)
     if (!isStale() && this.#owns(batch) && next !== batch.nextOffset) this.#seekNow(batch, next)
     await this.#commitIfAuto()
-    this.#heartbeat()
+    this.#emitHeartbeat()
     this.#retryTimes = new RetryTimes(this.#options.retry)
   }
 
-  async #eachMessage(records: PartitionRecords, isStale: () => boolean): Promise<void> {
+  async #eachMessage(records: PartitionRecords, isStale: () => boolean, heartbeat: () => Promise<void>): Promise<void> {
     const { config, logger, isPaused } = this.#options
     const { topic, partition } = records
     const pause = (): (() => void) => this.#options.pause(topic, partition)
@@ -362,20 +383,21 @@ export class ConsumerLoop {
       if (!this.isRunning || isStale()) return
       const message = messageOf(record)
       try {
-        await config.eachMessage?.({ topic, partition, message, heartbeat: this.#heartbeatOf, pause })
+        await config.eachMessage?.({ topic, partition, message, heartbeat, pause })
       } catch (error) {
         this.#report(logger, 'eachMessage', { topic, partition, offset: message.offset }, error)
         throw error
       }
       if (isStale()) return
       this.offsets.resolve(topic, partition, --left === 0 ? records.nextOffset - 1 : record.offset)
-      this.#heartbeat()
+      const pending = this.#heartbeat()
+      if (pending !== undefined) await pending
       if (config.autoCommit && this.offsets.isDue()) await this.commit()
       if (isPaused(topic, partition)) return
     }
   }
 
-  async #eachBatch(batch: KafkaJsBatch, isStale: () => boolean): Promise<void> {
+  async #eachBatch(batch: KafkaJsBatch, isStale: () => boolean, heartbeat: () => Promise<void>): Promise<void> {
     const { config, logger } = this.#options
     const { topic, partition } = batch
     const last = batch.messages.at(-1)?.offset
@@ -386,11 +408,11 @@ export class ConsumerLoop {
         resolveOffset: (offset) => {
           if (!isStale()) this.offsets.resolve(topic, partition, offset === last ? batch.nextOffset - 1 : Number(offset))
         },
-        heartbeat: this.#heartbeatOf,
+        heartbeat,
         pause: () => this.#options.pause(topic, partition),
         commitOffsetsIfNecessary: async (offsets) => {
           if (offsets !== undefined && offsets !== null) await this.commitOffsets(offsetsFrom(offsets))
-          else await this.#commitIfDue()
+          else if (this.offsets.isDue()) await this.commit()
         },
         uncommittedOffsets: () => offsetsOf(this.offsets.uncommitted()),
         isRunning: () => this.isRunning,
@@ -422,10 +444,17 @@ export class ConsumerLoop {
     })
   }
 
-  readonly #heartbeatOf = async (): Promise<void> => this.#heartbeat()
+  /** Keeps the membership during a batch. If the group is rebalancing, it commits and rejects, as kafkajs does. Undefined if there is nothing to wait for. */
+  #heartbeat(): Promise<void> | undefined {
+    this.#emitHeartbeat()
+    return this.#options.native.keepAlive()?.catch(async (error: unknown) => {
+      await this.#commitIfAuto()
+      throw translateMembership(error)
+    })
+  }
 
   /** The native client sends heartbeats itself. This emits the HEARTBEAT event as often as kafkajs would send one. */
-  #heartbeat(): void {
+  #emitHeartbeat(): void {
     if (!this.#options.instrumentation.hears(consumerEvents.HEARTBEAT)) return
     const now = clock.monotonicMs()
     if (now - this.#heartbeatMs < this.#options.heartbeatIntervalMs) return

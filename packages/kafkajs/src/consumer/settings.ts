@@ -5,7 +5,7 @@ import { KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { givenBoolean, givenNumber, givenText, shown } from '../given-values.ts'
 import type { RetryOptions } from '../retry.ts'
 
-/** How long a handler may run without calling `heartbeat()`. The heartbeats of the native client do not depend on it. */
+/** How long a handler may run without calling `heartbeat()`, unless `sessionTimeout` or `rebalanceTimeout` is longer. */
 const LONGEST_HANDLER_MS = 300_000
 /** The largest wait of a fetch. There is always a fetch in flight, also while a handler runs, and a seek has to wait for its response. */
 const LONGEST_FETCH_MS = 500
@@ -70,7 +70,7 @@ export function nativeConfig(settings: ConsumerSettings) {
     enableAutoCommit: false,
     sessionTimeoutMs: settings.sessionTimeoutMs,
     heartbeatIntervalMs: settings.heartbeatIntervalMs,
-    maxPollIntervalMs: Math.max(settings.rebalanceTimeoutMs, LONGEST_HANDLER_MS),
+    maxPollIntervalMs: Math.max(settings.rebalanceTimeoutMs, settings.sessionTimeoutMs, LONGEST_HANDLER_MS),
     maxPartitionFetchBytes: settings.maxBytesPerPartition,
     fetchMinBytes: settings.minBytes,
     fetchMaxBytes: settings.maxBytes,

@@ -1,4 +1,4 @@
-import { MAX_TAGGED_FIELDS, readInt16, readInt32, readString } from '@samsa/protocol'
+import { apiKeys, MAX_TAGGED_FIELDS, readInt16, readInt32, readString } from '@samsa/protocol'
 import { asBuffer } from '@samsa/stdx'
 
 /** The fields of a request header, and the position of the body. */
@@ -66,4 +66,13 @@ function skipTaggedFields(frame: Uint8Array, start: number): number {
     if (at > frame.byteLength) return -1
   }
   return at
+}
+
+/** Whether this is a Produce with acks=0. Its body begins with a null transactional id and the acks; strings are compact from version 9 on. */
+export function expectsNoResponse({ apiKey, apiVersion, bodyOffset }: RequestHeader, frame: Uint8Array): boolean {
+  if (apiKey !== apiKeys.Produce) return false
+  const isCompact = apiVersion >= 9
+  if (frame[bodyOffset] !== (isCompact ? 0 : 0xff)) return false
+  const acksAt = bodyOffset + (isCompact ? 1 : 2)
+  return frame[acksAt] === 0 && frame[acksAt + 1] === 0
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ApiVersionsRequest, ApiVersionsResponse, encodeRequestFrame, encodeResponseFrame } from '@samsa/protocol'
+import { ApiVersionsRequest, ApiVersionsResponse, encodeRequestFrame, encodeResponseFrame, ProduceRequest } from '@samsa/protocol'
 import type { Clock, Connection, Logger } from '@samsa/ports'
 import { BufferPool } from './buffer-pool.ts'
 import { FairTurns } from './fair-turns.ts'
@@ -415,4 +415,38 @@ test('a closed connection is counted once, whichever side has closed it', () => 
     connection.closed()
     assert.deepEqual([traffic.opened, traffic.closed], [1, 1])
   }
+})
+
+function produce(correlationId: number, version: number, acks: number): Buffer {
+  return Buffer.concat(encodeRequestFrame(ProduceRequest, version, { correlationId, clientId: 'me' }, { acks, topicData: [] }))
+}
+
+test('after the peer has closed the connection, only its requests with acks=0 are served', () => {
+  const own = server()
+  own.answerLater()
+  own.connection.data(
+    Buffer.concat([produce(1, 9, 0), produce(2, 9, 1), produce(3, 7, 0), request(4), produce(5, 7, -1), produce(6, 9, 0)]),
+  )
+  own.connection.closed()
+  for (let served = 0; served < 3; served++) {
+    assert.equal(own.closings, 0)
+    own.connection.respond(undefined)
+    own.clock.turn()
+  }
+  assert.deepEqual(
+    own.received.map(({ correlationId }) => correlationId),
+    [1, 3, 6],
+  )
+  assert.equal(own.closings, 1)
+})
+
+test('the requests of a peer that has left wait for its quota, but not beyond the end of the server', () => {
+  const own = server()
+  own.connection.mute(() => {})
+  own.connection.data(produce(1, 9, 0))
+  own.connection.closed()
+  own.clock.turn()
+  assert.deepEqual([own.received.length, own.closings], [0, 0])
+  own.connection.endGracefully()
+  assert.deepEqual([own.received.length, own.closings], [0, 1])
 })

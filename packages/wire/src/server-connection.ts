@@ -7,7 +7,7 @@ import { FrameReader } from './frame-reader.ts'
 import { gather } from './gather.ts'
 import type { ReplyTurn } from './reply-turn.ts'
 import type { MemoryBudget, MemoryHolder } from './memory-budget.ts'
-import { parseRequestHeader } from './request-header.ts'
+import { expectsNoResponse, parseRequestHeader } from './request-header.ts'
 import type { RequestHeader, RequestHeaderVersion } from './request-header.ts'
 import type { Session } from './session.ts'
 import { UnservedBytes } from './unserved-bytes.ts'
@@ -83,6 +83,7 @@ export interface ServerEnvironment {
 const MAX_UNSERVED_BYTES = 256 * 1024
 /** Replies of this size are written before the end of the turn. */
 const EARLY_FLUSH_BYTES = 1024 * 1024
+const PRODUCER_APIS: ReadonlySet<number> = new Set([apiKeys.Produce, apiKeys.Metadata])
 const BARE_MESSAGE: RequestHeader = { apiKey: apiKeys.SaslAuthenticate, apiVersion: 0, correlationId: 0, clientId: '', bodyOffset: 0 }
 
 /**
@@ -125,6 +126,10 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #congested = false
   /** Set while the connection is muted. */
   #unmuted: (() => void) | undefined
+  /** Whether the current request is a Produce with acks=0. */
+  #isOneWay = false
+  /** Set while requests of a peer that has closed the connection are still served. */
+  #peerEnd: { readonly error: NetworkError | undefined } | undefined
   #ending = false
   #closed = false
 
@@ -226,10 +231,12 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#goOn()
   }
 
+  /** A producer with acks=0 may leave as soon as it has written its requests. As in Kafka, they are still served. */
   closed(error?: NetworkError): void {
     if (this.#closed) return
-    this.#tearDown()
-    this.#environment.closed(this, error)
+    this.#peerEnd = { error }
+    this.#congested = false
+    this.#goOn()
   }
 
   /**
@@ -299,6 +306,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   /** Accepts no more requests, and closes the connection when the response to the current one is sent. */
   endGracefully(): void {
     if (this.#ending || this.#closed) return
+    if (this.#peerEnd !== undefined) return this.close()
     this.#ending = true
     this.#frames.stop()
     this.#dropUnserved()
@@ -354,6 +362,14 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     return this.#current === undefined && !this.#congested && !this.#awaitsRoom && !this.#awaitsTurn && !this.#closed && !this.#ending
   }
 
+  /** Whether a Produce with acks=0 may be unfinished. None is expected behind a request that producers do not send, such as a long poll. */
+  get #mayHaveRecords(): boolean {
+    if (this.#ending || this.#authenticator?.isAuthenticated === false) return false
+    const hasMore = this.#unserved.byteLength > 0
+    if (this.#current === undefined) return hasMore
+    return this.#isOneWay || (hasMore && PRODUCER_APIS.has(this.#current.apiKey))
+  }
+
   /** Whether the share of this turn is used up. In a crowded turn the share is one request. */
   get #isShareUsed(): boolean {
     if (this.#turnNumber !== this.#environment.turns.number) return false
@@ -406,6 +422,10 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   /** Requests another turn if there is more work, and starts or stops reading. */
   #goOn(): void {
     if (this.#closed) return
+    if (this.#peerEnd !== undefined && !this.#mayHaveRecords) {
+      this.#tearDown()
+      return this.#environment.closed(this, this.#peerEnd.error)
+    }
     const hadShare = this.#isShareUsed
     if (this.#mayServe && (this.#unserved.byteLength > 0 || hadShare)) {
       this.#awaitsTurn = true
@@ -432,6 +452,9 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       return this.#startedMs
     }
     const servedMs = this.#environment.monotonicMs()
+    this.#isOneWay = expectsNoResponse(header, frame)
+    // The client takes its other requests as failed, and may have sent them again.
+    if (this.#peerEnd !== undefined && !this.#isOneWay) return servedMs
     const request: ServerRequest = {
       apiKey: header.apiKey,
       apiVersion: header.apiVersion,

@@ -52,6 +52,7 @@ export class BrokerConnection {
   /** The newest common version by request schema. It does not change during the life of a connection. */
   readonly #chosen = new Map<MessageSchema, number | undefined>()
   #hasAnswered = false
+  #hasCast = false
   lastUsedMs: number
 
   private constructor(address: BrokerAddress, rpc: RpcClient, world: World, answer: ApiVersionsResponse) {
@@ -148,15 +149,23 @@ export class BrokerConnection {
     }
   }
 
-  /** Sends a request that has no response: Produce with acks=0. */
-  cast<Request extends MessageSchema>(request: Request, body: Input<Request>, options: { readonly atMost?: number } = {}): void {
+  /** Sends a request that has no response: Produce with acks=0. Resolves when the operating system has it. */
+  async cast<Request extends MessageSchema>(
+    request: Request,
+    body: Input<Request>,
+    options: { readonly atMost?: number } = {},
+  ): Promise<void> {
     this.lastUsedMs = this.#world.clock.monotonicMs()
-    this.#rpc.sendWithoutAnswer(request, this.#version(request, options.atMost), body)
+    this.#hasCast = true
+    await this.#rpc.sendWithoutAnswer(request, this.#version(request, options.atMost), body)
   }
 
-  /** Resolves when the broker has read all earlier requests, since it responds in order. This limits the data that `cast` leaves in the socket. */
-  async confirm(): Promise<void> {
-    await this.call(API_VERSIONS, SOFTWARE)
+  /**
+   * Resolves when the broker has processed all requests of `cast`, which the response to a later request shows.
+   * A socket that is closed earlier is reset by any response that still arrives, and its unsent bytes are lost.
+   */
+  async confirmCasts(): Promise<void> {
+    if (this.#hasCast) await this.call(API_VERSIONS, SOFTWARE)
   }
 
   close(): void {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 
-import type { Connection, ConnectionHandler, NetworkError, OutgoingBytes } from '@samsa/ports'
+import type { Connection, ConnectionHandler, NetworkError, OutgoingBytes, Released } from '@samsa/ports'
 import { isBytes } from '@samsa/stdx'
 
 import { keepTime } from './clock.ts'
@@ -39,7 +39,7 @@ export class NodeConnection implements Connection {
   #queuedBytes = 0
   /** Created for the first file range. */
   #sender: FileSender | undefined
-  #releases: (() => void)[] = []
+  #releases: Released[] = []
   #flushScheduled = false
   /** `write` returned false and `drained` has not been called since. */
   #awaitsDrain = false
@@ -109,9 +109,9 @@ export class NodeConnection implements Connection {
     if (!this.#ending) this.handler.data(chunk)
   }
 
-  write(chunks: readonly OutgoingBytes[], released?: () => void, isLast = false): boolean {
+  write(chunks: readonly OutgoingBytes[], released?: Released, isLast = false): boolean {
     if (this.#ending || this.#closed) {
-      released?.()
+      released?.(true)
       return true
     }
     const [only] = chunks
@@ -130,7 +130,7 @@ export class NodeConnection implements Connection {
     if (socket.writableLength > 0) socket.write(NO_BYTES, () => this.#maybeDrained())
   }
 
-  #enqueue(chunks: readonly OutgoingBytes[], released: (() => void) | undefined): void {
+  #enqueue(chunks: readonly OutgoingBytes[], released: Released | undefined): void {
     for (const chunk of chunks) {
       if (chunk.byteLength === 0) continue
       if ('file' in chunk) (this.#mixedQueue ??= [...this.#queue]).push(chunk)
@@ -196,8 +196,10 @@ export class NodeConnection implements Connection {
     this.#releases = []
     this.#queuedBytes = 0
     this.#mixedQueue = undefined
-    const taken = (): void => {
-      for (const release of releases) release()
+    const taken = (error?: Error | null): void => {
+      // Node reports no error for a write that `destroy` has cancelled.
+      const isDropped = Boolean(error) || this.#socket.destroyed
+      for (const release of releases) release(isDropped)
       this.#maybeDrained()
     }
     if (mixed === undefined) return this.#writeBytes(chunks, bytes, taken)
@@ -256,7 +258,7 @@ export class NodeConnection implements Connection {
     this.#mixedQueue = undefined
     this.#releases = []
     this.#queuedBytes = 0
-    for (const release of releases) release()
+    for (const release of releases) release(true)
     this.handler.closed(this.#error)
   }
 }

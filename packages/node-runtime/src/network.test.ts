@@ -329,3 +329,16 @@ test('the kernel probes an idle outgoing connection within seconds', { skip: pro
 test('a host name is looked up', async () => {
   assert.equal(await new Promise((found) => createNodeNetwork().lookUp?.('localhost', found)), '127.0.0.1')
 })
+
+test('the end of a write tells whether its bytes were dropped', async () => {
+  const server = await serve('shared', (accepted) => ({ data: () => accepted.pause(), closed() {} }))
+  const connection = createNodeNetwork().connect({ host: '127.0.0.1', port: server.port }, { data() {}, closed() {} })
+  const write = (bytes: number): Promise<unknown> => new Promise((resolve) => connection.write([Buffer.alloc(bytes)], resolve))
+  const taken = await write(1)
+  const unfinished = [write(64 << 20), write(1)]
+  connection.destroy()
+  const outcomes = [taken, ...(await Promise.all(unfinished)), await write(1)]
+  for (const accepted of server.connections) accepted.destroy()
+  await closeListener(server)
+  assert.deepEqual(outcomes, [false, true, true, true])
+})

@@ -16,6 +16,7 @@ export type {
   ListenHandlers,
   Network,
   OutgoingBytes,
+  Released,
   RemoteAddress,
 } from './network.ts'
 export { ObjectStoreError } from './object-store.ts'

@@ -91,6 +91,9 @@ export interface FileRange {
 
 export type OutgoingBytes = Uint8Array | FileRange
 
+/** The end of a write. `isDropped`: the connection ended before the kernel had taken all of it. */
+export type Released = (isDropped?: boolean) => void
+
 export interface Connection {
   /** The peer's address as text, without port: `127.0.0.1`, `::1`. */
   readonly remoteHost: string
@@ -109,7 +112,7 @@ export interface Connection {
    * the peer is slower than we are; `drained` follows. With `isLast`, the caller has already collected its writes, so the bytes need not
    * wait for the end of the turn.
    */
-  write(chunks: readonly OutgoingBytes[], released?: () => void, isLast?: boolean): boolean
+  write(chunks: readonly OutgoingBytes[], released?: Released, isLast?: boolean): boolean
   /** Stops delivering `data`, so that TCP pushes back on the peer. */
   pause(): void
   resume(): void

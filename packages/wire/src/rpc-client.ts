@@ -65,6 +65,14 @@ interface Pending {
   settle(error: RpcError | undefined, frame: Uint8Array | undefined): void
 }
 
+/** A request without a response, until the kernel has taken it. */
+interface Unwritten {
+  deadlineMs: number
+  /** Whether the connection has it. */
+  isWriting: boolean
+  settle(error: RpcError | undefined): void
+}
+
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 const INT32_MAX = 0x7fffffff
 
@@ -78,6 +86,7 @@ export class RpcClient {
   readonly #traffic: Traffic
   readonly #frames: FrameReader
   #pending: Pending[] = []
+  #unwritten: Unwritten[] = []
   #out: Uint8Array[] = []
   #flushScheduled = false
   #nextCorrelationId = 0
@@ -120,7 +129,7 @@ export class RpcClient {
   }
 
   get inFlight(): number {
-    return this.#pending.length + (this.#held?.pending.length ?? 0)
+    return this.#pending.length + this.#unwritten.length + (this.#held?.pending.length ?? 0)
   }
 
   /** Sends a request. Calls `done` once, with the response or an error. */
@@ -135,8 +144,7 @@ export class RpcClient {
       done(new RpcError('closed', 'the connection is closed'), undefined)
       return
     }
-    const correlationId = this.#nextCorrelationId
-    this.#nextCorrelationId = correlationId === INT32_MAX ? 0 : correlationId + 1
+    const correlationId = this.#takeCorrelationId()
     const settle = (error: RpcError | undefined, frame: Uint8Array | undefined): void => {
       if (frame === undefined) {
         done(error, undefined)
@@ -154,7 +162,7 @@ export class RpcClient {
       }
       done(undefined, response)
     }
-    const deadlineMs = Math.max(this.#options.clock.monotonicMs(), this.#throttle?.untilMs ?? 0) + timeoutMs
+    const deadlineMs = this.#deadlineAfter(timeoutMs)
     const frame = encodeRequestFrame(api.request, version, { correlationId, clientId: this.#options.clientId }, body)
     this.#submit(api.request, frame, { correlationId, deadlineMs, settle })
     this.#watch(deadlineMs)
@@ -172,12 +180,19 @@ export class RpcClient {
     })
   }
 
-  /** Sends a request that has no response: Produce with acks 0. */
-  sendWithoutAnswer<Request extends MessageSchema>(request: Request, version: number, body: Input<Request>): void {
-    if (this.#state === 'closed') return
-    const correlationId = this.#nextCorrelationId
-    this.#nextCorrelationId = correlationId === INT32_MAX ? 0 : correlationId + 1
-    this.#submit(request, encodeRequestFrame(request, version, { correlationId, clientId: this.#options.clientId }, body))
+  /**
+   * Sends a request that has no response: Produce with acks 0. Resolves when the kernel has taken it.
+   * Rejects with an RpcError if the connection or the request timeout ends before that.
+   */
+  sendWithoutAnswer<Request extends MessageSchema>(request: Request, version: number, body: Input<Request>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#state === 'closed') throw new RpcError('closed', 'the connection is closed')
+      const { clientId, requestTimeoutMs } = this.#options
+      this.#submit(request, encodeRequestFrame(request, version, { correlationId: this.#takeCorrelationId(), clientId }, body))
+      const deadlineMs = this.#deadlineAfter(requestTimeoutMs)
+      this.#unwritten.push({ deadlineMs, isWriting: false, settle: (error) => (error === undefined ? resolve() : reject(error)) })
+      this.#watch(deadlineMs)
+    })
   }
 
   /**
@@ -201,7 +216,7 @@ export class RpcClient {
       limit.cancel()
     }
     if (this.#state === 'closed') return
-    this.#pending = this.#unanswered
+    this.#pending = this.#pending.concat(held.pending)
     this.#held = undefined
     this.#enqueue(held.chunks)
   }
@@ -212,7 +227,7 @@ export class RpcClient {
     const nowMs = clock.monotonicMs()
     const addedMs = nowMs + throttleMs - Math.max(nowMs, this.#throttle?.untilMs ?? 0)
     if (addedMs <= 0 || this.#state === 'closed') return
-    for (const pending of this.#unanswered) pending.deadlineMs += addedMs
+    for (const pending of this.#unsettled) pending.deadlineMs += addedMs
     this.#throttle?.timer.cancel()
     const timer = clock.after(throttleMs, () => {
       this.#throttle = undefined
@@ -226,8 +241,18 @@ export class RpcClient {
     this.#end(undefined)
   }
 
-  get #unanswered(): Pending[] {
-    return this.#pending.concat(this.#held?.pending ?? [])
+  get #unsettled(): (Pending | Unwritten)[] {
+    return [...this.#pending, ...(this.#held?.pending ?? []), ...this.#unwritten]
+  }
+
+  #takeCorrelationId(): number {
+    const correlationId = this.#nextCorrelationId
+    this.#nextCorrelationId = correlationId === INT32_MAX ? 0 : correlationId + 1
+    return correlationId
+  }
+
+  #deadlineAfter(timeoutMs: number): number {
+    return Math.max(this.#options.clock.monotonicMs(), this.#throttle?.untilMs ?? 0) + timeoutMs
   }
 
   #submit({ apiKey }: MessageSchema, frame: Uint8Array[], pending?: Pending): void {
@@ -255,10 +280,23 @@ export class RpcClient {
 
   #flush(): void {
     this.#flushScheduled = false
-    if (this.#state !== 'open' || this.#out.length === 0 || this.#throttle !== undefined) return
+    if (this.#state !== 'open' || this.#throttle !== undefined) return
     const chunks = this.#out
     this.#out = []
-    this.#connection.write(chunks)
+    // During a login the write may lack some of these requests. The first one after it reports them all.
+    if (this.#unwritten.length > 0 && this.#held === undefined) this.#writeAndReport(chunks)
+    else if (chunks.length > 0) this.#connection.write(chunks)
+  }
+
+  #writeAndReport(chunks: readonly Uint8Array[]): void {
+    const requests = this.#unwritten.filter(({ isWriting }) => !isWriting)
+    for (const request of requests) request.isWriting = true
+    this.#connection.write(chunks, (isDropped) => {
+      // The end of the connection fails them, with its reason.
+      if (isDropped === true) return
+      this.#unwritten = this.#unwritten.filter((request) => !requests.includes(request))
+      for (const request of requests) request.settle(undefined)
+    })
   }
 
   #opened(): void {
@@ -321,11 +359,12 @@ export class RpcClient {
     this.#timer?.cancel()
     this.#frames.stop()
     this.#out = []
-    const pending = this.#unanswered
+    const pending = this.#unsettled
     const failure = error ?? new RpcError('closed', 'the connection was closed')
     this.#held?.abandon(failure)
     this.#held = undefined
     this.#pending = []
+    this.#unwritten = []
     for (const each of pending) each.settle(failure, undefined)
     this.#traffic.closed++
     this.#options.closed?.(error)
@@ -348,7 +387,7 @@ export class RpcClient {
       this.#end(new RpcError('connect', `no connection to ${this.#options.host}:${this.#options.port} in time`))
       return
     }
-    for (const each of this.#unanswered) nextMs = Math.min(nextMs, each.deadlineMs)
+    for (const each of this.#unsettled) nextMs = Math.min(nextMs, each.deadlineMs)
     if (nextMs <= nowMs) {
       this.#end(new RpcError('timeout', `no answer from ${this.#options.host}:${this.#options.port} in time`))
       return

@@ -5,9 +5,11 @@ import {
   ApiVersionsRequest,
   ApiVersionsResponse,
   encodeResponseFrame,
+  ProduceRequest,
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
 } from '@samsa/protocol'
+import { sleep } from '@samsa/ports'
 import { Simulation } from '@samsa/sim'
 import { RpcClient, RpcError } from '../src/index.ts'
 
@@ -129,4 +131,41 @@ test('the bytes of a response do not change when later ones arrive', async () =>
       )
     },
   )
+})
+
+function cast(rpc: RpcClient, bytes: number): Promise<void> {
+  const partitionData = [{ index: 0, records: new Uint8Array(bytes) }]
+  return rpc.sendWithoutAnswer(ProduceRequest, 9, { acks: 0, topicData: [{ name: 't', partitionData }] })
+}
+
+test('a request without a response resolves when it is written, after a throttle or a login', async () => {
+  for (const obstacle of ['throttle', 'login']) {
+    let receivedBytes = 0
+    await talk(
+      (_connection, chunk) => (receivedBytes += chunk.length),
+      async (rpc, { clock }) => {
+        if (obstacle === 'throttle') rpc.throttle(5000)
+        else void rpc.logIn(() => sleep(clock, 500).then(() => Infinity))
+        await cast(rpc, 1000)
+        rpc.close()
+        await sleep(clock, 1000)
+      },
+    )
+    assert.ok(receivedBytes > 1000, obstacle)
+  }
+})
+
+test('a request without a response fails if it cannot be written', async () => {
+  for (const [action, reason] of [
+    ['pause', 'timeout'],
+    ['destroy', 'closed'],
+  ] as const) {
+    await talk(
+      (connection) => connection[action](),
+      async (rpc) => {
+        await assert.rejects(cast(rpc, 8 * 1024 * 1024), { reason })
+        await assert.rejects(cast(rpc, 1), { reason: 'closed' })
+      },
+    )
+  }
 })

@@ -71,6 +71,18 @@ async function codecs(context: SuiteContext, kafka: Kafka): Promise<void> {
   await context.log.step('every codec as Java reads it', async () => (await javaReads(context, 'client-codecs', 0, shown)).join('\n'))
 }
 
+/** Producers with acks=0 that are closed right after their send. */
+async function withoutAcks(context: SuiteContext, kafka: Kafka): Promise<void> {
+  for (const length of [1, 300, 3000]) {
+    await using producer = kafka.producer({ acks: 0 })
+    await producer.sendBatch(
+      'client-no-acks',
+      Array.from({ length }, () => ({ key: 'x'.repeat(2000), value: 'v' })),
+    )
+  }
+  context.log.equal('records with acks=0', (await javaReads(context, 'client-no-acks', 0)).length, 3301)
+}
+
 /** Committed and aborted transactions, offsets in them, and a fenced producer; read by Java as committed. */
 async function transactions(context: SuiteContext, kafka: Kafka, admin: Admin): Promise<void> {
   const producer = kafka.producer({ transactionalId: 'client-tx', lingerMs: 0 })
@@ -184,11 +196,13 @@ export const client: Suite = {
       { name: 'client-keys-ours', partitions: PARTITIONS },
       { name: 'client-keys-java', partitions: PARTITIONS },
       { name: 'client-codecs', partitions: 1 },
+      { name: 'client-no-acks', partitions: 1 },
       { name: 'client-tx', partitions: 1 },
     ])
     context.log.check('topics', created instanceof Outcomes && created.errors().size === 0)
     await keys(context, kafka)
     await codecs(context, kafka)
+    await withoutAcks(context, kafka)
     await transactions(context, kafka, admin)
     await adminSteps(context, admin)
     await restarts(context)

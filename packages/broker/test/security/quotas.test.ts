@@ -75,7 +75,7 @@ test('a producer over its quota gets its response at once, and then only its con
 test('a producer with acks 0 is muted too, and loses no records', () =>
   play(async ({ alice, bob, setQuota, mutedSeconds }) => {
     await setQuota('producer_byte_rate', 1000)
-    for (let sent = 0; sent < 2; sent++) alice.sendWithoutAnswer(protocol.ProduceRequest, 9, { acks: 0, topicData })
+    for (let sent = 0; sent < 2; sent++) await alice.sendWithoutAnswer(protocol.ProduceRequest, 9, { acks: 0, topicData })
     assert.equal(await mutedSeconds(alice), 25)
     assert.equal((await produce(bob, 't', 0, records)).baseOffset, 2)
   }))

@@ -69,7 +69,7 @@ async function finish(terminal: Terminal, producer: Producer, progress: Progress
     await producer.close(closingOf(terminal.interrupted))
   } finally {
     const { records, ...rest } = progress.totals
-    const lost = options.acks === '0' ? 0 : records - acknowledged(producer)
+    const lost = records - acknowledged(producer)
     if (options.output === 'json') {
       const summary = lost === 0 ? { records, ...rest } : { records: records - lost, unacknowledged: lost, seconds: rest.seconds }
       await terminal.out(`${JSON.stringify({ topic, ...summary })}\n`)

@@ -1,6 +1,6 @@
 // Connections of the main thread for a worker. Sockets and TLS stay in the main thread, and only their bytes cross.
 import { NetworkError } from '@samsa/ports'
-import type { Connection, ConnectionHandler, Network, OutgoingBytes, TlsSession } from '@samsa/ports'
+import type { Connection, ConnectionHandler, Network, OutgoingBytes, Released, TlsSession } from '@samsa/ports'
 import type { ServiceName } from './catalog.ts'
 import type { ThreadLink } from './thread-link.ts'
 
@@ -13,7 +13,8 @@ type Ends = Pick<Connection, 'remoteHost' | 'remotePort' | 'localHost' | 'localP
 /** Accepted connections have positive ids, and those that the worker opens negative ones. */
 export type SocketMethods = {
   connect(id: number, network: NetworkName, host: string, port: number): void
-  write(id: number, bytes: Uint8Array): Promise<void>
+  /** Resolves to true if the bytes were dropped. */
+  write(id: number, bytes: Uint8Array): Promise<boolean | undefined>
   hangUp(id: number, how: 'end' | 'destroy'): void
 }
 
@@ -35,7 +36,7 @@ export class LentSockets {
     this.#link = link
     this.methods = {
       connect: (id, network, host, port) => void this.#open.set(id, networks[network].connect({ host, port }, this.#handlerOf(id))),
-      write: (id, bytes) => new Promise((released) => this.#open.get(id)?.write([bytes], released) ?? released()),
+      write: (id, bytes) => new Promise((released) => this.#open.get(id)?.write([bytes], released) ?? released(true)),
       hangUp: (id, how) => this.#open.get(id)?.[how](),
     }
   }
@@ -145,12 +146,12 @@ class BorrowedConnection implements Connection {
     return this.#resumed?.promise
   }
 
-  write(chunks: readonly OutgoingBytes[], released?: () => void): boolean {
+  write(chunks: readonly OutgoingBytes[], released?: Released): boolean {
     const bytes = new Uint8Array(Buffer.concat(chunks.filter((chunk) => chunk instanceof Uint8Array)))
     this.pendingBytes += bytes.length
-    void this.#link.call('write', this.#id, bytes).then(() => {
+    void this.#link.call('write', this.#id, bytes).then((isDropped) => {
       this.pendingBytes -= bytes.length
-      released?.()
+      released?.(isDropped)
       if (!this.#awaitsDrain || this.pendingBytes > 0) return
       this.#awaitsDrain = false
       this.handler.drained?.()

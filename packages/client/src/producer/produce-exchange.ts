@@ -1,3 +1,4 @@
+import { sleep } from '@samsa/ports'
 import { ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
@@ -57,8 +58,9 @@ export async function exchange(
   }
   const version = atMost === undefined ? {} : { atMost }
   if (options.acks === 0) {
-    connection.cast(ProduceRequest, body, version)
-    await bounded(connection, batches)
+    await connection.cast(ProduceRequest, body, version)
+    // A write needs no turn of the event loop, so a loop of awaited sends would block timers and signals.
+    await sleep(cluster.world.clock, 0)
     return () => SENT
   }
   const response = await connection.call(PRODUCE, body, version)
@@ -76,16 +78,4 @@ export async function exchange(
     }
     return undefined
   }
-}
-
-/** The bytes that were sent with acks=0 since the broker last confirmed that it has read everything. */
-const unconfirmed = new WeakMap<BrokerConnection, number>()
-const UNCONFIRMED_BYTES = 1024 * 1024
-
-/** With acks=0 there are no responses. The producer therefore sends another request from time to time and waits for its response; otherwise unsent data could fill the memory. */
-async function bounded(connection: BrokerConnection, batches: readonly ProducerBatch[]): Promise<void> {
-  let bytes = unconfirmed.get(connection) ?? 0
-  for (const batch of batches) bytes += batch.sizeBytes
-  unconfirmed.set(connection, bytes < UNCONFIRMED_BYTES ? bytes : 0)
-  if (bytes >= UNCONFIRMED_BYTES) await connection.confirm()
 }

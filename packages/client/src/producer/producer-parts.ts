@@ -55,7 +55,6 @@ export function createProducerParts({
   const builders = new BuilderPool(
     compressionOf(values),
     Math.max(bulkBytes, values.batchSize * (isCompressed ? MAX_COMPRESSION_RATIO : 1)),
-    settings.acks !== 0,
     values.bufferMemoryAllocationStrategy === 'full' ? values.batchSize : 0,
   )
   const meters = new ProducerMeters(cluster.world.clock.monotonicMs(), isTransactional)

@@ -99,7 +99,7 @@ export class Producer<K = Data, V = Data> {
   }
 
   /**
-   * Resolves when the broker has acknowledged the record (with acks=0: when it was sent). Rejects at once if the record is invalid. Before that it waits up
+   * Resolves when the broker has acknowledged the record (with acks=0: when the operating system has it). Rejects at once if the record is invalid. Before that it waits up
    * to `max.block.ms` for metadata, and for free memory if the buffer is full.
    */
   send(record: ProducerRecord<K, V>, options?: OperationOptions): Promise<RecordMetadata> {
@@ -329,6 +329,7 @@ export class Producer<K = Data, V = Data> {
 
   /**
    * Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open transaction is aborted.
+   * With acks=0 it also waits until the brokers have read the records, for up to `request.timeout.ms`.
    * A later call waits too, but only the first reports an error.
    */
   async close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
@@ -362,7 +363,7 @@ export class Producer<K = Data, V = Data> {
   async #finish(): Promise<void> {
     const state = this.#transactions?.core.state
     if (state === 'IN_TRANSACTION' || state === 'ABORTABLE_ERROR') await this.abortTransaction().catch(() => undefined)
-    await this.flush()
+    await this.flush().finally(async () => await this.#sender.confirm())
   }
 
   #transactional(what: string): Transactions {

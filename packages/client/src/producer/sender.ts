@@ -115,6 +115,12 @@ export class Sender {
     return wasSent
   }
 
+  /** With acks=0: waits until the brokers have read all requests, or their connections have ended. */
+  async confirm(): Promise<void> {
+    if (this.#options.acks !== 0) return
+    await Promise.allSettled(Array.from(this.#inFlight.keys(), async (nodeId) => await this.#cluster.openNode(nodeId)?.confirmCasts()))
+  }
+
   stop(): void {
     this.#isStopped = true
     this.#timer?.cancel()

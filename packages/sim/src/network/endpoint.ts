@@ -1,5 +1,5 @@
 import { NetworkError } from '@samsa/ports'
-import type { Connection, ConnectionHandler, TlsContext, TlsSession } from '@samsa/ports'
+import type { Connection, ConnectionHandler, Released, TlsContext, TlsSession } from '@samsa/ports'
 
 import type { SimProcess } from '../process.ts'
 import { Flow } from './flow.ts'
@@ -54,9 +54,9 @@ export class SimEndpoint implements Connection {
     this.#maybeDrained()
   }
 
-  write(chunks: readonly Uint8Array[], released?: () => void): boolean {
+  write(chunks: readonly Uint8Array[], released?: Released): boolean {
     if (this.state === 'ending' || this.state === 'closed') {
-      released?.()
+      released?.(true)
       return true
     }
     if (this.state === 'connecting') {
@@ -92,7 +92,7 @@ export class SimEndpoint implements Connection {
     if (this.state === 'closed') return
     const flow = this.out
     if (flow !== undefined) {
-      this.#release(flow.dropWaiting())
+      this.#release(flow.dropWaiting(), true)
       this.#network.finish(flow)
     }
     this.close(undefined)
@@ -116,8 +116,11 @@ export class SimEndpoint implements Connection {
   close(error: NetworkError | undefined): void {
     if (this.state === 'closed') return
     this.state = 'closed'
-    this.#release(this.out?.dropWaiting() ?? [])
-    this.#release(this.#early.splice(0).flatMap(({ released }) => released ?? []))
+    this.#release(this.out?.dropWaiting() ?? [], true)
+    this.#release(
+      this.#early.splice(0).flatMap(({ released }) => released ?? []),
+      true,
+    )
     this.#network.forget(this)
     this.owner.later(0, 'closed', () => this.reportClose(error))
   }
@@ -143,11 +146,11 @@ export class SimEndpoint implements Connection {
     this.#release(this.#network.take(flow))
   }
 
-  #release(callbacks: readonly (() => void)[]): void {
+  #release(callbacks: readonly Released[], isDropped = false): void {
     if (callbacks.length === 0) return
     // As with a real socket, the callbacks never run during the write.
     this.owner.later(0, 'released', () => {
-      for (const callback of callbacks) callback()
+      for (const callback of callbacks) callback(isDropped)
     })
   }
 

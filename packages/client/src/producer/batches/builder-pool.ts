@@ -11,14 +11,12 @@ export class BuilderPool {
   readonly #options: BatchOptions
   readonly #largestBytes: number
   readonly #smallestBytes: number
-  readonly #isReusing: boolean
   readonly #idle: BatchBuilder[] = []
   #idleBytes = 0
 
-  /** Keeps builders of up to `largestBytes`; new ones have at least `smallestBytes`. `isReusing` must be false with acks=0, because it is not known then when the socket has read the memory of a batch. */
-  constructor(options: BatchOptions, largestBytes: number, isReusing: boolean, smallestBytes = 0) {
+  /** Keeps builders of up to `largestBytes`; new ones have at least `smallestBytes`. */
+  constructor(options: BatchOptions, largestBytes: number, smallestBytes = 0) {
     this.#smallestBytes = smallestBytes
-    this.#isReusing = isReusing
     this.#options = options
     this.#largestBytes = 2 * (largestBytes + SLACK_BYTES)
   }
@@ -32,7 +30,7 @@ export class BuilderPool {
   }
 
   give(builder: BatchBuilder): void {
-    if (!this.#isReusing || this.#idle.length >= MOST_IDLE || builder.sizeInBytes > this.#largestBytes) return
+    if (this.#idle.length >= MOST_IDLE || builder.sizeInBytes > this.#largestBytes) return
     if (this.#idleBytes + builder.heldBytes > MOST_IDLE_BYTES) return
     this.#idleBytes += builder.heldBytes
     builder.reset(this.#options)

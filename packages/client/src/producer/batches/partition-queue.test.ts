@@ -11,7 +11,7 @@ const IDENTITY = { producerId: 7, producerEpoch: 0 }
 const silent: Delivery = { settle: () => undefined }
 
 function queueOf(batchSizeBytes: number, bulkBytes = 0): PartitionQueue {
-  const builders = new BuilderPool({}, batchSizeBytes, true)
+  const builders = new BuilderPool({}, batchSizeBytes)
   return new PartitionQueue('t', 0, {
     bulkBytes,
     batchSizeBytes,
@@ -145,8 +145,8 @@ test('expired batches fail in order', () => {
 
 test('a batch allocates its full size at once only if that is asked for (KIP-1332)', () => {
   const size = 1024 * 1024
-  assert.ok(new BuilderPool({}, size, true).take(100).heldBytes < size / 100)
-  assert.ok(new BuilderPool({}, size, true, size).take(100).heldBytes >= size)
+  assert.ok(new BuilderPool({}, size).take(100).heldBytes < size / 100)
+  assert.ok(new BuilderPool({}, size, size).take(100).heldBytes >= size)
 })
 
 test('a batch is not sent again while another one of its partition is in flight', () => {

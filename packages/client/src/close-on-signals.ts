@@ -1,4 +1,5 @@
 import { messageOf } from '@samsa/stdx'
+import { Consumer } from './consumer/consumer.ts'
 
 /** Anything that must be closed before the process ends: a `Kafka`, one of its clients, a server, a connection pool. */
 export interface Closeable {
@@ -20,7 +21,8 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
     stop()
     for (const each of closeables) {
       try {
-        await each.close()
+        // The program may be working on the records of its last poll.
+        await (each instanceof Consumer ? each[Symbol.asyncDispose]() : each.close())
       } catch (error) {
         process.emitWarning(`Closing failed: ${messageOf(error)}`, 'SamsaCloseWarning')
       }

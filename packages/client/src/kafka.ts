@@ -47,7 +47,7 @@ export class Kafka {
   readonly #hooks: Pick<ClusterOptions, 'warn'>
   readonly #logger: Logger | undefined
   /** The clients that are not closed. */
-  readonly #clients = new Map<Cluster, { close(): Promise<void> }>()
+  readonly #clients = new Map<Cluster, AsyncDisposable>()
 
   constructor(config: KafkaConfig) {
     const { world, logger, ...common } = config
@@ -108,12 +108,12 @@ export class Kafka {
     return this.#client(values, (cluster) => new Admin(cluster, async () => await cluster.close()))
   }
 
-  /** Closes all clients of this `Kafka`. Consumers are closed first, because their handlers may still send records. */
+  /** Closes all clients of this `Kafka`, as `await using` does. Consumers are closed first, because their handlers may still send records. */
   async close(): Promise<void> {
     const errors: unknown[] = []
     for (const kind of [Consumer, ShareConsumer, Producer, Admin]) {
       const clients = [...this.#clients.values()].filter((client) => client instanceof kind)
-      for (const outcome of await Promise.allSettled(clients.map(async (client) => await client.close())))
+      for (const outcome of await Promise.allSettled(clients.map(async (client) => await client[Symbol.asyncDispose]())))
         if (outcome.status === 'rejected') errors.push(outcome.reason)
     }
     if (errors.length > 0) throw errors[0]
@@ -123,7 +123,7 @@ export class Kafka {
     await this.close()
   }
 
-  #client<T extends { close(): Promise<void> }>(values: ConnectionValues, make: (cluster: Cluster) => T): T {
+  #client<T extends AsyncDisposable>(values: ConnectionValues, make: (cluster: Cluster) => T): T {
     const closed = (): void => void this.#clients.delete(cluster)
     const cluster: Cluster = new Cluster(clusterOptions(this.#world, values, { ...this.#hooks, closed }))
     const client = make(cluster)

@@ -92,18 +92,18 @@ test('records(), batches() and poll() return the same records, and each continue
     consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
     const values: unknown[] = []
     for await (const record of consumer) {
+      if (values.length === 5) break
       values.push(record.value)
       assert.deepEqual(
         [record.key, record.timestamp, record.header('n')?.toString()],
         [`k${record.offset}`, 1000 + record.offset, `${record.offset}`],
       )
-      if (values.length === 5) break
     }
     assert.equal(await consumer.position({ topic: 't', partition: 0 }), 5)
     for await (const batch of consumer.batches()) {
       assert.ok(batch.count <= 4)
-      for (const record of batch) values.push(record.value)
       if (values.length >= 9) break
+      for (const record of batch) values.push(record.value)
     }
     const polled = await consumer.poll()
     assert.equal(polled.count, 4)

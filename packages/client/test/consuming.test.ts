@@ -83,7 +83,7 @@ test('auto commit runs periodically and only commits processed records', async (
     assert.equal(await committedBy(kafka, 't'), undefined)
     await sleepFor(3000)
     assert.ok([undefined, 0].includes(await committedBy(kafka, 't')), 'the records of the last poll may not be processed yet')
-    while (count < 20) count += (await consumer.poll()).count
+    while (count < 20) count += [...(await consumer.poll())].length
     await sleepFor(500)
     assert.equal(await committedBy(kafka, 't'), 10, 'after the second poll the records of the first are processed')
     await consumer.close()

@@ -155,7 +155,7 @@ test('a commit within an iteration has the leader epoch of the last record', asy
       if (offset < 2) continue
       await consumer.commitSync()
       assert.ok(leaderEpoch > 0)
-      assert.deepEqual((await consumer.committed([place])).get('t-0'), { offset: 2, leaderEpoch, metadata: '' })
+      assert.deepEqual((await consumer.committed([place])).get('t-0'), { offset: 3, leaderEpoch, metadata: '' })
       break
     }
     await kafka.close()

@@ -163,6 +163,7 @@ export class ConsumerEngine {
       this.#reader?.leave()
       this.#reader = reader
     }
+    this.finishPoll()
     const active = work()
     this.#active = active
     try {
@@ -174,6 +175,11 @@ export class ConsumerEngine {
     } finally {
       this.#active = undefined
     }
+  }
+
+  /** Counts the records of the last `poll` as processed. */
+  finishPoll(): void {
+    for (const state of this.subscription.assigned.values()) state.polledOffset = -1
   }
 
   /** Resolves when the current poll has ended, or after the timeout: a listener that closes its consumer would otherwise wait for itself. */

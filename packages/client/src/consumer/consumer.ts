@@ -15,6 +15,7 @@ import { ConsumerEngine } from './consumer-engine.ts'
 import { ConsumerStateError } from './consumer-errors.ts'
 import { consumerMetrics } from './consumer-metrics.ts'
 import { ConsumerRecords, PartitionRecords } from './records/consumer-records.ts'
+import type { LoopProgress } from './records/consumer-records.ts'
 import { readConsumerConfig } from './consumer-settings.ts'
 import { lagOf, statusOf } from './consumer-status.ts'
 import type { ConsumerStatus } from './consumer-status.ts'
@@ -72,6 +73,8 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   readonly #valueDeserializer: Deserializer<V> | undefined
   readonly #interceptors: InterceptorChain<K, V>
   readonly #batchLimit: number
+  /** For each partition of the last poll. */
+  #pollProgress: LoopProgress[] = []
   #closing: Promise<void> | undefined
 
   /** Throws a ConfigError if the configuration is invalid. */
@@ -123,9 +126,10 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     this.#engine.subscribed()
   }
 
-  /** Calls the rebalance listener, leaves the group and releases all partitions. */
+  /** Commits as `close` does, calls the rebalance listener, leaves the group and releases all partitions. */
   async unsubscribe(): Promise<void> {
     const { subscription } = this.#engine
+    this.#finishReadPoll()
     if (subscription.usesGroup) await this.#engine.release('default', this.#engine.settings.defaultApiTimeoutMs)
     else {
       this.#engine.watch.stop()
@@ -156,7 +160,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     return this.#engine.subscription.partitions()
   }
 
-  /** Waits for records and returns up to `max.poll.records` of them. The records of earlier polls count as processed. */
+  /** Waits for records and returns up to `max.poll.records` of them. The records of earlier polls count as processed; for the last poll see `close`. */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords<K, V>> {
     const { subscription, settings } = this.#engine
     this.#mustBeOpen()
@@ -170,14 +174,17 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
       timeoutMs: options.timeoutMs ?? POLL_TIMEOUT_MS,
       signal: options.signal,
     }
-    const taken = await this.#engine.exclusively(undefined, async () => await this.#engine.collect(collect))
-    const records = new ConsumerRecords(taken.map((each) => this.#wrap(each)))
+    const partitions = await this.#engine.exclusively(undefined, async () => this.#polled(await this.#engine.collect(collect)))
+    const records = new ConsumerRecords(partitions)
     if (records.isEmpty) return records
     publishReceive(records, settings.groupId)
-    return this.#interceptors.onConsume(records)
+    const intercepted = this.#interceptors.onConsume(records)
+    // Only the loops of the caller count.
+    for (const progress of this.#pollProgress) progress.isAtEnd = false
+    return intercepted
   }
 
-  /** Iterates over single records: `for await (const record of consumer)`. After `break` the position is after the last record. */
+  /** Iterates over single records: `for await (const record of consumer)`. After `break` or an error the current record is read again, unless it was committed. */
   [Symbol.asyncIterator](): RecordStream<K, V> {
     return this.records()
   }
@@ -263,18 +270,19 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   }
 
   /**
-   * Commits offsets and retries after retriable errors. The default is the positions, during a `run` the offsets of handled records. Rejects with
+   * Commits offsets and retries after retriable errors. The default covers all records that the program has: the last poll, or the current
+   * record or batch of a loop that it has not left. During a `run` it covers the handled records. Rejects with
    * CommitFailedError if the consumer is no longer a member of the group, RebalanceInProgressError if it must poll first, FencedInstanceIdError, or a KafkaClientError.
    */
   async commitSync(offsets?: readonly TopicPartitionOffset[], options: OperationOptions = {}): Promise<void> {
     const commits = this.#commits()
-    await commits.sync(offsets ?? commits.committable(), options)
+    await commits.sync(commits.finish(offsets), options)
   }
 
   /** Commits in the background, without retries. The commits of a consumer are always processed in order. */
   commitAsync(offsets?: readonly TopicPartitionOffset[], callback?: CommitCallback): void {
     const commits = this.#commits()
-    commits.async(offsets ?? commits.committable(), callback)
+    commits.async(commits.finish(offsets), callback)
   }
 
   /** The committed offsets of the group, by `topic-partition`. Partitions without a committed offset are missing. */
@@ -380,17 +388,24 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   /**
    * Ends the current poll and waits for the handlers of a `run`. Then commits if auto commit is on, calls the rebalance listener and leaves the group.
+   * The commit includes the last `poll` only if the program has iterated over all its records.
    * All calls resolve when the first has finished. A call from a handler of `run` returns at once, and the consumer closes after the handler.
    */
   async close(options: CloseOptions = {}): Promise<void> {
     checkOptions('close()', options, ['timeoutMs', 'groupMembershipOperation'])
+    this.#finishReadPoll()
+    await this.#closeOnce(options)
+  }
+
+  /** Closes the consumer, and never commits the last `poll`: an error or a signal may have ended the work on its records. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#closeOnce({})
+  }
+
+  async #closeOnce(options: CloseOptions): Promise<void> {
     const closing = (this.#closing ??= this.#close(options))
     if (!isCalledByHandler(this.#engine)) return await closing
     closing.catch((error: unknown) => this.#engine.warn(`Closing failed: ${String(error)}`))
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.close()
   }
 
   async #close({ timeoutMs = CLOSE_TIMEOUT_MS, groupMembershipOperation = 'default' }: CloseOptions): Promise<void> {
@@ -401,7 +416,27 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     if (thrown !== undefined) throw thrown
   }
 
-  #wrap({ state, slices, nextOffset, leaderEpoch }: TakenRecords): PartitionRecords<K, V> {
+  /** Marks the records of a poll as unfinished. Joins those of one partition, which may come from several fetches. */
+  #polled(taken: readonly TakenRecords[]): PartitionRecords<K, V>[] {
+    const joined = new Map<PartitionState, TakenRecords>()
+    for (const part of taken) {
+      const before = joined.get(part.state)
+      if (before === undefined && part.seeks === part.state.seeks) part.state.polledOffset = part.firstOffset
+      joined.set(part.state, before === undefined ? part : { ...part, slices: [...before.slices, ...part.slices] })
+    }
+    this.#pollProgress = Array.from(joined, () => this.#newProgress())
+    return Array.from(joined.values(), (part, index) => this.#wrap(part, this.#pollProgress[index]))
+  }
+
+  #finishReadPoll(): void {
+    if (this.#pollProgress.every(({ isAtEnd }) => isAtEnd)) this.#engine.finishPoll()
+  }
+
+  #newProgress(): LoopProgress {
+    return { member: this.#engine.ownership, isAtEnd: false }
+  }
+
+  #wrap({ state, slices, nextOffset, leaderEpoch }: TakenRecords, progress = this.#newProgress()): PartitionRecords<K, V> {
     const { settings } = this.#engine
     return new PartitionRecords<K, V>(
       {
@@ -410,6 +445,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
         endOffset: settings.isolationLevel === 'read_committed' ? state.lastStableOffset : state.highWatermark,
         keyDeserializer: this.#keyDeserializer,
         valueDeserializer: this.#valueDeserializer,
+        progress,
       },
       slices,
       nextOffset,

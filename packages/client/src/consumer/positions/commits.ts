@@ -63,17 +63,31 @@ export class Commits {
   }
 
   /**
-   * The offsets that are committed if the caller does not specify any: the positions, during a run those of the handled records. A run also commits the
+   * The offsets that are committed if the caller does not specify any: those after the processed records, during a run those of the handled records. A run also commits the
    * positions of partitions without records so far, or their next owner would start at the end and skip what is written meanwhile.
    */
   committable(): TopicPartitionOffset[] {
     const { records } = this.#currentRun
     const all = records?.committable() ?? []
-    for (const { topic, partition, position, positionEpoch, hasPosition, hasReturned } of this.#subscription.assigned.values()) {
-      if (hasPosition && position >= 0 && (records === undefined || !hasReturned))
-        all.push({ topic, partition, offset: position, ...(positionEpoch >= 0 ? { leaderEpoch: positionEpoch } : {}) })
+    for (const state of this.#subscription.assigned.values()) {
+      const { topic, partition, position, positionEpoch, polledOffset } = state
+      const isOfRun = records !== undefined && state.hasReturned
+      if (!state.hasPosition || position < 0 || isOfRun) continue
+      if (polledOffset >= 0) all.push({ topic, partition, offset: polledOffset })
+      else all.push({ topic, partition, offset: position, ...(positionEpoch >= 0 ? { leaderEpoch: positionEpoch } : {}) })
     }
     return all
+  }
+
+  /** Counts the records that the program commits as processed, by default all that it has. Returns the offsets to commit. */
+  finish(offsets: readonly TopicPartitionOffset[] | undefined): readonly TopicPartitionOffset[] {
+    if (offsets !== undefined) {
+      for (const { topic, partition, offset } of offsets) this.#subscription.state(topic, partition)?.finishBefore(offset)
+      return offsets
+    }
+    // A rebalance listener also commits when the consumer closes after an error.
+    for (const state of this.#subscription.assigned.values()) if (!state.isRevoking) state.finish()
+    return this.committable()
   }
 
   async sync(offsets: readonly TopicPartitionOffset[], options: OperationOptions): Promise<void> {

@@ -68,6 +68,12 @@ export class PartitionState {
   readonly buffered: FetchedPartition[] = []
   bufferedBytes = 0
   preparation: Preparation | undefined
+  /** The offset after the record or batch that a loop was given last, its leader epoch, and the version at that time. */
+  #handedOutOffset = -1
+  #handedOutEpoch = -1
+  #handedOutVersion = -1
+  /** The first offset of the last `poll`, until its records count as processed; else -1. The position is after them, as in Java. */
+  polledOffset = -1
 
   constructor(topic: string, partition: number, nowMs: number) {
     this.topic = topic
@@ -114,6 +120,7 @@ export class PartitionState {
   /** Sets a new position. Discards buffered records and the responses of requests in flight. */
   seek(offset: number, offsetEpoch: number, nowMs: number): void {
     this.drop()
+    this.#forgetUnfinished()
     this.position = offset
     this.positionEpoch = offsetEpoch
     this.fetchOffset = offset
@@ -123,6 +130,7 @@ export class PartitionState {
 
   reset(strategy: ResetStrategy, nowMs: number): void {
     this.drop()
+    this.#forgetUnfinished()
     this.resetTo = strategy
     this.preferredReplica = -1
     this.retryAtMs = 0
@@ -143,6 +151,35 @@ export class PartitionState {
   advance(offset: number, epoch: number): void {
     this.position = offset
     if (epoch >= 0) this.positionEpoch = epoch
+  }
+
+  /** A loop is given the records before this offset. The position stays before them until `finish`. */
+  handOut(nextOffset: number, epoch: number): void {
+    this.#handedOutOffset = nextOffset
+    this.#handedOutEpoch = epoch
+    this.#handedOutVersion = this.version
+  }
+
+  /** The program has processed the records that it has. This excludes those at which it has left a loop. */
+  finish(): void {
+    this.polledOffset = -1
+    if (this.#handedOutVersion === this.version && this.#handedOutOffset > this.position)
+      this.advance(this.#handedOutOffset, this.#handedOutEpoch)
+  }
+
+  /** The program commits this offset itself. Automatic commits and later loops must not go back before it. */
+  finishBefore(offset: number): void {
+    if (this.polledOffset >= 0) this.polledOffset = offset >= this.position ? -1 : Math.max(offset, this.polledOffset)
+    const position = Math.min(offset, this.#handedOutOffset)
+    if (position <= this.position) return
+    this.position = position
+    this.positionEpoch = position === this.#handedOutOffset ? this.#handedOutEpoch : -1
+    if (this.#handedOutVersion !== this.version) this.drop()
+  }
+
+  #forgetUnfinished(): void {
+    this.#handedOutOffset = -1
+    this.polledOffset = -1
   }
 
   /** Discards the buffered records. The next fetch starts at the position. */

@@ -7,7 +7,10 @@ import type { StreamOptions } from './record-stream.ts'
 
 const WAIT_MS = 60_000
 
-/** Iterates over batches: all fetched records of one partition at a time. When the caller requests the next batch, the previous one counts as processed. */
+/**
+ * Iterates over batches: all fetched records of one partition at a time. When the caller requests the next batch, the previous one counts as processed.
+ * The batch at which a loop is left is returned again, except for the records that the loop has committed.
+ */
 export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords<K, V>, undefined>, Reader {
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
@@ -15,9 +18,7 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
   readonly #signal: AbortSignal | undefined
   /** Undefined until the ends are known. */
   #isAtEnd: (() => boolean) | undefined
-  #handedOut:
-    | { readonly state: PartitionState; readonly version: number; readonly nextOffset: number; readonly leaderEpoch: number }
-    | undefined
+  #handedOut: { readonly state: PartitionState; readonly version: number } | undefined
   #hasBegun = false
   #isDone = false
 
@@ -30,7 +31,8 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
   }
 
   async next(): Promise<IteratorResult<PartitionRecords<K, V>, undefined>> {
-    this.leave()
+    this.#handedOut?.state.finish()
+    this.#handedOut = undefined
     if (this.#isDone || (this.#hasBegun && this.#engine.isClosing)) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
       this.#hasBegun = true
@@ -39,10 +41,10 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
       for (;;) {
         const [taken] = await this.#engine.collect(options)
         if (taken !== undefined) {
-          const { state, nextOffset } = taken
-          const value = this.#wrap(taken)
-          this.#handedOut = { state, version: state.version, nextOffset, leaderEpoch: value.leaderEpoch }
-          return { done: false, value }
+          const { state, nextOffset, leaderEpoch } = taken
+          state.handOut(nextOffset, leaderEpoch)
+          this.#handedOut = { state, version: state.version }
+          return { done: false, value: this.#wrap(taken) }
         }
         if (this.#engine.isClosing || isOver()) {
           this.#isDone = true
@@ -62,11 +64,10 @@ export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords
     return this
   }
 
-  /** The records of the last batch have been processed. */
+  /** Discards the current batch. It is fetched again by the next poll or iteration. */
   leave(): void {
     const handedOut = this.#handedOut
     this.#handedOut = undefined
-    if (handedOut === undefined || handedOut.version !== handedOut.state.version) return
-    handedOut.state.advance(handedOut.nextOffset, handedOut.leaderEpoch)
+    if (handedOut !== undefined && handedOut.version === handedOut.state.version) handedOut.state.drop()
   }
 }

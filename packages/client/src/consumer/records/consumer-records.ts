@@ -12,6 +12,15 @@ export interface PartitionRecordsFacts<K, V> {
   readonly endOffset: number
   readonly keyDeserializer: Deserializer<K> | undefined
   readonly valueDeserializer: Deserializer<V> | undefined
+  readonly progress?: LoopProgress
+}
+
+/** What the loops over some records report to their consumer. */
+export interface LoopProgress {
+  /** Counts the records. A long batch is no reason to leave the group while its loop advances. */
+  readonly member: { activity: number }
+  /** Whether the latest loop has reached the end. */
+  isAtEnd: boolean
 }
 
 /** The records of one partition in order. Each iteration creates new record objects; `slices` gives access to the bytes without objects. */
@@ -65,12 +74,15 @@ export class PartitionRecords<K = Buffer | null, V = Buffer | null> implements I
 
   /** The fastest way to iterate over the records. */
   forEach(visit: (record: ConsumerRecord<K, V>) => void): void {
+    const { progress } = this.#facts
+    if (progress !== undefined) progress.isAtEnd = false
     for (const slice of this.slices) {
       const origin = originOf(this.#facts, slice)
       const cursor = slice.cursor()
       while (cursor.next()) visit(new ConsumerRecord(origin, cursor))
       if (cursor.error !== undefined) throw corrupt(origin, cursor)
     }
+    if (progress !== undefined) progress.isAtEnd = true
   }
 
   toArray(): ConsumerRecord<K, V>[] {
@@ -121,6 +133,11 @@ export class RecordIterator<K, V> implements IterableIterator<ConsumerRecord<K, 
 
   next(): IteratorResult<ConsumerRecord<K, V>, void> {
     const record = this.take()
+    const { progress } = this.#facts
+    if (progress !== undefined) {
+      progress.member.activity++
+      progress.isAtEnd = record === undefined
+    }
     return record === undefined ? { done: true, value: undefined } : { done: false, value: record }
   }
 

@@ -21,7 +21,6 @@ interface Chunk<K, V> {
   readonly records: RecordIterator<K, V>
   readonly nextOffset: number
   readonly leaderEpoch: number
-  last: ConsumerRecord<K, V> | undefined
 }
 
 const WAIT_MS = 60_000
@@ -29,6 +28,7 @@ const WAIT_MS = 60_000
 /**
  * Iterates over single records. When the caller requests the next record, the previous one counts as processed: the position moves with every record,
  * and rebalances happen between two records. After a revocation, pause or seek, buffered records of the partition are not returned any more.
+ * An iterator cannot tell `break` from an error, so the record at which a loop is left is returned again, unless the loop has committed it.
  */
 export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<K, V>, undefined>, Reader {
   readonly #engine: ConsumerEngine
@@ -50,22 +50,18 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
 
   next(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
     const chunk = this.#chunk
+    if (chunk === undefined) return this.#slow()
+    const { state } = chunk
+    state.finish()
     // Reading the clock for every record would cost more than the record itself.
     const isTurnDue = (++this.#asked & 63) === 0 && this.#engine.isTurnDue
-    if (chunk !== undefined && !isTurnDue && !this.#engine.wakeup.hasRung && !this.#engine.isClosing) {
-      const { state, last } = chunk
-      if (chunk.version === state.version && state.isReadable) {
-        // The caller requests the next record, so it has processed the last one.
-        if (last !== undefined) state.advance(last.offset + 1, last.leaderEpoch ?? -1)
-        const record = chunk.records.take()
-        if (record !== undefined) {
-          chunk.last = record
-          this.#engine.ownership.activity++
-          return Promise.resolve({ done: false, value: record })
-        }
-      }
-    }
-    return this.#slow()
+    const isInterrupted = this.#engine.wakeup.hasRung || this.#engine.isClosing || this.#signal?.aborted === true
+    const isCurrent = chunk.version === state.version && state.isReadable
+    const record = isCurrent && !isTurnDue && !isInterrupted ? chunk.records.take() : undefined
+    if (record === undefined) return this.#slow()
+    state.handOut(record.offset + 1, record.leaderEpoch ?? -1)
+    this.#engine.ownership.activity++
+    return Promise.resolve({ done: false, value: record })
   }
 
   async return(): Promise<IteratorResult<ConsumerRecord<K, V>, undefined>> {
@@ -101,7 +97,6 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
   }
 
   async #advance(isOver: () => boolean): Promise<ConsumerRecord<K, V> | undefined> {
-    this.#settle()
     if (this.#chunk !== undefined) {
       this.#signal?.throwIfAborted()
       if (this.#engine.isTurnDue) await this.#engine.turn()
@@ -115,7 +110,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     if (taken === undefined) return undefined
     const { state, nextOffset, leaderEpoch } = taken
     const partition = this.#wrap(taken)
-    this.#chunk = { state, version: state.version, records: partition[Symbol.iterator](), nextOffset, leaderEpoch, last: undefined }
+    this.#chunk = { state, version: state.version, records: partition[Symbol.iterator](), nextOffset, leaderEpoch }
     return this.#current()
   }
 
@@ -129,24 +124,15 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
       return undefined
     }
     const record = chunk.records.take()
-    chunk.last = record
     if (record === undefined) {
       if (chunk.nextOffset > state.position) state.advance(chunk.nextOffset, chunk.leaderEpoch)
       this.#chunk = undefined
-    }
+    } else state.handOut(record.offset + 1, record.leaderEpoch ?? -1)
     return record
   }
 
-  #settle(): void {
-    const chunk = this.#chunk
-    if (chunk === undefined || chunk.last === undefined || chunk.version !== chunk.state.version) return
-    chunk.state.advance(chunk.last.offset + 1, chunk.last.leaderEpoch ?? -1)
-    chunk.last = undefined
-  }
-
-  /** Discards the remaining records. They are fetched again by the next poll or iteration. */
+  /** Discards the current record and the remaining ones. They are fetched again by the next poll or iteration. */
   leave(): void {
-    this.#settle()
     const chunk = this.#chunk
     this.#chunk = undefined
     if (chunk !== undefined && chunk.version === chunk.state.version) chunk.state.drop()

@@ -10,10 +10,20 @@ export function processIo(): ToolIo {
   const { stdin, stdout, stderr } = process
   // A reader that has gone ends a tool, as a broken pipe ends any program.
   stdout.on('error', () => process.exit(141))
+  let pendingWrites = 0
+  const waiters: (() => void)[] = []
+  const wrote = (error?: Error | null): void => {
+    // After a failed write nothing may be committed, until the process exits.
+    if (!error && --pendingWrites === 0) for (const resolve of waiters.splice(0)) resolve()
+  }
   return {
     stdin: inputUntil(stdin, interruption),
     out: (bytes) => {
-      stdout.write(bytes)
+      pendingWrites++
+      stdout.write(bytes, wrote)
+    },
+    written: async () => {
+      if (pendingWrites > 0) await new Promise<void>((resolve) => waiters.push(resolve))
     },
     err: (text) => {
       stderr.write(text)

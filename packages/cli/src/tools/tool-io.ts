@@ -4,6 +4,8 @@ import type { Clock } from '@samsa/ports'
 export interface ToolIo {
   readonly stdin: AsyncIterable<Uint8Array>
   out(bytes: Uint8Array | string): void
+  /** Resolves when the operating system has all output. A consumer waits for it before it commits what it has printed. */
+  written(): Promise<void>
   err(text: string): void
   /** Whether the input is a terminal. Only then are prompts shown. */
   readonly prompting: boolean

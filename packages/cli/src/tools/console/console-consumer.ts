@@ -29,12 +29,13 @@ export const consoleConsumer: Tool = async (io, args) => {
     const protocol = setup.properties.get('group.protocol')
     const consumer = await consumerOf(setup.properties)
     if (setup.partition === undefined && (protocol === undefined || protocol.toLowerCase() === 'classic')) io.err(REBALANCE_PROTOCOL_HINT)
-    const progress: Progress = { count: 0, rest: [].values() }
+    const progress: Progress = { count: 0, rest: [] }
     try {
       subscribe(consumer, setup)
       await printAll(io, consumer, setup, progress)
     } finally {
-      giveBack(consumer, progress.rest)
+      await io.written()
+      giveBack(consumer, progress.rest.toReversed())
       await consumer.close().catch(() => {})
       io.err(`Processed a total of ${progress.count} messages\n`)
       if (setup.options.has('enable-systest-events')) io.out('shutdown_complete\n')
@@ -49,8 +50,8 @@ export const consoleConsumer: Tool = async (io, args) => {
 interface Progress {
   /** The number of records that were given to the formatter. */
   count: number
-  /** The others of the last poll. */
-  rest: IterableIterator<ConsumerRecord>
+  /** The records of the last poll that are not printed, the next one last. */
+  rest: ConsumerRecord[]
 }
 
 /** Prints records until the maximum is reached, no record arrives for the timeout, or the tool is interrupted. */
@@ -59,12 +60,13 @@ async function printAll(io: ToolIo, consumer: Consumer, setup: ConsumerSetup, pr
   while (progress.count < most && !io.interrupted.aborted) {
     const records = await nextRecords(io, consumer, setup.timeoutMs)
     if (records === undefined) return
-    progress.rest = records.values()
-    for (const record of progress.rest) {
+    progress.rest = records.toReversed()
+    for (const record of records.slice(0, most - progress.count)) {
       progress.count++
       print(io, record, setup)
-      if (progress.count === most) break
+      progress.rest.pop()
     }
+    await io.written()
   }
 }
 

@@ -39,15 +39,23 @@ async function consume(io: ToolIo, options: JoptOptions, properties: ReadonlyMap
     limit < 0 ? undefined : limit,
   )
   const consumer = await shareConsumerOf(properties)
+  const outcome = options.has('reject') ? 'reject' : options.has('release') ? 'release' : 'accept'
   let count = 0
   try {
     consumer.subscribe(options.text('topic'))
     while (count < most) {
       const records = await nextRecords(io, consumer, timeoutMs, LOGGER)
       if (records === undefined) return
-      for (const record of records.slice(0, most - count)) {
-        count++
-        print(io, options, formatter, record)
+      const printed: ShareRecord[] = []
+      try {
+        for (const record of records.slice(0, most - count)) {
+          count++
+          if (print(io, options, formatter, record)) printed.push(record)
+          else record.reject()
+        }
+      } finally {
+        await io.written()
+        for (const record of printed) record[outcome]()
       }
     }
   } finally {
@@ -57,14 +65,15 @@ async function consume(io: ToolIo, options: JoptOptions, properties: ReadonlyMap
   }
 }
 
-function print(io: ToolIo, options: JoptOptions, formatter: Formatter, record: ShareRecord): void {
+/** Returns false if the record must be rejected. */
+function print(io: ToolIo, options: JoptOptions, formatter: Formatter, record: ShareRecord): boolean {
   try {
     const text = formatter(record)
     if (text !== undefined) io.out(text)
-    record[options.has('reject') ? 'reject' : options.has('release') ? 'release' : 'accept']()
+    return true
   } catch (error) {
     if (!options.has('reject-message-on-error')) throw error
     logLine(io, 'ERROR', LOGGER, `Error processing message, rejecting this message:  ${stackTrace(asJavaError(error))}`)
-    record.reject()
+    return false
   }
 }

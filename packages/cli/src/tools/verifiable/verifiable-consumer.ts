@@ -67,6 +67,7 @@ async function run(io: ToolIo, consumer: Consumer, given: Arguments): Promise<vo
       if (records.count === 0) continue
       const { offsets, taken } = onRecords(io, records, given.flag('verbose'), most < 0 ? Infinity : most - consumed)
       consumed += taken
+      await io.written()
       if (!autoCommit) await commit(io, consumer, offsets)
     }
   } catch (error) {

@@ -273,8 +273,9 @@ export class GroupShard {
     return this.#decide(nowMs, (scope) => deleteOffsets(scope, this.#offsets, this.#groups.get(deletion.request.groupId), deletion))
   }
 
-  list(nowMs: number, request: ListGroupsRequest, to: Answer<ListedGroup[]>): readonly Effect[] {
-    return this.#decide(nowMs, ({ decision, groups }) => decision.reply(to, listGroups(groups.all, request), () => []))
+  /** Responds with an error code if the state is not committed in time. */
+  list(nowMs: number, request: ListGroupsRequest, to: Answer<ListedGroup[] | number>): readonly Effect[] {
+    return this.#decide(nowMs, ({ decision, groups }) => decision.reply(to, listGroups(groups.all, request), (errorCode) => errorCode))
   }
 
   /** DescribeGroups. */

@@ -130,9 +130,9 @@ export class TransactionShard {
     return this.#decide(nowMs, ({ decision }) => decision.reply(to, described, (errorCode) => ({ transactionalId, errorCode })))
   }
 
-  list(nowMs: number, filter: TransactionFilter, to: Answer<ListedTransaction[]>): readonly Effect[] {
+  list(nowMs: number, filter: TransactionFilter, to: Answer<ListedTransaction[] | number>): readonly Effect[] {
     const listed = listTransactions(this.#transactions.values(), filter, nowMs)
-    return this.#decide(nowMs, ({ decision }) => decision.reply(to, listed, () => []))
+    return this.#decide(nowMs, ({ decision }) => decision.reply(to, listed, (errorCode) => errorCode))
   }
 
   #decide(nowMs: number, work: (scope: Scope) => void): readonly Effect[] {

@@ -204,6 +204,7 @@ export class TransactionScript {
     for (const unknown of read.unknownStates) this.#lines.push(`unknown state ${unknown}`)
     host.perform(
       host.shard.list(host.nowMs, read.filter, (listed) => {
+        if (typeof listed === 'number') return void this.#lines.push(`error ${listed}`)
         for (const { transactionalId, producerId, transactionState } of listed)
           this.#lines.push(`${transactionalId} ${transactionState} id=${producerId}`)
       }),

@@ -71,7 +71,7 @@ export class GroupCoordinator {
 
   /** See `HostedShards.list`. */
   list<Entry>(
-    shardCall: (shard: GroupShard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly Effect[],
+    shardCall: (shard: GroupShard, nowMs: number, to: (entries: readonly Entry[] | number) => void) => readonly Effect[],
     done: (entries: Entry[] | number) => void,
   ): void {
     this.#shards.list(shardCall, done)

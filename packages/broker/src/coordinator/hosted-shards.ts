@@ -46,20 +46,26 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
 
   /** Asks each shard for a list. Calls `done` once, with the entries of all lists or with an error code. */
   list<Entry>(
-    shardCall: (shard: Shard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly CoordinatorEffect<Record, Outside>[],
+    shardCall: (
+      shard: Shard,
+      nowMs: number,
+      to: (entries: readonly Entry[] | number) => void,
+    ) => readonly CoordinatorEffect<Record, Outside>[],
     done: (entries: Entry[] | number) => void,
   ): void {
     if (this.#isStopped) return done(code.COORDINATOR_NOT_AVAILABLE)
-    const lists = new Gather<readonly Entry[]>()
-    let failure = 0
+    const lists = new Gather<readonly Entry[] | number>()
     for (const hosted of this.#shards.values()) {
       const to = lists.add()
       const error = hosted.ask((shard, nowMs) => shardCall(shard, nowMs, to))
-      if (error !== 0) to([])
-      // A shard that is being unloaded is left out. One that is loading causes an error, because it may have entries.
-      if (error !== 0 && error !== code.NOT_COORDINATOR) failure = error
+      if (error !== 0) to(error)
     }
-    lists.end((all) => done(failure === 0 ? all.flatMap((entries) => entries) : failure))
+    lists.end((all) => {
+      // No other broker lists the entries of a shard that has failed. Clients only retry these two errors.
+      if (all.includes(code.COORDINATOR_LOAD_IN_PROGRESS)) done(code.COORDINATOR_LOAD_IN_PROGRESS)
+      else if (all.every((list) => typeof list !== 'number')) done(all.flatMap((entries) => entries))
+      else done(code.COORDINATOR_NOT_AVAILABLE)
+    })
   }
 
   /** Loads and unloads shards after the replicas of this node have changed. Without a delta all partitions are checked. */

@@ -78,7 +78,7 @@ export class TransactionCoordinator implements Transactions {
 
   /** See `HostedShards.list`. */
   list<Entry>(
-    shardCall: (shard: TransactionShard, nowMs: number, to: (entries: readonly Entry[]) => void) => readonly Effect[],
+    shardCall: (shard: TransactionShard, nowMs: number, to: (entries: readonly Entry[] | number) => void) => readonly Effect[],
     done: (entries: Entry[] | number) => void,
   ): void {
     this.#shards.list(shardCall, done)

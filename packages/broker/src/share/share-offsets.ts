@@ -26,6 +26,8 @@ export function describeShareOffset(
   if (topic.partitions[partitionIndex] === undefined) return done({ partitionIndex, startOffset: -1 })
   parts.shares.states.ask('summarize', { groupId, topicId: topic.id, partition: partitionIndex }, (result) => {
     const { startOffset = -1, leaderEpoch = 0, deliveryCompleteCount = -1 } = result
+    // Kafka reports this too as a missing start offset, and a backup would then leave the group out.
+    if (result.errorCode === code.COORDINATOR_NOT_AVAILABLE) return done({ partitionIndex, startOffset: -1, errorCode: result.errorCode })
     if (result.errorCode !== 0) return done({ partitionIndex, startOffset: -1 })
     if (startOffset === -1 || deliveryCompleteCount === -1) return done({ partitionIndex, startOffset, leaderEpoch })
     findEndOffset(parts, topic, partitionIndex, ({ errorCode, offset = -1 }) => {

@@ -1,3 +1,4 @@
+import { KafkaTimeoutError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import type { ClusterState } from '@samsa/operations'
 import { partitionName } from '@samsa/stdx'
@@ -53,6 +54,7 @@ export class TrafficMeter {
       ...(await admin.listConsumerGroupOffsets(queryOf(false))).values(),
       ...(await admin.listShareGroupOffsets(queryOf(true))).values(),
     ]
+    if (offsets.some((outcome) => outcome instanceof KafkaTimeoutError)) return
     const readers = new Map<string, number>()
     for (const ofGroup of offsets)
       for (const name of ofGroup instanceof Error ? [] : ofGroup.keys()) readers.set(name, (readers.get(name) ?? 0) + 1)

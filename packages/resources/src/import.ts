@@ -1,4 +1,4 @@
-import { Admin } from '@samsa/client'
+import { Admin, KafkaTimeoutError, toolkit } from '@samsa/client'
 import type { RoleAcl } from '@samsa/operations'
 import type { Schema } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
@@ -66,7 +66,10 @@ async function existingTopics(admin: Admin, isWanted: Filter): Promise<TopicReso
 async function existingConfigs(admin: Admin): Promise<ConfigKeyResource[]> {
   const brokers = ['', ...(await admin.describeCluster()).nodes.map(({ id }) => `${id}`)]
   // Kafka lists these since 4.1 (KIP-1142).
-  const listed = await admin.listConfigResources(['GROUP', 'CLIENT_METRICS']).catch(() => [])
+  const listed = await admin.listConfigResources(['GROUP', 'CLIENT_METRICS']).catch((error: unknown) => {
+    if (error instanceof KafkaTimeoutError || toolkit.isRetriable(error)) throw error
+    return []
+  })
   const entities = [
     ...brokers.map((entity) => ({ type: 'BROKER' as const, entity })),
     ...listed.flatMap(({ type, name }) => (type === 'GROUP' || type === 'CLIENT_METRICS' ? { type, entity: name } : [])),

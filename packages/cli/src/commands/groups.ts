@@ -68,7 +68,7 @@ async function describe(terminal: Terminal, admin: Admin, names: readonly string
     const owners = new Map(
       group.members.flatMap((member) => member.assignment.map((each) => [partitionKey(each.topic, each.partition), member.memberId])),
     )
-    const committed = (await admin.listConsumerGroupOffsets({ [group.groupId]: null })).one(group.groupId)
+    const committed = (await admin.listConsumerGroupOffsets({ [group.groupId]: null })).one(group.groupId).all()
     const places = [...new Set([...owners.keys(), ...committed.keys()])].map(parsePartitionKey).sort(comparePartitions)
     const ends = await admin.listOffsets(places.map((each) => ({ ...each, offset: 'latest' as const })))
     if (options.output === 'table')
@@ -78,7 +78,8 @@ async function describe(terminal: Terminal, admin: Admin, names: readonly string
     for (const { topic, partition } of places) {
       const key = partitionKey(topic, partition)
       const [offset, end] = [committed.get(key), ends.get(key)]
-      const at = offset === undefined || offset === null || offset instanceof Error ? null : offset.offset
+      const at = offset?.offset ?? null
+      if (end instanceof Error) terminal.err(`The lag in ${key} is unknown: ${end.message}\n`)
       const logEnd = end === undefined || end instanceof Error ? null : end.offset
       rows.push([group.groupId, topic, partition, at, logEnd, at === null || logEnd === null ? null : logEnd - at, owners.get(key) ?? null])
     }
@@ -90,10 +91,8 @@ async function reset(terminal: Terminal, admin: Admin, names: readonly string[],
   if (options.to === undefined) throw new CommandError('--to is missing: use earliest, latest, an offset, a time, +n or -n')
   const rows: (string | number | null)[][] = []
   for (const groupId of required(names)) {
-    const committed = (await admin.listConsumerGroupOffsets({ [groupId]: null })).one(groupId)
-    const current = new Map(
-      [...committed].map(([key, offset]) => [key, offset === null || offset instanceof Error ? undefined : offset.offset]),
-    )
+    const committed = (await admin.listConsumerGroupOffsets({ [groupId]: null })).one(groupId).all()
+    const current = new Map([...committed].map(([key, offset]) => [key, offset?.offset]))
     const places = options.topic.length === 0 ? [...current.keys()].map(parsePartitionKey) : await placesOf(admin, options.topic)
     const offsets = await targets(admin, places.sort(comparePartitions), options.to, current)
     if (options.execute) (await admin.alterConsumerGroupOffsets(groupId, offsets)).all()

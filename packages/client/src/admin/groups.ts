@@ -7,7 +7,8 @@ import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { throwError } from './admin-context.ts'
 import { drive } from './driver.ts'
 import type { Answers } from './driver.ts'
-import { fromAllBrokers, toCoordinators } from './lookup.ts'
+import { fromAllCoordinators } from './all-coordinators.ts'
+import { toCoordinators } from './lookup.ts'
 import type { AclOperation, Node } from './names.ts'
 import { authorizedOperations } from './names.ts'
 import type { Outcomes } from './outcomes.ts'
@@ -41,7 +42,7 @@ export interface ListGroupsOptions extends AdminOptions {
 
 export interface GroupListings {
   readonly groups: readonly GroupListing[]
-  /** The errors of brokers that did not return their groups. */
+  /** Why the list is incomplete: brokers that did not return their groups, and coordinators that are offline. */
   readonly errors: readonly Error[]
 }
 
@@ -98,7 +99,7 @@ const TYPES_VERSION = 5
 
 /** Lists the groups of all types, from all brokers. */
 export async function listGroups(context: AdminContext, options: ListGroupsOptions): Promise<GroupListings> {
-  const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
+  const answers = await fromAllCoordinators(context.cluster, 'group', options, async (nodeId) => {
     const connection = await context.node(nodeId, options)
     const version = connection.versionFor(protocol.ListGroupsRequest) ?? 0
     // A broker that does not support the filter by type only has classic groups.
@@ -122,7 +123,7 @@ export async function listGroups(context: AdminContext, options: ListGroupsOptio
   })
   const groups = new Map<string, GroupListing>()
   const failed: Error[] = []
-  for (const { answer } of answers) {
+  for (const answer of answers) {
     if (answer instanceof Error) failed.push(answer)
     else for (const group of answer) if (isWanted(group, options)) groups.set(group.groupId, group)
   }

@@ -1,9 +1,6 @@
 import { FindCoordinatorRequest, FindCoordinatorResponse, errors } from '@samsa/protocol'
-import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
-import { mayPass } from '../retry.ts'
-import type { OperationOptions } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { parsePartitionKey } from '../topic-partition.ts'
 import type { Answers, KeyedOperation } from './driver.ts'
@@ -87,26 +84,4 @@ export async function keysAsNodes(keys: readonly number[]): Promise<Map<number, 
 function reportError(report: Report, key: string, error: KafkaClientError): void {
   if (error.retriable) report.again(key, error)
   else report.failed(key, error)
-}
-
-/** Calls a function for every broker of the cluster. The result of a broker that failed is an Error. */
-export async function fromAllBrokers<T>(
-  cluster: Cluster,
-  options: OperationOptions,
-  ask: (nodeId: number) => Promise<T>,
-): Promise<{ readonly nodeId: number; readonly answer: T | Error }[]> {
-  const { clock } = cluster.world
-  const deadlineMs = clock.monotonicMs() + (options.timeoutMs ?? cluster.apiTimeoutMs)
-  await cluster.retrying('the list of brokers', async () => await cluster.refresh([]), options)
-  const rest = { ...options, timeoutMs: Math.ceil(deadlineMs - clock.monotonicMs()) }
-  return await Promise.all(
-    [...cluster.brokers.keys()].map(async (nodeId) => {
-      try {
-        return { nodeId, answer: await cluster.retrying(`broker ${nodeId}`, async () => await ask(nodeId), rest) }
-      } catch (error) {
-        if (!(error instanceof KafkaClientError) && !mayPass(error)) throw error
-        return { nodeId, answer: asError(error) }
-      }
-    }),
-  )
 }

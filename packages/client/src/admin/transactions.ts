@@ -6,7 +6,8 @@ import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { throwError } from './admin-context.ts'
 import { drive } from './driver.ts'
-import { fromAllBrokers, toCoordinators, toLeaders } from './lookup.ts'
+import { fromAllCoordinators } from './all-coordinators.ts'
+import { toCoordinators, toLeaders } from './lookup.ts'
 import type { Outcomes } from './outcomes.ts'
 
 export type TransactionState =
@@ -143,7 +144,7 @@ export async function describeTransactions(
 
 /** Lists the transactions of all coordinators. Rejects if one of them does not respond. */
 export async function listTransactions(context: AdminContext, options: ListTransactionsOptions): Promise<TransactionListing[]> {
-  const answers = await fromAllBrokers(context.cluster, options, async (nodeId) => {
+  const answers = await fromAllCoordinators(context.cluster, 'transaction', options, async (nodeId) => {
     const connection = await context.node(nodeId, options)
     const version = connection.versionFor(protocol.ListTransactionsRequest) ?? 0
     if (options.durationMs !== undefined && options.durationMs >= 0 && version < DURATION_VERSION) throw unsupported('a filter by duration')
@@ -163,7 +164,7 @@ export async function listTransactions(context: AdminContext, options: ListTrans
       coordinatorId: nodeId,
     }))
   })
-  return answers.flatMap(({ answer }) => {
+  return answers.flatMap((answer) => {
     if (answer instanceof Error) throw answer
     return answer
   })

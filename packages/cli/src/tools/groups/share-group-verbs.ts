@@ -148,8 +148,10 @@ async function newPositions(tool: GroupTool, groupId: string): Promise<readonly 
   }
   const offsets = new Map(await offsetsOf(tool, partitions, options.has('to-earliest') ? 'earliest' : 'latest'))
   if (options.has('to-current')) {
-    const started = await java(admin.listShareGroupOffsets({ [groupId]: null }, { timeoutMs }).then((outcomes) => outcomes.one(groupId)))
-    for (const [key, position] of started) if (position !== null && !(position instanceof Error)) offsets.set(key, position.startOffset)
+    const started = await java(
+      admin.listShareGroupOffsets({ [groupId]: null }, { timeoutMs }).then((outcomes) => outcomes.one(groupId).all()),
+    )
+    for (const [key, position] of started) if (position !== null) offsets.set(key, position.startOffset)
   }
   return partitions.map((each) => ({ ...each, offset: offsets.get(partitionName(each)) ?? -1 }))
 }

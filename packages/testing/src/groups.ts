@@ -4,8 +4,11 @@ import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
   errorByCode,
+  errorCodes,
   ListGroupsRequest,
   ListGroupsResponse,
+  MetadataRequest,
+  MetadataResponse,
   OffsetFetchRequest,
   OffsetFetchResponse,
 } from '@samsa/protocol'
@@ -46,19 +49,27 @@ export interface CommittedOffset {
 }
 
 export interface WaitOptions {
-  /** The default is 10 seconds. */
+  /** The default is 10 seconds, and 20 for the wait for a coordinator. */
   readonly timeoutMs?: number
 }
 
 const OFFSET_FETCH_BY_NAME = 9
 const WAIT_MS = 10_000
+/** Longer than the election after the session of a broker has expired. */
+const COORDINATOR_MS = 20_000
+const OFFSETS_TOPIC = '__consumer_offsets'
+const LIST_GROUPS = { request: ListGroupsRequest, response: ListGroupsResponse }
+const DESCRIBE_GROUPS = { request: DescribeGroupsRequest, response: DescribeGroupsResponse }
+const DESCRIBE_CONSUMER_GROUPS = { request: ConsumerGroupDescribeRequest, response: ConsumerGroupDescribeResponse }
+const OFFSET_FETCH = { request: OffsetFetchRequest, response: OffsetFetchResponse }
+const METADATA = { request: MetadataRequest, response: MetadataResponse }
 /** Error codes of a coordinator that is not available yet. */
 const NOT_YET: ReadonlySet<string> = new Set(['COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'])
 
 /** Requests about a group go to all brokers. Only its coordinator answers without one of these errors. */
 const isOfCoordinator = ({ errorCode }: { readonly errorCode: number }): boolean => !NOT_YET.has(errorByCode(errorCode).name)
 
-/** Inspects consumer groups and waits for them. */
+/** Inspects consumer groups and waits for them. All methods wait for a coordinator that loads or moves, and reject if it stays away. */
 export class Groups {
   readonly #rpc: Rpc
   readonly #topics: Topics
@@ -69,7 +80,15 @@ export class Groups {
   }
 
   async list(): Promise<ListedGroup[]> {
-    const responses = (await this.#rpc.requestAll({ request: ListGroupsRequest, response: ListGroupsResponse }, {})).filter(isOfCoordinator)
+    const look = async () => {
+      const leaders = await this.#coordinators()
+      const brokerIds = [...new Set(leaders)]
+      const responses = await Promise.all(brokerIds.map((brokerId) => this.#rpc.requestAll(LIST_GROUPS, {}, { brokerId })))
+      const loaded = responses.flat().filter(isOfCoordinator)
+      const hasMoved = String(leaders) !== String(await this.#coordinators())
+      return loaded.length === brokerIds.length && !hasMoved ? loaded : undefined
+    }
+    const responses = await this.#rpc.poll(look, COORDINATOR_MS, () => unavailable('A group coordinator'))
     for (const { errorCode } of responses) throwIfError(errorCode, 'the list of groups')
     return responses
       .flatMap(({ groups }) => groups)
@@ -78,26 +97,30 @@ export class Groups {
       })
   }
 
-  async describe(groupId: string): Promise<GroupDescription> {
-    const listed = (await this.list()).find((each) => each.groupId === groupId)
-    if (listed?.type === 'consumer') return await this.#describeConsumerGroup(groupId)
-    const responses = await this.#rpc.requestAll(
-      { request: DescribeGroupsRequest, response: DescribeGroupsResponse },
-      { groups: [groupId] },
+  async describe(groupId: string, options: WaitOptions = {}): Promise<GroupDescription> {
+    checkOptions('describe', options, ['timeoutMs'])
+    const consumerGroup = await this.#atCoordinator(groupId, options, () =>
+      this.#rpc.requestAll(DESCRIBE_CONSUMER_GROUPS, { groupIds: [groupId] }),
     )
-    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
-    const members = group?.members ?? []
-    return { groupId, type: 'classic', state: group === undefined || group.groupState === '' ? 'Dead' : group.groupState, members }
+    if (consumerGroup?.errorCode === 0) {
+      const members = consumerGroup.members.map(({ memberId, instanceId, clientId, clientHost }) => {
+        return { memberId, groupInstanceId: instanceId, clientId, clientHost }
+      })
+      return { groupId, type: 'consumer', state: consumerGroup.groupState, members }
+    }
+    const group = await this.#atCoordinator(groupId, options, () => this.#rpc.requestAll(DESCRIBE_GROUPS, { groups: [groupId] }))
+    if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
+      return { groupId, type: 'classic', state: 'Dead', members: [] }
+    throwIfError(group.errorCode, `the description of ${groupId}`)
+    return { groupId, type: 'classic', state: group.groupState, members: group.members }
   }
 
   /** The committed offsets of the group and its lag, by topic and partition. */
-  async offsets(groupId: string): Promise<CommittedOffset[]> {
-    const responses = await this.#rpc.requestAll(
-      { request: OffsetFetchRequest, response: OffsetFetchResponse },
-      { groups: [{ groupId, topics: null }] },
-      { version: OFFSET_FETCH_BY_NAME },
+  async offsets(groupId: string, options: WaitOptions = {}): Promise<CommittedOffset[]> {
+    checkOptions('offsets', options, ['timeoutMs'])
+    const group = await this.#atCoordinator(groupId, options, () =>
+      this.#rpc.requestAll(OFFSET_FETCH, { groups: [{ groupId, topics: null }] }, { version: OFFSET_FETCH_BY_NAME }),
     )
-    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
     if (group === undefined) return []
     throwIfError(group.errorCode, `the offsets of ${groupId}`)
     const found: CommittedOffset[] = []
@@ -111,8 +134,8 @@ export class Groups {
   }
 
   /** The number of records that the group has not committed yet: in all partitions of `topic`, or without a topic in the partitions for which it has committed offsets. */
-  async lag(groupId: string, topic?: string): Promise<number> {
-    const committed = await this.offsets(groupId)
+  async lag(groupId: string, topic?: string, options: WaitOptions = {}): Promise<number> {
+    const committed = await this.offsets(groupId, options)
     if (topic === undefined) return committed.reduce((sum, { lag }) => sum + lag, 0)
     const { partitions } = await this.#topics.facts(topic)
     let sum = 0
@@ -134,7 +157,7 @@ export class Groups {
     let lag = -1
     await this.#rpc.poll(
       async () => {
-        lag = await this.lag(groupId, topic)
+        lag = await this.lag(groupId, topic, options)
         return lag === 0 ? true : undefined
       },
       timeoutMs,
@@ -154,7 +177,7 @@ export class Groups {
     let last: GroupDescription | undefined
     return await this.#rpc.poll(
       async () => {
-        last = await this.describe(groupId)
+        last = await this.describe(groupId, options)
         return last.state === 'Stable' && last.members.length === members ? last : undefined
       },
       options.timeoutMs ?? WAIT_MS,
@@ -162,15 +185,29 @@ export class Groups {
     )
   }
 
-  async #describeConsumerGroup(groupId: string): Promise<GroupDescription> {
-    const responses = await this.#rpc.requestAll(
-      { request: ConsumerGroupDescribeRequest, response: ConsumerGroupDescribeResponse },
-      { groupIds: [groupId] },
-    )
-    const group = responses.flatMap(({ groups }) => groups).find(isOfCoordinator)
-    const members = (group?.members ?? []).map(({ memberId, instanceId, clientId, clientHost }) => {
-      return { memberId, groupInstanceId: instanceId, clientId, clientHost }
-    })
-    return { groupId, type: 'consumer', state: group?.groupState ?? 'Dead', members }
+  /** Repeats `ask` until the coordinator of the group has responded. Undefined if the cluster has never had a group. */
+  async #atCoordinator<Group extends { readonly errorCode: number }>(
+    groupId: string,
+    { timeoutMs = COORDINATOR_MS }: WaitOptions,
+    ask: () => Promise<readonly { readonly groups: readonly Group[] }[]>,
+  ): Promise<Group | undefined> {
+    const look = async () => {
+      const group = (await ask()).flatMap(({ groups }) => groups).find(isOfCoordinator)
+      return group !== undefined || (await this.#coordinators()).length === 0 ? { group } : undefined
+    }
+    return (await this.#rpc.poll(look, timeoutMs, () => unavailable(`The coordinator of group ${groupId}`))).group
   }
+
+  /** The leader of each partition of the offsets topic, or -1. Empty until the first group has created the topic. */
+  async #coordinators(): Promise<number[]> {
+    const { topics } = await this.#rpc.request(METADATA, { topics: [{ name: OFFSETS_TOPIC }], allowAutoTopicCreation: false })
+    return topics.flatMap(({ errorCode, partitions }) => {
+      if (errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION) throwIfError(errorCode, `the leaders of ${OFFSETS_TOPIC}`)
+      return partitions.map(({ leaderId }) => leaderId)
+    })
+  }
+}
+
+function unavailable(coordinator: string): string {
+  return `${coordinator} is not available: it still loads, or too many brokers are stopped or isolated`
 }

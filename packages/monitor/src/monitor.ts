@@ -1,7 +1,7 @@
 import { Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import type { Logger, Timer } from '@samsa/ports'
-import { messageOf, present } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
 import { AlertStore } from './alerts/alert-store.ts'
 import { channelsOf } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
@@ -44,6 +44,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   /** Not a stable API. */
   readonly watched: Watched
   problem: string | undefined
+  isLoaded = false
   readonly #logger: MonitorOptions['logger']
   readonly #groups: GroupWatch
   readonly #recordTimes: RecordTimes
@@ -55,6 +56,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   #running = Promise.resolve()
   #next: Promise<void> | undefined
   #timer: Timer | undefined
+  #earlyRounds = 0
 
   /** Throws a ConfigError. An unreachable cluster is reported in `problem`. */
   constructor({ cluster: options, config = {}, logger }: MonitorOptions) {
@@ -138,7 +140,9 @@ export class Monitor implements LagReports, AsyncDisposable {
     if (problem !== undefined && this.problem === undefined) this.#logger?.warn('The lag monitor has a problem', { reason: problem })
     if (problem === undefined && this.problem !== undefined) this.#logger?.info('The lag monitor works again')
     this.problem = problem
-    this.#timer = clock.after(settings.intervalMs, () => void this.refresh())
+    const { intervalMs } = settings
+    const delayMs = this.isLoaded ? intervalMs : exponentialDelayMs(this.#earlyRounds++, { firstMs: 1000, largestMs: intervalMs })
+    this.#timer = clock.after(delayMs, () => void this.refresh())
   }
 
   /** Without the cluster it rejects before it evaluates anything, or all groups would seem to have stopped. */
@@ -153,10 +157,11 @@ export class Monitor implements LagReports, AsyncDisposable {
 
     for (const group of groups) group.evaluate(nowMs)
     this.watched.updatedAtMs = nowMs
+    this.isLoaded = this.#groups.isLoaded
     const summaries = this.groups()
     this.#history.add(nowMs, summaries)
     const sent = this.#notifiers.flatMap((notifier) => notifier.sent)
-    this.#incidents.update(nowMs, summaries, (groupId) => present(this.group(groupId), 'the group is watched'), sent)
+    this.#incidents.update(nowMs, summaries, (groupId) => present(this.group(groupId), 'the group is watched'), sent, this.isLoaded)
     // A slow receiver must not delay the next round.
     for (const notifier of this.#notifiers) void notifier.notify(nowMs)
   }

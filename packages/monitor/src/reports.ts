@@ -106,6 +106,8 @@ export interface TopicFlow {
 export interface LagReports {
   /** Resolves after the first look at the cluster, whether it has succeeded or not. */
   readonly ready: Promise<void>
+  /** Whether all groups have been read once. Until then a missing group may exist. */
+  readonly isLoaded: boolean
   /** Why the reports are old or incomplete. */
   readonly problem: string | undefined
   /** Looks at the cluster now, for example after offsets were reset. Does not reject. */

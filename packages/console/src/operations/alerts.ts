@@ -14,8 +14,10 @@ export const alertOperations: Operations<'alerts' | 'silence' | 'endSilence'> = 
     input: nothing,
     async run(call) {
       const { monitor } = call.site.cluster
-      const listed = new Set((await listGroups(call)).map(({ groupId }) => groupId))
+      const { groups, gap } = await listGroups(call)
+      const listed = new Set(groups.map(({ groupId }) => groupId))
       const seesAll = await mayUseCluster(call, 'DESCRIBE')
+      if (gap !== undefined && !seesAll) throw gap
       const isVisible = ({ group }: { group: string }): boolean => seesAll || listed.has(group)
       const alerts = alertsFor(call, await visibleTopics(call)).map(({ id, groupId, reason, startedAtMs, recoveredAtMs, isSilenced }) => ({
         id,
@@ -66,6 +68,6 @@ function monitorOf({ site }: Call): LagReports {
 
 /** A user who may commit the offsets of a group may silence it. A prefix needs an administrator. */
 async function requireControl(call: Call, group: string): Promise<void> {
-  const listings = group.endsWith('*') ? [] : (await listGroups(call)).filter(({ groupId }) => groupId === group)
+  const listings = group.endsWith('*') ? [] : (await listGroups(call)).groups.filter(({ groupId }) => groupId === group)
   if (!(await describeGroups(call, listings)).get(group)?.authorizedOperations?.includes('READ')) await requireOnCluster(call, 'ALTER')
 }

@@ -2,6 +2,7 @@
 import { KafkaClientError, parsePartitionKey, toolkit } from '@samsa/client'
 import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } from '@samsa/client'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
+import { ANSWER_MS } from '@samsa/operations'
 import { comparePartitions, compareText, partitionName } from '@samsa/stdx'
 import type { Group, Lag, Member } from '../api/api.ts'
 import { refuse, resultOf, statusOf } from '../server/failure.ts'
@@ -21,10 +22,10 @@ type Positions = Map<string, { readonly offset: number; readonly lag?: number | 
 
 const TYPES = { Classic: 'classic', Consumer: 'consumer', Share: 'share', Streams: 'streams' } as const
 
-export async function listGroups({ admin }: Call): Promise<GroupListing[]> {
-  const { groups, errors } = await admin.listGroups()
-  if (groups.length === 0 && errors[0] !== undefined) throw errors[0]
-  return groups.toSorted((a, b) => compareText(a.groupId, b.groupId))
+/** `gap` is the reason if groups may be missing. */
+export async function listGroups({ admin }: Call): Promise<{ groups: GroupListing[]; gap: Error | undefined }> {
+  const { groups, errors } = await admin.listGroups({ timeoutMs: ANSWER_MS })
+  return { groups: groups.toSorted((a, b) => compareText(a.groupId, b.groupId)), gap: errors[0] }
 }
 
 export async function readGroup(call: Call, groupId: string): Promise<Group> {
@@ -32,7 +33,10 @@ export async function readGroup(call: Call, groupId: string): Promise<Group> {
 }
 
 export async function readGroups(call: Call, only?: string): Promise<Group[]> {
-  const listings = (await listGroups(call)).filter(({ groupId }) => groupId === (only ?? groupId))
+  const { groups, gap } = await listGroups(call)
+  const listings = groups.filter(({ groupId }) => groupId === (only ?? groupId))
+  const isFound = only !== undefined && listings.length > 0
+  if (gap !== undefined && !isFound) throw gap
   const [descriptions, positions] = await Promise.all([describeGroups(call, listings), positionsOf(call, listings)])
   const assigned = [...descriptions.values()].flatMap(
     (each) => each?.members.flatMap(({ assignment }) => assignment.map(partitionName)) ?? [],
@@ -53,7 +57,7 @@ export async function readGroups(call: Call, only?: string): Promise<Group[]> {
     })
 }
 
-/** Leaves out the groups that the user may not describe. A group whose coordinator does not answer has no description. */
+/** Leaves out the groups that the user may not describe. A group with hidden topics has no description. Rejects if a coordinator fails. */
 export async function describeGroups({ admin }: Call, listings: readonly GroupListing[]): Promise<Map<string, Description | undefined>> {
   const idsOf = (wanted: keyof typeof TYPES): string[] =>
     listings.filter(({ type = 'Classic' }) => type === wanted).map(({ groupId }) => groupId)
@@ -67,9 +71,15 @@ export async function describeGroups({ admin }: Call, listings: readonly GroupLi
   const descriptions = new Map<string, Description | undefined>()
   for (const [groupId, outcome] of [...classic, ...consumer, ...share, ...streams]) {
     if (!(outcome instanceof Error)) descriptions.set(groupId, 'topology' in outcome ? withPartitions(outcome) : outcome)
-    else if (statusOf(outcome) >= 500 || KafkaClientError.is(outcome, 'TOPIC_AUTHORIZATION_FAILED')) descriptions.set(groupId, undefined)
+    else if (!isHidden(outcome)) throw outcome
+    else if (KafkaClientError.is(outcome, 'TOPIC_AUTHORIZATION_FAILED')) descriptions.set(groupId, undefined)
   }
   return descriptions
+}
+
+/** Whether the subject is forbidden or deleted. After any other error it is unknown, which must not be shown as empty. */
+function isHidden(error: Error): boolean {
+  return [403, 404].includes(statusOf(error))
 }
 
 function withPartitions(group: StreamsGroupDescription): Description {
@@ -86,8 +96,10 @@ async function positionsOf({ admin }: Call, listings: readonly GroupListing[]): 
   const query = (isShare: boolean) =>
     Object.fromEntries(listings.filter(({ type }) => (type === 'Share') === isShare).map(({ groupId }) => [groupId, null]))
   const [committed, shared] = await Promise.all([admin.listConsumerGroupOffsets(query(false)), admin.listShareGroupOffsets(query(true))])
-  const known = <T>(outcome: Outcomes<T | null> | Error): [string, T][] =>
-    [...(resultOf(outcome) ?? [])].flatMap(([key, each]) => (each === null || each instanceof Error ? [] : [[key, each]]))
+  const known = <T>(outcome: Outcomes<T | null> | Error): [string, T][] => {
+    for (const error of outcome instanceof Error ? [outcome] : outcome.errors().values()) if (!isHidden(error)) throw error
+    return [...(resultOf(outcome) ?? [])].flatMap(([key, each]) => (each === null || each instanceof Error ? [] : [[key, each]]))
+  }
   const positions = new Map<string, Positions>()
   for (const [groupId, outcome] of committed) positions.set(groupId, new Map(known(outcome)))
   for (const [groupId, outcome] of shared)
@@ -125,10 +137,16 @@ function groupOf(
     coordinatorId: description?.coordinator.id ?? null,
     memberCount: members.length,
     topics: [...new Set(partitions.map(({ topic }) => topic))],
-    ...lagOf(sumOfKnown(partitions.map(({ lag }) => lag)), watched),
+    ...lagOf(totalLag(partitions), watched),
     members,
     partitions,
   }
+}
+
+/** Null if the end of a partition with a committed offset is unknown. */
+export function totalLag(partitions: Group['partitions']): number | null {
+  const lags = partitions.filter(({ committedOffset }) => committedOffset !== null).map(({ lag }) => lag)
+  return lags.includes(null) ? null : sumOfKnown(lags)
 }
 
 /** The lag is newer than the monitor's figures. */

@@ -58,7 +58,7 @@ const deadLetterProblems = slowCheck('dead letters', async (call) => {
 
 async function overview(call: Call): Promise<Overview> {
   const { admin, site } = call
-  const [{ clusterId, nodes }, topics, groups, state, features, rates, ...slow] = await Promise.all([
+  const [{ clusterId, nodes }, topics, { groups, gap }, state, features, rates, ...slow] = await Promise.all([
     admin.describeCluster(),
     visibleTopics(call),
     listGroups(call),
@@ -69,7 +69,9 @@ async function overview(call: Call): Promise<Overview> {
     deadLetterProblems(call),
   ])
   const groupIds = new Set(groups.map(({ groupId }) => groupId))
-  const lags = site.cluster.monitor?.groups().filter(({ groupId }) => groupIds.has(groupId))
+  const { monitor } = site.cluster
+  const lags = monitor?.isLoaded === true && gap === undefined ? monitor.groups().filter(({ groupId }) => groupIds.has(groupId)) : undefined
+  const ofGroups = gap === undefined ? [] : [warning(`Some groups are not counted. ${gap.message}`, 'Check the brokers.')]
   const ofCluster: Problem[] =
     state === null
       ? [
@@ -94,7 +96,7 @@ async function overview(call: Call): Promise<Overview> {
     sizeBytes: replicas === undefined ? null : sum(replicas.map(({ sizeBytes }) => sizeBytes)),
     recordsPerSecond: sumOfKnown(topics.map(({ name }) => (name.startsWith('_') ? null : rates.get(name)))),
     totalLag: lags === undefined ? null : sum(lags.map(({ lag }) => lag)),
-    problems: worstFirst([...ofCluster, ...lagProblems(call, groupIds, topics), ...slow.flat()]),
+    problems: worstFirst([...ofCluster, ...ofGroups, ...lagProblems(call, groupIds, topics), ...slow.flat()]),
   }
 }
 

@@ -8,7 +8,7 @@ import type { Topic, TopicClients, TopicsApi, TopicSummary } from '../api/api.ts
 import { refuse, resultOf, statusOf } from '../server/failure.ts'
 import { configsOf } from './brokers.ts'
 import { connectorsOfTopic } from './connectors.ts'
-import { readGroups } from './group-state.ts'
+import { readGroups, totalLag } from './group-state.ts'
 import { offsetRanges, recordsIn, replicaSizes, sumOfKnown, untilVisible, visibleTopics } from './lookups.ts'
 import type { OffsetRanges, ReplicaSizes, TopicState } from './lookups.ts'
 import { fields, int32, int64, name, nothing, optional, replicaCount, texts } from './operation.ts'
@@ -155,7 +155,7 @@ async function topicClients(call: Call, { topic }: { topic: string }): Promise<T
     readers: clientsOf(flows?.[0]?.readers?.filter(({ clientId }) => clientId !== 'samsa-console')),
     groups: groups
       .filter(({ topics }) => topics.includes(topic))
-      .map(({ group, partitions: read }) => ({ group, lag: sumOfKnown(read.map((each) => (each.topic === topic ? each.lag : null))) })),
+      .map(({ group, partitions: read }) => ({ group, lag: totalLag(read.filter((each) => each.topic === topic)) })),
     connectors,
     producers: partitions.flatMap(({ partition }) =>
       (resultOf(producers.get(partitionName({ topic, partition }))) ?? []).map(({ currentTransactionStartOffset, ...producer }) => ({

@@ -21,7 +21,13 @@ export class Incidents {
   }
 
   /** `sent` are the incidents that channels know, also from an earlier or a second monitor. They keep their ids. */
-  update(nowMs: number, groups: readonly GroupSummary[], reportOf: (groupId: string) => GroupLag, sent: readonly Incident[]): void {
+  update(
+    nowMs: number,
+    groups: readonly GroupSummary[],
+    reportOf: (groupId: string) => GroupLag,
+    sent: readonly Incident[],
+    hasAllGroups: boolean,
+  ): void {
     const { alertDelayMs } = this.#settings
     if (this.#firstUpdateAtMs === undefined) for (const incident of sent) this.open.set(incident.groupId, incident)
     this.#firstUpdateAtMs ??= nowMs
@@ -39,6 +45,8 @@ export class Incidents {
     if (nowMs - this.#firstUpdateAtMs < alertDelayMs) return
     for (const [groupId, incident] of this.open) {
       if (this.#troubleSinceMs.has(groupId)) continue
+      // A group that has not been read yet has not recovered.
+      if (!hasAllGroups && !groups.some((group) => group.groupId === groupId)) continue
       this.open.delete(groupId)
       if (this.recovered.push({ ...incident, recoveredAtMs: nowMs }) > MAX_RECOVERED) this.recovered.shift()
     }

@@ -1,8 +1,8 @@
-import { Admin, KafkaClientError, parsePartitionKey } from '@samsa/client'
+import { Admin, KafkaClientError, KafkaTimeoutError, parsePartitionKey, toolkit } from '@samsa/client'
 import type { Cluster, CommittedOffset, SharePartitionOffset } from '@samsa/client'
 import { decodeMessage, OffsetCommitKey, OffsetCommitValue } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
-import { chunksOf } from '@samsa/stdx'
+import { chunksOf, messageOf, partitionName } from '@samsa/stdx'
 import { WatchedGroup } from '../lag/watched-group.ts'
 import type { Settings } from '../settings.ts'
 import { describeMembers } from './group-members.ts'
@@ -24,6 +24,8 @@ type Failed = (error: unknown) => void
 /** The groups of a cluster with their members and commits. */
 export class GroupWatch {
   readonly byId = new Map<string, WatchedGroup>()
+  /** Whether a round has read all groups. */
+  isLoaded = false
   readonly #admin: Admin
   readonly #commits: TopicTail
   readonly #topics: TopicWatch
@@ -39,7 +41,12 @@ export class GroupWatch {
 
   /** Also updates the offsets of the topics. `failed` gets the errors that leave some groups as they were. */
   async update(nowMs: number, failed: Failed): Promise<void> {
-    const groups = (await this.#list(failed)).sort((a, b) => a.describedAtMs - b.describedAtMs)
+    let isComplete = true
+    const missed: Failed = (error) => {
+      isComplete = false
+      failed(error)
+    }
+    const groups = (await this.#list(missed)).sort((a, b) => a.describedAtMs - b.describedAtMs)
     const due = groups.filter((group, at) => at < DESCRIBED_PER_ROUND || group.describedAtMs === 0)
     for (const { type, chunk } of requestsFor(due)) await this.#describe(type, chunk, nowMs)
 
@@ -47,7 +54,16 @@ export class GroupWatch {
     const polled = await this.#poll(groups.filter((group) => group.describedAtMs === nowMs || this.#isPolled(group)))
     await this.#topics.updateOffsets(nowMs, failed)
     if (this.#readsCommits) await this.#readCommits(nowMs).catch(failed)
-    for (const [group, offsets] of polled) this.#applyOffsets(group, offsets, nowMs)
+    for (const [group, offsets] of polled) {
+      if (!(offsets instanceof Error)) this.#applyOffsets(group, offsets, nowMs)
+      const gap = findGap(group, offsets)
+      if (gap === undefined) continue
+      missed(new Error(`The lag of the group ${group.groupId} is unknown: ${gap}`))
+      group.describedAtMs = 0
+      // Without any figure it would look like a group that has caught up. The next round lists it again.
+      if (group.positions.keys().every(({ recentEnds }) => recentEnds.length === 0)) this.byId.delete(group.groupId)
+    }
+    this.isLoaded ||= isComplete
   }
 
   /** Hosted services hide the topic, and ACLs may forbid it. */
@@ -79,9 +95,7 @@ export class GroupWatch {
       if (group !== undefined && (group.state !== state || group.type !== type)) Object.assign(group, { type, state, describedAtMs: 0 })
     }
     // A group is not deleted just because its coordinator is missing.
-    const offline = this.#topics.partitionsOf(OFFSETS_TOPIC).find(({ leaderId }) => leaderId < 0)
-    if (offline !== undefined) failed(new Error(`${OFFSETS_TOPIC}-${offline.partition} has no leader`))
-    else if (errors.length > 0) failed(errors[0])
+    if (errors.length > 0) failed(errors[0])
     else for (const groupId of missing) this.byId.delete(groupId)
     return [...this.byId.values()].filter(({ groupId }) => !missing.has(groupId))
   }
@@ -102,14 +116,14 @@ export class GroupWatch {
     }
   }
 
-  async #poll(groups: readonly WatchedGroup[]): Promise<Map<WatchedGroup, Offsets>> {
-    const polled = new Map<WatchedGroup, Offsets>()
+  async #poll(groups: readonly WatchedGroup[]): Promise<Map<WatchedGroup, Offsets | Error>> {
+    const polled = new Map<WatchedGroup, Offsets | Error>()
     for (const { type, chunk } of requestsFor(groups)) {
       const query = Object.fromEntries(chunk.map(({ groupId }) => [groupId, null]))
       const outcomes = await (type === 'Share' ? this.#admin.listShareGroupOffsets(query) : this.#admin.listConsumerGroupOffsets(query))
       for (const group of chunk) {
         const offsets = outcomes.get(group.groupId)
-        if (offsets instanceof Map) polled.set(group, offsets)
+        if (offsets !== undefined) polled.set(group, offsets)
       }
     }
     return polled
@@ -157,6 +171,14 @@ export class GroupWatch {
     group.forgotten.delete(topic)
     group.positionIn(source).commit(offset, commitTimestamp, nowMs)
   }
+}
+
+/** Why a part of the lag cannot be known now. What the monitor may not read is no gap. */
+function findGap(group: WatchedGroup, offsets: Offsets | Error): string | undefined {
+  for (const outcome of offsets instanceof Error ? [offsets] : offsets.values())
+    if (outcome instanceof KafkaTimeoutError || toolkit.isRetriable(outcome)) return messageOf(outcome)
+  const source = group.positions.keys().find(({ recentEnds }) => recentEnds.length === 0)
+  return source && `no leader has reported the end of ${partitionName(source)}`
 }
 
 function versionOf(bytes: Uint8Array): number {

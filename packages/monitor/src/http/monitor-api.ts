@@ -37,6 +37,8 @@ const PAGES = new Map<string, (monitor: Monitor) => Reply | Answer>([
   ['/metrics', (monitor) => text(200, lagMetrics(monitor), 'text/plain; version=0.0.4')],
 ])
 export const ROUTE_NAMES: readonly string[] = [...Object.keys(ROUTES), ...[...PAGES.keys(), ...PROBES.keys()].map((path) => `GET ${path}`)]
+/** The paths that list groups or name one. */
+const ABOUT_GROUPS = /^\/(groups|v3\/kafka\/[^/]+\/(consumer|topic\/[^/]+\/consumers))(\/|$)/
 const MAX_BODY_BYTES = 16 * 1024
 
 /** Burrow's HTTP API, `/metrics` and the monitor's own reports, on the connections that it is given. */
@@ -90,6 +92,8 @@ export class MonitorApi {
     const resource = ROUTER.find(segmentsOf(path))
     const route = resource?.methods.get(method)
     if (resource === undefined || route === undefined) return json(404, { error: true, message: 'invalid request type', result: {} })
+    const isUnknown = !monitor.isLoaded && !monitor.watched.groups.has(resource.parameters['group'] ?? '')
+    if (isUnknown && ABOUT_GROUPS.test(path)) return refusal(503, `The monitor has not read all groups yet: ${monitor.problem}`)
     const body = method === 'POST' ? await objectIn(request) : {}
     const mayRead = (topic: string): boolean => access.has('Read', 'Topic', topic)
     const answer = await route(

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Controller } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { ClientKafka, ClientProxyFactory, EventPattern, MessagePattern, RpcException, ServerKafka } from '@nestjs/microservices'
@@ -55,6 +56,39 @@ for (const [Server, Client] of [
     }
   })
 }
+
+test('a second server joins during a backlog, and no event is repeated', async () => {
+  const events = Array.from({ length: 200 }, (_, id) => `event ${id}`)
+  const seen: string[] = []
+  const started = Promise.withResolvers<void>()
+  let isSlow = true
+  class Shop {
+    async sold(event: string): Promise<void> {
+      seen.push(event)
+      started.resolve()
+      if (isSlow) await sleep(30)
+    }
+  }
+  decorate(Shop, 'sold', EventPattern('sold'))
+  Controller()(Shop)
+  await using broker = await startKafka({ topics: ['sold'] })
+  await using apps = new AsyncDisposableStack()
+  await broker.produce('sold', events)
+  for (let count = 0; count < 2; count++) {
+    const strategy = new SamsaServerKafka({
+      client: { brokers: [broker.bootstrapServers], logLevel: 0 },
+      consumer: { groupId: 'g', maxWaitTimeInMs: 20, heartbeatInterval: 20 },
+      subscribe: { fromBeginning: true },
+    })
+    const app = await NestFactory.createMicroservice(moduleOf({ controllers: [Shop] }), { strategy, logger: false, abortOnError: false })
+    apps.defer(() => app.close())
+    await Promise.all([app.listen(), started.promise])
+  }
+  isSlow = false
+  assert.ok(seen.length < events.length)
+  await broker.groups.caughtUp('g-server', 'sold')
+  assert.deepEqual(seen, events)
+})
 
 test('Nest accepts the client as customClass', () => {
   assert.ok(ClientProxyFactory.create({ customClass: SamsaClientKafka, options: {} }) instanceof ClientKafka)

@@ -8,6 +8,7 @@ import type { Metric } from '../producer/producer-metrics.ts'
 import type { OperationOptions } from '../retry.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
+import { BatchSize } from './records/batch-size.ts'
 import { BatchStream } from './records/batch-stream.ts'
 import type { CommitCallback, Commits } from './positions/commits.ts'
 import type { ConsumerConfig } from './consumer-config.ts'
@@ -72,7 +73,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   readonly #keyDeserializer: Deserializer<K> | undefined
   readonly #valueDeserializer: Deserializer<V> | undefined
   readonly #interceptors: InterceptorChain<K, V>
-  readonly #batchLimit: number
+  readonly #batchSize: BatchSize
   /** For each partition of the last poll. */
   #pollProgress: LoopProgress[] = []
   #closing: Promise<void> | undefined
@@ -87,7 +88,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     const interceptors: readonly ConsumerInterceptor<unknown, unknown>[] = settings.interceptorClasses
     this.#interceptors = new InterceptorChain(interceptors as readonly ConsumerInterceptor<K, V>[], warn)
     const isLimited = 'maxPollRecords' in config || 'max.poll.records' in config
-    this.#batchLimit = isLimited ? settings.maxPollRecords : Infinity
+    this.#batchSize = new BatchSize(settings, isLimited)
     this.#engine = new ConsumerEngine(cluster, settings, {
       isAutoCommit,
       warn,
@@ -194,16 +195,16 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     return new RecordStream(this.#engine, (taken) => this.#wrap(taken), options)
   }
 
-  /** Iterates over batches: all fetched records of one partition at a time. This is the fastest way to read. `max.poll.records` only limits a batch if it is set. */
+  /** Iterates over batches: fetched records of one partition at a time. This is the fastest way to read. Unless `max.poll.records` is set, batches start at 500 records and grow while the loop is fast. */
   batches(options: StreamOptions = {}): BatchStream<K, V> {
     checkOptions('batches()', options, ['signal', 'untilEnd'])
-    return new BatchStream(this.#engine, (taken) => this.#wrap(taken), this.#batchLimit, options)
+    return new BatchStream(this.#engine, (taken) => this.#wrap(taken), this.#batchSize, options)
   }
 
   /** Calls a handler for records: concurrently but in order, with retries and dead letters. Only commits handled records. */
   run(options: RunOptions<K, V>): ConsumerRun {
     this.#mustBeOpen()
-    return runConsumer(this.#engine, (taken) => this.#wrap(taken), this.#batchLimit, options)
+    return runConsumer(this.#engine, (taken) => this.#wrap(taken), this.#batchSize, options)
   }
 
   /** The offset of the next record. Waits until it is known. */

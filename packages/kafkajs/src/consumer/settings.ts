@@ -71,6 +71,8 @@ export function nativeConfig(settings: ConsumerSettings) {
     sessionTimeoutMs: settings.sessionTimeoutMs,
     heartbeatIntervalMs: settings.heartbeatIntervalMs,
     maxPollIntervalMs: Math.max(settings.rebalanceTimeoutMs, settings.sessionTimeoutMs, LONGEST_HANDLER_MS),
+    // As in kafkajs, only the fetch limits a batch.
+    maxPollRecords: 2 ** 31 - 1,
     maxPartitionFetchBytes: settings.maxBytesPerPartition,
     fetchMinBytes: settings.minBytes,
     fetchMaxBytes: settings.maxBytes,

@@ -1,4 +1,5 @@
 import type { ConsumerEngine, Reader } from '../consumer-engine.ts'
+import type { BatchSize } from './batch-size.ts'
 import type { PartitionRecords } from './consumer-records.ts'
 import type { TakenRecords } from '../fetch/fetcher.ts'
 import { watchEnds } from '../positions/partition-ends.ts'
@@ -8,42 +9,46 @@ import type { StreamOptions } from './record-stream.ts'
 const WAIT_MS = 60_000
 
 /**
- * Iterates over batches: all fetched records of one partition at a time. When the caller requests the next batch, the previous one counts as processed.
+ * Iterates over batches: fetched records of one partition at a time. When the caller requests the next batch, the previous one counts as processed.
  * The batch at which a loop is left is returned again, except for the records that the loop has committed.
  */
 export class BatchStream<K, V> implements AsyncIterableIterator<PartitionRecords<K, V>, undefined>, Reader {
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
-  readonly #limit: number
+  readonly #size: BatchSize
   readonly #signal: AbortSignal | undefined
   /** Undefined until the ends are known. */
   #isAtEnd: (() => boolean) | undefined
-  #handedOut: { readonly state: PartitionState; readonly version: number } | undefined
+  #handedOut: { readonly state: PartitionState; readonly version: number; readonly count: number; readonly atMs: number } | undefined
   #hasBegun = false
   #isDone = false
 
-  constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, limit: number, options: StreamOptions) {
+  constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, size: BatchSize, options: StreamOptions) {
     this.#engine = engine
     this.#wrap = wrap
-    this.#limit = limit
+    this.#size = size
     this.#signal = options.signal
     if (options.untilEnd !== true) this.#isAtEnd = () => false
   }
 
   async next(): Promise<IteratorResult<PartitionRecords<K, V>, undefined>> {
-    this.#handedOut?.state.finish()
+    if (this.#handedOut !== undefined) {
+      const { state, count, atMs } = this.#handedOut
+      state.finish()
+      this.#size.processed(count, this.#engine.nowMs - atMs)
+    }
     this.#handedOut = undefined
     if (this.#isDone || (this.#hasBegun && this.#engine.isClosing)) return { done: true, value: undefined }
     return await this.#engine.exclusively(this, async () => {
       this.#hasBegun = true
       const isOver = (this.#isAtEnd ??= await watchEnds(this.#engine, this.#signal))
-      const options = { limit: this.#limit, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
+      const options = { limit: this.#size.limit, maxPartitions: 1, advance: false, timeoutMs: WAIT_MS, signal: this.#signal, isOver }
       for (;;) {
         const [taken] = await this.#engine.collect(options)
         if (taken !== undefined) {
           const { state, nextOffset, leaderEpoch } = taken
           state.handOut(nextOffset, leaderEpoch)
-          this.#handedOut = { state, version: state.version }
+          this.#handedOut = { state, version: state.version, count: taken.count, atMs: this.#engine.nowMs }
           return { done: false, value: this.#wrap(taken) }
         }
         if (this.#engine.isClosing || isOver()) {

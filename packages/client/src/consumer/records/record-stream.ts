@@ -39,7 +39,6 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
   #chunk: Chunk<K, V> | undefined
   #hasBegun = false
   #isDone = false
-  #asked = 0
 
   constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, options: StreamOptions) {
     this.#engine = engine
@@ -53,8 +52,7 @@ export class RecordStream<K, V> implements AsyncIterableIterator<ConsumerRecord<
     if (chunk === undefined) return this.#slow()
     const { state } = chunk
     state.finish()
-    // Reading the clock for every record would cost more than the record itself.
-    const isTurnDue = (++this.#asked & 63) === 0 && this.#engine.isTurnDue
+    const isTurnDue = this.#engine.isTurnDueAfterRecord()
     const isInterrupted = this.#engine.wakeup.hasRung || this.#engine.isClosing || this.#signal?.aborted === true
     const isCurrent = chunk.version === state.version && state.isReadable
     const record = isCurrent && !isTurnDue && !isInterrupted ? chunk.records.take() : undefined

@@ -6,6 +6,7 @@ import { partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
 import { murmur2 } from '../../producer/murmur2.ts'
 import type { ConsumerEngine } from '../consumer-engine.ts'
+import type { BatchSize } from '../records/batch-size.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { PartitionRecords } from '../records/consumer-records.ts'
 import type { RecordIterator } from '../records/consumer-records.ts'
@@ -24,19 +25,19 @@ export type { ConsumerRun, RunOptions } from './run-options.ts'
 
 const WAIT_MS = 1000
 const LANES_PER_PARTITION = 64
-/** If a handler never waits, the run checks after this many records whether timers, sockets and other handlers must run. */
+/** A lane checks after this many records whether other handlers must run. */
 const RECORDS_PER_CHECK = 64
 
 export function runConsumer<K, V>(
   engine: ConsumerEngine,
   wrap: (taken: TakenRecords) => PartitionRecords<K, V>,
-  limit: number,
+  size: BatchSize,
   options: RunOptions<K, V>,
 ): ConsumerRun {
   checkOptions('run()', options, runOptionNames)
   if ((options.eachRecord === undefined) === (options.eachBatch === undefined))
     throw new TypeError('run() needs exactly one of eachRecord and eachBatch')
-  const runner = new Runner(engine, wrap, limit, options)
+  const runner = new Runner(engine, wrap, size, options)
   const finished = runner.run()
   finished.catch(() => undefined)
   const stop = async (): Promise<void> => {
@@ -58,7 +59,7 @@ export function isCalledByHandler(engine: ConsumerEngine): boolean {
 class Runner<K, V> implements RunningRecords {
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
-  readonly #limit: number
+  readonly #size: BatchSize
   readonly #options: RunOptions<K, V>
   readonly #calls: HandlerCalls<K, V>
   readonly #concurrency: number
@@ -77,10 +78,10 @@ class Runner<K, V> implements RunningRecords {
   #failure: { readonly error: unknown } | undefined
   #idleWaiters: (() => void)[] = []
 
-  constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, limit: number, options: RunOptions<K, V>) {
+  constructor(engine: ConsumerEngine, wrap: (taken: TakenRecords) => PartitionRecords<K, V>, size: BatchSize, options: RunOptions<K, V>) {
     this.#engine = engine
     this.#wrap = wrap
-    this.#limit = limit
+    this.#size = size
     this.#options = options
     this.#concurrency = Math.max(1, options.concurrency ?? 1)
     this.#maxOpen = Math.max(1, options.maxOpenRecords ?? 5000)
@@ -123,7 +124,7 @@ class Runner<K, V> implements RunningRecords {
       await this.#handlersInTime()
       // If the queues are full, this only processes rebalances and waits for a handler to end.
       const taken = await this.#engine.collect({
-        limit: Math.min(this.#limit, this.#maxOpen),
+        limit: Math.min(this.#options.eachBatch === undefined ? this.#size.fixedLimit : this.#size.limit, this.#maxOpen),
         maxPartitions: Infinity,
         advance: true,
         timeoutMs: WAIT_MS,
@@ -207,25 +208,28 @@ class Runner<K, V> implements RunningRecords {
   async #work(lane: Lane<K, V>): Promise<void> {
     const { source } = lane
     const { clock } = this.#engine.cluster.world
+    const isBatch = this.#options.eachBatch !== undefined
     let handled = 0
     source.busySince.set(lane, clock.monotonicMs())
     try {
       for (let work = lane.shift(); work !== undefined; work = lane.shift()) {
         lane.current = work
+        const startMs = isBatch ? clock.monotonicMs() : 0
         const outcome = this.#calls.handle(work, lane)
         if (outcome !== true) {
           if (!(await outcome)) break
           source.busySince.set(lane, clock.monotonicMs())
         }
+        if (isBatch && work instanceof PartitionRecords) this.#size.processed(work.count, clock.monotonicMs() - startMs)
         if (source.state.isHeld) this.#fetchIfRoom(source)
         if (this.#options.commitAfter !== undefined && this.#isCommitDue(work, source)) await this.#commit()
-        if (this.#isStopping || this.#failure !== undefined || source.state.isPaused) break
-        if (++handled % RECORDS_PER_CHECK !== 0) continue
-        if (this.#engine.isTurnDue) {
+        if (this.#engine.isTurnDueAfterRecord()) {
           await this.#engine.turn()
           source.busySince.set(lane, clock.monotonicMs())
         }
-        if (this.#runnable.length > 0 || this.#resuming.length > 0 || source.state.isPaused) break
+        if (this.#isStopping || this.#failure !== undefined || source.state.isPaused) break
+        if (++handled % RECORDS_PER_CHECK !== 0) continue
+        if (this.#runnable.length > 0 || this.#resuming.length > 0) break
       }
     } catch (error) {
       if (!hasLeft(source, error)) this.#failure ??= { error }

@@ -26,6 +26,7 @@ test('the console consumer does not commit a record that waits for a reader who 
   child.stdout.destroy()
   assert.deepEqual(await once(child, 'exit'), [141, null])
   assert.equal(await broker.groups.lag('g', 't'), 1)
+  assert.deepEqual((await broker.groups.describe('g')).members, [])
 })
 
 test('the console consumer does not commit a record that it cannot format', async () => {

@@ -4,8 +4,11 @@ import type { Clock } from '@samsa/ports'
 export interface ToolIo {
   readonly stdin: AsyncIterable<Uint8Array>
   out(bytes: Uint8Array | string): void
-  /** Resolves when the operating system has all output. A consumer waits for it before it commits what it has printed. */
-  written(): Promise<void>
+  /**
+   * Resolves to true when the operating system has all output, which a consumer must know before it commits.
+   * Resolves to false if the reader has closed the pipe. The tool then closes its clients and ends.
+   */
+  written(): Promise<boolean>
   err(text: string): void
   /** Whether the input is a terminal. Only then are prompts shown. */
   readonly prompting: boolean

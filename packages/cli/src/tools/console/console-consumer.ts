@@ -29,13 +29,11 @@ export const consoleConsumer: Tool = async (io, args) => {
     const protocol = setup.properties.get('group.protocol')
     const consumer = await consumerOf(setup.properties)
     if (setup.partition === undefined && (protocol === undefined || protocol.toLowerCase() === 'classic')) io.err(REBALANCE_PROTOCOL_HINT)
-    const progress: Progress = { count: 0, rest: [] }
+    const progress: Progress = { count: 0 }
     try {
       subscribe(consumer, setup)
       await printAll(io, consumer, setup, progress)
     } finally {
-      await io.written()
-      giveBack(consumer, progress.rest.toReversed())
       await consumer.close().catch(() => {})
       io.err(`Processed a total of ${progress.count} messages\n`)
       if (setup.options.has('enable-systest-events')) io.out('shutdown_complete\n')
@@ -50,23 +48,24 @@ export const consoleConsumer: Tool = async (io, args) => {
 interface Progress {
   /** The number of records that were given to the formatter. */
   count: number
-  /** The records of the last poll that are not printed, the next one last. */
-  rest: ConsumerRecord[]
 }
 
-/** Prints records until the maximum is reached, no record arrives for the timeout, or the tool is interrupted. */
+/** Prints records until the maximum is reached, no record arrives for the timeout, the pipe is closed, or the tool is interrupted. */
 async function printAll(io: ToolIo, consumer: Consumer, setup: ConsumerSetup, progress: Progress): Promise<void> {
   const most = setup.maxMessages < 0 ? Infinity : setup.maxMessages
-  while (progress.count < most && !io.interrupted.aborted) {
+  while (progress.count < most && !io.interrupted.aborted && (await io.written())) {
     const records = await nextRecords(io, consumer, setup.timeoutMs)
     if (records === undefined) return
-    progress.rest = records.toReversed()
-    for (const record of records.slice(0, most - progress.count)) {
-      progress.count++
-      print(io, record, setup)
-      progress.rest.pop()
+    let printed = 0
+    try {
+      for (const record of records.slice(0, most - progress.count)) {
+        progress.count++
+        print(io, record, setup)
+        printed++
+      }
+    } finally {
+      giveBack(consumer, (await io.written()) ? records.slice(printed) : records)
     }
-    await io.written()
   }
 }
 
@@ -120,7 +119,7 @@ function subscribe(consumer: Consumer, setup: ConsumerSetup): void {
 }
 
 /** Moves the positions back before the fetched records that were not printed, so that these are not committed. */
-function giveBack(consumer: Consumer, records: Iterable<ConsumerRecord>): void {
+export function giveBack(consumer: Consumer, records: Iterable<ConsumerRecord>): void {
   const first = new Map<string, ConsumerRecord>()
   for (const record of records) {
     const key = `${record.topic}-${record.partition}`

@@ -43,7 +43,7 @@ async function consume(io: ToolIo, options: JoptOptions, properties: ReadonlyMap
   let count = 0
   try {
     consumer.subscribe(options.text('topic'))
-    while (count < most) {
+    while (count < most && (await io.written())) {
       const records = await nextRecords(io, consumer, timeoutMs, LOGGER)
       if (records === undefined) return
       const printed: ShareRecord[] = []
@@ -54,8 +54,7 @@ async function consume(io: ToolIo, options: JoptOptions, properties: ReadonlyMap
           else record.reject()
         }
       } finally {
-        await io.written()
-        for (const record of printed) record[outcome]()
+        if (await io.written()) for (const record of printed) record[outcome]()
       }
     }
   } finally {

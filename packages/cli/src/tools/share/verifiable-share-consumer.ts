@@ -94,7 +94,7 @@ async function consume(io: ToolIo, consumer: ShareConsumer, given: Arguments, { 
     const records = await consumer.poll({ timeoutMs: POLL_MS, signal: io.interrupted })
     if (records.length === 0) continue
     printRecords(io, records, given.flag('verbose'))
-    await io.written()
+    if (!(await io.written())) return
     if (mode === 'auto') continue
     for (const record of records) record[typeOf(record.offset)]()
     // The listener prints the errors.

@@ -12,7 +12,7 @@ function watched(isWatched: boolean): { readonly io: ToolIo; readonly shown: str
     after: () => assert.fail('nothing waits'),
   }
   const io: ToolIo = {
-    written: async () => {},
+    written: async () => true,
     stdin: { [Symbol.asyncIterator]: () => assert.fail('nothing is read') },
     out: () => assert.fail('progress is no output'),
     err: (text) => shown.push(text),

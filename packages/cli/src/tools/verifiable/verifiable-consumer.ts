@@ -3,6 +3,7 @@ import { consumerOf } from '../cluster/clients.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import { inMapOrder } from '../java/hash-order.ts'
 import { stackTrace } from '../java/java-error.ts'
+import { giveBack } from '../console/console-consumer.ts'
 import { logLine } from '../java/log-line.ts'
 import type { Arguments } from '../options/argparse.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
@@ -67,7 +68,7 @@ async function run(io: ToolIo, consumer: Consumer, given: Arguments): Promise<vo
       if (records.count === 0) continue
       const { offsets, taken } = onRecords(io, records, given.flag('verbose'), most < 0 ? Infinity : most - consumed)
       consumed += taken
-      await io.written()
+      if (!(await io.written())) return giveBack(consumer, records)
       if (!autoCommit) await commit(io, consumer, offsets)
     }
   } catch (error) {

@@ -1,4 +1,5 @@
 import { messageOf } from '@samsa/stdx'
+import { ConsumerStateError } from './consumer/consumer-errors.ts'
 import { Consumer } from './consumer/consumer.ts'
 
 /** Anything that must be closed before the process ends: a `Kafka`, one of its clients, a server, a connection pool. */
@@ -12,6 +13,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const
  * Closes these one after another when the process receives SIGINT (Ctrl-C) or SIGTERM; then the signal ends the process. If a consumer is not closed, it
  * remains a member of its group for `session.timeout.ms`, and a consumer that is started after it receives no records until then. A second signal ends the
  * process at once. If there are other listeners for the signal, they decide when the process ends. Disposing of the result removes the signal listeners.
+ * Until all are closed, an uncaught error is only a warning.
  */
 export function closeOnSignals(...closeables: readonly Closeable[]): Disposable {
   const stop = (): void => {
@@ -19,6 +21,7 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
   }
   const close = async (signal: NodeJS.Signals): Promise<void> => {
     stop()
+    process.on('uncaughtException', survive)
     for (const each of closeables) {
       try {
         // The program may be working on the records of its last poll.
@@ -27,9 +30,15 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
         process.emitWarning(`Closing failed: ${messageOf(error)}`, 'SamsaCloseWarning')
       }
     }
+    process.off('uncaughtException', survive)
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)
   }
   const heard = (signal: NodeJS.Signals): void => void close(signal)
   for (const signal of SIGNALS) process.on(signal, heard)
   return { [Symbol.dispose]: stop }
+}
+
+/** A loop that goes on polling or sending fails at its closed client. That must not end the process before the commits and the last records are sent. */
+function survive(error: unknown): void {
+  if (!(error instanceof ConsumerStateError)) process.emitWarning(`Uncaught while closing: ${messageOf(error)}`, 'SamsaCloseWarning')
 }

@@ -47,6 +47,22 @@ test('with closeOnSignals a consumer leaves its group at Ctrl-C, and the next on
   assert.equal(await members(), 1, 'without it the member remains until the session timeout')
 })
 
+test('with closeOnSignals an endless poll loop does not end the process before all is closed', async () => {
+  await using broker = await startKafka({ topics: ['t', 'out'] })
+  await broker.produce('t', 'v')
+  const child = program(
+    broker.bootstrapServers,
+    `closeOnSignals(kafka)
+    void kafka.producer({ lingerMs: 60_000 }).send({ topic: 'out', value: 'waits' })
+    consumer.subscribe('t')
+    for (;;) for (const { value } of await consumer.poll()) console.log(value)`,
+  )
+  assert.ok(child.stdout)
+  await once(child.stdout, 'data')
+  assert.deepEqual(await ended(child, 'SIGTERM'), [null, 'SIGTERM'])
+  assert.deepEqual([await broker.groups.lag('g', 't'), (await broker.records('out')).length], [0, 1])
+})
+
 test('closing a Kafka waits for a producer that is already closing', async () => {
   await using broker = await startKafka({ topics: ['t'] })
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })

@@ -57,6 +57,8 @@ class KafkaJsProducer implements Producer {
   readonly #network: NetworkEvents
   readonly #place: (args: Parameters<ReturnType<NonNullable<ProducerConfig['createPartitioner']>>>[0]) => unknown
   readonly #producers: NativeProducers
+  /** The calls of `send` and `sendBatch` that have no outcome yet. */
+  readonly #sends = new Set<Promise<unknown>>()
   #transaction: Transaction | undefined
   #state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected'
 
@@ -80,6 +82,8 @@ class KafkaJsProducer implements Producer {
 
   async disconnect(): Promise<void> {
     this.#state = 'disconnecting'
+    // A send that was not awaited may not have reached its native producer yet. kafkajs delivers it.
+    await Promise.allSettled(this.#sends)
     await this.#producers.close()
     this.#state = 'disconnected'
     this.#instrumentation.emit(producerEvents.DISCONNECT)
@@ -144,13 +148,17 @@ class KafkaJsProducer implements Producer {
 
   /** Converts errors of the native client. It has already retried retriable errors. */
   async #sending<T>(call: () => Promise<T>): Promise<T> {
+    const sent = call()
+    this.#sends.add(sent)
     try {
-      return await call()
+      return await sent
     } catch (thrown) {
       if (thrown instanceof PartitionerFailure) throw thrown.cause
       const error = translate(thrown)
       if (error instanceof KafkaJSProtocolError && error.retriable) throw retriesExceeded(error, this.#settings.retry)
       throw error
+    } finally {
+      this.#sends.delete(sent)
     }
   }
 

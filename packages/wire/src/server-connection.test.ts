@@ -8,7 +8,7 @@ import { requestHeaderVersionOf } from './header-version.ts'
 import { ReplyTurn } from './reply-turn.ts'
 import { MemoryBudget } from './memory-budget.ts'
 import { ServerConnection } from './server-connection.ts'
-import type { ServerRequest } from './server-connection.ts'
+import type { ServerRequest } from './server-request.ts'
 import { ANONYMOUS } from './session.ts'
 import { Traffic } from './traffic.ts'
 

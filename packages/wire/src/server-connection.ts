@@ -9,38 +9,10 @@ import type { ReplyTurn } from './reply-turn.ts'
 import type { MemoryBudget, MemoryHolder } from './memory-budget.ts'
 import { expectsNoResponse, parseRequestHeader } from './request-header.ts'
 import type { RequestHeader, RequestHeaderVersion } from './request-header.ts'
+import type { ServerRequest } from './server-request.ts'
 import type { Session } from './session.ts'
 import { UnservedBytes } from './unserved-bytes.ts'
 import { Traffic } from './traffic.ts'
-
-/** A received request. `frame` is borrowed memory, which is valid until `receive` returns. */
-export interface ServerRequest extends RequestHeader {
-  readonly frame: Uint8Array
-  /** The frame is too large for the pool, so it stays valid without a copy. */
-  readonly ownsFrame?: boolean
-  readonly trace: RequestTrace
-  /** Receives the response instead of the connection. Used by code between the connection and the handler. */
-  readonly answers?: AnswerReceiver
-}
-
-/** The times of a request for metrics, from the monotonic clock. */
-export interface RequestTrace {
-  /** When the request arrived, or when it was its turn if it had to wait for earlier requests of its connection. */
-  readonly receivedMs: number
-  readonly servedMs: number
-  /** When the handler returned, with a response or to wait for something. */
-  handledMs: number
-  answeredMs: number
-  /** Whether the request is a fetch of a follower. The handler sets it. */
-  isOfFollower: boolean
-  /** The throttle time of the response, if a quota was exceeded. */
-  throttleMs?: number
-}
-
-/** Receives the response to a request. */
-export interface AnswerReceiver {
-  respond(chunks: readonly OutgoingBytes[] | undefined, released?: () => void): void
-}
 
 /** Stands between the frames of a connection and the handlers on a SASL listener. */
 export interface Authenticator {

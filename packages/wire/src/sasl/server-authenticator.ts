@@ -15,7 +15,8 @@ import {
   SaslHandshakeResponse,
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import type { Authenticator, ServerConnection, ServerRequest } from '../server-connection.ts'
+import type { Authenticator, ServerConnection } from '../server-connection.ts'
+import type { ServerRequest } from '../server-request.ts'
 import type { Session } from '../session.ts'
 import type { LoginMemory } from './login-memory.ts'
 import type { LoginQueue } from './login-queue.ts'

@@ -6,10 +6,10 @@ import { Kafka } from '../src/index.ts'
 import type { EachMessagePayload } from '../src/index.ts'
 import { until } from './until.ts'
 
-async function member(brokers: string, eachMessage: (payload: EachMessagePayload) => Promise<void>) {
+async function member(brokers: string, eachMessage: (payload: EachMessagePayload) => Promise<void>, autoCommit = true) {
   const consumer = new Kafka({ brokers: [brokers], logLevel: 0 }).consumer({ groupId: 'g', maxWaitTimeInMs: 50, heartbeatInterval: 100 })
   await consumer.subscribe({ topic: 't', fromBeginning: true })
-  await consumer.run({ partitionsConsumedConcurrently: 2, eachMessage })
+  await consumer.run({ partitionsConsumedConcurrently: 2, autoCommit, eachMessage })
   return consumer
 }
 
@@ -66,4 +66,29 @@ test('a partition that is lost and assigned again waits for its running handler'
   await until('the repeated message', () => steps.length >= 4)
   await consumer.disconnect()
   assert.deepEqual(steps, ['start', 'end', 'start', 'end'])
+})
+
+test('a failure in one partition repeats no message of another', { timeout: 60_000 }, async () => {
+  await using broker = await startKafka({ topics: [{ name: 't', partitions: 2 }] })
+  const produce = (value: string): Promise<unknown> =>
+    broker.produce(
+      't',
+      [0, 1].map((partition) => ({ partition, value })),
+    )
+  await produce('a')
+  const handled: string[] = []
+  let calls = 0
+  const handle = async ({ message }: EachMessagePayload): Promise<void> => {
+    const isFirst = ++calls === 1
+    await until('both handlers', () => calls >= 2)
+    if (isFirst) throw new Error('fails once')
+    await setTimeout(200)
+    handled.push(String(message.value))
+  }
+  const consumer = await member(broker.bootstrapServers, handle, false)
+  await until('the first messages', () => handled.length >= 2)
+  await produce('b')
+  await until('the second messages', () => handled.length >= 4)
+  await consumer.disconnect()
+  assert.deepEqual(handled, ['a', 'a', 'b', 'b'])
 })

@@ -72,9 +72,10 @@ export class ConsumerLoop {
   async run(): Promise<void> {
     const { native, config } = this.#options
     const { concurrency } = config
+    // A new iterator after a failure would return the last batch again, which may be that of another partition.
+    const batches = native.batches({ signal: this.#end.signal })
     while (this.isRunning) {
       try {
-        const batches = native.batches({ signal: this.#end.signal })
         for (;;) {
           const { value: records } = await batches.next()
           if (records === undefined || !this.isRunning) break

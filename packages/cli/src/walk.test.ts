@@ -203,7 +203,16 @@ async function tool(name: string, ...args: readonly string[]): Promise<string> {
     text += Buffer.from(part).toString()
   }
   const { stdin, clock, interrupted } = scripted()
-  const code = await runTool(name, args, { stdin, clock, interrupted, out: add, err: add, prompting: false, watched: false })
+  const code = await runTool(name, args, {
+    stdin,
+    clock,
+    interrupted,
+    out: add,
+    err: add,
+    written: async () => true,
+    prompting: false,
+    watched: false,
+  })
   return `${code}: ${text}`
 }
 

@@ -43,7 +43,15 @@ const LOOPS: readonly Case[] = [
   ['a record is committed by its offset', 3, (consumer) => leaveRecords(consumer, () => commit(consumer, 3))],
   ['a commit follows the loop', 2, (consumer) => leaveRecords(consumer).then(() => consumer.commitSync())],
   ['a commit of an offset follows the loop', 3, (consumer) => leaveRecords(consumer).then(() => commit(consumer, 3))],
-  ['a commit follows a seek', 1, (consumer) => leaveRecords(consumer, () => (consumer.seek(PLACE, 1), consumer.commitSync()))],
+  [
+    'a commit follows a seek',
+    1,
+    (consumer) =>
+      leaveRecords(consumer, async () => {
+        consumer.seek(PLACE, 1)
+        await consumer.commitSync()
+      }),
+  ],
   ['an iterator is abandoned', 0, (consumer) => consumer.records().next()],
   [
     'a signal ends the loop',

@@ -38,6 +38,7 @@ test('an unknown or missing tool is an error with the reason', async () => {
     stdin: { [Symbol.asyncIterator]: () => assert.fail('nothing is read') },
     out: () => assert.fail('nothing comes out'),
     err: (text) => (said += text),
+    written: async () => true,
     prompting: false,
     watched: false,
     clock: { nowMs: () => 0, monotonicMs: () => 0, after: () => assert.fail('nothing waits') },

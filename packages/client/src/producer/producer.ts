@@ -363,7 +363,11 @@ export class Producer<K = Data, V = Data> {
   async #finish(): Promise<void> {
     const state = this.#transactions?.core.state
     if (state === 'IN_TRANSACTION' || state === 'ABORTABLE_ERROR') await this.abortTransaction().catch(() => undefined)
-    await this.flush().finally(async () => await this.#sender.confirm())
+    try {
+      await this.flush()
+    } finally {
+      await this.#sender.confirm()
+    }
   }
 
   #transactional(what: string): Transactions {

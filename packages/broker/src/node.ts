@@ -5,7 +5,7 @@ import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables, present } from '@samsa/stdx'
-import { FairTurns } from '@samsa/wire'
+import { AuthenticationLimiter, FairTurns, readHttpLimits } from '@samsa/wire'
 import { createAccessControl } from './access-control.ts'
 import { Broker } from './broker.ts'
 import type { HttpRoute } from './http/http-connection.ts'
@@ -73,6 +73,9 @@ const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
 const METRICS_TICK_MS = 5000
 /** How long `stop` waits for a start to complete. */
 const START_GRACE_MS = 5000
+/** Together an eighth of the file descriptors. Metrics and health checks have their own budget, so that busy services cannot fail a probe. */
+const OPEN_FILES_PER_CONNECTION = { services: 10, metrics: 40 }
+const MAX_METRICS_CONNECTIONS = 1024
 
 /** Starts a node with the roles of its configuration, with real or simulated ports. */
 export function startNode(options: NodeOptions): Node {
@@ -131,6 +134,8 @@ class SingleNode implements Node {
     const { config, world } = this.#options
     const [problem] = [...schemaValidationConfig(config.properties).problems, ...scrubConfig(config.properties).problems]
     if (problem !== undefined) throw new NodeStartError(problem)
+    const limits = readHttpLimits((key) => config.properties.get(key), world.disk.maxOpenFiles, OPEN_FILES_PER_CONNECTION.services)
+    if (typeof limits === 'string') throw new NodeStartError(limits)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
     const dynamic = this.config
@@ -138,7 +143,8 @@ class SingleNode implements Node {
     const access = createAccessControl(shared, this.#options.hostName ?? 'localhost')
     this.#owned.add(() => access.audit?.stop())
     const tls = this.#owned.own(new NodeTls(shared))
-    this.#guard = { clock: world.clock, tls, sasl: () => this.#broker?.sasl, authorization: access.authorization }
+    const limiter = new AuthenticationLimiter(world.clock, limits)
+    this.#guard = { clock: world.clock, tls, limits, limiter, sasl: () => this.#broker?.sasl, authorization: access.authorization }
     await this.#startHttp(this.#guard)
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
@@ -186,11 +192,12 @@ class SingleNode implements Node {
       '/health/live': () => ({ status: 200, contentType: 'application/json', body: health() }),
       '/health/ready': () => ({ status: this.#isReady ? 200 : 503, contentType: 'application/json', body: health() }),
     }
+    const maxConnections = Math.min(MAX_METRICS_CONNECTIONS, world.disk.maxOpenFiles / OPEN_FILES_PER_CONNECTION.metrics)
     this.#http = new HttpEndpoint({
       network: listener === undefined ? world.network : guard.tls.networkOf(listener.listenerName),
       clock: world.clock,
       turns: this.#turns,
-      maxIdleMs: config.get('connections.max.idle.ms'),
+      limits: { ...guard.limits, maxConnections },
       host: http.host,
       port: http.port,
       logger: logging.logger('samsa.http'),

@@ -52,11 +52,13 @@ test('metrics are sent in chunks, and pipelined requests are answered in order',
 })
 
 test('idle connections, and those with an incomplete request, are closed', async () => {
-  const cluster = simCluster(2, { 'connections.max.idle.ms': '60000' })
+  const cluster = simCluster(2, { 'http.idle.timeout.ms': '60000' })
   await cluster.ready()
   await cluster.client(async (world) => {
     const silent = await exchange(world, [], 200_000)
-    assert.ok(silent.closedMs !== undefined && silent.closedMs >= 60_000 && silent.closedMs < 80_000, `${silent.closedMs}`)
+    assert.ok(silent.closedMs !== undefined && silent.closedMs >= 20_000 && silent.closedMs < 40_000, `${silent.closedMs}`)
+    const idle = await exchange(world, ['GET /health HTTP/1.1\r\n\r\n'], 200_000)
+    assert.ok(idle.closedMs !== undefined && idle.closedMs >= 60_000 && idle.closedMs < 80_000, `${idle.closedMs}`)
     const slow = await exchange(world, 'GET /health HTTP/1.1 and so it goes on, a byte each second'.split(''), 0)
     assert.ok(slow.closedMs !== undefined && slow.closedMs < 50_000, `${slow.closedMs}`)
     const old = await exchange(world, ['GET /metrics HTTP/1.0\r\n\r\n'], 10_000)

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { toolkit } from '@samsa/client'
-import { HttpServer } from '@samsa/http'
+import { AuthenticationLimiter, HttpServer } from '@samsa/http'
 import type { Reply, ServerReply } from '@samsa/http'
 import { MetricRegistry } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, Timer } from '@samsa/ports'
@@ -20,8 +20,6 @@ import { Backlog } from './streams/backlog.ts'
 import { SocketClient } from './streams/socket-client.ts'
 
 const SWEEP_MS = 250
-/** Node would read any number of requests of a connection before the first is answered. */
-const MAX_PIPELINED = 8
 const PREFLIGHT_HEADERS = Object.entries({
   'Access-Control-Allow-Methods': 'GET, POST',
   'Access-Control-Allow-Headers': 'Authorization, Content-Type, Last-Event-ID, Cache-Control',
@@ -33,7 +31,6 @@ export class Gateway implements AsyncDisposable {
   readonly #parts: RouteParts
   readonly #allowedHosts: readonly string[]
   readonly #connections: Counts
-  readonly #unanswered = new WeakMap<Connection, number>()
   readonly #server: HttpServer
   readonly #sockets: WebSocketServer
   /** Requests wait for the first quotas. */
@@ -47,12 +44,12 @@ export class Gateway implements AsyncDisposable {
     const { world } = cluster
     const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
     for (const warning of warnings) logger.warn(warning)
-    const sessions = new Sessions(options, settings.loginCheckMs)
+    const sessions = new Sessions(options, settings)
     this.#parts = {
       clock: world.clock,
       settings,
       sessions,
-      tickets: new Tickets(world, settings),
+      tickets: new Tickets(world, settings, options.admitAttempt ?? new AuthenticationLimiter(world.clock, options.httpLimits).admit),
       quotas: new Quotas(sessions.own.cluster, logger),
       streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
       backlog: new Backlog(world.clock, settings.maxBufferedBytes),
@@ -62,7 +59,7 @@ export class Gateway implements AsyncDisposable {
     this.#allowedHosts = allowedHosts
     this.#connections = new Counts(settings.maxConnections, settings.maxConnectionsPerIp)
     this.#sockets = new WebSocketServer({ noServer: true, clientTracking: false, autoPong: false, maxPayload: settings.maxMessageBytes })
-    this.#server = new HttpServer(world.clock, (request, connection) => this.#limited(request, connection))
+    this.#server = new HttpServer(world.clock, (request, connection) => this.#reply(request, connection), undefined, options.httpLimits)
     this.#server.onUpgrade((request, connection, stream, head) => this.#upgrade(request, connection, stream, head))
     this.#ready = this.#readQuotas()
     this.#sweep()
@@ -91,16 +88,6 @@ export class Gateway implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
-  }
-
-  async #limited(request: IncomingMessage, connection: Connection): Promise<ServerReply> {
-    const count = (change: number): void => void this.#unanswered.set(connection, (this.#unanswered.get(connection) ?? 0) + change)
-    if (this.#unanswered.get(connection) === MAX_PIPELINED) {
-      request.socket.destroy()
-      return { status: 429, body: '' }
-    }
-    count(1)
-    return await this.#reply(request, connection).finally(() => count(-1))
   }
 
   /** Only the pages that `crossSiteProblem` accepts get the headers of CORS. */

@@ -1,6 +1,6 @@
 import type { Access } from '@samsa/auth'
 import type { ClusterOptions } from '@samsa/client'
-import type { Authenticate } from '@samsa/http'
+import type { AdmitAttempt, Authenticate, HttpLimits } from '@samsa/http'
 import type { Logger, Web } from '@samsa/ports'
 import type { GatewayConfig } from './settings.ts'
 
@@ -18,5 +18,9 @@ export interface GatewayOptions {
   readonly registry?: { readonly url: string; readonly web?: Web | undefined } | undefined
   /** The names, besides localhost, under which the gateway answers and whose pages may use it. See `crossSiteProblem`. */
   readonly allowedHosts?: readonly string[] | undefined
+  /** Timeouts and memory limits of its connections. */
+  readonly httpLimits?: HttpLimits | undefined
+  /** The limiter of invalid tickets that it shares with other ports. By default it has its own. */
+  readonly admitAttempt?: AdmitAttempt | undefined
   readonly config?: GatewayConfig | undefined
 }

@@ -1,12 +1,15 @@
 import { KafkaClientError, KafkaTimeoutError } from '@samsa/client'
+import { TooManyAttemptsError } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 
 /** An error for the client, with the status that it has in HTTP. */
 export class Refusal extends Error {
   readonly status: number
+  readonly headers: readonly string[]
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, headers: readonly string[] = []) {
     super(message)
+    this.headers = headers
     this.status = status
   }
 
@@ -31,6 +34,7 @@ const STATUS_OF: readonly (readonly [RegExp, number])[] = [
 export function refusalOf(error: unknown): Refusal {
   if (error instanceof Refusal) return error
   const message = messageOf(error)
+  if (error instanceof TooManyAttemptsError) return new Refusal(error.status, message, error.headers)
   if (error instanceof KafkaTimeoutError) return new Refusal(504, message)
   const name = error instanceof KafkaClientError ? error.errorName : ''
   return new Refusal(STATUS_OF.find(([names]) => names.test(name))?.[1] ?? 503, message)

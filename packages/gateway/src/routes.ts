@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { CLUSTER_NAME } from '@samsa/auth'
-import { readBytes } from '@samsa/http'
+import { readBytes, TooManyAttemptsError } from '@samsa/http'
 import type { Reply, ServerReply } from '@samsa/http'
 import type { Connection } from '@samsa/ports'
 import type { Grant } from './access/session.ts'
@@ -41,6 +41,7 @@ export async function route(parts: RouteParts, request: IncomingMessage, connect
     return await serve(parts, request, connection)
   } catch (error) {
     const refusal = refusalOf(error)
+    if (error instanceof TooManyAttemptsError) return refusalReply(refusal)
     // EventSource gives up after any other status than 200, and connects again after the end of a stream.
     const isPassing = refusal.status >= 429 && request.headers.accept === 'text/event-stream'
     return isPassing ? { status: 200, headers: STREAM_HEADERS, body: failureEvent(refusal) } : refusalReply(refusal)
@@ -54,14 +55,16 @@ export function targetOf({ url = '' }: IncomingMessage): { path: string; query: 
 
 export async function grantOf({ sessions, tickets }: RouteParts, request: IncomingMessage, connection: Connection): Promise<Grant> {
   const { ticket } = targetOf(request).query
-  return ticket === undefined ? await sessions.of(connection, request.headers.authorization) : tickets.redeem(ticket, connection.remoteHost)
+  return ticket === undefined
+    ? await sessions.of(connection, request.headers.authorization)
+    : await tickets.redeem(ticket, connection.remoteHost)
 }
 
 /** With `Basic` as the challenge, a browser would ask for a password and send it with later requests by itself. */
 export function refusalReply(refusal: Refusal, fields: object = {}): Reply {
   const reply = json({ ...refusal.fields, ...fields })
   const challenge = refusal.status === 401 ? ['WWW-Authenticate', 'Bearer realm="Samsa"'] : []
-  return { ...reply, status: refusal.status, headers: [...(reply.headers ?? []), ...challenge] }
+  return { ...reply, status: refusal.status, headers: [...(reply.headers ?? []), ...challenge, ...refusal.headers] }
 }
 
 async function serve(parts: RouteParts, request: IncomingMessage, connection: Connection): Promise<ServerReply> {

@@ -2,7 +2,7 @@ import type { Clock, Network, RemoteAddress } from '@samsa/ports'
 import { ConnectionStream } from './connection-stream.ts'
 import { request } from './node-http.ts'
 import { readBody } from './http-server.ts'
-import type { Reply } from './http-server.ts'
+import type { Reply } from './reply.ts'
 
 interface Outgoing {
   readonly method: string

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 
 import type { ConnectionHandler, ListenAddress, Listener, ListenHandlers, Network, RemoteAddress } from '@samsa/ports'
 
-import { NodeConnection } from './connection.ts'
+import { NodeConnection, plainAddress } from './connection.ts'
 import { descriptorLimit, growDescriptorTable } from './descriptors.ts'
 import { networkError } from './network-error.ts'
 import { Newcomers } from './newcomers.ts'
@@ -44,16 +44,13 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
   })
   const newcomers = new Newcomers()
   server.on('connection', (accepted) => {
-    if (!hasRoom()) {
-      accepted.destroy()
-      return handlers.crowded?.(acceptedCount)
-    }
-    acceptedCount++
+    const host = plainAddress(accepted.remoteAddress)
+    // A connection that its peer has reset has no address.
+    const release = host === undefined ? undefined : admit(handlers, host)
+    if (release === undefined) return void accepted.destroy()
     newcomers.add(() => {
-      acceptedCount--
-      // A connection that its peer has reset has no address.
-      if (closing || accepted.remoteAddress === undefined) accepted.destroy()
-      else start(accepted, address, handlers, readMode)
+      if (closing) accepted.once('close', release).destroy()
+      else start(accepted, address, handlers, readMode, release)
     })
   })
   const { host, port, backlog = 50 } = address
@@ -70,37 +67,55 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
 
 /** The number of accepted connections of all listeners. */
 let acceptedCount = 0
+/** Those of them whose listener has no budget of its own. */
+let sharedCount = 0
+/** The part of the descriptors that a node gives to the budgets of its HTTP ports. */
+const KEPT_FOR_HTTP = 1 / 8
 /** The number of descriptors that are reserved for files: open segments, syncs, jobs in workers. */
 const KEPT_FOR_FILES = 5120
 /** Below this, as in most tests, a process does not prepare for more. */
 const MANY_CONNECTIONS = 16
 
-function hasRoom(): boolean {
-  const limit = descriptorLimit()
-  if (acceptedCount === MANY_CONNECTIONS) growDescriptorTable()
-  return acceptedCount < limit - Math.min(limit / 2, KEPT_FOR_FILES)
+function admit(handlers: ListenHandlers, host: string): (() => void) | undefined {
+  const release = handlers.admit === undefined ? admitShared(handlers) : handlers.admit(host)
+  if (release === undefined) return undefined
+  if (acceptedCount++ === MANY_CONNECTIONS) growDescriptorTable()
+  return () => {
+    acceptedCount--
+    release()
+  }
 }
 
-function start(accepted: Socket, { tls, allowsPlaintext = false }: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): void {
+function admitShared(handlers: ListenHandlers): (() => void) | undefined {
+  const limit = descriptorLimit()
+  if (sharedCount >= Math.max(limit / 2, limit * (1 - KEPT_FOR_HTTP) - KEPT_FOR_FILES)) return void handlers.crowded?.(sharedCount)
+  sharedCount++
+  return () => sharedCount--
+}
+
+function start(
+  accepted: Socket,
+  { tls, allowsPlaintext = false }: ListenAddress,
+  handlers: ListenHandlers,
+  readMode: ReadMode,
+  release: () => void,
+): void {
   const connection =
-    tls === undefined ? plainConnection(accepted, readMode) : new AcceptedTlsConnection(counted(accepted), tls, allowsPlaintext)
+    tls === undefined
+      ? plainConnection(accepted, readMode, release)
+      : new AcceptedTlsConnection(accepted.once('close', release), tls, allowsPlaintext)
   connection.handler = handlers.accepted(connection)
   connection.start()
 }
 
-function plainConnection(accepted: Socket, readMode: ReadMode): NodeConnection {
+function plainConnection(accepted: Socket, readMode: ReadMode, release: () => void): NodeConnection {
   const remote = { host: accepted.remoteAddress ?? '', port: accepted.remotePort ?? 0, connected: true }
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
   let socket = accepted
   if (readMode === 'shared') socket = withSharedRead(accepted, deliver, () => connection.handler.readTarget?.())
   else accepted.on('data', deliver)
-  const connection = new NodeConnection(counted(socket), remote)
+  const connection = new NodeConnection(socket.once('close', release), remote)
   return connection
-}
-
-function counted(socket: Socket): Socket {
-  acceptedCount++
-  return socket.once('close', () => acceptedCount--)
 }
 
 /** Node then sends ten probes, one each second. Linux would wait two hours, and JoinGroup five minutes for a broker without power. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { parseArgs } from 'node:util'
-import { HttpServer } from '@samsa/http'
+import { ConnectionBudget, defaultHttpLimits, HttpServer } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { Exposition } from '@samsa/metrics'
 import { createLogging, createNodeWorld, onStopSignal } from '@samsa/node-runtime'
@@ -34,9 +34,10 @@ async function main(): Promise<void> {
   const operators = (values.namespace ?? [home]).map((namespace) => new Operator({ api: new Api(server, namespace), world, logger, image }))
 
   let isLeader = false
+  const network = new ConnectionBudget(clock, logger, defaultHttpLimits(world.disk.maxOpenFiles / 4)).apply(world.network)
   const http = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, isLeader, operators)))
   await new Promise((listening, failed) => {
-    world.network.listen({ host: '', port: HTTP_PORT }, { listening, failed, accepted: (connection) => http.accept(connection) })
+    network.listen({ host: '', port: HTTP_PORT }, { listening, failed, accepted: (connection) => http.accept(connection) })
   })
 
   const identity = `${hostname()}_${Buffer.from(random.bytes(4)).toString('hex')}`

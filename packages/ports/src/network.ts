@@ -52,6 +52,11 @@ export interface ListenHandlers {
   failed(error: NetworkError): void
   /** A peer connected. Returns the handler of the connection. With TLS the handshake follows, and nothing may be written before `opened`. */
   accepted(connection: Connection): ConnectionHandler
+  /**
+   * Gives the listener its own budget of file descriptors, instead of the one that the other listeners of the process share. Called before
+   * `accepted`. Returns undefined to close the connection, or a function that is called when it has closed. Simulations do not call it.
+   */
+  admit?(remoteHost: string): (() => void) | undefined
   /** A connection was refused because the remaining file descriptors are reserved for files. */
   crowded?(open: number): void
 }

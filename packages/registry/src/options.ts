@@ -1,5 +1,6 @@
 import type { ClusterOptions } from '@samsa/client'
 import type * as http from '@samsa/http'
+import type { HttpLimits } from '@samsa/http'
 import type { Logger, Network } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import type { Permissions } from './rest/call.ts'
@@ -65,4 +66,6 @@ export interface RegistryOptions extends Partial<RegistrySettings> {
   readonly authenticate?: Authenticate | undefined
   /** If it is set, requests from other web sites are refused, and so are host names other than these and localhost. */
   readonly allowedHosts?: readonly string[] | undefined
+  /** Timeouts and memory limits of its connections. */
+  readonly httpLimits?: HttpLimits | undefined
 }

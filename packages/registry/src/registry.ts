@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { unrestricted } from '@samsa/auth'
 import { Cluster } from '@samsa/client'
-import { exchange, HttpServer, Logins, Router } from '@samsa/http'
+import { errorReply, exchange, HttpServer, Logins, Router, TooManyAttemptsError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
 import { errors, RestError } from './errors.ts'
@@ -57,7 +57,12 @@ export class Registry implements AsyncDisposable {
       allRoutes({ ...options, clusterId: () => cluster.clusterId, leaderUrl: () => election.leader && urlOf(election.leader) }),
     )
     this.#logins = options.authenticate && new Logins(this.#clock, options.authenticate)
-    this.#server = new HttpServer(this.#clock, (request, connection) => this.#respond(request, connection), options.allowedHosts)
+    this.#server = new HttpServer(
+      this.#clock,
+      (request, connection) => this.#respond(request, connection),
+      options.allowedHosts,
+      options.httpLimits,
+    )
 
     const loaded = Promise.withResolvers<void>()
     const running = prepareTopic(cluster, options).then(() =>
@@ -102,7 +107,9 @@ export class Registry implements AsyncDisposable {
     const { method = '', url = '', headers } = request
     // The root is the health check. It shows no data.
     const logins = url === '/' && method === 'GET' ? undefined : this.#logins
-    const login = logins?.permissionsOf(connection, headers.authorization).catch((error: unknown) => Promise.reject(errors.store(error)))
+    const login = logins
+      ?.permissionsOf(connection, headers)
+      .catch((error: unknown) => Promise.reject(error instanceof TooManyAttemptsError ? error : errors.store(error)))
     const permissions = login === undefined ? unrestricted : await login
     if (permissions === undefined) throw errors.unauthorized()
     if (url === '/metrics' && method === 'GET')
@@ -168,6 +175,7 @@ export class Registry implements AsyncDisposable {
   }
 
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
+    if (error instanceof TooManyAttemptsError) return errorReply(error.status, error.message, error.headers)
     const { status, code, message } = error instanceof RestError ? error : errors.internal()
     if (status === 500 && this.#state === 'ready') this.#options.logger.warn('A request to the registry failed', { method, url, error })
     return { status, body: JSON.stringify({ error_code: code, message }) }

@@ -31,3 +31,16 @@ export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> 
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
+
+/** Sets an entry as the newest of the map, and deletes the oldest if there are more than `maxSize`. */
+export function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, maxSize: number): void {
+  map.delete(key)
+  if (map.set(key, value).size > maxSize) map.delete(map.keys().next().value ?? key)
+}
+
+/** Adds to the count of a key. A count of 0 has no entry. */
+export function addCount<Key>(counts: Map<Key, number>, key: Key, change: number): void {
+  const count = (counts.get(key) ?? 0) + change
+  if (count === 0) counts.delete(key)
+  else counts.set(key, count)
+}

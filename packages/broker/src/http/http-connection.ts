@@ -1,10 +1,11 @@
 import type { Connection, ConnectionHandler, NetworkError } from '@samsa/ports'
 import { asBuffer } from '@samsa/stdx'
-import { SHARE_MS } from '@samsa/wire'
-import type { FairTurns, TurnTaker } from '@samsa/wire'
+import { RELAY_HEADER, SHARE_MS } from '@samsa/wire'
+import type { Exemption, FairTurns, TurnTaker } from '@samsa/wire'
 
 export interface HttpReply {
-  readonly status: 200 | 401 | 403 | 404 | 503
+  readonly status: 200 | 401 | 403 | 404 | 429 | 503
+  readonly retryAfterSeconds?: number
   readonly contentType: string
   /** An iterator creates the parts of the body while the client reads them, some in each turn. Parts may be empty. */
   readonly body: string | Iterator<string, void>
@@ -16,6 +17,7 @@ export interface HttpRequest {
   readonly authorization: string | undefined
   readonly host?: string | undefined
   readonly origin?: string | undefined
+  readonly exemption?: Exemption | undefined
 }
 
 export type HttpRoute = (request: HttpRequest) => HttpReply | Promise<HttpReply>
@@ -40,6 +42,7 @@ const STATUS_TEXT: Readonly<Record<number, string>> = {
   403: 'Forbidden',
   404: 'Not Found',
   405: 'Method Not Allowed',
+  429: 'Too Many Requests',
   431: 'Request Header Fields Too Large',
   503: 'Service Unavailable',
 }
@@ -56,6 +59,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
   #awaitsReply = false
   #isCongested = false
   #isEnded = false
+  #hasRequested = false
   #progressMs: number
 
   constructor(connection: Connection, options: HttpConnectionOptions) {
@@ -69,9 +73,9 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     return this.#progressMs
   }
 
-  /** Whether a request is incomplete or a response is being sent. */
-  get isBusy(): boolean {
-    return this.#received !== '' || this.#parts !== undefined || this.#isCongested
+  /** Whether the client has yet to complete a request, or to send its first one. */
+  get lacksHeaders(): boolean {
+    return !this.#hasRequested || (this.#received !== '' && !this.#received.includes(HEAD_END))
   }
 
   data(chunk: Uint8Array): void {
@@ -121,6 +125,7 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
   }
 
   #serve(): void {
+    this.#hasRequested = true
     const end = this.#received.indexOf(HEAD_END)
     const [requestLine = '', ...fields] = this.#received.slice(0, end).split('\r\n')
     this.#received = this.#received.slice(end + HEAD_END.length)
@@ -137,8 +142,13 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
         ?.slice(name.length + 1)
         .trim()
     const reply =
-      route?.({ connection: this.#connection, authorization: header('authorization'), host: header('host'), origin: header('origin') }) ??
-      NOT_FOUND
+      route?.({
+        connection: this.#connection,
+        authorization: header('authorization'),
+        host: header('host'),
+        origin: header('origin'),
+        exemption: { relayKey: header(RELAY_HEADER) },
+      }) ?? NOT_FOUND
     if (!(reply instanceof Promise)) return this.#send(reply, method, isNew)
     this.#awaitsReply = true
     const sendLater = (ready: HttpReply): void => {
@@ -149,10 +159,13 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     reply.then(sendLater).catch(() => this.destroy())
   }
 
-  #send({ status, contentType, body }: HttpReply, method: 'GET' | 'HEAD', isNew: boolean): void {
+  #send({ status, contentType, body, retryAfterSeconds }: HttpReply, method: 'GET' | 'HEAD', isNew: boolean): void {
     if (typeof body === 'string') {
       const bytes = Buffer.from(body)
-      this.#write([this.#head(status, contentType, `Content-Length: ${bytes.byteLength}`), ...(method === 'GET' ? [bytes] : [])])
+      this.#write([
+        this.#head(status, contentType, `Content-Length: ${bytes.byteLength}`, retryAfterSeconds),
+        ...(method === 'GET' ? [bytes] : []),
+      ])
       this.#answered()
       return
     }
@@ -186,11 +199,12 @@ export class HttpConnection implements ConnectionHandler, TurnTaker {
     this.#answered()
   }
 
-  #head(status: number, contentType: string, length: string | undefined): Buffer {
+  #head(status: number, contentType: string, length: string | undefined, retryAfterSeconds?: number): Buffer {
     const fields = [
       `Content-Type: ${contentType}`,
       ...(length === undefined ? [] : [length]),
       ...(status === 401 ? ['WWW-Authenticate: Basic realm="Samsa", charset="UTF-8"'] : []),
+      ...(retryAfterSeconds === undefined ? [] : [`Retry-After: ${retryAfterSeconds}`]),
       `Connection: ${this.#isLast ? 'close' : 'keep-alive'}`,
     ]
     return Buffer.from(`HTTP/1.1 ${status} ${STATUS_TEXT[status] ?? ''}\r\n${fields.join('\r\n')}${HEAD_END}`, 'latin1')

@@ -1,6 +1,6 @@
 import type { Clock, Connection, ConnectionHandler, Listener, Logger, Network, Timer } from '@samsa/ports'
-import type { FairTurns } from '@samsa/wire'
-import { crowdedWarning } from '../network/crowded-warning.ts'
+import { ConnectionBudget } from '@samsa/wire'
+import type { FairTurns, HttpLimits } from '@samsa/wire'
 import { HttpConnection } from './http-connection.ts'
 import type { HttpRoutes } from './http-connection.ts'
 
@@ -12,13 +12,8 @@ export interface HttpEndpointOptions {
   readonly host: string
   readonly port: number
   readonly routes: HttpRoutes
-  /** `connections.max.idle.ms`; negative = never. */
-  readonly maxIdleMs: number
+  readonly limits: HttpLimits
 }
-
-/** The longest time without progress while a client sends a request or reads a response. */
-const MAX_STANDSTILL_MS = 30_000
-const MAX_SWEEP_MS = 10_000
 
 /**
  * A small HTTP/1.1 server for metrics and health checks. It supports GET and HEAD without request bodies, and keep-alive. It uses the
@@ -41,8 +36,9 @@ export class HttpEndpoint {
   }
 
   start(): Promise<void> {
+    const { network, clock, logger, limits } = this.#options
     return new Promise((resolve, reject) => {
-      this.#listener = this.#options.network.listen(
+      this.#listener = new ConnectionBudget(clock, logger, limits).apply(network).listen(
         // Health checks have no certificates. The other routes check for TLS themselves.
         { host: this.#options.host, port: this.#options.port, allowsPlaintext: true },
         {
@@ -53,7 +49,6 @@ export class HttpEndpoint {
           },
           failed: reject,
           accepted: (connection) => this.#accept(connection),
-          crowded: crowdedWarning(this.#options.clock, this.#options.logger),
         },
       )
     })
@@ -83,13 +78,12 @@ export class HttpEndpoint {
 
   /** Closes idle connections, and those that make no progress with a request or a response. */
   #scheduleSweep(): void {
-    const { clock, maxIdleMs } = this.#options
-    const idleMs = maxIdleMs < 0 ? Infinity : maxIdleMs
-    const standstillMs = Math.min(idleMs, MAX_STANDSTILL_MS)
-    this.#sweep = clock.after(Math.max(100, Math.min(MAX_SWEEP_MS, standstillMs / 4)), () => {
+    const { clock, limits } = this.#options
+    const { headersTimeoutMs, idleTimeoutMs } = limits
+    this.#sweep = clock.after(Math.min(headersTimeoutMs, idleTimeoutMs) / 2, () => {
       const nowMs = clock.monotonicMs()
       for (const each of this.#connections) {
-        if (nowMs - each.progressMs >= (each.isBusy ? standstillMs : idleMs)) each.destroy()
+        if (nowMs - each.progressMs >= (each.lacksHeaders ? headersTimeoutMs : idleTimeoutMs)) each.destroy()
       }
       this.#scheduleSweep()
     })

@@ -3,8 +3,8 @@ import type { Access, Login } from '@samsa/auth'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
-import { crossSiteProblem, httpCredentialOf } from '@samsa/wire'
-import type { Session } from '@samsa/wire'
+import { crossSiteProblem, httpCredentialOf, TooManyAttemptsError } from '@samsa/wire'
+import type { AuthenticationLimiter, HttpLimits, Session } from '@samsa/wire'
 import type { NodeSasl } from '../authentication/node-sasl.ts'
 import type { Authorization } from '../authorization/authorization.ts'
 import { NodeStartError } from '../start/node-checks.ts'
@@ -15,6 +15,9 @@ export interface HttpGuardParts {
   readonly clock: Clock
   readonly listener: Endpoint
   readonly tls: NodeTls
+  readonly limits: HttpLimits
+  /** For all HTTP ports of the node. */
+  readonly limiter: AuthenticationLimiter
   /** Undefined at the very start of the node. */
   readonly sasl: () => NodeSasl | undefined
   readonly authorization: Authorization | undefined
@@ -25,6 +28,8 @@ export interface HttpCaller {
   /** Returns the access of one request. */
   access(): Access
   readonly user: string
+  /** Callers with the same identity have the same access. */
+  readonly identity: string
   readonly expiresAtMs: number | undefined
 }
 
@@ -66,14 +71,14 @@ export function sameSiteOnly({ properties }: BrokerConfig, route: HttpRoute): Ht
 /** Serves a route only to clients that could connect to the listener and describe the cluster. */
 export function guarded(parts: HttpGuardParts, route: HttpRoute): HttpRoute {
   return async (request) => {
-    const caller = await authenticate(parts, request)
+    const caller = await authenticate(parts, request).catch(tooManyAttempts)
     if ('status' in caller) return caller
     if (!caller.access().allows('Describe', 'Cluster', CLUSTER_NAME)) return refusal(403, 'this path needs Describe on the cluster')
     return await route(request)
   }
 }
 
-/** Resolves to the client, or to the reply that refuses it. */
+/** Resolves to the client, or to the reply that refuses it. Rejects with a TooManyAttemptsError. */
 export async function authenticate(parts: HttpGuardParts, request: HttpRequest): Promise<HttpCaller | HttpReply> {
   const { listenerName, securityProtocol } = parts.listener
   const { tls, remoteHost, remotePort } = request.connection
@@ -83,13 +88,16 @@ export async function authenticate(parts: HttpGuardParts, request: HttpRequest):
   const client = { clientHost: remoteHost, clientSoftwareName: 'unknown', clientSoftwareVersion: 'unknown' }
   const session: Session = { connectionId: `http-${remoteHost}:${remotePort}`, listenerName, securityProtocol, principal, ...client }
   if (securityProtocol.startsWith('SASL_')) {
-    const login = await logIn(parts, session, request)
+    const attempt = { ...request.exemption, host: remoteHost, authorization: request.authorization }
+    // A node that is starting cannot check a credential, which is no failure of the client.
+    const login = parts.sasl() && (await parts.limiter.check(attempt, () => logIn(parts, session, request)))
     if (login === undefined) return refusal(401, `this path needs a password (Basic) or a token (Bearer) of the listener ${listenerName}`)
     session.login = login
     session.principal = { type: 'User', name: login.user }
   }
   const access = (): Access => parts.authorization?.accessOf(session, { apiKey: -1, clientId: 'http' }) ?? unrestricted
-  return { access, user: session.principal.name, expiresAtMs: session.login?.expiresAtMs }
+  const identity = JSON.stringify([remoteHost, session.principal, session.login])
+  return { access, identity, user: session.principal.name, expiresAtMs: session.login?.expiresAtMs }
 }
 
 /** A failure is counted, logged and delayed like one of SASL. */
@@ -106,6 +114,11 @@ async function logIn({ sasl, clock }: HttpGuardParts, session: Session, request:
   return undefined
 }
 
-function refusal(status: 401 | 403, reason: string): HttpReply {
+function tooManyAttempts(error: unknown): HttpReply {
+  if (!(error instanceof TooManyAttemptsError)) throw error
+  return { ...refusal(error.status, error.message), retryAfterSeconds: error.retryAfterSeconds }
+}
+
+function refusal(status: 401 | 403 | 429, reason: string): HttpReply {
   return { status, contentType: 'text/plain', body: `${reason}\n` }
 }

@@ -8,12 +8,16 @@ import { authenticate, defaultSecurityListener, httpSecurityListener } from './h
 import type { HttpCaller, HttpGuardParts } from './http-guard.ts'
 
 /** What an HTTP service in the process of a broker, such as the schema registry, takes from it. */
-export interface ServiceHost {
+export interface ServiceHost extends Pick<HttpGuardParts, 'limits' | 'limiter'> {
   readonly network: Network
-  /** Resolves to undefined if the listener would refuse the client. */
-  readonly authenticate: (connection: HttpRequest['connection'], authorization: string | undefined) => Promise<HttpCaller | undefined>
   /** Decides for a user who is not connected, such as the owner of a connector. */
   readonly allows: (user: Impersonation, operation: Operation, type: ResourceType, name: string) => boolean
+  /** Resolves to undefined if the listener would refuse the client. Rejects with a TooManyAttemptsError. */
+  readonly authenticate: (
+    connection: HttpRequest['connection'],
+    authorization: string | undefined,
+    exemption?: HttpRequest['exemption'],
+  ) => Promise<HttpCaller | undefined>
   /** Connects to the inter-broker listener with the identity of the node. */
   readonly toBrokers: { readonly network: Network; readonly sasl: SaslClient | undefined }
 }
@@ -27,9 +31,11 @@ export function serviceHost(config: BrokerConfig, parts: Omit<HttpGuardParts, 'l
   const listener = serviceListener(config)
   const { interBrokerListenerName } = config
   return {
+    limits: parts.limits,
+    limiter: parts.limiter,
     network: parts.tls.networkOf(listener.listenerName),
-    authenticate: async (connection, authorization) => {
-      const caller = await authenticate({ ...parts, listener }, { connection, authorization })
+    authenticate: async (connection, authorization, exemption) => {
+      const caller = await authenticate({ ...parts, listener }, { connection, authorization, exemption })
       return 'status' in caller ? undefined : caller
     },
     allows: (impersonation, operation, type, name) => {

@@ -1,4 +1,4 @@
-import { HttpServer } from '@samsa/http'
+import { ConnectionBudget, defaultHttpLimits, HttpServer } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { sleep, unlessAborted } from '@samsa/ports'
@@ -55,7 +55,8 @@ async function checkContinuously({ interrupted, clock }: Terminal, options: Cana
   const metrics = new CanaryMetrics()
   const world = createNodeWorld()
   const server = new HttpServer(clock, ({ url }) => Promise.resolve(reply(url, metrics)))
-  const port = await listenOrExplain(world.network, address, (each) => server.accept(each), 'samsa canary --listen N')
+  const network = new ConnectionBudget(clock, logger, defaultHttpLimits(world.disk.maxOpenFiles / 4)).apply(world.network)
+  const port = await listenOrExplain(network, address, (each) => server.accept(each), 'samsa canary --listen N')
   logger.info('The canary is listening', { url: `http://${addressText({ ...address, port })}/metrics` })
   while (!interrupted.aborted) {
     const results = await unlessAborted(check(options), interrupted).catch((error: unknown) => {

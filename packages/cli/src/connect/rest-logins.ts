@@ -6,7 +6,7 @@ import { loadWorkerTools } from '@samsa/connect'
 import type { WorkerOptions } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Logger } from '@samsa/ports'
-import { httpCredentialOf } from '@samsa/wire'
+import { AuthenticationLimiter, httpCredentialOf } from '@samsa/wire'
 import { readProperties } from '../properties-file.ts'
 import { ClusterGuard } from '../services/cluster-guard.ts'
 import { ServiceFile } from '../services/service-file.ts'
@@ -18,23 +18,25 @@ type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates' | 'owners
 /** How the clients of a worker's REST API log in: as at the registry, or with Kafka's file of passwords. */
 export async function restLogins({ mode, properties: given }: WorkerOptions, logger: Logger): Promise<Logins> {
   const { values, properties, connection } = new (await loadWorkerTools()).WorkerConfig(mode, given)
-  if (values['rest.extension.classes'].length > 0) return passwordFile(values['rest.extension.classes'])
   const file = new ServiceFile(
     undefined,
     Object.entries(properties).map((entry) => entry.join('=')),
   )
+  const world = createNodeWorld()
+  if (values['rest.extension.classes'].length > 0)
+    return passwordFile(values['rest.extension.classes'], new AuthenticationLimiter(world.clock, file.httpLimits(world)))
   const client = new Map(Object.entries(connection))
   const isHttps = values.listeners.every((url) => /^https:/i.test(url))
   const method = authenticationMethod(file, client, isHttps) ?? 'NONE'
   if (method === 'NONE') return {}
   if (!isHttps) logger.warn('Passwords reach the REST API unencrypted: use https in listeners')
-  const guard = new ClusterGuard({ cluster: clusterOptionsOf(createNodeWorld(), client), logger, usesCertificates: method === 'SSL' }, file)
+  const guard = new ClusterGuard({ cluster: clusterOptionsOf(world, client), logger, usesCertificates: method === 'SSL' }, file)
   await guard.authorizer()
   return { authenticate: guard.authenticate, needsCertificates: method === 'SSL', ownership: { allows: guard.allows } }
 }
 
 /** Kafka's BasicAuthSecurityRestExtension with PropertyFileLoginModule (KIP-285). Every user of the file may do everything. */
-function passwordFile(extensions: readonly string[]): Logins {
+function passwordFile(extensions: readonly string[], limiter: AuthenticationLimiter): Logins {
   const unknown = extensions.find((name) => !name.endsWith('BasicAuthSecurityRestExtension'))
   if (unknown !== undefined) throw new CommandError(`The REST extension ${unknown} is a Java class, which cannot be loaded`)
   const jaasPath = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(process.env['KAFKA_OPTS'] ?? '')?.[1]
@@ -47,13 +49,14 @@ function passwordFile(extensions: readonly string[]): Logins {
   const passwords = readProperties(path)
   const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
   return {
-    async authenticate(_connection, authorization) {
-      const given = httpCredentialOf(authorization)
-      if (given === undefined || 'token' in given) return undefined
-      const expected = passwords.get(given.user) ?? ''
-      return timingSafeEqual(digest(given.password), digest(expected)) && expected !== ''
-        ? { user: given.user, access: () => unrestricted }
-        : undefined
-    },
+    authenticate: ({ remoteHost: host }, authorization) =>
+      limiter.check({ host, authorization }, async () => {
+        const given = httpCredentialOf(authorization)
+        if (given === undefined || 'token' in given) return undefined
+        const expected = passwords.get(given.user) ?? ''
+        return timingSafeEqual(digest(given.password), digest(expected)) && expected !== ''
+          ? { user: given.user, access: () => unrestricted }
+          : undefined
+      }),
   }
 }

@@ -35,9 +35,10 @@ export async function consoleCommand(terminal: Terminal, options: StandaloneOpti
   const given = listenAddress('listeners', listener.replace('https://', ''))
   const address = { host: given.host, port: options.port ?? given.port }
   const listening = scheme === 'https' ? worldWithTls(world, listenerTls(file, false)) : world
+  const httpLimits = file.httpLimits(world)
   const properties = new Map(file.unread.map((key) => [key, file.text(key) ?? '']))
   const { port } = running.use(
-    await startConsole({ world: listening, logger, scheme, properties, clusters: [...open.values()], store }, address).catch(
+    await startConsole({ world: listening, logger, scheme, properties, clusters: [...open.values()], store, httpLimits }, address).catch(
       (error: unknown) => {
         throw isInUse(error) ? takenPort(address.port, 'samsa console --port N') : error
       },

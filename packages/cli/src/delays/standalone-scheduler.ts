@@ -1,10 +1,10 @@
 import { clusterOptionsOf } from '@samsa/client'
 import { DelayScheduler, delayedTopics, samplesOf } from '@samsa/delay'
-import { HttpServer } from '@samsa/http'
+import { ConnectionBudget, defaultHttpLimits, HttpServer } from '@samsa/http'
 import { MetricRegistry } from '@samsa/metrics'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
-import type { World } from '@samsa/ports'
+import type { Logger, World } from '@samsa/ports'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { untilInterrupted } from '../interruption.ts'
@@ -18,13 +18,15 @@ export async function runScheduler({ interrupted }: Terminal, options: Connectio
   // A wrong address or a missing permission ends the command here.
   const topics = await unlessAborted(withCluster(options, delayedTopics), interrupted)
   await using scheduler = new DelayScheduler({ cluster, logger })
-  const metrics = options.port === undefined ? undefined : await serveMetrics(world, options.port, scheduler)
+  const metrics = options.port === undefined ? undefined : await serveMetrics(world, logger, options.port, scheduler)
   logger.info('The delay scheduler is running', { topics: topics.join(), ...(metrics && { metrics }) })
   await untilInterrupted(interrupted)
 }
 
 /** Resolves to the URL. */
-async function serveMetrics({ clock, network }: World, port: number, scheduler: DelayScheduler): Promise<string> {
+async function serveMetrics(world: World, logger: Logger, port: number, scheduler: DelayScheduler): Promise<string> {
+  const { clock } = world
+  const network = new ConnectionBudget(clock, logger, defaultHttpLimits(world.disk.maxOpenFiles / 4)).apply(world.network)
   const registry = new MetricRegistry()
   registry.collect((into) => samplesOf(scheduler.figures).forEach((sample) => into.add(...sample)))
   const headers = ['Content-Type', 'text/plain; version=0.0.4; charset=utf-8']

@@ -5,13 +5,12 @@ import type { ClusterOptions, SaslOptions } from '@samsa/client'
 import type { Ownership } from '@samsa/connect'
 import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
-import { httpCredentialOf } from '@samsa/wire'
+import { AuthenticationLimiter, httpCredentialOf } from '@samsa/wire'
 import { aclOf, authorizerState, queuesOf } from '../access/cluster-rules.ts'
 import type { ServiceFile } from '../services/service-file.ts'
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const ACL_MAX_AGE_MS = 1000
-const MAX_OPEN_LOGINS = 64
 const LOGIN_TIMEOUT_MS = 10_000
 
 interface GuardParts {
@@ -30,6 +29,7 @@ export function passwordMechanism(file: ServiceFile, cluster: ClusterOptions): (
 /** Logins and ACLs for a service outside the brokers: it tries a client's credential on the cluster, and applies the cluster's ACLs. */
 export class ClusterGuard {
   readonly #parts: GuardParts
+  readonly #limiter: AuthenticationLimiter
   readonly #mechanism: (typeof PASSWORD_MECHANISMS)[number]
   readonly #subjectClaim: string
   readonly #userOfCertificate: PrincipalMapping
@@ -37,10 +37,10 @@ export class ClusterGuard {
   readonly #superUsers: readonly string[] | undefined
   readonly #allowsIfNoAcl: boolean | undefined
   #acls: { readonly readAtMs: number; readonly authorizer: Promise<Authorizer | undefined> } | undefined
-  #openLogins = 0
 
   constructor(parts: GuardParts, file: ServiceFile) {
     this.#parts = parts
+    this.#limiter = new AuthenticationLimiter(parts.cluster.world.clock, file.httpLimits(parts.cluster.world))
     this.#mechanism = passwordMechanism(file, parts.cluster)
     this.#subjectClaim = file.text('sasl.oauthbearer.sub.claim.name') ?? 'sub'
     this.#userOfCertificate = parsePrincipalMapping(file.text('ssl.principal.mapping.rules') ?? 'DEFAULT')
@@ -48,8 +48,11 @@ export class ClusterGuard {
     this.#allowsIfNoAcl = file.flag('allow.everyone.if.no.acl.found')
   }
 
-  readonly authenticate: Authenticate = async (connection, authorization) => {
-    const login = this.#parts.usesCertificates ? this.#ofCertificate(connection) : await this.#logIn(connection, authorization)
+  readonly authenticate: Authenticate = async (connection, authorization, exemption) => {
+    const attempt = { ...exemption, host: connection.remoteHost, authorization }
+    const login = this.#parts.usesCertificates
+      ? this.#ofCertificate(connection)
+      : await this.#limiter.check(attempt, () => this.#logIn(connection, authorization))
     if (login === undefined) return undefined
     const authorizer = await this.authorizer()
     const requester = new Requester(`User:${login.user}`, connection.remoteHost)
@@ -123,19 +126,15 @@ export class ClusterGuard {
   }
 
   async #clusterAccepts(sasl: SaslOptions): Promise<boolean> {
-    if (this.#openLogins >= MAX_OPEN_LOGINS) throw new Error('too many logins are waiting for the cluster')
     // This world already has the TLS of the service's own connections.
     const { world, bootstrapServers } = this.#parts.cluster
     await using kafka = new Kafka({ world, bootstrapServers, sasl, clientId: 'samsa-registry-login' })
-    this.#openLogins++
     try {
       await kafka.admin().describeCluster({ timeoutMs: LOGIN_TIMEOUT_MS })
       return true
     } catch (error) {
       if (error instanceof KafkaClientError && error.errorName.includes('SASL')) return false
       throw error
-    } finally {
-      this.#openLogins--
     }
   }
 }

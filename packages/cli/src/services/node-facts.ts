@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { hasLogins, listenerSsl, serviceListener } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
 import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { present } from '@samsa/stdx'
+import type { HttpLimits } from '@samsa/wire'
 import { isWildcard } from '../start/listen-address.ts'
 import type { HostAndPort } from '../start/listen-address.ts'
 import type { ServiceName } from './catalog.ts'
@@ -34,6 +36,9 @@ export interface NodeFacts {
   readonly hasAuthorizer: boolean
   readonly hasServicePrincipals: boolean
   readonly metricsUrl: string | undefined
+  readonly httpLimits: HttpLimits
+  /** A secret of this process: see RELAY_HEADER. */
+  readonly relayKey: string
   /** The services that listen. */
   readonly addresses: Partial<Record<ServiceName, ServiceAddress>>
 }
@@ -59,6 +64,8 @@ export function nodeFacts(config: BrokerConfig, node: Node, metricsUrl: string |
     hasAuthorizer: authorizerConfig(config).isEnabled,
     hasServicePrincipals: hasServicePrincipals(config),
     metricsUrl,
+    httpLimits: node.serviceHost().limits,
+    relayKey: randomUUID(),
     addresses: {},
   }
 }

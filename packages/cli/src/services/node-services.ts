@@ -6,8 +6,9 @@ import type { Node, ServiceHost } from '@samsa/broker'
 import { delayedTopicsIn } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
-import type { Connection, ConnectionHandler, Listener, LoggerLevels } from '@samsa/ports'
+import type { Clock, Connection, ConnectionHandler, Listener, LoggerLevels } from '@samsa/ports'
 import { addressText, isLoopback, messageOf } from '@samsa/stdx'
+import { ConnectionBudget } from '@samsa/wire'
 import { isWildcard } from '../start/listen-address.ts'
 import { isInUse } from '../start/ports.ts'
 import { CONNECT_GROUP, SERVICES } from './catalog.ts'
@@ -37,6 +38,7 @@ const RESTART_MS = 5000
 interface Parts {
   readonly config: BrokerConfig
   readonly node: Node
+  readonly clock: Clock
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
   readonly metricsUrl: string | undefined
@@ -49,6 +51,7 @@ export class NodeServices {
   readonly facts: NodeFacts
   readonly #parts: Parts
   readonly #host: ServiceHost
+  readonly #budget: ConnectionBudget
   readonly #listeners: Listener[] = []
   readonly #threads = new Map<string, ServiceThread>()
   readonly #listening = Promise.withResolvers<NodeFacts>()
@@ -58,6 +61,8 @@ export class NodeServices {
     this.#parts = parts
     this.#host = parts.node.serviceHost()
     this.facts = nodeFacts(parts.config, parts.node, parts.metricsUrl)
+    this.#host.limiter.relayKey = this.facts.relayKey
+    this.#budget = new ConnectionBudget(parts.clock, parts.logging.logger('samsa.http'), this.#host.limits)
     parts.registry.collect((into) => {
       for (const { samples } of this.#threads.values()) for (const sample of samples) into.add(...sample)
     })
@@ -106,11 +111,13 @@ export class NodeServices {
 
   async #bind({ name, host, port, isConfigured }: PlannedService): Promise<number> {
     const { kafkaPort } = this.#parts
+    // The gateway has its own limit for an address.
+    const network = this.#budget.apply(this.#host.network, name === 'gateway' ? Infinity : undefined)
     const accepted = (connection: Connection): ConnectionHandler => this.#threadOf(name).accept(name, connection)
     for (const each of isConfigured || kafkaPort === undefined ? [port] : kafkaPort === 0 ? [0] : [port, port + 100, port + 200, 0]) {
       try {
         return await new Promise<number>((listening, failed) => {
-          this.#listeners.push(this.#host.network.listen({ host, port: each, backlog: 511 }, { listening, failed, accepted }))
+          this.#listeners.push(network.listen({ host, port: each, backlog: 511 }, { listening, failed, accepted }))
         })
       } catch (error) {
         if (!isInUse(error)) throw error

@@ -1,3 +1,6 @@
+import type { World } from '@samsa/ports'
+import { readHttpLimits } from '@samsa/wire'
+import type { HttpLimits } from '@samsa/wire'
 import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
 import { readProperties } from '../properties-file.ts'
@@ -46,6 +49,12 @@ export class ServiceFile {
 
   positive(key: string): number | undefined {
     return this.#parsed(key, 'a positive whole number', (text) => (/^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined))
+  }
+
+  httpLimits({ disk }: World): HttpLimits {
+    const limits = readHttpLimits((key) => this.text(key), disk.maxOpenFiles)
+    if (typeof limits === 'string') throw new CommandError(limits)
+    return limits
   }
 
   #parsed<T>(key: string, expected: string, parse: (text: string) => T | undefined): T | undefined {

@@ -1,12 +1,16 @@
+import { hash } from 'node:crypto'
 import type { Worker } from 'node:worker_threads'
 import { unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
 import type { ServiceHost } from '@samsa/broker'
 import type { Exposition } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, LogFields, LoggerLevels } from '@samsa/ports'
+import { setNewest } from '@samsa/stdx'
 import type { ServiceName } from './catalog.ts'
 import type { NodeFacts } from './node-facts.ts'
 import { takeWorker } from './spare-worker.ts'
+import { attemptMethods, sendRejection } from './thread-authentication.ts'
+import type { AttemptMethods } from './thread-authentication.ts'
 import { ThreadLink } from './thread-link.ts'
 import { LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
@@ -26,10 +30,10 @@ export type BrokerMethods = SocketMethods & {
   /** Resolves to undefined for a refused client. A client without `callerId` may do everything. */
   authenticate(
     ...args: Parameters<ServiceHost['authenticate']>
-  ): Promise<{ callerId?: number; user: string; expiresAtMs: number | undefined } | undefined>
-  decide(callerId: number, check: 'allows' | 'has', ...question: Parameters<Access['has']>): void
+  ): Promise<{ callerId?: string; user: string; expiresAtMs: number | undefined } | undefined>
+  decide(callerId: string, check: 'allows' | 'has', ...question: Parameters<Access['has']>): void
   allows: ServiceHost['allows']
-  changed(callerId: number, change: string): void
+  changed(callerId: string, change: string): void
   logIn(exchangeId: number, host: string, port: number): Promise<void> | undefined
   log(logger: string, level: 'info' | 'warn' | 'error', message: string, fields: LogFields): void
   facts(): Promise<NodeFacts>
@@ -45,8 +49,8 @@ export type WorkerMethods = SocketEvents & {
   stop(): Promise<void>
 }
 
-/** Longer than a service remembers a login, and than a request lasts. */
-const CALLER_MS = 300_000
+/** More than the logins and sessions of a service. Those in use are checked again and again, which keeps them among the newest. */
+const MAX_CALLERS = 20_000
 /** Tasks of connectors have 5 s to commit their offsets. */
 const STOP_MS = 10_000
 
@@ -71,11 +75,12 @@ export class ServiceThread {
       ...this.#sockets.methods,
       ...accessMethods(host, decision),
       allows: host.allows,
+      ...attemptMethods(host.limiter.admit, this.ended),
       facts: () => facts,
       report: (samples) => void (this.samples = samples),
       logIn: (id, broker, port) => sasl?.authenticate({ host: broker, port, send: (message) => this.#link.call('sendSasl', id, message) }),
       log: (name, level, message, fields) => logging.logger(name)[level](message, fields),
-    } satisfies BrokerMethods)
+    } satisfies BrokerMethods & AttemptMethods)
     this.#link.notify('configure', { saslMechanism: sasl?.mechanism, decision })
   }
 
@@ -99,17 +104,15 @@ export class ServiceThread {
 }
 
 function accessMethods(host: ServiceHost, decision: Int32Array): Pick<BrokerMethods, 'authenticate' | 'decide' | 'changed'> {
-  const callers = new Map<number, { access(): Access }>()
-  let lastId = 0
+  const callers = new Map<string, { access(): Access }>()
   return {
-    async authenticate(peer, authorization) {
-      const caller = await host.authenticate(peer, authorization)
+    async authenticate(...args) {
+      const caller = await host.authenticate(...args).catch(sendRejection)
       if (caller === undefined) return undefined
       const { user, expiresAtMs } = caller
       if (caller.access() === unrestricted) return { user, expiresAtMs }
-      const callerId = ++lastId
-      callers.set(callerId, caller)
-      setTimeout(() => callers.delete(callerId), CALLER_MS).unref()
+      const callerId = hash('sha256', caller.identity)
+      setNewest(callers, callerId, caller, MAX_CALLERS)
       return { callerId, user, expiresAtMs }
     },
     decide(callerId, check, ...question) {

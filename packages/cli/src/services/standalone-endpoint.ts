@@ -4,6 +4,7 @@ import type { ClusterOptions } from '@samsa/client'
 import type { Logger, World } from '@samsa/ports'
 import type { RegistryOptions } from '@samsa/registry'
 import { isLoopback } from '@samsa/stdx'
+import { ConnectionBudget } from '@samsa/wire'
 import { ClusterGuard } from './cluster-guard.ts'
 import { authenticationMethod } from './login-method.ts'
 import type { ServiceFile } from './service-file.ts'
@@ -22,7 +23,9 @@ interface Parts {
   readonly port: number | undefined
 }
 
-type Endpoint = Pick<RegistryOptions, 'cluster' | 'network' | 'address' | 'authenticate' | 'allowedHosts'> & { readonly bindHost: string }
+type Endpoint = Pick<RegistryOptions, 'cluster' | 'network' | 'address' | 'authenticate' | 'allowedHosts' | 'httpLimits'> & {
+  readonly bindHost: string
+}
 
 /** The address, TLS and logins of a service that runs outside the brokers. Rejects if they would open it by accident. */
 export async function standaloneEndpoint(name: ServiceName, { world, logger, file, client, port: givenPort }: Parts): Promise<Endpoint> {
@@ -42,10 +45,14 @@ export async function standaloneEndpoint(name: ServiceName, { world, logger, fil
     throw new CommandError(`Without logins the ${name} listens only on loopback. To open it to everyone, set authentication.method=NONE`)
   if (method === 'BASIC' && !isHttps && !isLoopback(host)) warn(`Passwords reach the ${name} unencrypted: use https in listeners`)
   const guard = (method ?? 'NONE') === 'NONE' ? undefined : new ClusterGuard({ cluster, logger, usesCertificates: method === 'SSL' }, file)
-  const { network } = isHttps ? worldWithTls(world, listenerTls(file, method === 'SSL'), warn) : world
+  const listening = isHttps ? worldWithTls(world, listenerTls(file, method === 'SSL'), warn) : world
+  if (name === 'gateway' && file.text('http.max.connections.per.ip') !== undefined)
+    throw new CommandError('The gateway has its own limit for an address: replace http.max.connections.per.ip by max.connections.per.ip')
+  const httpLimits = file.httpLimits(world)
+  const network = new ConnectionBudget(world.clock, logger, httpLimits).apply(listening.network, name === 'gateway' ? Infinity : undefined)
   const allowedHosts = [method === undefined ? address.host : '*', ...(file.text('http.allowed.hosts')?.split(',') ?? [])]
   await guard?.authorizer()
-  return { cluster, network, address, bindHost: host, authenticate: guard?.authenticate, allowedHosts }
+  return { cluster, network, address, bindHost: host, authenticate: guard?.authenticate, allowedHosts, httpLimits }
 }
 
 export function listenerTls(file: ServiceFile, usesCertificates: boolean): Parameters<typeof worldWithTls>[1] {

@@ -94,7 +94,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     logger.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
   services = config.isBroker
-    ? new NodeServices({ config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+    ? new NodeServices({ clock: world.clock, config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
     : undefined
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')

@@ -60,6 +60,23 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   ['http.allowed.hosts', 'Host names besides localhost under which HTTP services without logins answer, such as that of a proxy.'],
   [
+    'http.max.connections',
+    'Of all HTTP services together (docs/http-limits.md). The default is 8192, or a tenth of ulimit -n if that is less.',
+  ],
+  [
+    'http.max.connections.per.ip',
+    'Of one address at one HTTP port. The default is 512. The gateway has gateway.max.connections.per.ip instead.',
+  ],
+  ['http.headers.timeout.ms', 'The time for the TLS handshake and the headers of a request. The default is 20 seconds.'],
+  ['http.body.timeout.ms', 'The time for the body of a request. The default is 60 seconds.'],
+  ['http.idle.timeout.ms', 'The time for reading a response and beginning the next request. The default is 75 seconds.'],
+  ['http.max.buffered.bytes', 'The bodies that one HTTP port holds at a time. One address gets half. The default is 128 MiB.'],
+  [
+    'http.authentication.max.failures',
+    'The wrong passwords for a user from an address after which HTTP ports respond with 429. The default is 5.',
+  ],
+  ['http.authentication.failure.interval.ms', 'The time after which one more attempt is allowed. The default is 60 seconds.'],
+  [
     'metadata.log.start.empty',
     'true starts a node although its metadata log is lost or damaged, with the records that are left or as an empty cluster. Partitions that are not in these records are renamed. Without it the node does not start.',
   ],

@@ -1,8 +1,19 @@
 import type { IncomingMessage } from 'node:http'
 import type { Access } from '@samsa/auth'
 import { ConfigException } from '@samsa/config-value'
-import { Assertions, HttpServer, InvalidAssertion, Logins, readBody, Router } from '@samsa/http'
-import type { Asserted, Authenticate, Reply } from '@samsa/http'
+import {
+  Assertions,
+  ConnectionBudget,
+  errorReply,
+  HttpServer,
+  InvalidAssertion,
+  Logins,
+  readBody,
+  readHttpLimits,
+  Router,
+  TooManyAttemptsError,
+} from '@samsa/http'
+import type { Asserted, Authenticate, HttpLimits, Reply } from '@samsa/http'
 import type { Connection, ConnectionHandler, Listener, Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { within } from '../task/waiting.ts'
@@ -37,6 +48,7 @@ export interface RestOptions {
     readonly hasAuthentication: boolean
     /** Connects to other workers with the TLS of the listener. */
     readonly connect: Network['connect']
+    readonly httpLimits?: HttpLimits
     open(accept: (connection: Connection) => ConnectionHandler): void
   }
   /** Serves only the signed calls between workers, below `path`, as a dedicated MirrorMaker does. */
@@ -50,6 +62,8 @@ export class RestServer {
   readonly #services: Services
   readonly #options: RestOptions
   readonly #logins: Logins<Pick<Access, 'allows'>> | undefined
+  readonly #limits: HttpLimits
+  readonly #budget: ConnectionBudget
   readonly #withHeaders: ReturnType<typeof headerWriter>
   readonly #open: { readonly server: HttpServer; readonly listener?: Listener }[] = []
 
@@ -64,6 +78,11 @@ export class RestServer {
     this.#services = services
     this.#options = options
     this.#logins = options.authenticate && new Logins(services.world.clock, options.authenticate)
+    const { config, world, log } = services
+    const limits = options.hosted?.httpLimits ?? readHttpLimits((key) => config.properties[key], world.disk.maxOpenFiles)
+    if (typeof limits === 'string') throw new ConfigException(limits)
+    this.#limits = limits
+    this.#budget = new ConnectionBudget(world.clock, log, limits)
     this.#withHeaders = headerWriter(services.config)
   }
 
@@ -127,10 +146,9 @@ export class RestServer {
     const server = this.#serverOf(scheme, serve, mayBeOpen ? undefined : config.values['http.allowed.hosts'])
     const bound = Promise.withResolvers<number>()
     const failed = ({ message }: Error): void => bound.reject(new ConfigException(`Cannot listen on ${text} (${key}): ${message}`))
-    const listener = network.listen(
-      { host, port, backlog: 511 },
-      { listening: bound.resolve, failed, accepted: (connection) => server.accept(connection) },
-    )
+    const listener = this.#budget
+      .apply(network)
+      .listen({ host, port, backlog: 511 }, { listening: bound.resolve, failed, accepted: (connection) => server.accept(connection) })
     this.#open.push({ server, listener })
     return { scheme, host, port: await bound.promise }
   }
@@ -143,7 +161,7 @@ export class RestServer {
       const finish = (reply: Reply): Reply => this.#withHeaders(request, origin, reply)
       return await served.then(finish).catch((error: unknown) => finish(this.#refusal(request, error)))
     }
-    return new HttpServer(world.clock, respond, allowedHosts && withOwnHosts(config, allowedHosts))
+    return new HttpServer(world.clock, respond, allowedHosts && withOwnHosts(config, allowedHosts), this.#limits)
   }
 
   async #serve(router: Router<Route>, url: string, request: IncomingMessage, connection: Connection, origin: string): Promise<Reply> {
@@ -185,7 +203,7 @@ export class RestServer {
       if (this.worker === undefined) throw new RestError(503, 'Worker is still starting up.')
       return await this.worker.peers.assertions.accept(this.worker.url, request, connection)
     }
-    const client = await this.#logins.callerOf(connection, request.headers.authorization)
+    const client = await this.#logins.callerOf(connection, request.headers)
     if (client === undefined) throw new RestError(401, 'The request has no valid login')
     if (!client.access().allows(need, 'Cluster', 'kafka-cluster'))
       throw new RestError(403, `The request needs the permission ${need} on the cluster`)
@@ -194,6 +212,7 @@ export class RestServer {
 
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
     if (error instanceof InvalidAssertion) return json({ error_code: 403, message: error.message }, 403)
+    if (error instanceof TooManyAttemptsError) return errorReply(error.status, error.message, error.headers)
     const isInvalid = error instanceof ConfigException || error instanceof URIError
     const status = error instanceof RestError ? error.status : error instanceof WrongWorker ? 409 : isInvalid ? 400 : 500
     if (status === 500 && !(error instanceof RestError))

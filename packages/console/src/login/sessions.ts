@@ -13,7 +13,7 @@ import type { Credential } from './session.ts'
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const WRONG_PASSWORD = 'The user or the password is wrong'
-const MAX_OPEN_LOGINS = 32
+const MAX_OPEN_LOGINS = 64
 /** One stranger must not keep all others from logging in. */
 const MAX_OPEN_LOGINS_OF_HOST = 8
 const MAX_SESSIONS_OF_USER = 16

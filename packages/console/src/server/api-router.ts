@@ -138,7 +138,9 @@ export class ApiRouter {
       const { location, attempt } = await oidc.start(query.get('cluster'), query.get('next') ?? '/')
       return redirect(location, cookies.set('oidc', attempt))
     }
-    const { cluster, next, credential } = await oidc.finish(cookies.get('oidc'), query)
+    // Each code costs a request to the provider.
+    const finish = (): ReturnType<OidcLogins['finish']> => oidc.finish(cookies.get('oidc'), query)
+    const { cluster, next, credential } = await this.#site(null).limited({ host, token: query.get('code') ?? '' }, finish, () => true)
     const site = this.#site(cluster)
     return redirect(next, [...cookies.set(site.cookie, await site.logIn(credential, host)), ...cookies.set('oidc', '')])
   }

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { HttpServer } from '@samsa/http'
+import { ConnectionBudget, defaultHttpLimits, HttpServer } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
 import type { Connection, ConnectionHandler } from '@samsa/ports'
 import { isLoopback } from '@samsa/stdx'
@@ -32,8 +32,11 @@ export class ConsoleServer {
     for (const { name, login } of options.clusters)
       if (settings.oidc && login?.mechanisms.includes('OAUTHBEARER') === false)
         options.logger.warn('OpenID Connect is not offered: the listener lacks OAUTHBEARER', { cluster: name })
-    this.#http = new HttpServer(options.world.clock, (request, connection) =>
-      this.#serve(request, connection).catch((error: unknown) => this.#failed(error)),
+    this.#http = new HttpServer(
+      options.world.clock,
+      (request, connection) => this.#serve(request, connection).catch((error: unknown) => this.#failed(error)),
+      undefined,
+      options.httpLimits,
     )
   }
 
@@ -74,10 +77,10 @@ export async function startConsole(
 ): Promise<AsyncDisposable & { readonly port: number }> {
   const server = new ConsoleServer({ ...options, isLoopback: isLoopback(address.host) })
   const { promise, resolve: listening, reject: failed } = Promise.withResolvers<number>()
-  const listener = options.world.network.listen(
-    { ...address, backlog: 511 },
-    { listening, failed, accepted: (each) => server.accept(each) },
-  )
+  const { world, logger, httpLimits = defaultHttpLimits(world.disk.maxOpenFiles / 4) } = options
+  const listener = new ConnectionBudget(world.clock, logger, httpLimits)
+    .apply(world.network)
+    .listen({ ...address, backlog: 511 }, { listening, failed, accepted: (each) => server.accept(each) })
   const close = async (): Promise<void> => {
     listener.close(() => {})
     await server.close()

@@ -1,4 +1,5 @@
 import type { ClusterOptions } from '@samsa/client'
+import type { AdmitAttempt, HttpLimits } from '@samsa/http'
 import type { LagReports } from '@samsa/monitor'
 import type { Logger, Web, World } from '@samsa/ports'
 import type { ClusterDraft, ClusterTrial, ConfiguredCluster } from '../api/api.ts'
@@ -13,6 +14,10 @@ export interface ConsoleOptions {
   readonly properties: ReadonlyMap<string, string>
   /** At least one, except before the first set-up. */
   readonly clusters: readonly ConsoleCluster[]
+  /** Timeouts and memory limits of its connections. */
+  readonly httpLimits?: HttpLimits | undefined
+  /** The limiter of failed authentication that it shares with other ports. By default it has its own. */
+  readonly admitAttempt?: AdmitAttempt | undefined
   /** For the configuration wizard. */
   readonly store?: ClusterStore | undefined
 }

@@ -1,3 +1,4 @@
+import { TooManyAttemptsError } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 import type { Failure } from '../api/api.ts'
@@ -15,6 +16,7 @@ export function jsonReply(value: unknown, headers: readonly string[] = []): Serv
 
 export function failureReply(error: unknown): ServerReply {
   const status = statusOf(error)
+  if (error instanceof TooManyAttemptsError) return { ...jsonReply(failureOf(error), error.headers), status }
   // With the scheme Basic a browser would show its own dialog.
   return { ...jsonReply(failureOf(error), status === 401 ? ['WWW-Authenticate', 'Cookie'] : []), status }
 }

@@ -1,10 +1,12 @@
+import { AuthenticationLimiter } from '@samsa/http'
+import type { AdmitAttempt } from '@samsa/http'
 import type { Clock, Web } from '@samsa/ports'
 import { present } from '@samsa/stdx'
-import { LoginLimits } from '../login/login-limits.ts'
 import type { Credential } from '../login/session.ts'
 import { Sessions } from '../login/sessions.ts'
 import { AuditLog } from './audit-log.ts'
 import { Clients } from './clients.ts'
+import { statusOf } from './failure.ts'
 import type { ConsoleCluster, ConsoleOptions } from './options.ts'
 import type { Settings } from './settings.ts'
 
@@ -18,16 +20,21 @@ export class Site {
   readonly sessions: Sessions
   readonly audit: AuditLog
   readonly #own: Clients
-  readonly #limits: LoginLimits
+  readonly #admitAttempt: AdmitAttempt
 
-  constructor(cluster: ConsoleCluster, settings: Settings, { world, logger }: Pick<ConsoleOptions, 'world' | 'logger'>) {
+  constructor(
+    cluster: ConsoleCluster,
+    settings: Settings,
+    options: Pick<ConsoleOptions, 'world' | 'logger' | 'httpLimits' | 'admitAttempt'>,
+  ) {
+    const { world, logger } = options
     this.cluster = cluster
     this.settings = settings
     this.clock = world.clock
     this.web = present(cluster.web ?? world.web, 'the world has the Web port')
     this.cookie = `session ${cluster.name}`
     this.#own = new Clients(cluster.auditor ?? cluster.own, { ...cluster, web: this.web })
-    this.#limits = new LoginLimits(world.clock)
+    this.#admitAttempt = options.admitAttempt ?? new AuthenticationLimiter(world.clock, options.httpLimits).admit
     this.sessions = new Sessions({ ...cluster, web: this.web }, settings, world)
     this.audit = new AuditLog(this.#own, settings.auditTopic, logger)
   }
@@ -37,8 +44,23 @@ export class Site {
     const { user } = credential
     const open = (): Promise<string> => this.sessions.open(credential, host)
     return 'password' in credential
-      ? this.audit.recordLogin({ user, host }, { method: 'password' }, () => this.#limits.attempt(user, host, open))
+      ? this.audit.recordLogin({ user, host }, { method: 'password' }, () => this.limited({ user, host }, open))
       : this.audit.recordLogin({ user, host }, { method: 'oidc' }, open)
+  }
+
+  /** Runs the check of a credential within the limits on failed authentication. By default an error with the status 401 is a failure. */
+  async limited<T>(
+    attempt: Parameters<AdmitAttempt>[0],
+    check: () => Promise<T>,
+    isFailure = (error: unknown) => statusOf(error) === 401,
+  ): Promise<T> {
+    const finish = await this.#admitAttempt(attempt)
+    const result = await check().catch((error: unknown) => {
+      finish(isFailure(error) ? 'failed' : 'unchecked')
+      throw error
+    })
+    finish('accepted')
+    return result
   }
 
   async close(): Promise<void> {

@@ -1,11 +1,15 @@
 import { hash } from 'node:crypto'
 import { unrestricted } from '@samsa/auth'
+import { clientKey } from '@samsa/http'
 import type { Caller } from '@samsa/http'
 import type { Clock, Connection } from '@samsa/ports'
+import { setNewest } from '@samsa/stdx'
 import { httpCredentialOf } from '@samsa/wire'
 import type { GatewayOptions, Permissions } from '../options.ts'
 import { Refusal, refuse } from '../refusal.ts'
+import type { Settings } from '../settings.ts'
 import { Clients, logIn } from './clients.ts'
+import { Counts } from './counts.ts'
 import { Session } from './session.ts'
 
 interface Known {
@@ -15,6 +19,8 @@ interface Known {
   failedChecks: number
 }
 
+/** One user, or one anonymous address, gets half. */
+const MAX_SESSIONS = 16_384
 const IDLE_MS = 30_000
 /** A session ends if its login cannot be checked this many times in a row. */
 const MAX_FAILED_CHECKS = 6
@@ -28,12 +34,16 @@ export class Sessions {
   readonly #checkMs: number
   readonly #opening = new Map<string, Promise<Session>>()
   readonly #known = new Map<string, Known>()
+  /** By `clientKey`: the key of the session that a request may use without a new check. */
+  readonly #verified = new Map<string, string>()
+  readonly #counts: Counts
   #isClosed = false
 
-  constructor(options: GatewayOptions, checkMs: number) {
+  constructor(options: GatewayOptions, settings: Settings) {
     this.#options = options
     this.#clock = options.cluster.world.clock
-    this.#checkMs = checkMs
+    this.#checkMs = settings.loginCheckMs
+    this.#counts = new Counts(MAX_SESSIONS, MAX_SESSIONS / 2)
     this.own = new Clients(options, options.cluster)
   }
 
@@ -41,10 +51,14 @@ export class Sessions {
     const credential = (this.#options.authenticate ?? this.#options.login) && httpCredentialOf(authorization)
     const key = hash('sha256', JSON.stringify([connection.remoteHost, connection.tls?.peerSubject, credential]))
     const known = this.#known.get(key)?.session
-    if (known !== undefined) return known
+    const client = clientKey(connection, authorization)
+    if (known !== undefined && this.#verified.get(client) === key) return known
+    this.#verified.delete(client)
     const opening = this.#opening.get(key) ?? this.#open(key, connection, authorization).finally(() => this.#opening.delete(key))
     this.#opening.set(key, opening)
-    return await opening
+    const session = await opening
+    setNewest(this.#verified, client, key, MAX_SESSIONS)
+    return session
   }
 
   /** Must be called often. */
@@ -64,20 +78,25 @@ export class Sessions {
 
   async #open(key: string, connection: Connection, authorization: string | undefined): Promise<Session> {
     const { authenticate: check, login } = this.#options
-    const authenticate = async (): ReturnType<Known['authenticate']> =>
-      check === undefined ? { access: () => unrestricted } : await check(connection, authorization)
+    const authenticate = async (isRecheck = true): ReturnType<Known['authenticate']> =>
+      check === undefined ? { access: () => unrestricted } : await check(connection, authorization, { isRecheck })
     const refused = (): never => refuse(401, 'The request has no valid login or ticket')
-    const caller = (await authenticate()) ?? refused()
+    const caller = (await authenticate(false)) ?? refused()
+    const known = this.#known.get(key)
+    if (known !== undefined) return known.session
     const clients =
       login === undefined
         ? this.#withoutCredential(caller, connection)
         : await logIn(this.#options, httpCredentialOf(authorization) ?? refused(), authorization)
     const session = new Session(this.#clock, caller, clients, connection.remoteHost)
     this.#known.set(key, { session, authenticate, checkAtMs: this.#clock.monotonicMs() + this.#checkMs, failedChecks: 0 })
+    const uncount = this.#counts.take(session.owner)
     session.lease.whenEnded(() => {
+      uncount?.()
       this.#known.delete(key)
       if (clients !== this.own) void clients.close()
     })
+    if (uncount === undefined) session.lease.end(new Refusal(429, 'Too many different credentials are in use. Try again in 30 seconds'))
     if (this.#isClosed) session.lease.end(new Refusal(503, 'The gateway is stopping'))
     return session
   }

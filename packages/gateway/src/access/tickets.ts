@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import type { AdmitAttempt } from '@samsa/http'
 import type { World } from '@samsa/ports'
 import { fieldsIn, topicIn, wholeNumberIn } from '../input.ts'
 import { Refusal, refuse } from '../refusal.ts'
@@ -22,13 +23,15 @@ export class Tickets {
   readonly #world: World
   readonly #settings: Settings
   readonly #counts: Counts
+  readonly #admitAttempt: AdmitAttempt
   /** By the hash of the secret. */
   readonly #tickets = new Map<string, Ticket>()
 
-  constructor(world: World, settings: Settings) {
+  constructor(world: World, settings: Settings, admitAttempt: AdmitAttempt) {
+    this.#admitAttempt = admitAttempt
     this.#world = world
     this.#settings = settings
-    this.#counts = new Counts(Infinity, settings.maxStreamsPerUser)
+    this.#counts = new Counts(2 * settings.maxStreams, settings.maxStreamsPerUser)
   }
 
   issue(session: Session, request: unknown): { ticket: string; expiresAt: number } {
@@ -39,7 +42,7 @@ export class Tickets {
     for (const operation of ['Read', 'Write'] as const) for (const topic of topics[operation]) session.check(operation, topic)
     const lifetimeMs = Math.min(wholeNumberIn(fields, 'lifetimeMs') ?? Infinity, this.#settings.ticketMaxMs)
     const expiresAt = Math.min(clock.nowMs() + lifetimeMs, session.caller.expiresAtMs ?? Infinity)
-    const uncount = this.#counts.take(session.owner) ?? refuse(429, 'Too many tickets are open (max.streams.per.user)')
+    const uncount = this.#counts.take(session.owner) ?? refuse(429, 'Too many tickets are open (max.streams, max.streams.per.user)')
     const secret = Buffer.from(random.bytes(24)).toString('base64url')
     const lease = new Lease(clock, expiresAt, 'The ticket has expired')
     const release = session.lease.hold((reason) => lease.end(reason))
@@ -57,10 +60,13 @@ export class Tickets {
     return { ticket: secret, expiresAt }
   }
 
-  redeem(secret: string, host: string): Grant {
+  /** A ticket is too long to guess, so a valid one also works from an address that has sent too many invalid ones. */
+  async redeem(secret: string, host: string): Promise<Grant> {
     const ticket = this.#tickets.get(hash('sha256', secret))
-    if (ticket === undefined || (ticket.host ??= host) !== host) refuse(401, 'The ticket has ended, or belongs to another address')
-    return ticket
+    if (ticket !== undefined && (ticket.host ??= host) === host) return ticket
+    const finish = await this.#admitAttempt({ host })
+    finish('failed')
+    return refuse(401, 'The ticket has ended, or belongs to another address')
   }
 
   /** Must be called often. */

@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { CLUSTER_NAME, unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
-import { HttpServer, Logins, readBody, Router, segmentsOf } from '@samsa/http'
-import type { Authenticate, Reply } from '@samsa/http'
+import { HttpServer, Logins, readBody, Router, segmentsOf, TooManyAttemptsError } from '@samsa/http'
+import type { Authenticate, HttpLimits, Reply } from '@samsa/http'
 import type { Connection, ConnectionHandler, LoggerLevels } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import type { Monitor } from '../monitor.ts'
@@ -21,6 +21,8 @@ export interface MonitorApiOptions {
   readonly authenticate?: Authenticate<Permissions> | undefined
   /** If it is set, requests from other web sites are refused, and so are host names other than these and localhost. */
   readonly allowedHosts?: readonly string[] | undefined
+  /** Timeouts and memory limits of its connections. */
+  readonly httpLimits?: HttpLimits | undefined
   /** `/v3/admin/loglevel` sets the level of its logger `samsa.monitor`. */
   readonly logging?: LoggerLevels | undefined
 }
@@ -48,12 +50,12 @@ export class MonitorApi {
   readonly #logins: Logins<Permissions> | undefined
   readonly #server: HttpServer
 
-  constructor(monitor: Monitor, { authenticate, allowedHosts, logging }: MonitorApiOptions = {}) {
+  constructor(monitor: Monitor, { authenticate, allowedHosts, httpLimits, logging }: MonitorApiOptions = {}) {
     const { clock } = monitor.watched.cluster.world
     this.#monitor = monitor
     this.#logging = logging
     this.#logins = authenticate && new Logins(clock, authenticate)
-    this.#server = new HttpServer(clock, (request, connection) => this.#reply(request, connection), allowedHosts)
+    this.#server = new HttpServer(clock, (request, connection) => this.#reply(request, connection), allowedHosts, httpLimits)
   }
 
   accept(connection: Connection): ConnectionHandler {
@@ -71,6 +73,10 @@ export class MonitorApi {
       const answer = await this.#serve(path, request, connection)
       return 'message' in answer ? envelope(path, answer) : answer
     } catch (error) {
+      if (error instanceof TooManyAttemptsError) {
+        const reply = envelope(path, refusal(error.status, error.message))
+        return { ...reply, headers: [...(reply.headers ?? []), ...error.headers] }
+      }
       return envelope(path, refusal(error instanceof RangeError || error instanceof URIError ? 400 : 503, messageOf(error)))
     }
   }
@@ -81,7 +87,7 @@ export class MonitorApi {
     const probe = PROBES.get(path)
     if (probe !== undefined) return probe(monitor)
 
-    const access = this.#logins === undefined ? unrestricted : await this.#logins.permissionsOf(connection, request.headers.authorization)
+    const access = this.#logins === undefined ? unrestricted : await this.#logins.permissionsOf(connection, request.headers)
     const need = method === 'GET' ? 'Describe' : 'Alter'
     if (access === undefined) return refusal(401, 'The request has no valid login')
     if (!access.allows(need, 'Cluster', CLUSTER_NAME)) return refusal(403, `The request needs the permission ${need} on the cluster`)

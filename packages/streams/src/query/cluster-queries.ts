@@ -61,7 +61,9 @@ export class ClusterQueries {
     this.#http.close()
     this.#http = new QueryClient(options)
     const answer = async (request: QueryRequest): Promise<Answer[]> => await this.#local.answer(request)
-    this.#server = import('./query-server.ts').then(async ({ listenForQueries }) => await listenForQueries(address, options, answer))
+    this.#server = import('./query-server.ts').then(
+      async ({ listenForQueries }) => await listenForQueries(this.#app.world, address, options, answer),
+    )
     await this.#server.catch((cause: unknown) => {
       this.#server = undefined
       throw new StreamsError(`Cannot serve queries: ${messageOf(cause)}`, { cause })

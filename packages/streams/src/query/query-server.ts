@@ -4,7 +4,9 @@ import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 
+import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
+import { AuthenticationLimiter, defaultHttpLimits, TooManyAttemptsError } from '@samsa/wire'
 
 import type { HostInfo } from '../assignment/user-data.ts'
 import { InvalidStateStoreError } from '../state/state-errors.ts'
@@ -20,23 +22,41 @@ type Handler = (request: QueryRequest) => Promise<Answer[]>
 type Reply = readonly [status: number, body: Answer[] | { readonly error: string }]
 
 /** Answers `POST /v1/query` from the local stores. It never forwards a query. */
-export async function listenForQueries({ host, port }: HostInfo, options: QueryServerOptions, handle: Handler): Promise<Server> {
+export async function listenForQueries(
+  { clock, disk }: World,
+  { host, port }: HostInfo,
+  options: QueryServerOptions,
+  handle: Handler,
+): Promise<Server> {
+  const httpLimits = defaultHttpLimits(Math.floor(disk.maxOpenFiles / 4))
+  const limiter = new AuthenticationLimiter(clock, httpLimits)
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
-    void reply(request, options, handle)
-      .catch((error: unknown): Reply => [statusOf(error), { error: messageOf(error) }])
+    void reply(request, options, limiter, handle)
+      .catch((error: unknown): Reply => {
+        if (error instanceof TooManyAttemptsError) response.setHeader('retry-after', error.retryAfterSeconds)
+        return [statusOf(error), { error: messageOf(error) }]
+      })
       .then(([status, body]) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)))
       .catch(() => response.destroy())
   }
   const limits = { requestTimeout: REQUEST_TIMEOUT_MS, headersTimeout: REQUEST_TIMEOUT_MS }
-  const server = options.tls === undefined ? createServer(limits, listener) : createTlsServer({ ...limits, ...options.tls }, listener)
+  const server =
+    options.tls === undefined
+      ? createServer(limits, listener)
+      : createTlsServer({ ...limits, handshakeTimeout: REQUEST_TIMEOUT_MS, ...options.tls }, listener)
+  server.maxConnections = httpLimits.maxConnections
   await once(server.listen(port, options.listenHost ?? host.replace(/^\[(.*)\]$/, '$1')), 'listening')
   return server
 }
 
-async function reply(request: IncomingMessage, { stores, token }: QueryServerOptions, handle: Handler): Promise<Reply> {
+async function reply(
+  request: IncomingMessage,
+  { stores, token }: QueryServerOptions,
+  limiter: AuthenticationLimiter,
+  handle: Handler,
+): Promise<Reply> {
   const { url, method, headers } = request
-  if (token !== undefined && !timingSafeEqual(digest(headers.authorization ?? ''), digest(`Bearer ${token}`)))
-    return [401, { error: 'The token is missing or wrong' }]
+  if (token !== undefined && !(await hasToken(request, token, limiter))) return [401, { error: 'The token is missing or wrong' }]
   if (url !== QUERY_PATH || method !== 'POST') return [404, { error: `Only POST ${QUERY_PATH} is served` }]
   if (!(Number(headers['content-length']) <= MAX_REQUEST_BYTES))
     return [413, { error: `A query needs a Content-Length of at most ${MAX_REQUEST_BYTES}` }]
@@ -46,11 +66,21 @@ async function reply(request: IncomingMessage, { stores, token }: QueryServerOpt
   return [200, await handle(query)]
 }
 
+/** A person may have chosen the token, so it has the limits of a password. */
+async function hasToken({ headers, socket }: IncomingMessage, token: string, limiter: AuthenticationLimiter): Promise<boolean> {
+  if (headers.authorization === undefined) return false
+  const finish = await limiter.admit({ host: socket.remoteAddress ?? '', user: '' })
+  const isRight = timingSafeEqual(digest(headers.authorization), digest(`Bearer ${token}`))
+  finish(isRight ? 'accepted' : 'failed')
+  return isRight
+}
+
 function digest(text: string): Buffer {
   return createHash('sha256').update(text).digest()
 }
 
 function statusOf(error: unknown): number {
+  if (error instanceof TooManyAttemptsError) return error.status
   if (error instanceof InvalidStateStoreError) return 503
   return error instanceof TypeError || error instanceof SyntaxError ? 400 : 500
 }

@@ -8,13 +8,16 @@ import { addressText, present } from '@samsa/stdx'
 import type { SaslExchange } from '@samsa/wire'
 import type { NodeFacts } from '../node-facts.ts'
 import type { BrokerMethods, WorkerSettings } from '../service-thread.ts'
+import { admitThrough, receiveRejection } from '../thread-authentication.ts'
+import type { AttemptMethods } from '../thread-authentication.ts'
 import { ThreadLink } from '../thread-link.ts'
 import { BorrowedSockets } from '../thread-network.ts'
 
 /** What a thread of services borrows from the thread of the broker. */
 export class BrokerLink {
-  readonly link = new ThreadLink<BrokerMethods>(present(parentPort ?? undefined, 'this is a worker'))
+  readonly link = new ThreadLink<BrokerMethods & AttemptMethods>(present(parentPort ?? undefined, 'this is a worker'))
   readonly sockets = new BorrowedSockets(this.link)
+  readonly admitAttempt = admitThrough(this.link)
   readonly world = createNodeWorld()
   readonly logging = createLogging({
     sink: ({ logger, level, message, fields }) =>
@@ -42,8 +45,9 @@ export class BrokerLink {
   readonly authenticate: Authenticate<Pick<Access, 'allows' | 'has' | 'changed'>> = async (
     { remoteHost, remotePort, tls },
     authorization,
+    exemption,
   ) => {
-    const caller = await this.link.call('authenticate', { remoteHost, remotePort, tls }, authorization)
+    const caller = await this.link.call('authenticate', { remoteHost, remotePort, tls }, authorization, exemption).catch(receiveRejection)
     if (caller === undefined) return undefined
     const { callerId, ...login } = caller
     if (callerId === undefined) return { ...login, access: () => unrestricted }
@@ -62,7 +66,7 @@ export class BrokerLink {
   }
 
   /** Handlers check permissions synchronously, so this thread blocks until the broker's has decided. */
-  #decider(callerId: number, check: 'allows' | 'has'): Access['has'] {
+  #decider(callerId: string, check: 'allows' | 'has'): Access['has'] {
     const { decision } = present(this.settings, 'the thread is configured')
     return (...question) => {
       Atomics.store(decision, 0, 0)

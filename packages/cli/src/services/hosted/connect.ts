@@ -45,6 +45,7 @@ export async function start({ broker, facts, properties: given }: ServiceContext
       allowedHosts,
       hasAuthentication: facts.hasLogins,
       connect: broker.sockets.connector('http'),
+      httpLimits: facts.httpLimits,
       open: opened.resolve,
     },
   })

@@ -1,6 +1,7 @@
 import { ConsoleServer } from '@samsa/console'
 import type { ConsoleCluster } from '@samsa/console'
 import { checkServiceUrls, connectClusterOf, connectUrlsOf } from '../../console/service-urls.ts'
+import { connectionLimit } from './connection-limit.ts'
 import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 import { asVisitor } from './visitors.ts'
@@ -26,9 +27,10 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
     connectUrls: connectUrlsOf(Object.keys(own), (key) => (key === 'connect.url' ? connectUrl : own[key])),
     metricsUrls: metricsUrl === undefined ? [] : [metricsUrl],
     monitor: addresses.monitor && (await serviceNamed('monitor')).reports,
-    ...asVisitor(world, facts),
+    ...asVisitor(connectionLimit(facts.httpLimits, logger)(world), facts),
   }
   const settings = new Map(Object.entries(own).filter(([key]) => connectClusterOf(key) === undefined))
-  const server = new ConsoleServer({ world, logger, scheme, isLoopback, properties: settings, clusters: [cluster] })
+  const limits = { httpLimits: facts.httpLimits, admitAttempt: broker.admitAttempt }
+  const server = new ConsoleServer({ world, logger, scheme, isLoopback, properties: settings, clusters: [cluster], ...limits })
   return { accept: (connection) => server.accept(connection), close: () => server.close() }
 }

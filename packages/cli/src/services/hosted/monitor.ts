@@ -6,7 +6,8 @@ export function start({ broker, facts, logger, properties }: ServiceContext): Se
   const { authenticate, logging } = broker
   const config = Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'authentication.method'))
   const monitor = new Monitor({ cluster: broker.clusterOf(facts, 'monitor'), config, logger })
-  const api = new MonitorApi(monitor, { authenticate, logging, allowedHosts: endpointOf(facts, 'monitor').allowedHosts })
+  const { allowedHosts } = endpointOf(facts, 'monitor')
+  const api = new MonitorApi(monitor, { authenticate, logging, allowedHosts, httpLimits: facts.httpLimits })
   return {
     reports: monitor,
     accept: (connection) => api.accept(connection),

@@ -14,6 +14,7 @@ export function start({ broker, facts, logger }: ServiceContext): Service {
     address: { scheme, host, port },
     authenticate: broker.authenticate,
     allowedHosts,
+    httpLimits: facts.httpLimits,
     runWithin,
     logger,
   })

@@ -1,0 +1,125 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
+import { addCount, addressGroup } from '@samsa/stdx'
+import type { HttpLimits } from '@samsa/wire'
+import { ConnectionStream } from './connection-stream.ts'
+import { errorReply, responseText } from './reply.ts'
+import type { Reply } from './reply.ts'
+
+/** Node would read any number of requests of a connection before the first has its response. */
+const MAX_PIPELINED = 16
+
+/** The bytes of the requests that the handlers of one server hold. One address gets half. */
+export class BodyBudget {
+  readonly #maxBytes: number
+  readonly #byAddress = new Map<string, number>()
+  #totalBytes = 0
+
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes
+  }
+
+  /** Returns whether the bytes are within the budget. They count in both cases, until their negative is added. */
+  add(address: string, bytes: number): boolean {
+    this.#totalBytes += bytes
+    addCount(this.#byAddress, address, bytes)
+    return this.#totalBytes <= this.#maxBytes && (this.#byAddress.get(address) ?? 0) <= this.#maxBytes / 2
+  }
+}
+
+interface Exchange {
+  readonly request: IncomingMessage
+  readonly response: ServerResponse
+  readonly startedAtMs: number
+  /** Undefined when the handler has returned. Node then discards the rest of the body. */
+  heldBytes: number | undefined
+}
+
+/** The timeouts and memory limits of one accepted connection. Those of `node:http` only work with its own sockets and clock. */
+export class ServedConnection {
+  readonly connection: Connection
+  readonly stream: ConnectionStream
+  readonly handler: ConnectionHandler
+  /** A WebSocket has its own limits. */
+  isUpgraded = false
+  readonly #clock: Clock
+  readonly #limits: HttpLimits
+  readonly #bodies: BodyBudget
+  readonly #address: string
+  #latest: Exchange | undefined
+  #unanswered = 0
+  /** The requests for which the client waits for the server. */
+  #working = 0
+  #activeAtMs: number
+  /** Set while headers are incomplete. For the first request that includes the TLS handshake. */
+  #headersSinceMs: number | undefined
+  #isRejected = false
+
+  constructor(connection: Connection, clock: Clock, limits: HttpLimits, bodies: BodyBudget) {
+    this.connection = connection
+    this.stream = new ConnectionStream(() => connection)
+    this.handler = { ...this.stream.handler, data: (chunk) => this.#receive(chunk) }
+    this.#clock = clock
+    this.#limits = limits
+    this.#bodies = bodies
+    this.#address = addressGroup(connection.remoteHost)
+    this.#activeAtMs = this.#headersSinceMs = clock.monotonicMs()
+  }
+
+  /** Runs the handler of a request. Resolves to undefined if the connection is beyond a limit, and gets no response. */
+  async serve<T>(request: IncomingMessage, response: ServerResponse, handle: () => Promise<T>): Promise<T | undefined> {
+    if (++this.#unanswered > MAX_PIPELINED) this.stream.destroy()
+    if (this.stream.destroyed) return undefined
+    const exchange: Exchange = { request, response, startedAtMs: this.#clock.monotonicMs(), heldBytes: 0 }
+    this.#latest = exchange
+    this.#headersSinceMs = undefined
+    response.on('finish', () => this.#unanswered--)
+    const result = await this.whileWorking(handle())
+    this.#bodies.add(this.#address, -(exchange.heldBytes ?? 0))
+    exchange.heldBytes = undefined
+    // An idle connection must not keep the last body in memory.
+    if (this.#latest === exchange && request.complete) this.#latest = undefined
+    return result
+  }
+
+  /** Suspends the idle timeout, because it is the server's turn. */
+  async whileWorking<T>(work: Promise<T>): Promise<T> {
+    this.#working++
+    try {
+      return await work
+    } finally {
+      this.#working--
+      this.#activeAtMs = this.#clock.monotonicMs()
+    }
+  }
+
+  closeIfLate(nowMs: number): void {
+    if (this.isUpgraded) return
+    const { headersTimeoutMs, bodyTimeoutMs, idleTimeoutMs } = this.#limits
+    const lacksHeaders = nowMs - (this.#headersSinceMs ?? nowMs) >= headersTimeoutMs
+    const isIdle = this.#working === 0 && nowMs - this.#activeAtMs >= idleTimeoutMs
+    if (this.#isRejected || lacksHeaders || isIdle) this.stream.destroy()
+    else if (this.#latest?.request.complete === false && nowMs - this.#latest.startedAtMs >= bodyTimeoutMs)
+      this.#reject(errorReply(408, `The body has not arrived within ${bodyTimeoutMs} ms (http.body.timeout.ms)`))
+  }
+
+  #receive(chunk: Uint8Array): void {
+    if (this.#isRejected) return
+    const latest = this.#latest
+    if (latest === undefined || latest.request.complete) {
+      if (this.#unanswered === 0) this.#headersSinceMs ??= this.#clock.monotonicMs()
+    } else if (latest.heldBytes !== undefined) {
+      latest.heldBytes += chunk.length
+      if (!this.#bodies.add(this.#address, chunk.length))
+        return this.#reject(errorReply(503, 'Too many large requests are in progress (http.max.buffered.bytes)', ['Retry-After', '1']))
+    }
+    this.stream.handler.data(chunk)
+  }
+
+  /** Closes the connection, with the reply if the client would take it for that of its latest request. */
+  #reject(reply: Reply): void {
+    this.#isRejected = true
+    if (this.#unanswered === 1 && this.#latest?.response.headersSent === false) this.stream.end(responseText(reply))
+    else this.stream.destroy()
+  }
+}

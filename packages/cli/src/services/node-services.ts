@@ -6,6 +6,7 @@ import type { Node, ServiceHost } from '@samsa/broker'
 import { delayedTopicsIn } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
+import { WORKER_MEMORY_CODES } from '@samsa/node-runtime'
 import type { Clock, Connection, ConnectionHandler, Listener, LoggerLevels } from '@samsa/ports'
 import { addressText, isLoopback, messageOf } from '@samsa/stdx'
 import { ConnectionBudget } from '@samsa/wire'
@@ -39,6 +40,8 @@ interface Parts {
   readonly config: BrokerConfig
   readonly node: Node
   readonly clock: Clock
+  /** For each thread. */
+  readonly memoryMb: number
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
   readonly metricsUrl: string | undefined
@@ -149,12 +152,14 @@ export class NodeServices {
     const key = THREADS[name]
     const known = this.#threads.get(key)
     if (known !== undefined) return known
-    const thread = new ServiceThread(this.#host, this.#parts.logging, this.#listening.promise)
+    const thread = new ServiceThread(this.#host, this.#parts.logging, this.#listening.promise, this.#parts.memoryMb)
     this.#threads.set(key, thread)
     void thread.ended.then((error) => {
       this.#threads.delete(key)
       if (this.#isStopped) return
-      this.#parts.logging.logger(`samsa.${key}`).error('The thread of a service has ended', { service: key, error })
+      const lacksMemory = Object.values(WORKER_MEMORY_CODES).includes(Object(error).code)
+      const outcome = lacksMemory ? 'has used up its memory (service.memory.max.mb), and is started again' : 'has ended'
+      this.#parts.logging.logger(`samsa.${key}`).error(`The thread of a service ${outcome}`, { service: key, error })
       this.#startThoseWithWork(RESTART_MS)
     })
     return thread

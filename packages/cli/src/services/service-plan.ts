@@ -8,6 +8,7 @@ import type { HostAndPort } from '../start/listen-address.ts'
 import { CommandError } from '../terminal.ts'
 import { SERVICE_NAMES, SERVICES } from './catalog.ts'
 import type { ServiceName } from './catalog.ts'
+import { DEFAULT_MEMORY_MB } from './spare-worker.ts'
 
 export interface PlanOptions {
   /** A file of the user's. Such a node replaces one of Apache Kafka, beside which other programs may have the usual ports. */
@@ -74,4 +75,11 @@ function namesIn(option: string, given: readonly string[] = []): ServiceName[] {
       if (names.length === 0) throw new CommandError(`${option} takes ${SERVICE_NAMES.join(', ')} or all, not ${text}`)
       return names
     })
+}
+
+/** Throws a CommandError if `service.memory.max.mb` is invalid. */
+export function serviceMemoryMb({ properties }: BrokerConfig): number {
+  const text = properties.get('service.memory.max.mb')?.trim() ?? String(DEFAULT_MEMORY_MB)
+  if (/^\d{1,7}$/.test(text) && Number(text) >= 64) return Number(text)
+  throw new CommandError(`service.memory.max.mb is '${text}', but must be a whole number of at least 64`)
 }

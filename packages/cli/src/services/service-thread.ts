@@ -64,10 +64,10 @@ export class ServiceThread {
   readonly #sockets: LentSockets
 
   /** `facts` resolves when all services listen. */
-  constructor(host: ServiceHost, logging: LoggerLevels, facts: Promise<NodeFacts>) {
+  constructor(host: ServiceHost, logging: LoggerLevels, facts: Promise<NodeFacts>, memoryMb: number) {
     const { sasl, network } = host.toBrokers
     const decision = new Int32Array(new SharedArrayBuffer(4))
-    this.#worker = takeWorker()
+    this.#worker = takeWorker(memoryMb)
     this.#link = new ThreadLink(this.#worker)
     this.#sockets = new LentSockets(this.#link, { http: host.network, brokers: network })
     this.ended = new Promise((resolve) => this.#worker.on('error', resolve).once('exit', resolve)).finally(() => this.#sockets.close())

@@ -8,7 +8,7 @@ import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { addressText, isLoopback } from '@samsa/stdx'
 import { DEFAULT_LISTENERS, defaultFile, listenersOn, providerAccess, readConfiguration } from '../configuration.ts'
 import { NodeServices } from '../services/node-services.ts'
-import { planServices } from '../services/service-plan.ts'
+import { planServices, serviceMemoryMb } from '../services/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../services/service-plan.ts'
 import { hostedResources } from '../services/service-resources.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from './container-variables.ts'
@@ -60,6 +60,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
 
   const http = httpAddress(loaded.properties.get('http.listener'), httpPort)
   const plan = planServices(config, options)
+  const memoryMb = serviceMemoryMb(config)
   if (options.demo === true) checkDemo(config, plan)
   const failed = Promise.withResolvers<Error>()
   const newClusterId = env['CLUSTER_ID']?.trim() ?? ''
@@ -94,7 +95,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     logger.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
   services = config.isBroker
-    ? new NodeServices({ clock: world.clock, config, node, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
+    ? new NodeServices({ clock: world.clock, config, node, memoryMb, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
     : undefined
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')

@@ -77,6 +77,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   ['http.authentication.failure.interval.ms', 'The time after which one more attempt is allowed. The default is 60 seconds.'],
   [
+    'service.memory.max.mb',
+    'A thread of services is started again if its heap or its buffers pass this size, in MiB. The default is 1024.',
+  ],
+  [
     'metadata.log.start.empty',
     'true starts a node although its metadata log is lost or damaged, with the records that are left or as an empty cluster. Partitions that are not in these records are renamed. Without it the node does not start.',
   ],

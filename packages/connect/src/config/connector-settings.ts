@@ -157,7 +157,7 @@ export const supervisionSettings = {
   'task.memory.max.mb': setting.int({
     default: 1024,
     valid: valid.atLeast(64),
-    doc: 'With task.isolation=process, a task is killed when its resident memory, which includes buffers, reaches this size, in MiB.',
+    doc: 'A task fails when the buffers of its thread, or the resident memory of its process, reach this size, in MiB.',
   }),
   'task.restart.max.attempts': setting.int({
     default: -1,

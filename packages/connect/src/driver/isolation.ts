@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { setFlagsFromString } from 'node:v8'
-import { Worker } from 'node:worker_threads'
+import { startLimitedWorker, WORKER_MEMORY_CODES } from '@samsa/node-runtime'
 import type { World } from '@samsa/ports'
 import type { Supervision } from '../config/worker-config.ts'
 import type { LinkToDriver, LinkToTask } from '../task/calls.ts'
@@ -37,7 +37,7 @@ export interface Isolate {
 export function startIsolate(limits: Supervision, world: World, died: (reason: Error) => void): Isolate {
   const ended = (message: string): void => died(errorOf({ message, stack: message }))
   if (limits['task.isolation'] === 'none') return inThisThread(world)
-  return limits['task.isolation'] === 'thread' ? inThread(limits['task.heap.max.mb'], ended) : inProcess(limits, world, ended)
+  return limits['task.isolation'] === 'thread' ? inThread(limits, ended) : inProcess(limits, world, ended)
 }
 
 function inThisThread(world: World): Isolate {
@@ -54,17 +54,18 @@ function inThisThread(world: World): Isolate {
   }
 }
 
-function inThread(heapMb: number, ended: (reason: string) => void): Isolate {
+function inThread(limits: Supervision, ended: (reason: string) => void): Isolate {
+  const { 'task.heap.max.mb': heapMb, 'task.memory.max.mb': buffersMb } = limits
   for (const flag of HEAP_FLAGS) setFlagsFromString(flag)
-  const resourceLimits = { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
-  const thread = new Worker(ENTRY, { resourceLimits, execArgv: NODE_FLAGS })
+  const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
+  const thread = startLimitedWorker(ENTRY, { heapMb, buffersMb }, { resourceLimits, execArgv: NODE_FLAGS })
   const link: LinkToTask = new Link((message) => thread.postMessage(message, transfersOf(message)))
   thread.on('message', link.receive)
-  thread.on('error', (error: NodeJS.ErrnoException) =>
-    ended(
-      error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? `The task has used up its heap of ${heapMb} MiB (task.heap.max.mb)` : String(error.stack),
-    ),
-  )
+  const reasons: Readonly<Record<string, string>> = {
+    [WORKER_MEMORY_CODES.heap]: `The task has used up its heap of ${heapMb} MiB (task.heap.max.mb)`,
+    [WORKER_MEMORY_CODES.buffers]: `The task has used up its memory of ${buffersMb} MiB (task.memory.max.mb)`,
+  }
+  thread.on('error', (error: NodeJS.ErrnoException) => ended(reasons[error.code ?? ''] ?? String(error.stack)))
   thread.on('exit', (code) => ended(`The thread of the task has ended with exit code ${code}`))
   return { link, kill: () => void thread.terminate() }
 }

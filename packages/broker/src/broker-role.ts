@@ -2,6 +2,7 @@ import { LongWork } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
 import { supportedFeatures } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
+import { throttledLogger } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { ServerConnection } from '@samsa/wire'
 import { AutoTopicCreation } from './auto-topic-creation.ts'
@@ -261,7 +262,7 @@ export class BrokerRole {
 
   #createShareGroups(controller: ControllerChannel): Pick<BrokerParts, SharingPart> {
     const { world, logging, config } = this.#options
-    const autoTopicCreation = new AutoTopicCreation(config, controller, logging.logger('broker.auto-topic-creation'))
+    const autoTopicCreation = new AutoTopicCreation(config, controller, throttledLogger(logging.logger('broker.auto-topic-creation'), world.clock))
     const parts = { autoTopicCreation, longWork: new LongWork(world.compute), turn: this.#shared.turn, partitions: this.partitions }
     const logger = logging.logger('kafka.server.share.SharePartitionManager')
     this.#shares = this.#shared.owned.own(new ShareGroups({ ...this.#options, ...this.#betweenBrokers, ...parts, logger }))

@@ -1,5 +1,6 @@
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
+import { throttledLogger } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { requestHeaderVersionOf, MemoryBudget, ServerAuthenticator, Traffic } from '@samsa/wire'
 import type { BufferPool, FairTurns, ReplyTurn, ServerConnection, ServerEnvironment, ServerRequest } from '@samsa/wire'
@@ -59,7 +60,7 @@ export class BrokerServers {
   constructor(options: BrokerServersOptions) {
     this.#options = options
     const { world, config, logging, pool, turn } = options
-    const logger = logging.logger('kafka.network.SocketServer')
+    const logger = throttledLogger(logging.logger('kafka.network.SocketServer'), world.clock)
     const meters = new RequestMeters(options.registry)
     this.#meters = meters
     const overrides = new AddressLimits(world.network, logger)
@@ -143,7 +144,7 @@ export class BrokerServers {
 
   serveController(parts: ControllerParts): void {
     const config = this.#options.config.static
-    const logger = this.#options.logging.logger('kafka.server.ControllerApis')
+    const logger = throttledLogger(this.#options.logging.logger('kafka.server.ControllerApis'), this.#options.world.clock)
     const dispatcher = new RequestDispatcher(parts, controllerHandlers, config.get('unstable.api.versions.enable'), this.#meters, logger)
     this.#serve(
       config.controllerListeners.map((each) => each.listenerName),
@@ -153,7 +154,7 @@ export class BrokerServers {
 
   serveBroker(parts: BrokerParts): void {
     const config = this.#options.config.static
-    const logger = this.#options.logging.logger('kafka.server.KafkaApis')
+    const logger = throttledLogger(this.#options.logging.logger('kafka.server.KafkaApis'), this.#options.world.clock)
     const dispatcher = new RequestDispatcher(parts, brokerHandlers, config.get('unstable.api.versions.enable'), this.#meters, logger)
     this.#serve([...this.#brokerListeners], dispatcher)
     const follow = (): void => {

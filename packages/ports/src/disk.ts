@@ -1,6 +1,7 @@
 /**
  * A file system. Plain calls are synchronous and meant for the page cache (docs/adr/0002). Calls that wait for the device take a completion,
  * which is called in a later turn. Every failure is a DiskError with the operating system's code. Paths use `/`.
+ * New files and directories are private to their owner, unless a `mode` says otherwise.
  */
 export interface Disk {
   /** Opens for reading and writing, creating the file when `create` is set. Fails with ENOENT otherwise. */

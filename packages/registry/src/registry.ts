@@ -3,7 +3,8 @@ import { unrestricted } from '@samsa/auth'
 import { Cluster } from '@samsa/client'
 import { errorReply, exchange, HttpServer, Logins, Router, TooManyAttemptsError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
-import type { Clock, Connection, ConnectionHandler } from '@samsa/ports'
+import { throttledLogger } from '@samsa/ports'
+import type { Clock, Connection, ConnectionHandler, Logger } from '@samsa/ports'
 import { errors, RestError } from './errors.ts'
 import { METRICS_MEDIA_TYPE, RegistryMetrics } from './metrics.ts'
 import { defaultSettings, urlOf } from './options.ts'
@@ -39,6 +40,7 @@ export class Registry implements AsyncDisposable {
   readonly #router: Router<Routes[string]>
   readonly #logins: Logins<Permissions> | undefined
   readonly #metrics: RegistryMetrics
+  readonly #requestLogger: Logger
   readonly #server: HttpServer
   #state: 'loading' | 'ready' | 'closed' | RestError = 'loading'
 
@@ -57,6 +59,7 @@ export class Registry implements AsyncDisposable {
       allRoutes({ ...options, clusterId: () => cluster.clusterId, leaderUrl: () => election.leader && urlOf(election.leader) }),
     )
     this.#logins = options.authenticate && new Logins(this.#clock, options.authenticate)
+    this.#requestLogger = throttledLogger(options.logger, this.#clock)
     this.#server = new HttpServer(
       this.#clock,
       (request, connection) => this.#respond(request, connection),
@@ -177,7 +180,7 @@ export class Registry implements AsyncDisposable {
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
     if (error instanceof TooManyAttemptsError) return errorReply(error.status, error.message, error.headers)
     const { status, code, message } = error instanceof RestError ? error : errors.internal()
-    if (status === 500 && this.#state === 'ready') this.#options.logger.warn('A request to the registry failed', { method, url, error })
+    if (status === 500 && this.#state === 'ready') this.#requestLogger.warn('A request to the registry failed', { method, url, error })
     return { status, body: JSON.stringify({ error_code: code, message }) }
   }
 }

@@ -5,6 +5,7 @@ import type { MetricRegistry } from '@samsa/metrics'
 import { sleep } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { apiByKey } from '@samsa/protocol'
+import { addressGroup, TokenBuckets } from '@samsa/stdx'
 import type { Session } from '@samsa/wire'
 import type { DecisionListener, RequestAccess } from '../authorization/request-access.ts'
 import { auditFile } from './audit-file.ts'
@@ -30,6 +31,8 @@ const MAX_REMEMBERED = 1000
 const FLUSH_LIMIT_MS = 2000
 const FLUSH_CHECK_MS = 20
 
+type EventFields = Readonly<Record<string, unknown> & { host: string }>
+
 /** Records who did what, as JSON objects in a file and a topic (docs/authorization.md). A request only adds to a queue and never waits. */
 export class AuditLog implements DecisionListener {
   readonly #settings: AuditConfig
@@ -38,6 +41,9 @@ export class AuditLog implements DecisionListener {
   readonly #queues: AuditQueue[] = []
   /** The reads and writes that are recorded already, by connection. */
   readonly #recorded = new WeakMap<RequestAccess['client'], Set<string>>()
+  /** The characters of denials and failed authentication: 4 MiB at once and then 2 kB a second. One address gets a quarter. */
+  readonly #rejections = new TokenBuckets(4 * 2 ** 20, 0.5)
+  readonly #rejectionsByAddress = new TokenBuckets(2 ** 20, 2)
   #topic: AuditTopic | undefined
 
   /** Throws a NodeStartError if the file is not writable. */
@@ -105,10 +111,24 @@ export class AuditLog implements DecisionListener {
     return true
   }
 
-  #add(category: AuditCategory, event: string, fields: object): void {
+  #add(category: AuditCategory, event: string, fields: EventFields): void {
     if (!this.#settings.categories.has(category)) return
     const text = this.#text(event, fields)
-    for (const queue of this.#queues) queue.add(text, category === 'changes')
+    const isRejection = event === 'denied' || event === 'login-failed'
+    const isDropped = isRejection && !this.#admitsRejection(addressGroup(fields.host), text.length)
+    for (const queue of this.#queues) {
+      if (isDropped) queue.drop()
+      else queue.add(text, category === 'changes')
+    }
+  }
+
+  /** A client without permissions must not fill the topic, or push the changes out of the file. */
+  #admitsRejection(address: string, characters: number): boolean {
+    const nowMs = this.#queueOptions.clock.monotonicMs()
+    if (this.#rejections.waitMs('', nowMs, characters) + this.#rejectionsByAddress.waitMs(address, nowMs, characters) > 0) return false
+    this.#rejections.take('', nowMs, characters)
+    this.#rejectionsByAddress.take(address, nowMs, characters)
+    return true
   }
 
   #text(event: string, fields: object): string {
@@ -116,7 +136,7 @@ export class AuditLog implements DecisionListener {
   }
 }
 
-function fieldsOf({ client: { identity }, clientId, apiKey }: RequestAccess): object {
+function fieldsOf({ client: { identity }, clientId, apiKey }: RequestAccess): EventFields {
   const { principal, clientHost: host, listenerName: listener } = identity
   return { principal, host, listener, clientId: clientId.slice(0, MAX_TEXT_LENGTH), api: apiByKey(apiKey)?.name }
 }

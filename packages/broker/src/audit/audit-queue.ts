@@ -49,14 +49,16 @@ export class AuditQueue {
   /** Half of the queue is reserved for important events, so that a flood of denials cannot hide a change. */
   add(event: string, isImportant: boolean): void {
     if (this.#isStopped) return
-    if (this.#characters >= (isImportant ? MAX_CHARACTERS : MAX_CHARACTERS / 2)) {
-      this.#dropped.count++
-      this.#unreported++
-      return
-    }
+    if (this.#characters >= (isImportant ? MAX_CHARACTERS : MAX_CHARACTERS / 2)) return this.drop()
     this.#events.push(event)
     this.#characters += event.length
     if (this.#timer === undefined) this.#writeAfter(LINGER_MS)
+  }
+
+  /** Counts an event that is not written. The count follows the next event that is. */
+  drop(): void {
+    this.#dropped.count++
+    this.#unreported++
   }
 
   stop(): void {

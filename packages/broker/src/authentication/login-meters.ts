@@ -1,18 +1,16 @@
 import { Meter } from '@samsa/metrics'
 import type { MetricRegistry } from '@samsa/metrics'
+import { throttledLogger } from '@samsa/ports'
 import type { Clock, Logger } from '@samsa/ports'
 import type { LoginAttempt, LoginObserver, Session } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
 
 const BEAN = 'kafka.server:type=socket-server-metrics'
-/** Strangers must not be able to fill the log. */
-const MAX_LINES_PER_SECOND = 10
 
 type MeterPair = Readonly<Record<'first' | 'again', Meter>>
 
 /** The metrics and log lines about the logins of one listener. */
 export class LoginMeters implements LoginObserver {
-  readonly #clock: Clock
   readonly #logger: Logger
   readonly #audit: AuditLog | undefined
   readonly #successes: MeterPair
@@ -21,13 +19,10 @@ export class LoginMeters implements LoginObserver {
   #expired = 0
   #latencySumMs = 0
   #latencyMaxMs = 0
-  #second = 0
-  #linesInSecond = 0
 
   constructor(listener: string, registry: MetricRegistry, clock: Clock, logger: Logger, audit?: AuditLog) {
     this.#audit = audit
-    this.#clock = clock
-    this.#logger = logger
+    this.#logger = throttledLogger(logger, clock)
     const attribute = (name: string, read: () => number): void => registry.attribute(BEAN, name, read, { listener, networkProcessor: '0' })
     const meter = (name: string): Meter => {
       const made = new Meter(clock.monotonicMs())
@@ -59,12 +54,8 @@ export class LoginMeters implements LoginObserver {
   failed({ session, mechanism, isReauthentication }: LoginAttempt, reason: string): void {
     this.#audit?.login(session, mechanism, reason)
     this.#failures[isReauthentication ? 'again' : 'first'].mark()
-    const second = Math.floor(this.#clock.monotonicMs() / 1000)
-    if (second !== this.#second) this.#linesInSecond = 0
-    this.#second = second
-    const level = ++this.#linesInSecond <= MAX_LINES_PER_SECOND ? 'info' : 'debug'
     const fields = { listener: session.listenerName, client: session.clientHost, mechanism, reason }
-    this.#logger[level](isReauthentication ? 'Failed re-authentication' : 'Failed authentication', fields)
+    this.#logger.info(isReauthentication ? 'Failed re-authentication' : 'Failed authentication', fields)
   }
 
   expired({ connectionId, principal }: Session): void {

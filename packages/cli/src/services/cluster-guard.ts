@@ -3,6 +3,7 @@ import type { Access, Login, PrincipalMapping } from '@samsa/auth'
 import { Admin, Cluster, Kafka, KafkaClientError } from '@samsa/client'
 import type { ClusterOptions, SaslOptions } from '@samsa/client'
 import type { Ownership } from '@samsa/connect'
+import { throttledLogger } from '@samsa/ports'
 import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
 import { AuthenticationLimiter, httpCredentialOf } from '@samsa/wire'
@@ -39,7 +40,7 @@ export class ClusterGuard {
   #acls: { readonly readAtMs: number; readonly authorizer: Promise<Authorizer | undefined> } | undefined
 
   constructor(parts: GuardParts, file: ServiceFile) {
-    this.#parts = parts
+    this.#parts = { ...parts, logger: throttledLogger(parts.logger, parts.cluster.world.clock) }
     this.#limiter = new AuthenticationLimiter(parts.cluster.world.clock, file.httpLimits(parts.cluster.world))
     this.#mechanism = passwordMechanism(file, parts.cluster)
     this.#subjectClaim = file.text('sasl.oauthbearer.sub.claim.name') ?? 'sub'

@@ -14,7 +14,8 @@ import {
   TooManyAttemptsError,
 } from '@samsa/http'
 import type { Asserted, Authenticate, HttpLimits, Reply } from '@samsa/http'
-import type { Connection, ConnectionHandler, Listener, Network } from '@samsa/ports'
+import { throttledLogger } from '@samsa/ports'
+import type { Connection, ConnectionHandler, Listener, Logger, Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { within } from '../task/waiting.ts'
 import type { Services } from '../worker/services.ts'
@@ -64,6 +65,7 @@ export class RestServer {
   readonly #logins: Logins<Pick<Access, 'allows'>> | undefined
   readonly #limits: HttpLimits
   readonly #budget: ConnectionBudget
+  readonly #requestLogger: Logger
   readonly #withHeaders: ReturnType<typeof headerWriter>
   readonly #open: { readonly server: HttpServer; readonly listener?: Listener }[] = []
 
@@ -83,6 +85,7 @@ export class RestServer {
     if (typeof limits === 'string') throw new ConfigException(limits)
     this.#limits = limits
     this.#budget = new ConnectionBudget(world.clock, log, limits)
+    this.#requestLogger = throttledLogger(log, world.clock)
     this.#withHeaders = headerWriter(services.config)
   }
 
@@ -216,7 +219,7 @@ export class RestServer {
     const isInvalid = error instanceof ConfigException || error instanceof URIError
     const status = error instanceof RestError ? error.status : error instanceof WrongWorker ? 409 : isInvalid ? 400 : 500
     if (status === 500 && !(error instanceof RestError))
-      this.#services.log.warn('A request has failed', { method, url, reason: messageOf(error) })
+      this.#requestLogger.warn('A request has failed', { method, url, reason: messageOf(error) })
     return json({ error_code: status, message: messageOf(error) }, status)
   }
 }

@@ -1,7 +1,7 @@
 import type { Producer } from '@samsa/client'
 import { endsWithin } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { addressGroup, counted, messageOf, TokenBuckets } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { AuditEntry } from '../api/api.ts'
 import { findRanges } from '../messages/ranges.ts'
@@ -13,7 +13,11 @@ import { isStream } from './replies.ts'
 type Actor = Pick<AuditEntry, 'user' | 'host' | 'operation'>
 
 const RETENTION_MS = 365 * 86_400_000
+const RETENTION_BYTES = 2 ** 30
 const MAX_DETAIL_LENGTH = 200_000
+/** For the error, and for the details of an operation that the cluster has not allowed, or not yet. */
+const MAX_SHORT_LENGTH = 1000
+const MAX_USER_LENGTH = 256
 /** Older entries are found by a search in the topic. */
 const MAX_READ_ENTRIES = 100_000
 
@@ -43,6 +47,8 @@ export class AuditLog {
   readonly #topic: string
   readonly #logger: Logger
   #failedLogins = { minute: 0, count: 0 }
+  /** The operations of each user that have not succeeded: 100 at once, and then one a minute. */
+  readonly #failures = new TokenBuckets(100, 60_000)
   #producer: Promise<Producer> | undefined
   #isClosed = false
 
@@ -55,11 +61,13 @@ export class AuditLog {
   /**
    * Stores that the work has started, runs it, and stores its outcome before it returns. A stream has its outcome at its end.
    * Both records have the same key, so a start without an outcome shows what a crash has interrupted.
+   * After too many failures of the user it rejects with 429, and neither stores nor runs anything.
    */
   record<T extends readonly unknown[]>(actor: Actor, details: (output?: T) => unknown, work: () => Promise<T>): Promise<T>
   record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown>
   async record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown> {
     const { clock, random } = this.#own.cluster.world
+    const succeeded = this.#countAsFailure(actor)
     const key = Buffer.from(random.bytes(12)).toString('base64url')
     const started: AuditEntry = { atMs: clock.nowMs(), ...actor, details: details(), outcome: 'started' }
     await this.#writeStart(started, key)
@@ -67,7 +75,8 @@ export class AuditLog {
       await this.#write({ ...started, ...failure(error) }, key)
       throw error
     })
-    if (isStream(output)) return this.#recordEnd(output, started, key)
+    if (isStream(output)) return this.#recordEnd(output, started, key, succeeded)
+    succeeded()
     await this.#write({ ...started, details: details(output), outcome: 'done' }, key)
     return output
   }
@@ -129,6 +138,16 @@ export class AuditLog {
     await (await producer)?.close()
   }
 
+  /** An operation counts from its start, so that concurrent ones do not pass the limit together. Returns the function that undoes it. */
+  #countAsFailure({ user, host }: Actor): () => void {
+    const { clock } = this.#own.cluster.world
+    const key = user ?? addressGroup(host)
+    const waitMs = this.#failures.waitMs(key, clock.monotonicMs())
+    if (waitMs > 0) refuse(429, `Too many of your operations have failed. Try again in ${counted(Math.ceil(waitMs / 1000), 'second')}.`)
+    this.#failures.take(key, clock.monotonicMs())
+    return () => this.#failures.take(key, clock.monotonicMs(), -1)
+  }
+
   #admitsFailedLogin(atMs: number): boolean {
     const minute = Math.floor(atMs / 60_000)
     if (minute > this.#failedLogins.minute) this.#failedLogins = { minute, count: 0 }
@@ -137,7 +156,7 @@ export class AuditLog {
   }
 
   /** A stream that the page has stopped counts as done. */
-  async *#recordEnd(events: AsyncIterable<unknown>, started: AuditEntry, key: string): AsyncGenerator {
+  async *#recordEnd(events: AsyncIterable<unknown>, started: AuditEntry, key: string, succeeded: () => void): AsyncGenerator {
     let end: Pick<AuditEntry, 'outcome' | 'error'> = { outcome: 'done' }
     try {
       yield* events
@@ -147,6 +166,7 @@ export class AuditLog {
       end = refusal.outcome === 'denied' ? refusal : { outcome: 'failed' }
       throw error
     } finally {
+      if (end.outcome === 'done') succeeded()
       await this.#write({ ...started, ...end }, key)
     }
   }
@@ -170,7 +190,12 @@ export class AuditLog {
 
   async #open(): Promise<Producer> {
     const { admin } = this.#own
-    const configs = { 'cleanup.policy': 'delete', 'retention.ms': String(RETENTION_MS) }
+    const configs = {
+      'cleanup.policy': 'delete',
+      'retention.ms': String(RETENTION_MS),
+      'retention.bytes': String(RETENTION_BYTES),
+      'segment.bytes': String(RETENTION_BYTES / 8),
+    }
     // The topic may exist although it cannot be created now. Otherwise the write reports the problem.
     await admin
       .describeCluster()
@@ -187,11 +212,13 @@ function failure(error: unknown): Pick<AuditEntry, 'outcome' | 'error'> {
   // The reason for invalid input can quote a secret or a record.
   return {
     outcome: [401, 403, 429].includes(status) ? 'denied' : 'failed',
-    error: status === 400 ? 'The input was refused' : messageOf(error),
+    error: status === 400 ? 'The input was refused' : messageOf(error).slice(0, MAX_SHORT_LENGTH),
   }
 }
 
 function textOf(entry: AuditEntry): string {
   const details = JSON.stringify(entry.details)
-  return JSON.stringify(details.length > MAX_DETAIL_LENGTH ? { ...entry, details: `${details.slice(0, MAX_DETAIL_LENGTH)}…` } : entry)
+  const maxLength = entry.outcome === 'done' ? MAX_DETAIL_LENGTH : MAX_SHORT_LENGTH
+  const user = entry.user?.slice(0, MAX_USER_LENGTH) ?? null
+  return JSON.stringify({ ...entry, user, ...(details.length > maxLength && { details: `${details.slice(0, maxLength)}…` }) })
 }

@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import { ConnectionBudget, defaultHttpLimits, HttpServer } from '@samsa/http'
 import type { ServerReply } from '@samsa/http'
-import type { Connection, ConnectionHandler } from '@samsa/ports'
+import { throttledLogger } from '@samsa/ports'
+import type { Connection, ConnectionHandler, Logger } from '@samsa/ports'
 import { isLoopback } from '@samsa/stdx'
 import { serveFrontEnd } from '../front-end/serve.ts'
 import type { ApiRouter } from './api-router.ts'
@@ -17,6 +18,7 @@ import type { Settings } from './settings.ts'
 export class ConsoleServer {
   readonly #options: ConsoleOptions
   readonly #settings: Settings
+  readonly #requestLogger: Logger
   readonly #http: HttpServer
   #loading: Promise<ApiRouter> | undefined
   #api: ApiRouter | undefined
@@ -26,6 +28,7 @@ export class ConsoleServer {
     const settings = readSettings(options.properties)
     checkClusters(options.clusters, settings, options)
     this.#options = options
+    this.#requestLogger = throttledLogger(options.logger, options.world.clock)
     this.#settings = settings
     if (hasLogins(options.clusters, settings) && !options.isLoopback && !(settings.url?.protocol ?? options.scheme).startsWith('https'))
       options.logger.warn('Logins reach the console unencrypted: use https')
@@ -59,8 +62,7 @@ export class ConsoleServer {
   }
 
   #failed(error: unknown): ServerReply {
-    if (statusOf(error) === 500)
-      this.#options.logger.error('A request has failed', { reason: error instanceof Error ? error.stack : error })
+    if (statusOf(error) === 500) this.#requestLogger.error('A request has failed', { reason: error instanceof Error ? error.stack : error })
     return failureReply(error)
   }
 }

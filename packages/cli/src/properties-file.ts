@@ -1,4 +1,4 @@
-import { chownSync, existsSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, existsSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { parseProperties } from '@samsa/config'
 import type { Properties } from '@samsa/config'
 import { messageOf } from '@samsa/stdx'
@@ -9,6 +9,8 @@ export type PropertyChanges = Readonly<Record<string, string | undefined>>
 
 /** The mode of a file with a secret. */
 export const OWNER_ONLY = 0o600
+/** The mode of a folder for generated source files, which the umask restricts as usual. */
+export const SOURCE_FOLDER = 0o777
 
 /** A comment, or a line with its continuation lines. */
 const ENTRY = /[ \t]*[#!].*\r?\n|(?:\\\r?\n|\\.|[^\\\n])*\n/g
@@ -55,4 +57,10 @@ export function replaceFile(path: string, text: string, mode?: number): void {
   // The user of a service must still be able to read a file that root has changed.
   if (old !== undefined && process.getuid?.() === 0) chownSync(temporary, old.uid, old.gid)
   renameSync(temporary, target)
+}
+
+/** Writes a file that only its owner can read, also if it exists. The path may be that of a device or a pipe. */
+export function writePrivateFile(path: string, content: string | Uint8Array): void {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) chmodSync(path, OWNER_ONLY)
+  writeFileSync(path, content, { mode: OWNER_ONLY })
 }

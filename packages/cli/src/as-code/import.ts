@@ -6,6 +6,7 @@ import { importResources, readableText } from '@samsa/resources'
 import type { AclResource, ConfigKeyResource, QuotaResource, Resources, SchemaResource } from '@samsa/resources'
 import { counted, messageOf } from '@samsa/stdx'
 import { stringify } from 'yaml'
+import { SOURCE_FOLDER } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { DEFAULT_ENTITY, ENTITY_TYPES, RESOURCE_TYPES } from './access-sections.ts'
@@ -42,7 +43,7 @@ export async function importCommand(
   const taken = [...files.keys()].findLast((path) => existsSync(path))
   if (taken !== undefined) throw new CommandError(`${taken} exists, and is not overwritten`)
   for (const [path, text] of files) {
-    createNodeWorld().disk.makeDirectory(dirname(path))
+    createNodeWorld().disk.makeDirectory(dirname(path), SOURCE_FOLDER)
     writeFileSync(path, text, { flag: 'wx' })
   }
   await terminal.out(

@@ -1,9 +1,9 @@
-import { writeFileSync } from 'node:fs'
 import { BackupError, formatSnapshot, schemaIdsOf, schemasOf, takeSnapshot } from '@samsa/backup'
 import type { Snapshot, SnapshotBound } from '@samsa/backup'
 import { counted, listed, messageOf } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
+import { writePrivateFile } from '../properties-file.ts'
 import { registryClient } from '../schemas/registry-connection.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
@@ -30,7 +30,7 @@ export async function snapshot(terminal: Terminal, topic: string, flags: Snapsho
   const needsRegistry = flags.schemas && (flags.registry !== undefined || schemaIdsOf(taken).length > 0)
   const whole = needsRegistry ? await withSchemas(terminal, taken, flags) : taken
   if (flags.out === undefined) await terminal.out(formatSnapshot(whole))
-  else writeFileSync(flags.out, formatSnapshot(whole))
+  else writePrivateFile(flags.out, formatSnapshot(whole))
   const { records, schemas, groups, partitions } = whole
   const names = new Set(groups.map(({ group }) => group))
   terminal.err(`Wrote ${counted(records.length, 'record')}, ${counted(schemas.length, 'schema')} and ${counted(names.size, 'group')}.\n`)

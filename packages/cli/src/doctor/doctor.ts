@@ -9,6 +9,7 @@ import type { ConnectionOptions } from '../connection.ts'
 import { readProperties } from '../properties-file.ts'
 import { readableByAll, storeFindings } from '../security/certificate-checks.ts'
 import { openSettings } from '../security/open-settings.ts'
+import { openDataFindings } from '../security/private-data.ts'
 import { localClusterOf } from '../security/target.ts'
 import type { TargetOptions } from '../security/target.ts'
 import { planServices } from '../services/service-plan.ts'
@@ -84,6 +85,7 @@ function* ofConfiguration({ config, problems, warnings }: LoadedConfig, file: st
   if (file !== undefined && [...readProperties(file)].some(isSecret)) yield* readableByAll(file, 'a password or a key')
   if (config === undefined) return
   yield* openSettings(config)
+  yield* openDataFindings(config, folder, file)
   yield* storeFindings(config, folder, Date.now())
 }
 

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { closeSync, copyFileSync, openSync, readFileSync, statSync, truncateSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { exponentialDelayMs, messageOf } from '@samsa/stdx'
+import { OWNER_ONLY } from '../properties-file.ts'
 import { hasData } from './local-cluster.ts'
 import type { LocalCluster, LocalNode } from './local-cluster.ts'
 import type { ProcessState } from './supervisor-state.ts'
@@ -15,7 +16,7 @@ const MAX_LOG_BYTES = 32 * 1024 * 1024
 
 /** Runs `samsa` with these arguments in its own process group, so that Ctrl-C does not reach it. It can send messages to this process. */
 export function forkSamsa(args: readonly string[], logFile: string, options: { cwd?: string; env?: NodeJS.ProcessEnv } = {}): ChildProcess {
-  const log = openSync(logFile, 'a')
+  const log = openSync(logFile, 'a', OWNER_ONLY)
   try {
     return fork(process.argv[1] ?? '', args, { ...options, detached: true, stdio: ['ignore', log, log, 'ipc'] })
   } finally {

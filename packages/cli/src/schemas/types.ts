@@ -6,6 +6,7 @@ import { topicModule, topicOfSubject } from '@samsa/schema'
 import type { ReferenceLocation, Schema, TypedSubject } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
 import { listed } from '@samsa/stdx'
+import { SOURCE_FOLDER } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { registryClient } from './registry-connection.ts'
@@ -39,7 +40,7 @@ export async function types(terminal: Terminal, paths: readonly string[], option
   if (out === undefined) return await terminal.out(source)
   if (existsSync(out) && readFileSync(out, 'utf8').replaceAll('\r\n', '\n') === source) return await terminal.out(`${out} is up to date\n`)
   if (check) throw new CommandError(`${out} does not match the schemas; run the command without --check`)
-  createNodeWorld().disk.makeDirectory(dirname(out))
+  createNodeWorld().disk.makeDirectory(dirname(out), SOURCE_FOLDER)
   writeFileSync(out, source)
   await terminal.out(`Wrote ${out}\n`)
 }

@@ -1,13 +1,14 @@
-import { copyFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { BrokerConfig, environmentProperties } from '@samsa/config'
 import { validConfiguration } from '../configuration.ts'
-import { editProperties } from '../properties-file.ts'
+import { editProperties, writePrivateFile } from '../properties-file.ts'
 import type { PropertyChanges } from '../properties-file.ts'
 import { portHolder } from '../start/port-holder.ts'
 import { isFree } from '../start/ports.ts'
 import { CommandError } from '../terminal.ts'
 import type { Stores } from './authority.ts'
 import { storeFindings } from './certificate-checks.ts'
+import { makeDataPrivate } from './private-data.ts'
 import { allAtOnce, LAST_STEP, stepsDone, stepSettings } from './secure-settings.ts'
 
 export interface NodeFile {
@@ -40,8 +41,9 @@ export async function secureFiles(nodes: readonly NodeFile[], step: number | und
     if (problem !== undefined) throw new CommandError(`${node.file} was not changed: ${problem}`)
     edits.set(node.file, changes)
   }
+  for (const { file, folder } of nodes) makeDataPrivate(validConfiguration(file), folder, file)
   for (const [file, changes] of edits) {
-    if ((step ?? 1) === 1) copyFileSync(file, `${file}.open`)
+    if ((step ?? 1) === 1) writePrivateFile(`${file}.open`, readFileSync(file))
     editProperties(file, changes)
   }
 }

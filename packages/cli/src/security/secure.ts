@@ -21,6 +21,7 @@ import { Authority, makePrivateFolder, storesIn } from './authority.ts'
 import { explanation, nodeExplanation } from './explanation.ts'
 import { migrate } from './migration.ts'
 import { needsStep, secureFiles } from './node-files.ts'
+import { makeDataPrivate } from './private-data.ts'
 import { ADMIN } from './secure-settings.ts'
 import { localClusterOf, secretsFolder } from './target.ts'
 import type { TargetOptions } from './target.ts'
@@ -81,7 +82,7 @@ async function secureSingleNode(terminal: Terminal, file: string, options: Secur
     using _locks = lockDirectories(config.logDirs)
     const folder = await certify(secrets, [config], options.days)
     await secureFiles([{ file, folder: '.', stores: storesIn(file === SECURED_NODE_FILE ? folder : resolve(folder)) }], undefined)
-  }
+  } else makeDataPrivate(validConfiguration(file), '.', file)
   if (isOpen || !existsSync(adminFile))
     await whileNodeRuns(file, join(secrets, 'start.log'), () => setPassword(accessOfNode(file), ADMIN, adminFile))
   const start = file === SECURED_NODE_FILE ? 'samsa start' : `samsa start -c ${file}`

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { TopologyDescription } from '@samsa/streams'
+import { SOURCE_FOLDER } from '../properties-file.ts'
 import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import { mermaidOf } from './mermaid.ts'
@@ -20,7 +21,7 @@ export async function draw(terminal: Pick<Terminal, 'out'>, module: string, opti
   const picture = pictureOf(await describe(module, options.export))
   if (picture.shapes.length === 0) throw new CommandError(`The topology of ${module} is empty`)
   const path = options.out?.replace(/\.(svg|mmd)$/, '') ?? parse(module).name
-  createNodeWorld().disk.makeDirectory(dirname(path))
+  createNodeWorld().disk.makeDirectory(dirname(path), SOURCE_FOLDER)
   writeFileSync(`${path}.svg`, svgOf(picture))
   writeFileSync(`${path}.mmd`, mermaidOf(picture))
   await terminal.out(`Wrote ${path}.svg and ${path}.mmd\n`)

@@ -15,7 +15,7 @@ export const fileSink = sinkConnector({
 
   async task({ file }) {
     if (!file) return { put: (records) => new Promise((resolve) => process.stdout.write(linesOf(records), () => resolve())) }
-    const handle = await open(file, 'a')
+    const handle = await open(file, 'a', 0o600)
     const canSync = (await handle.stat()).isFile()
     return {
       // One write for each batch, so that the lines of several tasks do not mix.

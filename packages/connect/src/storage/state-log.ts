@@ -50,7 +50,7 @@ async function readEntries(path: string): Promise<Entry[]> {
 
 /** After a crash the file has either its old or its new content. */
 async function replaceFile(path: string, text: string): Promise<void> {
-  await writeFile(`${path}.new`, text, { flush: true })
+  await writeFile(`${path}.new`, text, { flush: true, mode: 0o600 })
   await rename(`${path}.new`, path)
   if (process.platform === 'win32') return
   // By the descriptor, because of findings/yarn-pnp-file-handle.sh.

@@ -76,7 +76,7 @@ async function unless<T>(code: string, work: Promise<T>): Promise<T | undefined>
 async function makeWithParents(folder: string): Promise<string | undefined> {
   if ((await unless('ENOENT', stat(folder))) !== undefined) return undefined
   const outermost = await makeWithParents(dirname(folder))
-  await unless('EEXIST', mkdir(folder))
+  await unless('EEXIST', mkdir(folder, 0o700))
   return outermost ?? folder
 }
 
@@ -85,7 +85,7 @@ async function publish(path: string, bytes: Uint8Array, move: (from: string, to:
   const firstCreated = await makeWithParents(folder)
   const scratch = await mkdtemp(join(folder, '.writing-'))
   try {
-    await writeFile(join(scratch, 'file'), bytes, { flush: true })
+    await writeFile(join(scratch, 'file'), bytes, { flush: true, mode: 0o600 })
     await move(join(scratch, 'file'), path)
   } finally {
     await rm(scratch, { recursive: true, force: true })

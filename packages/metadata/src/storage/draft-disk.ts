@@ -17,7 +17,7 @@ export class DraftDisk implements Disk {
     this.maxOpenFiles = disk.maxOpenFiles
   }
 
-  writeFile(path: string, bytes: Uint8Array, mode = 0o644): void {
+  writeFile(path: string, bytes: Uint8Array, mode = 0o600): void {
     this.files.set(path, { bytes, mode })
   }
 

@@ -32,7 +32,7 @@ export function formatDurably(options: FormatOptions, world: FormatWorld): void 
 function carryOut(disk: Disk, metadataLogDirectory: string, files: ReadonlyMap<string, DraftFile>): void {
   const planned = Array.from(files, ([path, { bytes, mode }]) => ({ path, mode, content: Buffer.from(bytes).toString('base64') }))
   makeDurably(disk, metadataLogDirectory)
-  writeDurably(disk, `${metadataLogDirectory}/${PLAN}`, Buffer.from(JSON.stringify(planned)), 0o644)
+  writeDurably(disk, `${metadataLogDirectory}/${PLAN}`, Buffer.from(JSON.stringify(planned)), 0o600)
   finish(disk, metadataLogDirectory, planned)
 }
 

@@ -68,7 +68,7 @@ function filesIn(path: string): string[] {
 export const nodeDisk: Disk = {
   open(path, options) {
     const flags = (options?.readOnly === true ? O_RDONLY : O_RDWR) | (options?.create === true ? O_CREAT : 0)
-    return attempt(path, 'cannot open', () => new NodeFile(path, openSync(path, flags, 0o644)))
+    return attempt(path, 'cannot open', () => new NodeFile(path, openSync(path, flags, 0o600)))
   },
 
   stat(path) {
@@ -87,7 +87,7 @@ export const nodeDisk: Disk = {
     return attempt(path, 'cannot list', () => readdirSync(path).sort())
   },
 
-  makeDirectory(path, mode = 0o777) {
+  makeDirectory(path, mode = 0o700) {
     attempt(path, 'cannot make directory', () => makeWithParents(path, mode))
   },
 
@@ -109,7 +109,7 @@ export const nodeDisk: Disk = {
   },
 
   writeFile(path, bytes, mode) {
-    attempt(path, 'cannot write', () => writeFileSync(path, bytes, { mode: mode ?? 0o644 }))
+    attempt(path, 'cannot write', () => writeFileSync(path, bytes, { mode: mode ?? 0o600 }))
   },
 
   syncDirectory(path) {

@@ -54,7 +54,7 @@ function openDatabase(path: string): DatabaseSync {
 function realPath(path: string): string {
   try {
     // An existing file is not opened, because closing any descriptor of a file releases the locks of the process.
-    if (!existsSync(path)) closeSync(openSync(path, 'a', 0o644))
+    if (!existsSync(path)) closeSync(openSync(path, 'a', 0o600))
     return realpathSync(path)
   } catch (cause) {
     throw diskError(cause, path, 'cannot lock')

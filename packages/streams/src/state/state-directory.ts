@@ -36,7 +36,7 @@ export class StateDirectory {
     this.processId = javaUuid(random)
     if (!persistent) return
     // By default it is in the temporary directory, where other users could read it.
-    disk.makeDirectory(this.path, 0o750)
+    disk.makeDirectory(this.path)
     this.#lock = disk.lock(`${this.path}/.lock`)
     if (this.#lock === undefined)
       throw new StreamsError(`Another instance uses the state directory ${this.path}: give each instance its own state.dir`)

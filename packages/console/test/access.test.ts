@@ -112,6 +112,20 @@ describe('access', () => {
     assert.equal(Math.max(...minutes.values().map(({ length }) => length)), 20)
   })
 
+  test('nor can a user without permissions', async () => {
+    const mallory = { user: 'mallory', password: 'no-grant' }
+    await root.call('saveUser', mallory)
+    const visitor = new Visitor(page.url)
+    await visitor.call('logIn', mallory)
+    const create = await root.call('roleAcls', { principal: 'flood'.repeat(40), role: 'reader', topics: 'a,b,c,d,e,f,g,h' })
+    const grant = (): Promise<unknown> => visitor.call('alterAcls', { create }).catch(String)
+    const errors = await Promise.all(Array.from({ length: 102 }, grant))
+    assert.equal(errors.filter((error) => String(error).includes('429 Too many of your operations')).length, 2)
+    const entries = await root.call('audit', { text: 'floodflood' })
+    assert.equal(entries.length, 100)
+    assert.ok(entries.every((entry) => JSON.stringify(entry).length < 2500))
+  })
+
   test('the logins of one host leave room for those of others', async () => {
     const login = { world, bootstrapServers: kafka.bootstrapServersOf('PEOPLE'), mechanisms: ['SCRAM-SHA-256'] }
     const sessions = new Sessions({ name: 'c', own: login, login, web: world.web ?? assert.fail() }, readSettings(new Map()), world)

@@ -8,7 +8,7 @@ const ADVICE = 'The service has too many connections to the brokers. Raise ulimi
 
 /**
  * Limits the connections that a service opens to the brokers for its users, because each takes two file descriptors of the node.
- * All worlds that the returned function wraps share the limit. A connection beyond it fails, and its client retries.
+ * All worlds that the returned function wraps share the limit. A connection beyond it fails like one to a broker that is down.
  */
 export function connectionLimit({ maxConnections }: HttpLimits, logger: Logger): (world: World) => World {
   const limit = Math.max(MIN_CONNECTIONS, Math.floor(maxConnections / 2))

@@ -49,6 +49,8 @@ export class AuditLog {
   #failedLogins = { minute: 0, count: 0 }
   /** The operations of each user that have not succeeded: 100 at once, and then one a minute. */
   readonly #failures = new TokenBuckets(100, 60_000)
+  /** The characters of each user's entries: 16 MiB at once, and then 1 kB a second. Otherwise a user could push out those of others. */
+  readonly #written = new TokenBuckets(16 * 2 ** 20, 1)
   #producer: Promise<Producer> | undefined
   #isClosed = false
 
@@ -67,6 +69,7 @@ export class AuditLog {
   record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown>
   async record(actor: Actor, details: (output?: unknown) => unknown, work: () => Promise<unknown>): Promise<unknown> {
     const { clock, random } = this.#own.cluster.world
+    this.#checkVolume(actor)
     const succeeded = this.#countAsFailure(actor)
     const key = Buffer.from(random.bytes(12)).toString('base64url')
     const started: AuditEntry = { atMs: clock.nowMs(), ...actor, details: details(), outcome: 'started' }
@@ -83,6 +86,7 @@ export class AuditLog {
 
   /** A login changes nothing that outlives a crash, so it has only its outcome. */
   async recordLogin<T>(actor: Omit<Actor, 'operation'>, details: unknown, logIn: () => Promise<T>): Promise<T> {
+    this.#checkVolume(actor)
     const entry = { atMs: this.#own.cluster.world.clock.nowMs(), ...actor, operation: 'logIn', details }
     const output = await logIn().catch(async (error: unknown) => {
       if (this.#admitsFailedLogin(entry.atMs)) await this.#write({ ...entry, ...failure(error) })
@@ -138,10 +142,15 @@ export class AuditLog {
     await (await producer)?.close()
   }
 
+  #checkVolume(actor: Omit<Actor, 'operation'>): void {
+    const waitMs = this.#written.waitMs(ownerOf(actor), this.#own.cluster.world.clock.monotonicMs())
+    if (waitMs > 0) refuse(429, `You have added too much to the audit log. Try again in ${counted(Math.ceil(waitMs / 1000), 'second')}.`)
+  }
+
   /** An operation counts from its start, so that concurrent ones do not pass the limit together. Returns the function that undoes it. */
-  #countAsFailure({ user, host }: Actor): () => void {
+  #countAsFailure(actor: Actor): () => void {
     const { clock } = this.#own.cluster.world
-    const key = user ?? addressGroup(host)
+    const key = ownerOf(actor)
     const waitMs = this.#failures.waitMs(key, clock.monotonicMs())
     if (waitMs > 0) refuse(429, `Too many of your operations have failed. Try again in ${counted(Math.ceil(waitMs / 1000), 'second')}.`)
     this.#failures.take(key, clock.monotonicMs())
@@ -178,6 +187,7 @@ export class AuditLog {
 
   async #write(entry: AuditEntry, key: string | null = null): Promise<void> {
     const value = textOf(entry)
+    this.#written.take(ownerOf(entry), this.#own.cluster.world.clock.monotonicMs(), value.length)
     try {
       await (await (this.#producer ??= this.#open())).send({ topic: this.#topic, key, value })
     } catch (error) {
@@ -205,6 +215,10 @@ export class AuditLog {
       .catch(() => {})
     return this.#own.newProducer()
   }
+}
+
+function ownerOf({ user, host }: Omit<Actor, 'operation'>): string {
+  return user?.slice(0, MAX_USER_LENGTH) ?? addressGroup(host)
 }
 
 function failure(error: unknown): Pick<AuditEntry, 'outcome' | 'error'> {

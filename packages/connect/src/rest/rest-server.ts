@@ -80,9 +80,8 @@ export class RestServer {
     this.#services = services
     this.#options = options
     this.#logins = options.authenticate && new Logins(services.world.clock, options.authenticate)
-    const { config, world, log } = services
-    const limits = options.hosted?.httpLimits ?? readHttpLimits((key) => config.properties[key], world.disk.maxOpenFiles)
-    if (typeof limits === 'string') throw new ConfigException(limits)
+    const { world, log } = services
+    const limits = workerHttpLimits(services, options.hosted?.httpLimits)
     this.#limits = limits
     this.#budget = new ConnectionBudget(world.clock, log, limits)
     this.#requestLogger = throttledLogger(log, world.clock)
@@ -233,4 +232,14 @@ async function forward({ services, peers, query, headers, body, caller }: Call, 
   // The client's next request to this worker sees the change.
   if (reply.status < 300) await services.stores.log('config').catchUp()
   return reply
+}
+
+/** A worker in a node has the limits of that node. Throws a ConfigException. */
+function workerHttpLimits({ config: { properties }, world }: Services, ofNode: HttpLimits | undefined): HttpLimits {
+  const own = readHttpLimits((key) => {
+    if (ofNode !== undefined && key in properties) throw new ConfigException(`${key} is a key of the node: remove its prefix connect.`)
+    return properties[key]
+  }, world.disk.maxOpenFiles)
+  if (typeof own === 'string') throw new ConfigException(own)
+  return ofNode ?? own
 }

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import type { SQLInputValue, StatementColumnMetadata, StatementSync } from 'node:sqlite'
 import { Decimal } from '@samsa/connect'
@@ -35,7 +36,17 @@ const kinds: readonly (readonly [RegExp, BasicKind])[] = [
   [/TIME/i, 'time'],
 ]
 
+/** SQLite would create a file that all users can read. */
+function createPrivately(file: string): void {
+  try {
+    writeFileSync(file, '', { flag: 'wx', mode: 0o600 })
+  } catch {
+    // The file exists, or SQLite reports why it cannot.
+  }
+}
+
 export function openSqlite(file: string, readOnly: boolean): Database {
+  if (!readOnly && !/^(:memory:$|file:|$)/.test(file)) createPrivately(file)
   const database = guarded(() => new DatabaseSync(file, { readOnly, timeout: BUSY_TIMEOUT_MS, readBigInts: true, returnArrays: true }))
   const rowsOf = (statement: StatementSync) => statement.iterate() as Iterable<unknown> as IteratorObject<Row>
   const query = async (sql: string): Promise<Row[]> => guarded(() => [...rowsOf(database.prepare(sql))])

@@ -262,7 +262,11 @@ export class BrokerRole {
 
   #createShareGroups(controller: ControllerChannel): Pick<BrokerParts, SharingPart> {
     const { world, logging, config } = this.#options
-    const autoTopicCreation = new AutoTopicCreation(config, controller, throttledLogger(logging.logger('broker.auto-topic-creation'), world.clock))
+    const autoTopicCreation = new AutoTopicCreation(
+      config,
+      controller,
+      throttledLogger(logging.logger('broker.auto-topic-creation'), world.clock),
+    )
     const parts = { autoTopicCreation, longWork: new LongWork(world.compute), turn: this.#shared.turn, partitions: this.partitions }
     const logger = logging.logger('kafka.server.share.SharePartitionManager')
     this.#shares = this.#shared.owned.own(new ShareGroups({ ...this.#options, ...this.#betweenBrokers, ...parts, logger }))

@@ -17,9 +17,11 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
     'ksqldb.url': ksqlUrl,
     ...own
   } = properties
+  const limited = connectionLimit(facts.httpLimits, logger)
+  const forUsers = broker.clusterOf(facts, 'console-users')
   const cluster: ConsoleCluster = {
     name: facts.properties.get('monitor.cluster.name') ?? 'local',
-    own: broker.clusterOf(facts, 'console-users'),
+    own: { ...forUsers, world: limited(forUsers.world) },
     auditor: broker.clusterOf(facts, 'console'),
     lendsIdentity: facts.hasLogins || facts.hasAuthorizer,
     registryUrl,
@@ -27,7 +29,7 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
     connectUrls: connectUrlsOf(Object.keys(own), (key) => (key === 'connect.url' ? connectUrl : own[key])),
     metricsUrls: metricsUrl === undefined ? [] : [metricsUrl],
     monitor: addresses.monitor && (await serviceNamed('monitor')).reports,
-    ...asVisitor(connectionLimit(facts.httpLimits, logger)(world), facts),
+    ...asVisitor(limited(world), facts),
   }
   const settings = new Map(Object.entries(own).filter(([key]) => connectClusterOf(key) === undefined))
   const limits = { httpLimits: facts.httpLimits, admitAttempt: broker.admitAttempt }
